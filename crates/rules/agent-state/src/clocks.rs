@@ -20,8 +20,8 @@ pub enum Verdict {
 
 /// How far another voter's clock is ahead of this one; negative when it is behind.
 ///
-/// `asked_at` and `heard_at` are what this clock said, `answered_at` is what the other said, taken to be the middle of the
-/// round trip. Wrong by half of the round trip at most.
+/// `asked_at` and `heard_at` are readings of this clock. `answered_at` is the other clock's reading, assumed to be from the
+/// middle of the round trip. The error is at most half the round trip.
 ///
 /// Source: Cristian, "Probabilistic clock synchronization" (1989).
 pub fn offset(asked_at: Timestamp, answered_at: Timestamp, heard_at: Timestamp) -> Millis {
@@ -29,11 +29,11 @@ pub fn offset(asked_at: Timestamp, answered_at: Timestamp, heard_at: Timestamp) 
     answered_at.since(middle)
 }
 
-/// How far this clock is ahead of the median of all that were heard, itself included; negative when it is behind.
+/// How far this clock is ahead of the median of all voters that responded, itself included; negative when it is behind.
 ///
-/// `offsets` are those of the other voters heard, in any order. `voter_count` is the size of the group, this voter
-/// included. `None` when fewer than a majority of it was heard, which proves nothing. Of an even number the earlier of
-/// the two in the middle counts: of two clocks that differ the one ahead does harm, whichever is right.
+/// `offsets` are those of the other voters that responded, in any order. `voter_count` is the size of the group, this voter
+/// included. Returns `None` if fewer than a majority responded, which proves nothing. With an even number of clocks, the earlier
+/// of the middle two is the median: of two clocks that differ, the one ahead does harm, whichever is right.
 pub fn ahead(offsets: &[Millis], voter_count: usize) -> Option<Millis> {
     let mut heard = offsets.to_vec();
     heard.push(Millis::ZERO);
@@ -52,8 +52,8 @@ pub fn judge(offsets: &[Millis], voter_count: usize, skew_max: Millis) -> Option
 
 /// How far a time that is about to be stamped is ahead of what a comparison covers; `None` when it is covered.
 ///
-/// The clock agreed when it said `agreed_at`, which was `elapsed` ago by the monotonic clock. What it says now must not be more
-/// than `skew_max` beyond that: else it was set ahead since, and must be compared again before it counts.
+/// The last successful comparison was at wall time `agreed_at`, `elapsed` ago by the monotonic clock. If `now` is more than
+/// `skew_max` beyond their sum, the clock has been set ahead and must be compared again before it is used.
 pub fn jumped(agreed_at: Timestamp, elapsed: Millis, now: Timestamp, skew_max: Millis) -> Option<Millis> {
     let by = now.since(agreed_at + elapsed);
     (by > skew_max).then_some(by)
@@ -73,7 +73,7 @@ mod tests {
             (1_000, 1_000 + HOUR, 1_000, HOUR),
             (1_000, 1_200 - HOUR, 1_400, -HOUR),
             (1_000, 1_002, 1_003, 1),
-            // Set back while the question was under way: half of it is seen now, the rest the next time.
+            // The clock is set back during the request: half of the jump shows now, the rest in the next comparison.
             (1_000 + HOUR, 1_000, 1_000, -HOUR / 2),
         ] {
             let found = offset(Timestamp(asked_at), Timestamp(answered_at), Timestamp(heard_at));

@@ -14,13 +14,13 @@ use trunkline_model::vocabulary::{
 /// An action with what makes it safe to repeat and to replay.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Command {
-    /// Names the request; a retry carries the same one and gets the first answer.
+    /// Identifies the request; a retry carries the same id and gets the first reply.
     pub command_id: CommandId,
     /// The leader's wall clock when it proposed. The machine's time is the highest it has seen.
     pub proposed_at: Timestamp,
     /// W3C `traceparent` of the request; empty when not traced.
     pub traceparent: String,
-    /// What is asked.
+    /// The requested action.
     pub action: Action,
 }
 
@@ -35,17 +35,17 @@ pub enum Action {
         session_id: SessionId,
         /// Where.
         site_id: Option<SiteId>,
-        /// How long the session lasts without a sign of life; zero when it needs none.
+        /// How long the session lasts without a heartbeat; zero if it needs none.
         lease: Millis,
     },
-    /// The session's desktop is there.
+    /// A heartbeat from the session's desktop.
     KeepSession {
         /// The agent.
         agent_id: AgentId,
         /// The session.
         session_id: SessionId,
     },
-    /// Ends the session; what is live is released first.
+    /// Ends the session, after releasing any live reservations.
     SignOut {
         /// The agent.
         agent_id: AgentId,
@@ -72,22 +72,22 @@ pub enum Action {
         /// Which of the client's words it is.
         said: CommandSequence,
     },
-    /// A supervisor decides for the agent; what is said is taken as if the agent had said it, but for a live contact.
+    /// A supervisor sets the agent's state. It acts like the agent's own command, but never ends a live contact.
     ForcePresence {
         /// The agent.
         agent_id: AgentId,
-        /// What the agent is to be.
+        /// The state to set.
         force: ForcedState,
         /// The author of the command.
         author: String,
         /// Why.
         reason: String,
     },
-    /// The agent will have something to do after the contact it talks to: it counts where wrap-up is on request.
+    /// Requests wrap-up after the current contact. Applies to queues whose wrap-up is on request.
     RequestWrapUp {
         /// The agent.
         agent_id: AgentId,
-        /// The offer it talks under; any when it does not say.
+        /// The offer of the current conversation; `None` for the only one.
         offer_id: Option<OfferId>,
     },
     /// Ends wrap-up before its deadline.
@@ -96,10 +96,10 @@ pub enum Action {
         agent_id: AgentId,
         /// The offer whose conversation ended; any when it does not say.
         offer_id: Option<OfferId>,
-        /// What the contact came to, as a word of the queue's; may be empty where the queue does not ask for it.
+        /// One of the queue's wrap-up codes; may be empty if the queue does not require one.
         code: String,
     },
-    /// Puts the end of wrap-up off.
+    /// Extends wrap-up.
     ExtendWrapUp {
         /// The agent.
         agent_id: AgentId,
@@ -139,16 +139,16 @@ pub enum Action {
         /// How long the two talked, when the call has ended.
         talked: Millis,
     },
-    /// A device can be called.
+    /// Registers a device.
     RegisterDevice {
         /// The agent.
         agent_id: AgentId,
         /// Which.
         device_id: DeviceId,
-        /// Where and until when.
+        /// The device's address and expiry.
         device: Device,
     },
-    /// A device can no longer be called.
+    /// Unregisters a device.
     UnregisterDevice {
         /// The agent.
         agent_id: AgentId,
@@ -157,15 +157,15 @@ pub enum Action {
         /// Why.
         reason: String,
     },
-    /// What the directory says, whole.
+    /// Replaces the whole roster with that of the directory.
     DefineRoster(Roster),
-    /// Holds agents for the offers of one routing turn; each reservation request is answered alone.
+    /// Reserves agents for the offers of one routing turn; each reservation request is answered separately.
     ReserveAgents {
         /// The routing partition.
         cell: Cell,
         /// The epoch of its lease `routing/<cell>`.
         routing_epoch: Epoch,
-        /// What is wanted, in order; at most [`super::WISH_COUNT_MAX`].
+        /// The reservation requests, in order; at most [`super::WISH_COUNT_MAX`].
         wishes: Vec<Wish>,
     },
     /// The agent answered.
@@ -176,7 +176,7 @@ pub enum Action {
         offer_id: OfferId,
         /// The fence of the reservation.
         token: u64,
-        /// The media node that asks.
+        /// The requesting media node.
         node_id: NodeId,
         /// The epoch of its lease `media/<node>`.
         media_epoch: Epoch,
@@ -193,12 +193,12 @@ pub enum Action {
         on_hold: bool,
         /// Whether the agent talks to another person meanwhile.
         consulting: bool,
-        /// The media node that tells.
+        /// The reporting media node.
         node_id: NodeId,
         /// The epoch of its lease `media/<node>`.
         media_epoch: Epoch,
     },
-    /// A media node carries the contact from now on: the one before lost its lease.
+    /// A media node takes over the contact from one that lost its lease.
     TakeOverReservation {
         /// The agent.
         agent_id: AgentId,
@@ -206,14 +206,14 @@ pub enum Action {
         offer_id: OfferId,
         /// The fence of the reservation.
         token: u64,
-        /// The media node that carried it.
+        /// The previous media node.
         from_node_id: NodeId,
-        /// The media node that does now; the same when that is back, and has the contact still.
+        /// The new media node; the same as the previous one if that has returned and still has the contact.
         node_id: NodeId,
-        /// The epoch of the lease `media/<node>` of the one that does now.
+        /// The epoch of the new node's lease `media/<node>`.
         media_epoch: Epoch,
     },
-    /// The reservation is over.
+    /// Ends the reservation.
     ReleaseReservation {
         /// The agent.
         agent_id: AgentId,
@@ -228,15 +228,15 @@ pub enum Action {
         /// The epoch of its lease: `routing/<cell>` for [`ReleaseOutcome::Rescinded`], else `media/<node>`.
         epoch: Epoch,
     },
-    /// Takes the ownership of a resource.
+    /// Acquires the lease on a resource.
     AcquireLease {
         /// What.
         resource: String,
         /// The agent.
         holder: NodeId,
-        /// How long without renewal.
+        /// How long the lease lasts without renewal.
         ttl: Millis,
-        /// Where the holder answers gRPC; empty when it serves nothing.
+        /// The holder's gRPC address; empty if it serves nothing.
         address: String,
     },
     /// Keeps it.
@@ -247,10 +247,10 @@ pub enum Action {
         holder: NodeId,
         /// The fence.
         epoch: Epoch,
-        /// How long from now.
+        /// The new time to live, counted from now.
         ttl: Millis,
     },
-    /// Gives it back.
+    /// Releases the lease.
     ReleaseLease {
         /// What.
         resource: String,
@@ -259,19 +259,19 @@ pub enum Action {
         /// The fence.
         epoch: Epoch,
     },
-    /// Time has passed: everything due by `proposed_at` happens. The leader proposes it at the next deadline.
+    /// Fires every deadline due by `proposed_at`. The leader proposes it at the next deadline.
     Expire,
-    /// Every fact up to and including this Raft index is durable in the agents log. Counts only in an entry of the
-    /// term it was published under: what a leader wrote after it was deposed is void for every reader.
+    /// Every fact up to and including this Raft index is durable in the agents log. Takes effect only in an entry of the term in
+    /// which the facts were published: all readers ignore what a leader wrote after it was deposed.
     AdvancePublished {
         /// The index.
         through: u64,
         /// The term it was published under.
         term: u64,
     },
-    /// The rules of this level hold from here on. The leader proposes it once every voter's program knows them.
+    /// Enables the rules of this feature level. The leader proposes it once every voter's version supports them.
     RaiseFeatureLevel {
-        /// At most [`super::FEATURE_LEVEL`]: a program that does not know a level must not apply what follows.
+        /// At most [`super::FEATURE_LEVEL`]: a version that does not support a level must not apply later entries.
         level: u32,
     },
 }
@@ -309,8 +309,8 @@ impl Action {
         }
     }
 
-    /// The feature level of the first program that knows the action. The leader takes it once that level holds: a voter
-    /// with an older program would stop at it.
+    /// The feature level that introduced the action. The leader accepts the action only once that level is in force, because a
+    /// voter running an older version would stop at it.
     pub fn feature_level(&self) -> u32 {
         match self {
             Self::SignIn { lease: Millis(1..), .. }
@@ -335,8 +335,8 @@ impl Action {
         }
     }
 
-    /// Whether the answer is kept for retries. The leader's own commands may be repeated freely, and so may a sign of
-    /// life: one of every desktop every few seconds would drive out the answers that must be kept.
+    /// Whether the reply is cached for retries. The leader's own commands and heartbeats are safe to repeat, and a heartbeat
+    /// from every desktop every few seconds would evict the replies that are needed.
     pub const fn remembered(&self) -> bool {
         !matches!(
             self,
@@ -362,30 +362,30 @@ impl Action {
 /// A command's position in its client's sequence of commands.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct CommandSequence {
-    /// The session it was said in; any when the client does not say.
+    /// The session in which the command was sent; `None` matches any session.
     pub session_id: Option<SessionId>,
-    /// The client's own count of what it said in this session; zero when it does not count.
+    /// The client's sequence number within the session; zero if the client does not number its commands.
     pub sequence: u64,
 }
 
 /// The state that a supervisor forces on an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ForcedState {
-    /// It takes contacts.
+    /// The agent takes contacts.
     Ready,
-    /// It takes none.
+    /// The agent takes no contacts.
     NotReady {
-        /// Why, as a word of the agent's own.
+        /// The not-ready reason, as the agent would give it.
         reason: String,
         /// How long, counted from when it takes effect; zero until said otherwise.
         duration: Millis,
     },
-    /// Its session ends; one that talks is left to talk first.
+    /// The session ends, after the current conversation if there is one.
     SignedOut,
 }
 
 impl ForcedState {
-    /// Without the details.
+    /// The forced presence, without reason and duration.
     pub fn presence(&self) -> ForcedPresence {
         match self {
             Self::Ready => ForcedPresence::Ready,
@@ -395,7 +395,7 @@ impl ForcedState {
     }
 }
 
-/// One wanted reservation.
+/// A reservation request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Wish {
     /// The offer it is for.
@@ -410,12 +410,12 @@ pub struct Wish {
     pub queue_id: QueueId,
     /// The media node that holds the contact.
     pub node_id: NodeId,
-    /// When the hold ends by itself.
+    /// When the reservation expires.
     pub expires_at: Timestamp,
-    /// Whether others may be held for the contact at the same time, as long as all of them say so: their phones ring at once,
-    /// and the first who accepts has it.
+    /// Whether other agents may be reserved for the contact at the same time, provided that all their requests set this too.
+    /// Their phones ring together, and the first to accept gets the contact.
     pub ring_many: bool,
-    /// How the contact came.
+    /// The contact's channel.
     pub channel: Channel,
     /// Whether another agent has the contact and wants to consult this one.
     pub beside: bool,
@@ -436,8 +436,8 @@ impl Wish {
 pub struct Device {
     /// SIP URI to call.
     pub contact_uri: String,
-    /// The media node that heard it.
+    /// The media node that received the registration.
     pub node_id: NodeId,
-    /// After this it can no longer be called.
+    /// When the registration expires.
     pub expires_at: Timestamp,
 }

@@ -7,35 +7,35 @@ use trunkline_model::vocabulary::{Cell, Epoch, NodeId, Timestamp};
 pub struct Lease {
     /// The current holder, if any.
     pub holding: Option<Holding>,
-    /// The last grant or renewal, of whomever.
+    /// The time of the last grant or renewal, to any holder.
     pub renewed_at: Option<Timestamp>,
-    /// The last renewal before the present or last ownership began.
+    /// The last renewal before the current or latest grant.
     pub previous_renewed_at: Option<Timestamp>,
     /// Facts written about it so far.
     pub sequence: u64,
 }
 
-/// One ownership.
+/// One grant of a lease.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Holding {
     /// The holder.
     pub holder: NodeId,
-    /// The fence: the Raft index of the grant.
+    /// The fencing token: the Raft index of the grant.
     pub epoch: Epoch,
     /// When it lapses unless renewed.
     pub expires_at: Timestamp,
-    /// Where the holder answers gRPC; empty when it serves nothing.
+    /// The holder's gRPC address; empty if it serves nothing.
     pub address: String,
 }
 
 impl Lease {
-    /// The fence of the live ownership.
+    /// The epoch of the current holder.
     pub fn epoch(&self) -> Option<Epoch> {
         self.holding.as_ref().map(|it| it.epoch)
     }
 }
 
-/// The cell whose partition the facts of a resource are in: the number behind the slash, as in `routing/3`; else 0.
+/// The cell whose partition holds a resource's facts: the number after the slash, as in `routing/3`; else 0.
 pub fn cell_of_resource(resource: &str) -> Cell {
     let number = resource.rsplit_once('/').and_then(|(_, name)| name.parse().ok());
     Cell(number.unwrap_or_default())

@@ -31,33 +31,33 @@ pub use state::{Answer, DirtyKeys, OutboxFact, OutboxKey, State};
 
 use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 
-/// The highest level of rules this program knows. A rule that would decide an old command otherwise than before holds from
-/// a level on, which a command in the log raises: so a log is replayed by the rules it was decided by, and replicas of
-/// two versions never part. Level 0 has the rules of the first version.
+/// The highest feature level that this version supports. A rule that changes the outcome of an existing command applies only
+/// from a given level, which a command in the log raises. So a log is replayed under the rules that decided it, and replicas of
+/// two versions never diverge. Level 0 has the rules of the first version.
 pub const FEATURE_LEVEL: u32 = 7;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
 
-/// From this level on it is told when an agent's presence is unsteady.
+/// From this level on, a flapping presence is reported.
 pub const FEATURE_LEVEL_STEADINESS: u32 = 1;
 
-/// From this level on a resource is granted once in an entry.
+/// From this level on, a resource is granted at most once per Raft entry.
 pub const FEATURE_LEVEL_ONE_GRANT: u32 = 1;
 
 /// From this level on agents serve channels other than voice.
 pub const FEATURE_LEVEL_CHANNELS: u32 = 2;
 
-/// From this level on it is known whether a contact is on hold.
+/// From this level on, the hold state of a contact is tracked.
 pub const FEATURE_LEVEL_HOLD: u32 = 3;
 
-/// From this level on a lost session gives back what is written, and only a call keeps it from ending.
+/// From this level on, a lost session gives back its digital contacts, and only a call keeps it from ending.
 pub const FEATURE_LEVEL_GIVE_BACK: u32 = 3;
 
-/// From this level on a media node may take over what another one was lost with.
+/// From this level on, a media node may take over the reservations of a lost one.
 pub const FEATURE_LEVEL_TAKE_OVER: u32 = 3;
 
-/// From this level on an agent that asked for wrap-up has it also if the caller was not reached.
+/// From this level on, an agent who requested wrap-up gets it even if the caller was not reached.
 pub const FEATURE_LEVEL_NOT_REACHED: u32 = 4;
 
 /// From this level on agents consult colleagues: a second one is reserved for a contact beside the one that has it.
@@ -72,20 +72,20 @@ pub const FEATURE_LEVEL_DRAFTS: u32 = 6;
 /// From this level on a call between colleagues makes both not ready.
 pub const FEATURE_LEVEL_INTERNAL_CALLS: u32 = 7;
 
-/// An agent that changed its presence no more for as long is steady.
+/// An agent whose presence has not changed for this long is steady.
 pub const STEADY_AFTER: Millis = Millis::from_secs(60);
 
-/// More changes of presence within [`STEADY_AFTER`] are told: no person means that many.
+/// More presence changes than this within [`STEADY_AFTER`] are reported: no person makes that many on purpose.
 pub const CHANGE_COUNT_MAX: usize = 6;
 
 /// The longest an offer may hold an agent.
 pub const RESERVATION_LEN_MAX: Millis = Millis::from_secs(600);
 
-/// Reservation requests at one Raft index, at most. Tokens are made of the index and the reservation request's place: see
+/// Maximum number of reservation requests at one Raft index. A token combines the index and the request's ordinal: see
 /// [`token`].
 pub const WISH_COUNT_MAX: usize = 1024;
 
-/// Agents held for one contact at a time, at most: each is a call that media makes.
+/// Maximum number of agents reserved for one contact at a time; media places a call to each.
 pub const RING_COUNT_MAX: usize = 32;
 
 const _: () = assert!(RINGS_MAX as usize <= RING_COUNT_MAX, "what a queue may ask for is granted");
@@ -102,21 +102,20 @@ pub const LEASE_TTL: std::ops::RangeInclusive<Millis> = Millis(30)..=Millis(300_
 /// The shortest and the longest lease of a session.
 pub const SESSION_LEASE: std::ops::RangeInclusive<Millis> = Millis(1_000)..=Millis(3_600_000);
 
-/// How long a lost session waits for its desktop before it gives back what is written and ends, unless a call is held in it:
-/// long enough for a desktop that is restarted or carried home, short enough that the timesheet of an empty chair ends the same
-/// day.
+/// How long a lost session waits for its desktop before it gives back its digital contacts and ends, unless it has a call. Long
+/// enough for a desktop to be restarted or carried home, short enough that an absent agent's timesheet ends the same day.
 pub const LOST_SESSION_LEN_MAX: Millis = Millis::from_secs(1_800);
 
-/// Why an agent is not ready of whose desktop nothing is heard, and why its session ends at last.
+/// The not-ready reason, and later the sign-out reason, of an agent whose desktop's heartbeat timed out.
 pub const REASON_LOST: &str = "desktop gone";
 
-/// For how many Raft indexes an answer is kept for retries.
+/// For how many Raft indexes a reply is cached for retries.
 pub const ANSWER_INDEX_SPAN: u64 = 16_384;
 
-/// How many answers are kept for retries; the oldest go first.
+/// How many replies are cached for retries; the oldest are evicted first.
 pub const ANSWER_COUNT_MAX: usize = 65_536;
 
-/// Facts that wait to be published; above it, commands that start work are rejected.
+/// Limit on unpublished facts; above it, commands that start work are rejected.
 pub const OUTBOX_COUNT_MAX: usize = 100_000;
 
 /// Why an agent is not ready after missing too many offers in a row.
@@ -128,11 +127,11 @@ pub const REASON_INTERNAL_CALL: &str = "internal_call";
 /// Why an agent is not ready right after signing in.
 pub const REASON_SIGNED_IN: &str = "signed in";
 
-/// Why an agent was signed out whom the directory no longer knows.
+/// The sign-out reason of an agent who was removed from the directory.
 pub const REASON_RETIRED: &str = "no longer in the directory";
 
-/// The fence of the reservation granted to reservation request number `ordinal` (from 0) at Raft index `index`: `index · 1024 +
-/// ordinal`. Unique, never zero (Raft indexes of commands begin at 1), and later is higher.
+/// The fencing token for reservation request number `ordinal` (from 0) at Raft index `index`: `index · 1024 + ordinal`. Tokens
+/// are unique, increasing and never zero (Raft indexes of commands begin at 1).
 pub const fn token(index: u64, ordinal: usize) -> u64 {
     index * WISH_COUNT_MAX as u64 + ordinal as u64
 }

@@ -9,16 +9,16 @@ pub type Reply = Result<CommandResult, Rejection>;
 /// The result of an accepted command. The variant follows from the action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CommandResult {
-    /// The session that is live.
+    /// The live session.
     SignedIn {
         /// Its id.
         session_id: SessionId,
-        /// The highest number its client gave a command so far: a client that resumes a session counts on from there.
+        /// The client's highest command sequence number so far; a client that resumes a session continues from it.
         client_sequence: u64,
     },
-    /// The session goes on.
+    /// The heartbeat was accepted.
     SessionKept {
-        /// Until when, without another sign of life; `None` when it needs none.
+        /// When the session's lease expires without another heartbeat; `None` if it needs none.
         expires_at: Option<Timestamp>,
     },
     /// The session that ended.
@@ -30,9 +30,9 @@ pub enum CommandResult {
     Ready,
     /// Not ready, now or after the contact.
     NotReady,
-    /// The agent is what the supervisor said, now or after the contact.
+    /// The supervisor's command takes effect, now or after the contact.
     Forced,
-    /// There will be wrap-up, where it is on request.
+    /// Wrap-up will follow, if the queue's wrap-up is on request.
     WrapUpRequested,
     /// Wrap-up ended.
     WrapUpFinished,
@@ -47,9 +47,9 @@ pub enum CommandResult {
     DraftSaved,
     /// The report of a call between colleagues is applied.
     InternalCallReported,
-    /// The device is known.
+    /// The device is registered.
     DeviceKnown,
-    /// The device is forgotten.
+    /// The device is unregistered.
     DeviceForgotten,
     /// The roster is at least of that revision.
     RosterDefined,
@@ -60,7 +60,7 @@ pub enum CommandResult {
     },
     /// The legs may be bridged.
     Accepted,
-    /// It is known whether the contact is on hold.
+    /// The hold state is recorded.
     HoldKnown,
     /// The media node carries the contact.
     TakenOver,
@@ -69,27 +69,27 @@ pub enum CommandResult {
         /// Whether this command ended it.
         released: bool,
     },
-    /// The resource is owned.
+    /// The lease is granted.
     LeaseAcquired {
-        /// The fence: the Raft index of this grant.
+        /// The fencing token: the Raft index of this grant.
         epoch: Epoch,
         /// When it lapses unless renewed.
         expires_at: Timestamp,
         /// The last renewal of the lease before this one.
         previous_renewed_at: Option<Timestamp>,
     },
-    /// The lease is kept.
+    /// The lease is renewed.
     LeaseRenewed {
         /// When it lapses unless renewed again.
         expires_at: Timestamp,
     },
     /// The resource is free.
     LeaseReleased,
-    /// What was due has happened.
+    /// All due deadlines have fired.
     Expired,
     /// The outbox is trimmed.
     Advanced,
-    /// The rules are at least of that level.
+    /// The feature level is at least the requested one.
     FeatureLevelRaised,
 }
 
@@ -123,25 +123,25 @@ pub enum Rejection {
         /// The live one.
         session_id: SessionId,
     },
-    /// The agent's session is another one.
+    /// The command names a session other than the agent's current one.
     #[error("session is not the agent's live one, which is {session_id}")]
     WrongSession {
         /// The live one.
         session_id: SessionId,
     },
-    /// The agent's conversation, or the one it wraps up, is another one.
+    /// The command names an offer other than that of the agent's conversation or wrap-up.
     #[error("offer is not the agent's live one, which is {offer_id}")]
     WrongOffer {
         /// The live one.
         offer_id: OfferId,
     },
-    /// As many are held for the contact as may be.
+    /// The contact has the maximum number of reservations.
     #[error("the contact rings at as many agents as may be")]
     RingFull,
-    /// Nothing was heard of the agent's desktop for too long.
+    /// The desktop's heartbeat timed out.
     #[error("session is lost: nothing is heard of the agent's desktop")]
     SessionLost,
-    /// The agent's client said something newer before, or something else under this number.
+    /// The client has already sent a newer command, or a different one with this sequence number.
     #[error("the client's command {seen} came before this one")]
     OutOfOrder {
         /// The highest number seen in the session.
@@ -153,7 +153,7 @@ pub enum Rejection {
     /// The agent takes no contacts.
     #[error("agent is not ready")]
     NotReady,
-    /// The agent is held for another offer.
+    /// The agent is reserved for another offer.
     #[error("agent is already reserved for offer {offer_id}")]
     AlreadyReserved {
         /// That offer.
@@ -170,7 +170,7 @@ pub enum Rejection {
     ChannelFull {
         /// The channel.
         channel: Channel,
-        /// How many that is.
+        /// The agent's capacity for the channel.
         capacity: u32,
     },
     /// The agent has a contact of another channel, which this one may not interrupt.
@@ -179,19 +179,19 @@ pub enum Rejection {
         /// The other channel.
         channel: Channel,
     },
-    /// The agent does so for several contacts.
+    /// The command names no offer and could refer to several contacts.
     #[error("agent has several contacts this could be about; name the offer")]
     WhichOffer,
     /// The agent is in wrap-up (after-call work, ACW).
     #[error("agent is in wrap-up")]
     InWrapUp,
-    /// The agent does no wrap-up.
+    /// The agent is not in wrap-up.
     #[error("agent is not in wrap-up")]
     NotInWrapUp,
     /// The agent has no device that can be called.
     #[error("agent has no device that can be called")]
     Unreachable,
-    /// The operator lists the reasons, and this is none of them.
+    /// The reason is not in the operator's list.
     #[error("the directory knows no such reason")]
     UnknownReason,
     /// The agent is not in a conversation.
@@ -200,22 +200,22 @@ pub enum Rejection {
     /// The queue's wrap-up ends at its deadline and not before.
     #[error("wrap-up lasts until its deadline")]
     WrapUpForced,
-    /// The queue wants to know what the contact came to.
+    /// The queue requires a wrap-up code.
     #[error("wrap-up cannot be finished without a code")]
     WrapUpCodeRequired,
-    /// There is no end that could be put off.
+    /// Open-ended wrap-up has no deadline to extend.
     #[error("wrap-up has no deadline")]
     WrapUpOpenEnded,
     /// The queue does not allow an extension that long.
     #[error("wrap-up can be extended by {} ms more at most", left.0)]
     WrapUpExtensionTooLong {
-        /// By how much it still can.
+        /// The remaining allowance.
         left: Millis,
     },
     /// The agent serves another cell.
     #[error("agent serves another cell")]
     WrongCell,
-    /// Another agent is held for the contact.
+    /// Another agent is reserved for the contact.
     #[error("contact is already reserved for offer {offer_id}")]
     ContactReserved {
         /// That offer.
@@ -227,10 +227,10 @@ pub enum Rejection {
     /// The deadline is further away than a reservation may last.
     #[error("deadline is too far in the future")]
     DeadlineTooFar,
-    /// One command wants too much.
+    /// The command has too many reservation requests.
     #[error("too many wishes in one command")]
     TooManyWishes,
-    /// The agent has enough devices.
+    /// The agent has the maximum number of devices.
     #[error("agent has too many devices")]
     TooManyDevices,
     /// The requester does not hold the resource's lease, or no longer does.
@@ -250,7 +250,7 @@ pub enum Rejection {
     /// The media node lost its lease since the reservation was made.
     #[error("reservation is unconfirmed: its media node lost its lease")]
     Unconfirmed,
-    /// The media node has its lease, and nothing is known against the reservation.
+    /// The reservation is not unconfirmed: its media node still holds its lease.
     #[error("reservation is not unconfirmed: its media node has its lease")]
     Confirmed,
     /// The agent has answered already.
@@ -259,7 +259,7 @@ pub enum Rejection {
     /// The agent has not answered yet.
     #[error("reservation is not accepted")]
     NotAccepted,
-    /// Only the machine itself ends a reservation so.
+    /// Only the state machine may use this release outcome.
     #[error("a client may not ask for the outcome {}", outcome.as_str())]
     OutcomeReserved {
         /// The outcome asked for.
@@ -273,16 +273,16 @@ pub enum Rejection {
         /// When it lapses unless renewed.
         expires_at: Timestamp,
     },
-    /// The time asked for is outside the bounds.
+    /// The requested time to live is out of bounds.
     #[error("lease time to live is out of bounds")]
     TtlOutOfBounds,
-    /// There are enough resources.
+    /// The maximum number of resources is reached.
     #[error("too many leases")]
     TooManyLeases,
     /// The command id was used for another kind of command.
     #[error("command id was used for another command")]
     CommandIdReused,
-    /// Too many facts wait to be published; what ends work is still taken.
+    /// Too many facts are unpublished. Commands that end work are still accepted.
     #[error("too many facts wait to be published")]
     OutboxFull,
 }

@@ -11,14 +11,14 @@ use trunkline_model::vocabulary::{AgentId, Cell, Channels, Millis, QueueId};
 /// The part of the directory that the state machine needs.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Roster {
-    /// The directory revision it is of. A lower one than known changes nothing.
+    /// The directory revision. A roster with a lower revision than the current one is ignored.
     pub revision: u64,
     /// The agents that may sign in, and the cell each serves.
     pub agents: BTreeMap<AgentId, Cell>,
-    /// What follows a contact or a missed offer.
+    /// Each queue's policy for wrap-up and missed offers.
     pub queues: BTreeMap<QueueId, QueuePolicy>,
-    /// Why an agent may be not ready by its own or a supervisor's word, and how long at most; zero for no limit. Any word
-    /// will do when none is listed.
+    /// The not-ready reasons that an agent or supervisor may choose, each with its time limit; zero for no limit. If empty, any
+    /// reason is allowed.
     pub reasons: BTreeMap<String, Millis>,
     /// The channels of each agent; an agent that is not listed serves one call at a time.
     pub channels: BTreeMap<AgentId, Channels>,
@@ -33,18 +33,18 @@ pub struct QueuePolicy {
     pub miss_count_max: u32,
     /// Whether there is wrap-up, and how it ends.
     pub wrap_up_mode: WrapUpMode,
-    /// Whether the agent must say what the contact came to.
+    /// Whether the agent must give a wrap-up code.
     pub wrap_up_code_required: bool,
-    /// By how much the agent may put the end of its wrap-up off, altogether.
+    /// The total time by which an agent may extend a wrap-up.
     pub wrap_up_extension_max: Millis,
-    /// Why an agent is not ready that missed too many; empty for [`REASON_MISSED`].
+    /// The not-ready reason after too many missed offers; empty for [`REASON_MISSED`].
     pub miss_reason: String,
-    /// How long it is not ready then; zero until it says otherwise.
+    /// How long the agent then stays not ready; zero for indefinitely.
     pub miss_return: Millis,
 }
 
 impl Roster {
-    /// The feature level of the first program that knows all it says.
+    /// The lowest feature level that supports everything in it.
     pub fn feature_level(&self) -> u32 {
         if !self.channels.is_empty() {
             return FEATURE_LEVEL_CHANNELS;
@@ -52,8 +52,8 @@ impl Roster {
         u32::from(!self.reasons.is_empty() || !self.queues.values().all(QueuePolicy::of_first_version))
     }
 
-    /// What of it programs of a feature level know, for a leader whose voters do not all know the rest yet: agents sign in
-    /// and contacts flow by the rules there were before.
+    /// The roster reduced to what a feature level supports. The leader uses it until all voters support the rest, so that agents
+    /// sign in and contacts flow under the older rules.
     #[must_use]
     pub fn at_level(&self, level: u32) -> Self {
         let mut roster = self.clone();
@@ -67,7 +67,7 @@ impl Roster {
         roster
     }
 
-    /// What an agent serves.
+    /// The channels that an agent serves.
     pub(super) fn channels(&self, agent_id: &AgentId) -> Cow<'_, Channels> {
         self.channels.get(agent_id).map_or_else(|| Cow::Owned(Channels::default()), Cow::Borrowed)
     }
@@ -93,7 +93,7 @@ impl QueuePolicy {
         Self { wrap_up, miss_count_max, ..Self::default() }
     }
 
-    /// What becomes of an agent that missed too many offers.
+    /// The presence of an agent who missed too many offers.
     pub(super) fn missed(&self) -> NextPresence {
         let reason = if self.miss_reason.is_empty() { REASON_MISSED } else { &self.miss_reason };
         NextPresence::NotReady { reason: reason.to_owned(), duration: self.miss_return }

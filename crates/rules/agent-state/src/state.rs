@@ -10,14 +10,14 @@ use trunkline_model::facts::{AgentFact, LogFact, Meta, Recorded};
 use trunkline_model::kernel::{StateHash, StateHasher};
 use trunkline_model::vocabulary::{AgentId, Cell, CommandId, EventId, Timestamp};
 
-/// Everything the machine knows.
+/// The replicated state of the machine.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct State {
     /// The highest `proposed_at` seen.
     pub now: Timestamp,
-    /// The Raft term of the last command that was not a repetition.
+    /// The Raft term of the last command that was not a retry.
     pub last_term: u64,
-    /// The Raft index of the last command that was not a repetition.
+    /// The Raft index of the last command that was not a retry.
     pub last_index: u64,
     /// Facts made at that index so far.
     pub fact_count: u32,
@@ -25,28 +25,28 @@ pub struct State {
     pub wish_count: u32,
     /// Facts up to this Raft index are in the agents log.
     pub published: u64,
-    /// Which rules hold: see [`super::FEATURE_LEVEL`].
+    /// The feature level in force: see [`super::FEATURE_LEVEL`].
     pub feature_level: u32,
-    /// What the directory says.
+    /// The roster from the directory.
     pub roster: Roster,
     /// Every agent that ever signed in or had a device.
     pub agents: BTreeMap<AgentId, Agent>,
     /// Every resource that ever had an owner.
     pub leases: BTreeMap<String, Lease>,
-    /// Answers kept for retries.
+    /// Replies cached for retries.
     pub answers: BTreeMap<CommandId, Answer>,
     /// Facts to be published, in order.
     pub outbox: BTreeMap<OutboxKey, OutboxFact>,
 }
 
-/// An answer kept for retries.
+/// A reply cached for retries.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
     /// The Raft index of the command.
     pub index: u64,
     /// The kind of action it was.
     pub kind: u8,
-    /// What was answered.
+    /// The cached reply.
     pub reply: Reply,
 }
 
@@ -75,7 +75,7 @@ pub struct OutboxFact {
 }
 
 impl OutboxFact {
-    /// The fact as it stands in the agents log. Its id is a function of its place in the Raft log:
+    /// The fact as recorded in the agents log. Its id derives from its position in the Raft log:
     /// `evt_a<cell>-<index>-<ordinal>`.
     pub fn recorded(&self, key: OutboxKey, recorded_at: Timestamp) -> Recorded<AgentFact> {
         let name = format!("a{}-{}-{}", self.cell, key.index, key.ordinal);
@@ -102,8 +102,7 @@ pub struct DirtyKeys {
     pub roster: bool,
     /// Agents.
     pub agents: BTreeSet<AgentId>,
-    /// Of these, those of which others may see something else than before: a sign of life of a desktop is none of their
-    /// business.
+    /// The changed agents whose change is visible to other clients; a desktop's heartbeat is not.
     pub seen: BTreeSet<AgentId>,
     /// Leases.
     pub leases: BTreeSet<String>,
@@ -114,7 +113,7 @@ pub struct DirtyKeys {
 }
 
 impl DirtyKeys {
-    /// Adds what changed after it.
+    /// Merges in a later set.
     pub fn add(&mut self, later: Self) {
         let Self { roster, agents, seen, leases, answers, outbox } = later;
         self.roster |= roster;
@@ -127,7 +126,7 @@ impl DirtyKeys {
 }
 
 impl State {
-    /// The digest of everything. Replicas agree on it, and so do a live machine and a replayed one.
+    /// The hash of the whole state. It is equal on all replicas, and for a live and a replayed machine.
     pub fn hash(&self) -> StateHash {
         let mut hasher = StateHasher::new();
         hasher

@@ -1,8 +1,8 @@
-//! Where the time of a month went. Each millisecond of work is charged, free by a rule of the contract, or suspended until it has a
-//! price: `worked = charged + free + suspended`.
+//! The balance of a month's work time. Each millisecond of work is charged, free by a rule of the contract, or suspended until
+//! it has a price: `worked = charged + free + suspended`.
 //!
-//! Work is what agents did for the contacts of a company, and the sessions of its team where they are charged. A contract by talk time
-//! charges conversations, and the wrap-up behind them is free. Under a tariff, time without an agent is work too if a price counts it.
+//! Work is the agents' time on a company's contacts, plus its team's sessions if those are charged. A talk-time contract charges
+//! conversations, and the wrap-up after them is free. Under a tariff, time without an agent is also work if a price counts it.
 
 use std::collections::BTreeMap;
 
@@ -18,10 +18,10 @@ use crate::versions::charged;
 use trunkline_model::facts::{PricedPer, WorkFate as Fate, WorkPart};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 
-/// The time of a month.
+/// A month's work time, split into charged, free and suspended.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct WorkBalance {
-    /// By fate and reason; charged time has none.
+    /// By fate and reason; charged time has no reason.
     pub parts: BTreeMap<(Fate, String), Count>,
     /// What rounding to increments added to the charged time.
     pub rounding_ms: Millis,
@@ -42,7 +42,7 @@ pub fn work_balance<'a>(
     balance_of(terms, books, &charged, unpriced, company_id, month)
 }
 
-/// The same, when what tariffs charge for the month is known.
+/// [`work_balance`] with the month's tariff charges already computed.
 pub(super) fn balance_of<'a>(
     terms: &Terms,
     books: &[&Ledger],
@@ -93,7 +93,7 @@ impl WorkBalance {
         parts.collect()
     }
 
-    /// All time together.
+    /// The total work time.
     pub fn worked_ms(&self) -> Millis {
         self.parts.values().map(|it| it.measured_ms).sum()
     }
@@ -108,7 +108,7 @@ impl WorkBalance {
         }
     }
 
-    /// Adds what one version of a tariff made of this work.
+    /// Adds this work as charged by one tariff version.
     fn add_version(&mut self, version: &Charged<'_>, work: &[&MeasuredWork]) {
         let mut charges: BTreeMap<&str, Vec<(bool, &Charge)>> = BTreeMap::new();
         for price in &version.tariff.prices {
@@ -137,8 +137,8 @@ impl WorkBalance {
             if work.ended_at < version.period.0 || version.period.1 <= work.began_at {
                 continue;
             }
-            // A price whose month is that of the beginning leaves nothing to the next one. Where sessions have no price, the work in
-            // them is counted, and not they.
+            // A price that dates work by its start carries nothing into the next month. If sessions have no price, the work in
+            // them is counted instead of the sessions.
             let usage = work.usage();
             let by_time = version.tariff.prices.iter().any(|it| it.measure.timed() && usage.fits(it));
             if by_time || work.contact_id.is_none() {
@@ -160,8 +160,8 @@ impl WorkBalance {
         }
     }
 
-    /// Adds a piece of work that prices by time are for. Several may share it, as one for the first minute and one for the rest. What
-    /// none of them charges is free for the reasons of the one that charges most.
+    /// Adds a piece of work that has time prices. Several may apply, such as one for the first minute and one for the rest. Time
+    /// that none of them charges is free, with the reasons of the price that charges most.
     fn add_timed(&mut self, timed: &[TimeSplit]) {
         let Some(most) = timed.iter().max_by_key(|it| it.charged) else { return };
         let charged = timed.iter().map(|it| it.charged).sum::<i64>().min(most.measured);
@@ -180,7 +180,7 @@ impl WorkBalance {
     }
 }
 
-/// What a price made of the measured time of a piece of work: `measured = charged + free`.
+/// How a price splits the measured time of a piece of work: `measured = charged + free`.
 struct TimeSplit {
     measured: i64,
     charged: i64,
@@ -192,7 +192,7 @@ struct TimeSplit {
 impl TimeSplit {
     fn of(charge: &Charge) -> Self {
         let mut free = charge.free.clone();
-        // What is free each month is taken off the rounded time: at most all that was measured.
+        // The monthly allowance is deducted from the rounded time, so cap it at the measured time.
         let allowance = free.remove(&Free::Allowance).unwrap_or_default();
         let counted = charge.measured - free.values().sum::<i64>();
         let allowed = allowance.min(counted);

@@ -1,7 +1,7 @@
 //! Costs that an operator records for a company: which price passes them on, and how a repeated one is recognised.
 //!
-//! A cost is an item like any other work, and its id follows from the company and the reference. So a file that is recorded twice
-//! charges nothing twice. A cost without a reference is named after its content; the second of two equal ones in a file is another cost.
+//! A cost is an item like any other work, and its id is derived from the company and the reference, so recording a file twice
+//! charges nothing twice. A cost without a reference gets one from its content; two equal costs in one file stay two costs.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use trunkline_model::vocabulary::{CompanyId, Currency, ItemId, Millis, Money, Ti
 const REFERENCE_LEN_MAX: usize = 100;
 /// The longest description, in characters.
 const DESCRIPTION_LEN_MAX: usize = 500;
-/// Costs of tomorrow may be known today, and in another time zone.
+/// How far in the future a cost may be dated: tomorrow's costs may be known today, and in another time zone.
 const AHEAD_MAX: Millis = Millis(2 * 86_400_000);
 
 /// A cost that is to be recorded.
@@ -23,59 +23,59 @@ const AHEAD_MAX: Millis = Millis(2 * 86_400_000);
 pub struct CostEntry {
     /// The price that passes it on, by its name.
     pub price_name: String,
-    /// What tells it from others; empty when its content does.
+    /// Identifies the cost; empty if its content does.
     pub reference: String,
     /// What it was for.
     pub description: String,
     /// What was paid.
     pub amount: Money,
-    /// In billionths, what one unit of its currency was worth in that of the contract, and on which day.
+    /// The value of one unit of the cost's currency in the contract's currency, in billionths, and the date of that rate.
     pub rate: Option<(i64, String)>,
     /// The day, as 2026-11-30.
     pub day: String,
-    /// When, on that day.
+    /// The time of the cost on that day.
     pub occurred_at: Timestamp,
 }
 
 /// Why a cost is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CostError {
-    /// Nothing passes it on.
+    /// No price passes this cost on.
     #[error("{company_id} has no price `{name}` of passed_costs at that time; it has {}", listed(.known))]
     NoPrice {
         /// The company.
         company_id: CompanyId,
-        /// What was named.
+        /// The requested price name.
         name: String,
-        /// What there is.
+        /// The available price names.
         known: Vec<String>,
     },
-    /// It is charged in another currency.
+    /// The contract has another currency, and no exchange rate is given.
     #[error("this is in {paid}, and the contract in {charged}: a rate is missing")]
     NoRate {
-        /// That of the cost.
+        /// The cost's currency.
         paid: Currency,
-        /// That of the contract.
+        /// The contract's currency.
         charged: Currency,
     },
-    /// There is nothing to change.
+    /// An exchange rate is given, but the cost is already in the contract's currency.
     #[error("this is in {0}, as the contract: it needs no rate")]
     NeedlessRate(Currency),
-    /// Nothing is worth nothing.
+    /// The exchange rate is not positive.
     #[error("a rate is more than nothing")]
     Rate,
-    /// There is no cost.
+    /// The amount is zero.
     #[error("a cost of nothing is no cost")]
     Nothing,
-    /// It has not happened.
+    /// The cost is dated in the future.
     #[error("this is in the future")]
     Future,
-    /// Longer than it may be.
+    /// A text is too long.
     #[error("the {what} has more than {most} characters")]
     Long {
         /// Which text.
         what: &'static str,
-        /// How many it may have.
+        /// The limit, in characters.
         most: usize,
     },
     /// The same cost was recorded with another content.
@@ -94,7 +94,7 @@ fn listed(names: &[String]) -> String {
     if names.is_empty() { "none".to_owned() } else { names.join(", ") }
 }
 
-/// Gives a reference to each cost that has none, from its content and how many equal ones stand before it.
+/// Gives each cost without a reference one derived from its content and the number of equal costs before it.
 pub fn name_costs(costs: &mut [CostEntry]) {
     let mut equal: BTreeMap<String, u32> = BTreeMap::new();
     for cost in costs.iter_mut().filter(|it| it.reference.trim().is_empty()) {
@@ -107,7 +107,7 @@ pub fn name_costs(costs: &mut [CostEntry]) {
     }
 }
 
-/// The item of a cost.
+/// The item id of a cost.
 pub fn cost_item(company_id: &CompanyId, reference: &str) -> Option<ItemId> {
     let mut name = StateHasher::new();
     name.text(company_id.as_str()).text(reference);
@@ -115,10 +115,10 @@ pub fn cost_item(company_id: &CompanyId, reference: &str) -> Option<ItemId> {
     ItemId::from_name(&format!("c-{name}")).ok()
 }
 
-/// The facts of those costs that were not recorded before. Each cost has a reference. `recorded` gives the item with an id.
+/// The facts for the costs that are not recorded yet. Each cost must have a reference. `recorded` looks up an item by id.
 ///
 /// # Errors
-/// Why the cost at this place is refused. Then none is recorded.
+/// The index of the refused cost and the reason. No cost is recorded then.
 pub fn record_costs(
     terms: &Terms,
     recorded: impl Fn(&ItemId) -> Option<MeasuredWork>,

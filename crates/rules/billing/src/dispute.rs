@@ -1,7 +1,7 @@
 //! Disputes: a company objects to a line of an invoice, or to one contact on it, and the operator answers.
 //!
-//! A month can be disputed before its invoice. The dispute passes to the invoice when that is issued, and a credit that was granted
-//! by then is issued with it as a credit note ([`credit_granted`]). So every credit takes the same way through VAT and corrections.
+//! A month can be disputed before it is invoiced. The dispute moves to the invoice when that is issued, and a credit granted by
+//! then is issued with it as a credit note ([`credit_granted`]). VAT and corrections therefore treat all credits alike.
 
 use std::collections::BTreeMap;
 
@@ -20,9 +20,9 @@ use trunkline_model::vocabulary::{
     CompanyId, ContactId, DisputeId, EventId, Exact, InvoiceId, Money, Timestamp,
 };
 
-/// So many items are kept as evidence.
+/// The maximum number of items stored as evidence.
 const EVIDENCE_COUNT_MAX: usize = 1_000;
-/// So many disputes of one company may be open.
+/// The maximum number of open disputes per company.
 const OPEN_COUNT_MAX: usize = 1_000;
 
 /// What a company objects to.
@@ -32,11 +32,11 @@ pub struct DisputeClaim {
     pub target: DisputeTarget,
     /// The line.
     pub line_id: String,
-    /// One contact on it; the whole line without.
+    /// One contact on the line; `None` for the whole line.
     pub contact_id: Option<ContactId>,
     /// Why, in the company's words.
     pub claim: String,
-    /// What it wants back, before VAT, in micro-units; zero for all of it.
+    /// The claimed amount, before VAT, in micro-units; zero claims the full amount.
     pub claimed_micros: i64,
 }
 
@@ -59,49 +59,49 @@ impl DisputeTarget {
     }
 }
 
-/// Where a dispute stands.
+/// The state of a dispute.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DisputeState {
     /// The operator has to answer.
     Open,
-    /// All that was claimed is given back.
+    /// The full claim is credited.
     Accepted,
-    /// A part of it is.
+    /// Part of the claim is credited.
     PartlyAccepted,
     /// Nothing is.
     Refused,
-    /// The company took it back.
+    /// The company withdrew the dispute.
     Withdrawn,
 }
 
-/// An objection, with the evidence as it stood and what came of it.
+/// A dispute, with a snapshot of its evidence and its outcome.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Dispute {
     /// Its id.
     pub dispute_id: DisputeId,
     /// The company.
     pub company_id: CompanyId,
-    /// To what; `claimed_micros` is the amount in any case.
+    /// The claim; here `claimed_micros` is always the actual amount.
     pub objection: DisputeClaim,
-    /// In what it is claimed.
+    /// The claimed amount with its currency.
     pub claimed: Money,
-    /// The first of the items that it is about.
+    /// The first of the disputed items.
     pub evidence: Vec<RatedItem>,
-    /// How many items it is about.
+    /// The number of disputed items.
     pub evidence_count: u64,
     /// When it was opened.
     pub opened_at: Timestamp,
-    /// The fact that it was.
+    /// The fact that opened the dispute.
     pub opened_by: EventId,
     /// Where it stands.
     pub state: DisputeState,
     /// When it was answered or withdrawn.
     pub closed_at: Option<Timestamp>,
-    /// The operator's words; empty until then.
+    /// The operator's answer; empty until given.
     pub answer: String,
-    /// What was given back, before VAT, in micro-units.
+    /// The credited amount, before VAT, in micro-units.
     pub credited_micros: i64,
-    /// By which credit note.
+    /// The credit note for that amount.
     pub credit_note_id: Option<InvoiceId>,
 }
 
@@ -212,7 +212,7 @@ impl Disputes {
         self.disputes.get_mut(dispute_id).filter(|it| it.state == DisputeState::Open)
     }
 
-    /// A dispute of a company. That of another company is not found.
+    /// A company's dispute; `None` if it belongs to another company.
     pub fn get(&self, company_id: &CompanyId, dispute_id: &DisputeId) -> Option<&Dispute> {
         self.disputes.get(dispute_id).filter(|it| it.company_id == *company_id)
     }
@@ -224,7 +224,7 @@ impl Disputes {
     }
 }
 
-/// The items behind a line of an invoice, or those of one contact, as they stand now; by time, then id.
+/// The current items of an invoice line, or those of one contact; by time, then id.
 ///
 /// # Errors
 /// When the month cannot be added up.
@@ -297,10 +297,10 @@ fn exact(text: &str) -> Option<Exact> {
     Exact::new(numerator.parse().ok()?, denominator.parse().ok()?)
 }
 
-/// Opens a dispute; finds the same one when it is open or has an answer. `evidence` is what [`evidence`] found.
+/// Opens a dispute, or returns the same dispute if it is already open or answered. `evidence` is the result of [`evidence`].
 ///
 /// # Errors
-/// When there is no such invoice, line or contact, or more is claimed than there is.
+/// When there is no such invoice, line or contact, or the claim exceeds what can be credited.
 pub fn object(
     documents: &Documents,
     disputes: &Disputes,
@@ -349,7 +349,7 @@ fn unknown_line(objection: &DisputeClaim) -> Refused {
     Refused::UnknownLine(objection.line_id.chars().take(80).collect())
 }
 
-/// `left` is what has not been given back of the disputed line.
+/// `left` is the uncredited amount of the disputed line.
 fn open_dispute(
     disputes: &Disputes,
     company_id: &CompanyId,
@@ -420,7 +420,7 @@ fn open_dispute(
     Ok(Decision::Decided(dispute_id.clone(), vec![opened]))
 }
 
-/// The most that can be given back: what is left of the line, and of that no more than the contact costs.
+/// The maximum credit: the uncredited amount of the line, capped at the contact's charges.
 fn most(left: Money, contact_id: Option<&ContactId>, evidence: &[RatedItem]) -> Result<i64, Refused> {
     let (left, smallest) = (left.micros.max(0), left.currency.smallest_micros());
     if contact_id.is_none() {
@@ -435,10 +435,11 @@ fn most(left: Money, contact_id: Option<&ContactId>, evidence: &[RatedItem]) -> 
     Ok(cost.ok_or(Refused::OutOfRange)?.min(left))
 }
 
-/// Answers a dispute: gives `credited_micros` back before VAT, or nothing. The credit note waits for the invoice, if there is none yet.
+/// Answers a dispute with a credit of `credited_micros` before VAT, or with none. If there is no invoice yet, the credit note is
+/// issued with it.
 ///
 /// # Errors
-/// When there is no such dispute, it has another answer, or more would be given back than was claimed.
+/// When there is no such dispute, it already has a different answer, or the credit exceeds the claim.
 #[allow(
     clippy::too_many_arguments,
     reason = "the two folds, the request, and the id and time that come from outside"
@@ -497,8 +498,8 @@ pub fn answer(
 
 /// Appends to the facts of a new invoice one credit note for each credit that was granted on its month.
 ///
-/// A volume band or a cap may have made the disputed line smaller since. The rest of the credit then comes off the month's other
-/// lines. No more is given back than the month costs.
+/// A volume band or a cap may have reduced the disputed line since. The rest of the credit then comes off the month's other
+/// lines. Credits never exceed the month's charges.
 ///
 /// # Errors
 /// When a sum is out of range.
@@ -543,7 +544,7 @@ pub fn credit_granted(
     Ok(())
 }
 
-/// Takes a dispute back.
+/// Withdraws a dispute.
 ///
 /// # Errors
 /// When there is no such dispute, or it has an answer.

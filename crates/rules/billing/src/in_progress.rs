@@ -1,4 +1,4 @@
-//! Work that goes on: a running invoice counts it until now. It becomes a final item when it ends.
+//! Work in progress: a running invoice counts it up to now. It becomes a final item when it ends.
 
 use crate::ledger::Ledger;
 use crate::rating::rate;
@@ -6,8 +6,8 @@ use crate::terms::Terms;
 use crate::work::Engagements;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 
-/// The sessions that go on and that a company pays for, priced as if they ended now. Their items have the ids that they will keep unless
-/// they are cut later, as by the end of the month.
+/// The open sessions that a company pays for, priced as if they ended now. Their items already have their final ids, unless they
+/// are split later, such as at the end of the month.
 pub fn going_on<'a>(
     terms: &Terms,
     engagements: impl IntoIterator<Item = &'a Engagements>,

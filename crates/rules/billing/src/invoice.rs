@@ -18,7 +18,7 @@ use trunkline_model::facts::{Contract, InvoiceLine, InvoiceLineKind, LineDetails
 use trunkline_model::kernel::{StateHash, StateHasher};
 use trunkline_model::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Money, Timestamp};
 
-/// An invoice as it stands.
+/// An invoice in its current state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invoice {
     /// The company.
@@ -27,7 +27,7 @@ pub struct Invoice {
     pub company_name: String,
     /// For which month.
     pub month: Month,
-    /// In what; `None` when there is neither an item nor a contract.
+    /// `None` when there is neither an item nor a contract.
     pub currency: Option<Currency>,
     /// By contract, version and unit; a minimum after the lines of its contract.
     pub lines: Vec<InvoiceLine>,
@@ -35,7 +35,7 @@ pub struct Invoice {
     pub total_micros: i64,
     /// The digest of the items.
     pub items_hash: StateHash,
-    /// Terms of service on which a credit or bonus depends, and of which nothing is published yet.
+    /// SLA terms that a credit or bonus depends on and that have no published figures yet.
     pub awaited: Vec<String>,
 }
 
@@ -51,7 +51,7 @@ pub enum InvoiceError {
     /// Contracts of one company are in two currencies.
     #[error("the month has items in {0} and {1}")]
     MixedCurrencies(Currency, Currency),
-    /// A sum left the range of 64-bit micro-units.
+    /// A sum overflowed 64-bit micro-units.
     #[error("the sum is out of range")]
     OutOfRange,
     /// A tariff cannot be applied.
@@ -61,9 +61,9 @@ pub enum InvoiceError {
 
 /// The invoice of a company for a month, as far as its work is known.
 ///
-/// The versions of a contract share its monthly minimum by their days. It is due in full also when the contract ended in the
-/// month, and counts the lines of all versions of that contract. Signed-in time is an item once the session ended;
-/// the line says so. [`invoice_of`] also counts what goes on.
+/// The versions of a contract share its monthly minimum by their days. The minimum is due in full even if the contract ended in
+/// the month, and counts the lines of all its versions. Signed-in time becomes an item when the session ends; the line says so.
+/// [`invoice_of`] also counts work in progress.
 ///
 /// # Errors
 /// When the company or its zone is unknown, or the items do not add up to one amount in one currency.
@@ -76,7 +76,7 @@ pub fn invoice(
     invoice_of(terms, &[ledger], company_id, month)
 }
 
-/// The [`invoice`] of several books: the ledger, and behind it the work that goes on (see [`going_on`](crate::going_on())).
+/// The [`invoice`] over several books: the ledger first, then the work in progress (see [`going_on`](crate::going_on())).
 ///
 /// # Errors
 /// As [`invoice`].
@@ -90,7 +90,7 @@ pub fn invoice_of(
     whole_invoice(terms, books, &charged, company_id, month)
 }
 
-/// The same, when what tariffs charge for the month is known.
+/// [`invoice_of`] with the month's tariff charges already computed.
 pub(super) fn whole_invoice(
     terms: &Terms,
     books: &[&Ledger],
@@ -131,7 +131,7 @@ pub fn measured_items<'a>(
     measured_items_of(terms, &[ledger], company_id, month)
 }
 
-/// The [`measured_items`] of several books, as of [`invoice_of`].
+/// The [`measured_items`] over several books, as in [`invoice_of`].
 ///
 /// # Errors
 /// As [`invoice`].
@@ -254,7 +254,7 @@ fn usage_line(terms: &Terms, group: &[&Item]) -> Result<InvoiceLine, InvoiceErro
     })
 }
 
-/// What the line of an item is for, when the work of so many of its items goes on.
+/// The description of an item's line, of which `going_on` items are still in progress.
 fn description(item: &Item, contract: Option<&Contract>, going_on: usize) -> String {
     let what = match (item.unit, going_on) {
         (UsageUnit::TalkTime, _) => "talk time".to_owned(),
@@ -272,7 +272,7 @@ fn description(item: &Item, contract: Option<&Contract>, going_on: usize) -> Str
 }
 
 /// The top-up of a contract that has one price throughout the month; `contract` is its last version. In a month with a tariff,
-/// that charges the top-up.
+/// the tariff charges the top-up.
 fn minimum_line(
     terms: &Terms,
     contract: &Contract,
@@ -299,7 +299,7 @@ fn minimum_line(
     }))
 }
 
-/// The month that holds `now` in the operator's zone.
+/// The month that contains `now` in the operator's zone.
 ///
 /// # Errors
 /// When the zone is unknown.

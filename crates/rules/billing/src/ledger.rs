@@ -33,12 +33,12 @@ pub struct Item {
 }
 
 impl Item {
-    /// What it costs, exactly; nothing when its price is not a price (a span of zero).
+    /// The exact amount; zero when the price is invalid (a span of zero).
     pub fn amount(&self) -> Exact {
         amount(self.price, self.price_per_ms, self.billed_ms).unwrap_or(Exact::ZERO)
     }
 
-    /// Whether the work goes on: there is no fact yet that ends it.
+    /// Whether the work is in progress: no fact has ended it yet.
     pub fn goes_on(&self) -> bool {
         self.causes.len() == 1
     }
@@ -56,7 +56,7 @@ pub struct UnratedItem {
     pub company_id: CompanyId,
     /// Why.
     pub reason: String,
-    /// The facts that do not fit.
+    /// The contradictory facts.
     pub causes: Vec<EventId>,
 }
 
@@ -72,8 +72,8 @@ pub struct Released {
     pub causes: Vec<EventId>,
 }
 
-/// The fold of the billing log. An item's id is taken once, by the first fact that prices or measures it. Work that could not be
-/// priced has one until the operator releases it.
+/// The fold of the billing log. The first fact that prices or measures an item's id wins. Work that could not be priced holds
+/// its id until the operator releases it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Ledger {
     items: BTreeMap<ItemId, Item>,
@@ -82,10 +82,10 @@ pub struct Ledger {
     by_company: BTreeMap<CompanyId, BTreeSet<(Timestamp, ItemId)>>,
     measured: BTreeMap<ItemId, MeasuredWork>,
     measured_by_company: BTreeMap<CompanyId, BTreeSet<(Timestamp, ItemId)>>,
-    /// When the work ended that could not be priced.
+    /// The end time of each unrated item.
     unrated_at: BTreeMap<ItemId, Timestamp>,
     released: BTreeMap<ItemId, Released>,
-    /// Of the reports log, for credits and bonuses. No part of the digest.
+    /// Results from the reports log, for credits and bonuses. Not part of the digest.
     reached: TermResults,
 }
 
@@ -109,7 +109,7 @@ impl Projection for Ledger {
     }
 }
 
-/// The digest of a ledger from that of its entries and the last place in each stream.
+/// The digest of a ledger, from its entries' digest and the last sequence of each stream.
 pub fn state_hash_of(entries: &SetHash, sequences: &BTreeMap<String, u64>) -> StateHash {
     let mut hasher = StateHasher::new();
     hasher.text("ledger").debug(entries).debug(sequences);
@@ -117,7 +117,7 @@ pub fn state_hash_of(entries: &SetHash, sequences: &BTreeMap<String, u64>) -> St
 }
 
 impl Ledger {
-    /// Takes an item in, unless its id is taken.
+    /// Adds an item, unless its id is already used.
     pub(super) fn take(&mut self, fact: &BillingFact) {
         match fact {
             BillingFact::UsageRated {
@@ -205,7 +205,7 @@ impl Ledger {
         }
     }
 
-    /// Takes into account what reporting published.
+    /// Applies a fact that reporting published.
     pub fn learn(&mut self, fact: &ReportFact) {
         self.reached.fold(fact);
     }
@@ -214,7 +214,7 @@ impl Ledger {
         &self.reached
     }
 
-    /// The last fact of a stream is at least this one.
+    /// Raises a stream's last sequence to at least `sequence`.
     pub fn reach(&mut self, stream: &str, sequence: u64) {
         let last = self.sequences.entry(stream.to_owned()).or_default();
         *last = sequence.max(*last);
@@ -239,7 +239,7 @@ impl Ledger {
         self.measured.get(item_id)
     }
 
-    /// The work of a company that tariffs price and that goes on between `from` and `to` (exclusive), by its end, then id.
+    /// A company's tariff-priced work that overlaps `from` to `to` (exclusive), by its end, then id.
     pub fn measured_in(
         &self,
         company_id: &CompanyId,
@@ -283,7 +283,7 @@ impl Ledger {
         self.items.values()
     }
 
-    /// Why work of a company could not be priced that ended in `from..to`.
+    /// A company's unrated work that ended in `from..to`, with the reasons.
     pub(super) fn unrated_of(
         &self,
         company_id: &CompanyId,
@@ -326,15 +326,14 @@ impl Ledger {
         state_hash_of(&self.entries_hash(), &self.sequences)
     }
 
-    /// The digest of all entries. That of two ledgers without a common entry is the sum of theirs, so a ledger on disk keeps one as it
-    /// grows.
+    /// The digest of all entries. The digests of disjoint ledgers add up, so a ledger on disk can update its own incrementally.
     pub fn entries_hash(&self) -> SetHash {
         let mut all = SetHash::default();
         self.entries().for_each(|it| all.add(&it.hash()));
         all
     }
 
-    /// Everything that is in it.
+    /// All entries.
     pub fn entries(&self) -> impl Iterator<Item = Entry<'_>> {
         let priced = self.items.iter().map(|(item_id, it)| Entry {
             kind: EntryKind::Priced,
@@ -388,7 +387,7 @@ pub enum EntryKind {
     Released,
 }
 
-/// An entry of a ledger: what a ledger on disk has to know to find it again.
+/// A ledger entry, with the keys by which a ledger on disk indexes it.
 pub struct Entry<'a> {
     /// The kind.
     pub kind: EntryKind,

@@ -1,7 +1,7 @@
-//! What a company brings and what its agents cost, hour by hour. For the operator alone.
+//! A company's revenue and agent cost, hour by hour. Visible only to the operator.
 //!
-//! An agent's hour is shared by the companies for which it worked in it, in proportion to that work: so waiting and pauses are paid by
-//! those whose contacts were waited for. An hour without any work belongs to the company in whose team the agent is, and else to none.
+//! The cost of an agent's hour is split among the companies served in it, in proportion to the work, so they also bear its idle
+//! time and pauses. An hour without work is assigned to the company whose team the agent is in, if any.
 
 use std::collections::BTreeMap;
 
@@ -23,9 +23,9 @@ pub struct AgentTime {
     pub from: Timestamp,
     /// The agent.
     pub agent_id: AgentId,
-    /// For whom it worked; `None` when it waited or paused.
+    /// The company served; `None` when the agent was idle or paused.
     pub company_id: Option<CompanyId>,
-    /// Whether it paused.
+    /// Whether the agent was paused.
     pub paused: bool,
     /// How long.
     pub ms: Millis,
@@ -34,7 +34,7 @@ pub struct AgentTime {
 /// An hour of a company.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct MarginHour {
-    /// What its work is charged, in micro-units.
+    /// The charges for its work, in micro-units.
     pub revenue_micros: i64,
     /// What its agents cost.
     pub cost_micros: i64,
@@ -45,11 +45,11 @@ pub struct MarginHour {
 /// A month of a company.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Margin {
-    /// In what; `None` when there is neither a charge nor a cost.
+    /// `None` when there is neither a charge nor a cost.
     pub currency: Option<Currency>,
-    /// By their beginning; hours without anything are left out.
+    /// By start time; empty hours are omitted.
     pub hours: BTreeMap<Timestamp, MarginHour>,
-    /// What belongs to no hour: fees, the rest up to a minimum, credits, costs that are passed on, what rounding changed.
+    /// Amounts that belong to no hour: fees, the top-up to a minimum, credits, passed-on costs and rounding differences.
     pub monthly_micros: i64,
     /// What the month is charged.
     pub revenue_micros: i64,
@@ -62,15 +62,15 @@ pub struct Margin {
 /// Why there is no margin.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum MarginError {
-    /// Nothing says what agents cost.
+    /// No pay rule is defined.
     #[error("the operator's document does not say what agents are paid: see `operator.pay`")]
     NoPay,
-    /// They cannot be compared.
+    /// Pay and charges are in different currencies.
     #[error("agents are paid in {pay}, and the company is charged in {charged}")]
     Currencies {
-        /// That of the rules.
+        /// The currency of the pay rules.
         pay: Currency,
-        /// That of the contract.
+        /// The contract's currency.
         charged: Currency,
     },
     /// The month cannot be added up.
@@ -84,7 +84,7 @@ pub enum MarginError {
 /// The margin of a company for a month. `books` are those of its invoice, and `time` is that of all agents in the month.
 ///
 /// # Errors
-/// When nothing says what agents are paid, or the month cannot be added up.
+/// When no pay rule is defined, or the month cannot be added up.
 pub fn margin(
     terms: &Terms,
     books: &[&Ledger],
@@ -104,7 +104,7 @@ pub fn margin(
     let mut hours: BTreeMap<Timestamp, MarginHour> = BTreeMap::new();
     let charged = invoice_of(terms, books, company_id, month)?;
     for (from, to, amount) in charges(terms, books, company_id, month, bounds)? {
-        // What goes over several hours belongs to each for its part.
+        // Work that spans several hours is split among them proportionally.
         let length = to.since(from).0.max(1);
         let mut begin = from;
         loop {
@@ -152,7 +152,7 @@ fn charges(
     Ok(priced.chain(measured.map(|it| within(it.work.began_at, it.work.ended_at, it.amount))).collect())
 }
 
-/// Adds what the agents cost this company. Gives what they cost no company, and in which currency they are paid.
+/// Adds this company's agent costs. Returns the cost assigned to no company, and the currency of pay.
 fn costs(
     terms: &Terms,
     company_id: &CompanyId,

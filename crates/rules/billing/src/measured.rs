@@ -36,11 +36,11 @@ pub struct MeasuredWork {
     pub ended_at: Timestamp,
     pub causes: Vec<EventId>,
     pub channel: Channel,
-    /// Only of a cost.
+    /// Set only for a cost.
     pub cost: Option<Box<PassedCost>>,
 }
 
-/// Digests are made of this text, also those that issued invoices have. So what came later stands in it only where there is some.
+/// Digests, including those on issued invoices, hash this text. Fields added later therefore appear only when set.
 impl fmt::Debug for MeasuredWork {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut text = f.debug_struct("MeasuredWork");
@@ -66,7 +66,7 @@ impl fmt::Debug for MeasuredWork {
 }
 
 impl MeasuredWork {
-    /// What a fact tells of it; `None` of any other fact.
+    /// The work that a fact records; `None` for other facts.
     pub fn of(fact: &BillingFact) -> Option<Self> {
         match fact.clone() {
             BillingFact::WorkMeasured {
@@ -116,7 +116,7 @@ impl MeasuredWork {
         }
     }
 
-    /// Whether a phone rang on behind the agent's answer: the customer was not reached.
+    /// Whether a phone still rang after the agent's answer: the customer was not reached.
     pub(super) fn only_rang(&self) -> bool {
         self.spans.iter().any(|it| it.activity == Activity::Ring && it.to > self.began_at)
     }
@@ -160,7 +160,7 @@ pub struct MeasuredItem<'a> {
     pub billed_ms: Millis,
     /// The exact amount.
     pub amount: Exact,
-    /// What a time price made of the work. The items of one price and piece of work share it.
+    /// How a time price billed the work. The items of one price and piece of work share it.
     pub breakdown: Option<Arc<Breakdown>>,
 }
 
@@ -180,7 +180,7 @@ pub(super) struct Charged<'a> {
     pub bill: Bill,
     /// The part of the month in which it was in force.
     pub period: (Timestamp, Timestamp),
-    /// What decided about credits and bonuses; nothing when the next version has the same credits, and carries them.
+    /// The SLA results that determine credits and bonuses; empty when the next version has the same credits and carries them.
     pub service: Service,
 }
 
@@ -221,7 +221,7 @@ impl Charged<'_> {
         lines.chain(awaited)
     }
 
-    /// A line of no amount for each measured term. It gives the latest figure to a correction that takes a credit or bonus back.
+    /// A zero line for each measured term. It supplies the latest figure to a correction that reverses a credit or bonus.
     pub fn measured_term_lines(&self) -> Vec<InvoiceLine> {
         let mut lines = Vec::new();
         for result in &self.service.kept {
@@ -303,7 +303,7 @@ impl Charged<'_> {
     fn item<'a>(&self, price: &Price, work: &'a MeasuredWork, portion: &Portion) -> MeasuredItem<'a> {
         let cost = work.cost.as_ref().filter(|_| price.measure == Measure::Passed);
         let (part, amount) = match cost {
-            // All costs of a name are on one line, whenever they were.
+            // All costs with one name share a line, whatever their dates.
             Some(cost) => {
                 let charged = |it: Exact| it.part(i64::from(price.passed_basis_points), WHOLE);
                 (String::new(), cost.value().and_then(charged))
@@ -333,7 +333,7 @@ fn kind_of(kind: LineKind) -> InvoiceLineKind {
     }
 }
 
-/// What tells apart the lines of one price.
+/// The suffix that distinguishes the lines of one price.
 fn part_of(band: usize, factor: i64) -> String {
     let band = if band == 0 { String::new() } else { format!("/{}", band + 1) };
     let factor = if factor == WHOLE { String::new() } else { format!("/{}", percent(factor)) };

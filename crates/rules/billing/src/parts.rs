@@ -55,7 +55,7 @@ pub(super) fn parts<'a>(terms: &'a Terms, work: &'a Work) -> Vec<Part<'a>> {
     cut(terms, work).0
 }
 
-/// What [`parts`] leaves out, month by month.
+/// The unpriced time that [`parts`] omits, month by month.
 pub(super) fn gaps<'a>(terms: &'a Terms, work: &'a Work) -> Vec<Gap<'a>> {
     cut(terms, work).1
 }
@@ -109,7 +109,7 @@ fn cut<'a>(terms: &'a Terms, work: &'a Work) -> (Vec<Part<'a>>, Vec<Gap<'a>>) {
     (priced.collect(), gaps)
 }
 
-/// Whether a part goes on with this price in this month.
+/// Whether a part continues with this price in this month.
 fn same(before: &Cut<'_>, price: Option<(&CompanyId, &Contract)>, month: Option<Month>) -> bool {
     match (before.price, price) {
         (None, None) => true,
@@ -123,7 +123,7 @@ fn same(before: &Cut<'_>, price: Option<(&CompanyId, &Contract)>, month: Option<
     }
 }
 
-/// The item of a part of the work that has this item as a whole. `None` when the name leaves no room for the offset.
+/// The item id of a part, derived from the id of the whole work. `None` when the name leaves no room for the offset.
 fn part_id(whole: &ItemId, offset: Millis) -> Option<ItemId> {
     let (kind, name) = whole.as_str().split_once('_')?.1.split_once('-')?;
     ItemId::from_name(&format!("{kind}{}-{name}", offset.0)).ok()

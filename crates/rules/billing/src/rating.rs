@@ -9,9 +9,9 @@ use trunkline_model::vocabulary::{Exact, Millis, Money};
 
 /// Prices a piece of work: one fact for each part that has its own price, payer or month (see `parts.rs`).
 ///
-/// There is none when nothing prices it: no contract of the company is for this unit then, or the agent of a session was in no
-/// company's team. Work that contradicts itself has no price, and says why: `UsageUnrated`. Under a tariff the price depends on
-/// the month, so the work is measured alone: `WorkMeasured`.
+/// Returns no fact when nothing prices the work: no contract of the company covers this unit at that time, or a session's agent
+/// was in no company's team. Contradictory work yields `UsageUnrated` with the reason. Under a tariff the price depends on the
+/// month, so the work is only measured: `WorkMeasured`.
 ///
 /// Time is rounded once for all parts that one contract prices; what rounding adds belongs to the last of them.
 pub fn rate(terms: &Terms, work: &Work) -> Vec<BillingFact> {
@@ -67,8 +67,8 @@ fn rated(work: &Work, unit: UsageUnit, part: &Part<'_>, billed_ms: Millis) -> Bi
     }
 }
 
-/// The part as a tariff needs it. A conversation is a part of the agent's work, which tells more: only that is measured. A caller's
-/// time without an agent is measured if a price counts it.
+/// The part as a tariff needs it. A conversation is contained in the agent's work, which has more detail, so only the latter is
+/// measured. A caller's time without an agent is measured if a price counts it.
 fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
     let prices = part.contract.tariff.iter().flat_map(|it| &it.prices);
     let mut counted = prices.flat_map(|it| &it.activities);
@@ -102,8 +102,8 @@ fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
     })
 }
 
-/// What `billed_ms` cost at `price` per `price_per_ms`, exactly. `None` when the span is not positive or the product
-/// leaves 128 bits.
+/// The exact cost of `billed_ms` at `price` per `price_per_ms`. `None` when the span is not positive or the product overflows
+/// 128 bits.
 pub fn amount(price: Money, price_per_ms: Millis, billed_ms: Millis) -> Option<Exact> {
     let product = i128::from(price.micros).checked_mul(i128::from(billed_ms.0))?;
     Exact::new(product, i128::from(price_per_ms.0))

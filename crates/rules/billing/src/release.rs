@@ -1,8 +1,8 @@
 //! Releases suspended work, once the operator knows what it was.
 //!
-//! When facts contradict each other, no time follows from them. The operator says from when to when the work went on, and it is priced
-//! as if the facts had said so. Its item has the id that it would always have had, so nothing is charged twice. Work of a company
-//! without a contract needs no release: the first contract that counts from then prices it. Both can be made free instead.
+//! Contradictory facts give no duration. The operator then states the work's start and end, and it is priced as if the facts had
+//! given them. Its item keeps its usual id, so nothing is charged twice. Work for a company without a contract needs no release:
+//! the first contract that covers its time prices it. Both kinds can be made free instead.
 
 use crate::rating::rate;
 use crate::terms::Terms;
@@ -12,13 +12,13 @@ use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 
 /// The longest reason, in characters.
 const REASON_LEN_MAX: usize = 2_000;
-/// Work may have begun so long before the fact that ended it, and have taken so long, at most.
+/// The limit on released work's duration, and on how long before its last fact it may start.
 const BEFORE_MAX: Millis = Millis::from_secs(31 * 86_400);
 
 /// What the operator decides about a suspended piece of work.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Release {
-    /// From when to when (exclusive) it went on; `None` makes it free.
+    /// The work's start and end (exclusive); `None` makes it free.
     pub worked: Option<(Timestamp, Timestamp)>,
     /// Why, in words.
     pub reason: String,
@@ -30,21 +30,21 @@ pub enum ReleaseRejection {
     /// There is no such suspended work.
     #[error("no suspended work of the company has this item")]
     Unknown,
-    /// It has a time, and waits for a price.
+    /// The work has a duration and only lacks a contract.
     #[error(
         "the work waits for a contract: the first one that counts from then prices it. It can be made free"
     )]
     AwaitsContract,
-    /// No price is for it.
+    /// No price covers the work.
     #[error("no price of the contract is for this work; it can be made free")]
     NoPrice,
-    /// It did not end after it began.
+    /// The end is not after the start, is in the future, or the duration is too long.
     #[error("the work must end after it began, within 31 days, and before now")]
     Times,
-    /// It cannot have been this work.
+    /// The stated start does not fit the time of the work's last fact.
     #[error("the work ended at {ended_at}: it cannot have begun at {began_at}")]
     Elsewhen {
-        /// As the operator says.
+        /// The start that the operator stated.
         began_at: Timestamp,
         /// When its last fact happened.
         ended_at: Timestamp,
@@ -97,7 +97,7 @@ pub fn release(
     Ok(std::iter::once(released(true, to.since(from), to)).chain(rated).collect())
 }
 
-/// The work as the operator says that it was.
+/// The work with the times that the operator stated.
 fn stated(work: &Work, from: Timestamp, to: Timestamp) -> Work {
     let activity = if work.unit == Some(UsageUnit::SignedInTime) { Activity::Idle } else { Activity::Talk };
     Work {

@@ -1,4 +1,4 @@
-//! The serial form of open work and of suspended work, so that billing begins where it stopped.
+//! The serialised form of open and suspended work, so that billing resumes where it stopped.
 
 use crate::tariff::month::Month;
 use crate::unpriced::UnpricedPart;

@@ -23,7 +23,7 @@ pub(super) const SEGMENT_MARGIN: Millis = Millis::from_secs(7 * 86_400);
 /// When a caller hangs up on a conference, media releases its agents one after the other, within this time.
 const RELEASE_SKEW_MAX: Millis = Millis(500);
 
-/// A lost node's contacts end at its last lease renewal. The node may have worked on for so long.
+/// A lost node's contacts end at its last lease renewal. The node may have kept working for up to this long.
 const RENEWAL_GAP_MAX: Millis = Millis::from_secs(2);
 
 /// A period with [`SEGMENT_MARGIN`] on both sides.
@@ -62,8 +62,8 @@ pub(super) fn usage_by_contact(
     all
 }
 
-/// The entry as it was for the customer. An agent whose node was lost while the contact still waited has heard ringing, not
-/// talked.
+/// The entry from the customer's side. If the node was lost while the contact still waited, the agent's time counts as ringing,
+/// not talk.
 fn as_connected<'a>(work: &'a MeasuredWork, lost_waits: &[&MeasuredWork]) -> Cow<'a, MeasuredWork> {
     let began_in =
         |wait: &&MeasuredWork| (wait.began_at..=wait.ended_at + RENEWAL_GAP_MAX).contains(&work.began_at);

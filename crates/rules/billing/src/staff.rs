@@ -1,4 +1,4 @@
-//! What billing knows of the agents: their names, as far as clients may read them, and what they are paid.
+//! Billing's view of the agents: their names, as far as clients may see them, and their pay.
 
 use std::collections::BTreeMap;
 
@@ -7,16 +7,16 @@ use crate::tariff::surcharge::{Surcharges, WHOLE};
 use trunkline_model::facts::{Calendar, DirectoryFact, PaidTime, PayRule, Tariff};
 use trunkline_model::vocabulary::{AgentId, CalendarId, Exact, Millis, Timestamp};
 
-/// The fold of what the operator's document says of them. The first rules that were defined count for the time before, too.
+/// The fold of the agents' definitions in the operator's document. The first pay rules also apply retroactively.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Staff {
-    /// Of each revision that defined the operator: its rules, and whether clients read no names.
+    /// For each revision that defined the operator: its pay rules, and whether agent names are hidden from clients.
     operator: BTreeMap<Timestamp, (Vec<PayRule>, bool)>,
-    /// Of each revision that defined it: an agent's name, and the name of its rule.
+    /// For each revision that defined the agent: its name and the name of its pay rule.
     agents: BTreeMap<AgentId, BTreeMap<Timestamp, (String, String)>>,
 }
 
-/// What counts at an instant of what was defined at others; the first definition counts also before.
+/// The definition in force at `at`; the first one also applies to earlier times.
 fn standing<T>(defined: &BTreeMap<Timestamp, T>, at: Timestamp) -> Option<&T> {
     let before = defined.range(..=at).next_back();
     before.or_else(|| defined.first_key_value()).map(|(_, it)| it)
@@ -36,7 +36,7 @@ impl Staff {
         }
     }
 
-    /// Forgets what was planned for an instant.
+    /// Removes the definitions scheduled for an instant.
     pub(super) fn withdraw(&mut self, at: Timestamp) {
         self.operator.remove(&at);
         self.agents.retain(|_, defined| {
@@ -45,12 +45,12 @@ impl Staff {
         });
     }
 
-    /// Whether clients read no names of agents at `at`, nor anything else that tells one from another.
+    /// Whether agents' names, and anything else that identifies them, are hidden from clients at `at`.
     pub fn hidden(&self, at: Timestamp) -> bool {
         standing(&self.operator, at).is_some_and(|(_, unnamed)| *unnamed)
     }
 
-    /// The name of an agent at `at`; `None` of one that was never defined, as those of imported calls.
+    /// The name of an agent at `at`; `None` if it was never defined, as with agents of imported calls.
     pub fn name(&self, agent_id: &AgentId, at: Timestamp) -> Option<&str> {
         Some(&standing(self.agents.get(agent_id)?, at)?.0)
     }
@@ -83,7 +83,7 @@ impl<'a> Pay<'a> {
         Self { zone, calendars, surcharges: BTreeMap::new() }
     }
 
-    /// What so much time that begins at `at` costs, in micro-units; nothing for a pause that is not paid.
+    /// The cost of a duration that starts at `at`, in micro-units; zero for an unpaid pause.
     ///
     /// # Errors
     /// When a surcharge cannot be applied.

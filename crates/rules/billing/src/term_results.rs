@@ -1,4 +1,4 @@
-//! How well agreed terms were kept in a month: what reporting published of them, against what was agreed.
+//! A month's SLA results: the figures that reporting published, against the agreed targets.
 
 use std::collections::BTreeMap;
 
@@ -8,24 +8,24 @@ use crate::terms::Terms;
 use trunkline_model::facts::{FiguresPublished, ReportFact, Tariff};
 use trunkline_model::vocabulary::CompanyId;
 
-/// The fold of the reports log: of each month of a company the last revision, and in it the figure of each term.
+/// The fold of the reports log: the figure of each term in the last revision of each company's month.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct TermResults(BTreeMap<CompanyId, BTreeMap<String, (u32, Figures)>>);
 
-/// Above and below the line, by term.
+/// Numerator and denominator, by term.
 type Figures = BTreeMap<String, (u64, u64)>;
 
-/// The terms that decide about the credits and bonuses of a month.
+/// The terms that determine a month's credits and bonuses.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Service {
-    /// Those that were measured.
+    /// The terms that were measured.
     pub kept: Vec<TermResult>,
-    /// Those of which reporting published nothing so far.
+    /// The terms for which reporting has published nothing yet.
     pub awaited: Vec<String>,
 }
 
 impl TermResults {
-    /// Takes a publication into account. Days have no figures of terms.
+    /// Applies a publication. Daily publications have no figures for terms.
     pub fn fold(&mut self, fact: &ReportFact) {
         let ReportFact::FiguresPublished(FiguresPublished { company_id, period, revision, figures, .. }) =
             fact;
@@ -40,8 +40,8 @@ impl TermResults {
         }
     }
 
-    /// How the terms were kept in a month for which a tariff has credits and bonuses. A term counts that was agreed on when the month
-    /// ended; one without any contact is neither kept nor missed.
+    /// A month's results for the terms on which a tariff has credits and bonuses. A term counts if it was in force when the
+    /// month ended; one without any contact is neither kept nor missed.
     pub fn service(&self, terms: &Terms, company_id: &CompanyId, tariff: &Tariff, month: Month) -> Service {
         let mut service = Service::default();
         let Some((_, end)) = month.bounds(terms.time_zone()) else { return service };

@@ -22,17 +22,17 @@ use trunkline_model::vocabulary::{
 /// difference becomes a correction.
 pub(super) const RULES: &str = "rules/2";
 
-/// Later than anything.
+/// A time later than any other.
 const FOR_EVER: Timestamp = Timestamp(i64::MAX);
 
 /// A definition with its two dates; `None` when it was retired.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Dated<T> {
-    /// From when the revision counts that said so.
+    /// When the revision that defined it takes effect.
     revision_at: Timestamp,
-    /// When the directory log got it.
+    /// When it was recorded in the directory log.
     known_at: Timestamp,
-    /// From when it counts.
+    /// When it takes effect.
     effective_at: Timestamp,
     value: Option<T>,
 }
@@ -47,7 +47,7 @@ fn standing(versions: &[Dated<Contract>], at: Timestamp, known_by: Timestamp) ->
     })
 }
 
-/// Puts a definition behind those of revisions that count earlier. One may be planned for later than the next.
+/// Inserts a definition in order of its revision's effective time. A revision may be scheduled for later than its successor.
 fn put<T>(definitions: &mut Vec<Dated<T>>, definition: Dated<T>) {
     let place = definitions.partition_point(|it| it.revision_at <= definition.revision_at);
     definitions.insert(place, definition);
@@ -65,9 +65,9 @@ pub struct Terms {
     revision_effective_at: Timestamp,
     contracts: BTreeMap<ContractId, Vec<Dated<Contract>>>,
     teams: BTreeMap<AgentId, Vec<Dated<Option<CompanyId>>>>,
-    /// Of each revision that defined it, by date; the last one counts.
+    /// By the date of each revision that defined the company; the last one applies.
     companies: BTreeMap<CompanyId, BTreeMap<Timestamp, (String, Cell)>>,
-    /// Likewise, the terms of service of companies that have some.
+    /// Likewise, the SLA terms of the companies that have any.
     agreed: BTreeMap<CompanyId, BTreeMap<Timestamp, Vec<Term>>>,
     /// Likewise.
     time_zones: BTreeMap<Timestamp, String>,
@@ -76,9 +76,9 @@ pub struct Terms {
     revision: u64,
     /// Every version of each calendar, by the revision that defined it.
     calendar_versions: BTreeMap<CalendarId, BTreeMap<u64, Calendar>>,
-    /// The legal entities of the operator, of each revision that defined them.
+    /// The operator's legal entities, for each revision that defined them.
     sellers: BTreeMap<Timestamp, Vec<Seller>>,
-    /// How each company is invoiced, of each revision that defined it.
+    /// Each company's invoicing settings, for each revision that defined them.
     invoicing: BTreeMap<CompanyId, BTreeMap<Timestamp, Option<Box<Invoicing>>>>,
     /// The agents, with what they are paid.
     staff: Staff,
@@ -118,7 +118,7 @@ impl Projection for Terms {
                 let versions = self.contracts.entry(it.contract_id.clone()).or_default();
                 let first = versions.is_empty();
                 let effective_at = if first { it.effective_at } else { revision_at.max(it.effective_at) };
-                // What is planned is not agreed before its day.
+                // A scheduled revision does not count as known before it takes effect.
                 let known_at = known_at.max(revision_at);
                 put(versions, Dated { revision_at, known_at, effective_at, value: Some(it.clone()) });
             }
@@ -143,7 +143,7 @@ impl Projection for Terms {
 }
 
 impl Terms {
-    /// What the contract said when it was retired counts again.
+    /// Reinstates the contract as it was when retired.
     fn restore(&mut self, contract_id: &ContractId, known_at: Timestamp, revision_at: Timestamp) {
         let Some(definitions) = self.contracts.get_mut(contract_id) else { return };
         let versions: BTreeMap<u32, Contract> =
@@ -154,7 +154,7 @@ impl Terms {
         }
     }
 
-    /// Forgets what was planned for an instant.
+    /// Removes the definitions scheduled for an instant.
     fn withdraw(&mut self, at: Timestamp) {
         self.contracts.values_mut().for_each(|it| it.retain(|it| it.revision_at != at));
         self.teams.values_mut().for_each(|it| it.retain(|it| it.revision_at != at));
@@ -208,7 +208,7 @@ impl Terms {
         self.first_known(company_id, at, known_by, |it| it.tariff.is_some() || Some(it.unit) == unit)
     }
 
-    /// Whether no contract at all is for this time of a company, so that it pays nothing.
+    /// Whether the company has no contract at all at `at`, so that it pays nothing.
     pub fn free_at(&self, company_id: &CompanyId, at: Timestamp) -> bool {
         self.first_known(company_id, at, at, |_| true).is_none()
     }
@@ -296,7 +296,7 @@ impl Terms {
         history
     }
 
-    /// From when to when (exclusive) a contract is in force, in whatever version.
+    /// Start and end (exclusive) of a contract, across all versions.
     pub(super) fn life(&self, contract_id: &ContractId) -> (Timestamp, Timestamp) {
         let versions = self.contracts.get(contract_id).map(Vec::as_slice).unwrap_or_default();
         let begins = versions.iter().filter(|it| it.value.is_some()).map(|it| it.effective_at).min();
@@ -304,8 +304,8 @@ impl Terms {
         (begins.unwrap_or_default(), ends.unwrap_or(FOR_EVER))
     }
 
-    /// A term of service that a company had agreed on when a period ended, at `end`. For work from before the company was defined, its
-    /// first definition counts, as in reports.
+    /// A company's SLA term in force at `end`, the end of a period. For work from before the company was defined, its first
+    /// definition applies, as in reports.
     pub(super) fn agreed(&self, company_id: &CompanyId, name: &str, end: Timestamp) -> Option<&Term> {
         let (first, _) = self.companies.get(company_id)?.first_key_value()?;
         let known_by = end.max(*first + Millis(1));
@@ -419,8 +419,8 @@ impl Terms {
         versions.filter(move |it| it.company_id == *company_id)
     }
 
-    /// The instants (the last exclusive) between which facts decide what a company pays for a month. A contract may have a zone of its
-    /// own and a minimum by the quarter, and a contact may have segments in the next or previous month. `None` when a zone is unknown.
+    /// The time range (end exclusive) whose facts determine a company's charges for a month. A contract may have its own zone
+    /// and a quarterly minimum, and a contact may have segments in the next or previous month. `None` when a zone is unknown.
     pub fn reach(&self, company_id: &CompanyId, month: Month) -> Option<(Timestamp, Timestamp)> {
         let (mut from, mut to) = month.bounds(self.time_zone())?;
         for tariff in self.contracts_of(company_id).filter_map(|it| it.tariff.as_ref()) {

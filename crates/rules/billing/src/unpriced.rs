@@ -1,5 +1,5 @@
-//! Work that costs nothing although it was done: because its company had no contract, or because its contract does not charge such
-//! time. It is counted, so that nothing is free without notice.
+//! Work that is not charged, because its company had no contract or the contract does not charge such time. It is counted so
+//! that free work never goes unnoticed.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ pub struct Unpriced {
     free: BTreeMap<(CompanyId, Month), Count>,
 }
 
-/// How much there is of it.
+/// An amount of unpriced work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Count {
     /// How many pieces of work.
@@ -35,7 +35,7 @@ impl Count {
         self.measured_ms = self.measured_ms + other.measured_ms;
     }
 
-    /// Takes pieces of work out that were added before.
+    /// Subtracts pieces of work that were added before.
     pub fn split(&mut self, other: Self) {
         self.work_count = self.work_count.saturating_sub(other.work_count);
         self.measured_ms = self.measured_ms - other.measured_ms;
@@ -45,7 +45,7 @@ impl Count {
 /// What a piece of work adds to the time without a price.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnpricedPart {
-    /// For whom it was done.
+    /// The company that the work was for.
     pub company_id: CompanyId,
     /// In which month of the operator's zone.
     pub month: Month,
@@ -81,7 +81,7 @@ impl Unpriced {
         }
     }
 
-    /// Adds time that was counted before; `suspended` as of [`UnpricedPart`].
+    /// Adds previously counted time; `suspended` is as in [`UnpricedPart`].
     pub fn put(&mut self, company_id: CompanyId, month: Month, suspended: Option<UsageUnit>, count: Count) {
         match suspended {
             Some(unit) => self.suspended.entry((company_id, month, unit)).or_default().merge(count),
@@ -106,7 +106,7 @@ impl Unpriced {
     }
 }
 
-/// What nothing charges of an agent's work: all of it, or the wrap-up if the conversation is charged.
+/// The uncharged part of an agent's work: all of it, or the wrap-up if the conversation is charged.
 fn uncharged(terms: &Terms, work: &Work, gap: &Gap<'_>) -> Millis {
     let talk = terms.price_at(gap.company_id, Some(UsageUnit::TalkTime), gap.from, work.ended_at);
     if talk.is_none() {

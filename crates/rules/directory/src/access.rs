@@ -1,7 +1,7 @@
-//! Changes of people and keys, one at a time, as the portal makes them. Each is a revision that counts at once.
+//! Changes to people and API keys, one at a time, as the portal makes them. Each is a revision that takes effect at once.
 //!
-//! A document states everything, and would undo them. So what the portal changed last is marked as kept, and
-//! [`DesiredState::keep`] takes it over into each document. It also leaves out what was revoked.
+//! A document states the whole configuration, and would undo these changes. So entries that the portal changed last are marked
+//! as kept, and [`DesiredState::keep`] merges them into each document. It also drops revoked entries.
 
 use crate::revocations::Credential;
 use crate::{DesiredState, Directory, Located, Problem};
@@ -13,7 +13,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 pub enum AccessChange {
     /// Adds a person.
     AddPerson(Person),
-    /// Changes all that is said of a person but the password.
+    /// Changes all fields of a person except the password.
     ChangePerson(Person),
     /// Removes a person and ends all sessions.
     RemovePerson {
@@ -37,10 +37,10 @@ pub enum AccessChange {
         name: String,
         /// SHA-256 of the new key, hex.
         key_sha256: String,
-        /// For how long the old one counts too.
+        /// How long the old key stays valid too.
         overlap: Millis,
     },
-    /// Makes a key void.
+    /// Revokes a key.
     RevokeKey {
         /// Its name.
         name: String,
@@ -173,7 +173,8 @@ impl Directory {
         Ok(if same { Vec::new() } else { vec![defined] })
     }
 
-    /// A person who signs in through an identity provider. One whom the operator defined keeps login, language and password.
+    /// A person who signs in through an identity provider. A person that the operator defined keeps login, language and
+    /// password.
     fn admitted(&self, it: Person, now: Timestamp) -> Result<DirectoryFact, AccessRejection> {
         let known = self.people(now).find(|known| known.subject == it.subject);
         let person = match known {
@@ -187,7 +188,7 @@ impl Directory {
                     language: known.language.clone(),
                     password_hash: known.password_hash.clone(),
                     password_chosen: known.password_chosen,
-                    // A provider knows no teams, and says nothing of the limits that an administrator gave a supervisor.
+                    // A provider knows nothing of teams, or of the limits that an administrator gave a supervisor.
                     teams: if it.role == known.role { known.teams.clone() } else { Vec::new() },
                     companies: if limited { known.companies.clone() } else { it.companies.clone() },
                     kept: true,
@@ -225,8 +226,8 @@ impl Directory {
 }
 
 impl DesiredState {
-    /// Takes over what the portal changed last: people and keys with all that is said of them, and passwords that people
-    /// chose. Leaves out revoked keys and removed people. Says where the document wants something else.
+    /// Merges the portal's latest changes: people and keys with all their fields, and passwords that people chose. Drops revoked
+    /// keys and removed people. Returns a notice wherever the document differs.
     pub fn keep(&mut self, directory: &Directory, now: Timestamp) -> Vec<Problem> {
         let mut notices = Vec::new();
         let mut notice = |path: &str, what: String| {
@@ -278,7 +279,7 @@ impl DesiredState {
         notices
     }
 
-    /// Leaves out each key and person with a revoked credential. One that is in force with others stays as it is.
+    /// Drops each key and person with a revoked credential. One that is in force with other credentials stays as it is.
     fn drop_revoked(&mut self, directory: &Directory, now: Timestamp) -> Vec<Problem> {
         let mut notices = Vec::new();
         self.api_keys.retain_mut(|Located { path, wanted }| {
@@ -295,7 +296,7 @@ impl DesiredState {
             let Some((credential, at)) = directory.revocations.find(wanted) else { return true };
             let known = directory.person(&wanted.login, now);
             let (what, remedy) = match credential {
-                // An earlier release gave this person the password; the document may go on saying so.
+                // An earlier release gave this person the password; the document may keep stating it.
                 Credential::PasswordHash(hash) if known.is_some_and(|it| it.password_hash == *hash) => {
                     return true;
                 }

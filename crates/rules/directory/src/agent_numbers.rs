@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::AgentId;
 
-/// How an id begins that is an agent's number.
+/// The prefix of a masked agent id.
 const NUMBER: &str = "agt_no-";
 /// Stands for every agent that was never defined.
 const OTHER: &str = "agt_other";
@@ -13,13 +13,13 @@ const OTHER: &str = "agt_other";
 /// The number of every agent ever defined, from 1: it never changes and says nothing about the agent.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct AgentNumbers {
-    /// In order: the place of an agent is its number.
+    /// In order: an agent's position is its number.
     agents: Vec<AgentId>,
     numbers: BTreeMap<AgentId, usize>,
 }
 
 impl AgentNumbers {
-    /// Takes one fact of the directory into account.
+    /// Applies one fact of the directory.
     pub fn take(&mut self, fact: &DirectoryFact) {
         if let DirectoryFact::AgentDefined(agent) = fact
             && !self.numbers.contains_key(&agent.agent_id)
@@ -29,13 +29,13 @@ impl AgentNumbers {
         }
     }
 
-    /// What a company reads in place of an agent, as `agt_no-3`.
+    /// The masked id that a company sees for an agent, such as `agt_no-3`.
     pub fn cover(&self, agent_id: &str) -> String {
         let number = AgentId::parse(agent_id).ok().and_then(|it| self.numbers.get(&it));
         number.map_or_else(|| OTHER.to_owned(), |number| format!("{NUMBER}{number}"))
     }
 
-    /// The agent that a company means by such a text.
+    /// The agent that a masked id stands for.
     pub fn uncover(&self, text: &str) -> Option<&AgentId> {
         let number: usize = text.strip_prefix(NUMBER)?.parse().ok()?;
         self.agents.get(number.checked_sub(1)?)

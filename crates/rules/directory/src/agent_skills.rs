@@ -1,4 +1,4 @@
-//! A supervisor's change of the skills of some agents: one revision that counts at once.
+//! A supervisor's change of the skills of some agents: one revision that takes effect at once.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +24,7 @@ pub struct SkillRevision {
     pub facts: Vec<DirectoryFact>,
     /// What they change.
     pub changes: Vec<Change>,
-    /// The agents that are not defined. They hold up no other.
+    /// The agents that are not defined. They do not block the others.
     pub unknown: Vec<AgentId>,
 }
 

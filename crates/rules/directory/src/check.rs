@@ -1,4 +1,4 @@
-//! The rules a wanted configuration must keep. Each finds every place that breaks it.
+//! The validation rules for a desired configuration. Each finds every place that violates it.
 
 mod contracts;
 mod exits;
@@ -32,7 +32,7 @@ struct Check<'a> {
     wanted: &'a DesiredState,
     effective_at: Timestamp,
     cell_count: u32,
-    /// Whether nothing is known of what was applied before.
+    /// Whether the document is checked without any applied history.
     alone: bool,
     problems: Vec<Problem>,
 }
@@ -47,8 +47,8 @@ pub(super) fn check(
     Check { directory, wanted, effective_at, cell_count, alone: false, problems: Vec::new() }.all()
 }
 
-/// Every problem that a document has by itself, whatever cluster it is meant for: how many cells there are and which
-/// versions of contracts are agreed is not known.
+/// Every problem that a document has by itself, for any cluster: the number of cells and the agreed contract versions are
+/// unknown.
 pub fn problems(wanted: &DesiredState, now: Timestamp) -> Vec<Problem> {
     let directory = &Directory::default();
     let (cell_count, problems) = (u32::MAX, Vec::new());

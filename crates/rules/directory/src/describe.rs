@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::{
     QueueId, Ring, Step, Term, TermMetric,
 };
 
-/// A field of a definition: its name in a document, its value in words, and whether the value may be shown.
+/// A field of a definition: its name in a document, its value as text, and whether the value may be shown.
 pub(super) struct Field {
     name: &'static str,
     value: String,
@@ -197,7 +197,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             ];
             single.into_iter().chain(several).collect()
         }
-        // When it ends is decided in the portal, and documents leave that alone.
+        // A key's expiry is set in the portal, and documents do not change it.
         DirectoryFact::ApiKeyDefined(it) => {
             vec![secret("key_sha256", &it.key_sha256), optional("company", it.company_id.as_ref())]
         }
@@ -239,7 +239,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
 
 /// A new definition in a few words: its first two fields, a secret left out.
 pub(super) fn summary(fact: &DirectoryFact) -> String {
-    // The single price of a contract with several says nothing.
+    // The single price is meaningless in a contract with several.
     let several = matches!(fact, DirectoryFact::ContractDefined(it) if it.tariff.is_some());
     let shown: Vec<String> = fields(fact)
         .iter()
@@ -255,7 +255,7 @@ pub(super) fn difference(before: &DirectoryFact, after: &DirectoryFact) -> Strin
     differing(&fields(before), &fields(after), |_, _| true)
 }
 
-/// As [`difference`], of the fields alone that had just been changed from what they were `at_first`.
+/// As [`difference`], but only for the fields that had just changed from their `at_first` values.
 pub(super) fn difference_again(
     at_first: &DirectoryFact,
     before: &DirectoryFact,

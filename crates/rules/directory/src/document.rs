@@ -1,4 +1,4 @@
-//! A wanted configuration, whole, and each part's place in the document it came from.
+//! A complete desired configuration, and each part's path in the document that it came from.
 
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DirectoryFact, Flow, Number, Operator,
@@ -6,22 +6,21 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::Timestamp;
 
-/// A definition and where it stands in its document.
+/// A definition and its path in its document.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Located<T> {
     /// As `companies[0].queues[1]`; a field of it is `companies[0].queues[1].offer_timeout`.
     pub path: String,
-    /// What is wanted.
+    /// The desired definition.
     pub wanted: T,
 }
 
-/// A contract version as wanted.
+/// A desired contract version.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WantedContract {
-    /// The version; its `effective_at` counts only when `dated`.
+    /// The version; its `effective_at` applies only when `dated`.
     pub contract: Contract,
-    /// Whether the document says from when it counts. If not, a known version keeps its date and a new one counts from
-    /// the revision's.
+    /// Whether the document gives an effective date. If not, a known version keeps its date and a new one takes the revision's.
     pub dated: bool,
 }
 
@@ -134,7 +133,7 @@ impl DesiredState {
 }
 
 impl WantedContract {
-    /// The contract with the date it counts from: its own, the one it is known with, or the revision's.
+    /// The contract with its effective date: its own, that of the known version, or the revision's.
     pub(super) fn resolved(&self, known: Option<&Contract>, revision_at: Timestamp) -> Contract {
         let mut contract = self.contract.clone();
         if !self.dated {

@@ -1,4 +1,4 @@
-//! A good configuration for tests to spoil.
+//! A valid configuration for tests to modify.
 
 use crate::*;
 use trunkline_model::facts::*;

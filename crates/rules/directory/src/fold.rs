@@ -25,8 +25,8 @@ use trunkline_model::vocabulary::{
 
 /// Everything ever defined, and what of it is in force at an instant.
 ///
-/// Every question takes `at`: a definition counts from its revision's effective date until the next one of the same
-/// key does. Contracts alone count from their own date, because a price may be agreed long before it applies.
+/// Every query takes `at`: a definition applies from its revision's effective date until the next one with the same key does.
+/// Only contracts apply from their own date, because a price may be agreed long before it applies.
 #[derive(Clone, Default)]
 pub struct Directory {
     revision: u64,
@@ -59,7 +59,7 @@ pub struct Directory {
     by_sip_user: BTreeMap<String, BTreeSet<AgentId>>,
 }
 
-/// When a revision counts, and what made it.
+/// When a revision takes effect, and its source.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Revision {
     pub effective_at: Timestamp,
@@ -89,7 +89,7 @@ impl ContractHistory {
         self.versions.values().rev().map(|(_, version)| version).find(|version| version.effective_at <= at)
     }
 
-    /// Forgets what the revisions of an instant said.
+    /// Removes the changes of the revisions scheduled for an instant.
     fn withdraw(&mut self, at: Timestamp) {
         self.versions.retain(|_, (revision_at, _)| *revision_at != at);
         self.agreed.withdraw(at);
@@ -102,7 +102,7 @@ impl Directory {
         self.revision
     }
 
-    /// The revisions that count from later than `now` on, by number.
+    /// The revisions that take effect after `now`, by number.
     pub(super) fn planned_revisions(&self, now: Timestamp) -> impl Iterator<Item = (u64, &Revision)> {
         let planned = self.revisions.iter().filter(move |(_, revision)| revision.effective_at > now);
         planned.map(|(number, revision)| (*number, revision))
@@ -136,7 +136,7 @@ impl Directory {
         .min()
     }
 
-    /// How new calls and phones are divided among sites. `None` while every site takes what it gets.
+    /// How new calls and phones are divided among sites. `None` while every site accepts whatever reaches it.
     pub fn traffic(&self) -> Option<&Traffic> {
         self.traffic.as_ref()
     }
@@ -146,7 +146,7 @@ impl Directory {
         self.operators.all(at).next()
     }
 
-    /// A way to the telephone network: the one that is named, or else the operator's first.
+    /// The named trunk, or else the operator's first.
     pub fn trunk(&self, trunk_id: Option<&TrunkId>, at: Timestamp) -> Option<&Trunk> {
         let mut trunks = self.operator(at)?.trunks.iter();
         trunks.find(|trunk| trunk_id.is_none_or(|wanted| trunk.trunk_id == *wanted))
@@ -165,7 +165,7 @@ impl Directory {
         fits.max_by_key(|rule| rule.prefix.len()).map(|rule| rule.allowed)
     }
 
-    /// The time zone of a number: of the longest beginning that is known, or else the operator's own.
+    /// The time zone of a number: that of the longest known prefix, or else the operator's own.
     pub fn zone_of(&self, number: &PhoneNumber, at: Timestamp) -> Option<&str> {
         let operator = self.operator(at)?;
         let fits = operator.number_zones.iter().filter(|zone| number.reveal().starts_with(&zone.prefix));
@@ -283,7 +283,7 @@ impl Directory {
         histories.flat_map(|history| history.versions.values().map(|(_, version)| version))
     }
 
-    /// Whether a version of a contract is only planned at an instant: its revision counts later.
+    /// Whether a contract version is only scheduled at an instant: its revision takes effect later.
     pub(super) fn contract_planned(&self, contract_id: &ContractId, version: u32, at: Timestamp) -> bool {
         let brought = self.contracts.get(contract_id).and_then(|history| history.versions.get(&version));
         brought.is_some_and(|(revision_at, _)| *revision_at > at)
@@ -385,7 +385,7 @@ impl Directory {
         self.audio.get(sha256).copied()
     }
 
-    /// The keys in force of one kind that is not contracts, for what is no longer wanted.
+    /// The keys in force of one kind other than contracts, for finding the definitions to retire.
     pub(super) fn keys(&self, kind: DefinitionKind, at: Timestamp) -> Vec<String> {
         fn owned<T: Rebase + fmt::Debug>(table: &Table<T>, at: Timestamp) -> Vec<String> {
             table.entries(at).map(|(key, _)| key.to_owned()).collect()
@@ -438,7 +438,7 @@ impl Directory {
         }
     }
 
-    /// Takes one fact into account.
+    /// Applies one fact.
     pub(super) fn take(&mut self, fact: &DirectoryFact) {
         let since = self.folding;
         let key = fact.subject().map(|(_, key)| key).unwrap_or_default();
@@ -486,7 +486,7 @@ impl Directory {
             DirectoryFact::AudioStored { sha256, samples } => {
                 self.audio.insert(sha256.clone(), samples.length());
             }
-            // Gateways know passes, and the directory knows people.
+            // Session tokens concern only the gateways. These facts change no definition.
             DirectoryFact::PassKeyMinted { .. }
             | DirectoryFact::RevisionCommented { .. }
             | DirectoryFact::PassEnded { .. }
@@ -528,7 +528,8 @@ impl Directory {
         }
     }
 
-    /// Forgets what was planned for an instant, but not the revision `by` that says so: it may plan something else for it.
+    /// Removes what was scheduled for an instant, except the withdrawing revision `by`, which may schedule something else for
+    /// it.
     pub(super) fn withdraw(&mut self, at: Timestamp, by: u64) {
         self.revisions.retain(|number, revision| *number == by || revision.effective_at != at);
         self.operators.withdraw(at);

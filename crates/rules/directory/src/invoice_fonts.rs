@@ -1,4 +1,4 @@
-//! Finds text that will stand on an invoice and that the built-in fonts of PDFs cannot print.
+//! Finds invoice text that the built-in PDF fonts cannot print.
 
 use std::ops::RangeInclusive;
 

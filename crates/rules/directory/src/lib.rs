@@ -1,8 +1,8 @@
 //! The configuration of an operator: what is defined, from when, by whom.
 //!
-//! [`Directory`] is the fold of the directory log that every service keeps; it answers "what was in force at this
-//! instant". Changes begin as a [`DesiredState`] configuration; [`plan`] compares it with what is, and the directory decides on
-//! [`ApplyRevision`]: the facts of one revision, or every reason why not.
+//! [`Directory`] is the fold of the directory log that every service keeps; it answers "what was in force at this instant".
+//! Changes begin as a [`DesiredState`] configuration; [`plan`] compares it with the current one, and the directory decides on
+//! [`ApplyRevision`]: the facts of one revision, or every reason for rejecting it.
 
 mod access;
 mod agent_numbers;

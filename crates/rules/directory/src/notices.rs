@@ -6,9 +6,9 @@ use crate::{DesiredState, Problem};
 use trunkline_model::facts::Queue;
 use trunkline_model::vocabulary::{Cell, Channel, Clause, level_of};
 
-/// Queues, and steps of their plans, that require skills that no agent has: agents may be defined later, and until then their
-/// contacts wait in vain. Guarantees of more agents than there are: each company then gets a part of its own. Prices for what
-/// billing does not measure.
+/// Warns of three things. Queues and plan steps that require skills no agent has: agents may be defined later, and until then
+/// these contacts cannot be served. Guarantees of more agents than exist: each company then gets only part of its guarantee.
+/// Prices for what billing does not measure.
 pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
     let mut notices = Vec::new();
     for placed in &wanted.queues {
@@ -37,7 +37,7 @@ pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
     notices
 }
 
-/// A cell's guarantees that are more than its agents, at the company with which they become so.
+/// Guarantees that exceed a cell's agents, reported at the company that takes the sum over the limit.
 fn guaranteed_too_many(wanted: &DesiredState) -> Vec<Problem> {
     let mut guaranteed: BTreeMap<Cell, u32> = BTreeMap::new();
     let mut notices = Vec::new();

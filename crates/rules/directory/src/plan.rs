@@ -19,7 +19,7 @@ pub enum ChangeKind {
     Retired,
 }
 
-/// One difference between what is and what would be.
+/// One difference between the current and the desired configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Change {
     /// What happens to it.
@@ -30,7 +30,7 @@ pub struct Change {
     pub key: String,
     /// What differs, in words.
     pub detail: String,
-    /// Whether a person should be asked before: it removes a company, a contract, or all API keys there were.
+    /// Whether it needs confirmation: it removes a company, a contract, or all existing API keys.
     pub grave: bool,
 }
 
@@ -67,8 +67,8 @@ impl Change {
 pub struct Plan {
     /// The differences: what is removed first, then in the order of the facts.
     pub changes: Vec<Change>,
-    /// The facts of the revision behind its `RevisionApplied`: definitions by kind in order of dependency, each kind in
-    /// order of the document, then what is retired, dependants first.
+    /// The facts of the revision after its `RevisionApplied`: definitions by kind in order of dependency, each kind in order of
+    /// the document, then retirements, dependants first.
     pub facts: Vec<DirectoryFact>,
 }
 
@@ -84,7 +84,7 @@ impl Plan {
     }
 }
 
-/// Compares what is wanted with what will be in force at `effective_at`; empty when nothing differs.
+/// Compares the desired configuration with the one in force at `effective_at`; empty when nothing differs.
 ///
 /// `cell_count` is how many partitions the logs have.
 ///

@@ -12,11 +12,11 @@ use trunkline_model::vocabulary::Timestamp;
 /// The preview of a configuration change.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ChangePreview {
-    /// From when it would count.
+    /// When it would take effect.
     pub effective_at: Timestamp,
     /// What would change: what is removed first.
     pub changes: Vec<Change>,
-    /// The facts of the revision behind its `RevisionApplied`; none when nothing would change.
+    /// The facts of the revision after its `RevisionApplied`; none when nothing would change.
     pub facts: Vec<DirectoryFact>,
     /// What planned revisions do to these changes when their time comes.
     pub notices: Vec<Problem>,
@@ -29,7 +29,7 @@ pub struct Planned {
     pub revision: u64,
     /// The author of that revision.
     pub author: String,
-    /// From when it counts.
+    /// When it takes effect.
     pub effective_at: Timestamp,
     /// What changes then, by all revisions of that date.
     pub changes: Vec<Change>,
@@ -45,13 +45,13 @@ impl Directory {
         planned
     }
 
-    /// What an order would do at `now`.
+    /// Previews a command at `now`.
     ///
     /// # Errors
     /// Why it would be refused.
     pub fn foresee(&self, now: Timestamp, order: &ApplyRevision) -> Result<ChangePreview, Rejection> {
         let withdrawn_at = order.withdraws.map(|revision| self.planned_for(revision, now)).transpose()?;
-        // A document that takes the place of a planned one counts when that one would have.
+        // A document that replaces a scheduled one takes effect when that one would have.
         let instead_at = withdrawn_at.filter(|_| order.wanted.is_some());
         let effective_at = order.effective_at.or(instead_at).unwrap_or(now);
         if effective_at < now {
@@ -89,7 +89,7 @@ impl Directory {
         Ok(ChangePreview { effective_at, notices: notices.collect(), changes, facts })
     }
 
-    /// For when a revision is planned.
+    /// The time for which a revision is scheduled.
     fn planned_for(&self, revision: u64, now: Timestamp) -> Result<Timestamp, Rejection> {
         let found = self.planned_revisions(now).find(|(number, _)| *number == revision);
         found.map(|(_, it)| it.effective_at).ok_or(Rejection::NotPlanned { revision })
@@ -101,7 +101,7 @@ impl Directory {
         without
     }
 
-    /// What no longer fits together in the configurations that are planned for later, and did before.
+    /// The new problems in the configurations that are scheduled for later.
     pub(super) fn broken_later(
         &self,
         after: &Self,
@@ -173,7 +173,7 @@ impl Directory {
         notices
     }
 
-    /// The name under which a key or a telephone that was removed at `now` is to be let in again at `at`.
+    /// The name under which an API key or SIP user that was removed at `now` would be valid again at `at`.
     fn again(&self, removed: &DirectoryFact, now: Timestamp, at: Timestamp) -> Option<String> {
         let name = |at| match removed {
             DirectoryFact::ApiKeyDefined(it) => self.api_key(&it.key_sha256, at).map(|it| it.name.clone()),
@@ -185,7 +185,7 @@ impl Directory {
         name(at).filter(|_| name(now).is_none())
     }
 
-    /// The dates behind `now` for which something is planned, without what changes then.
+    /// The dates after `now` with scheduled revisions, without their changes.
     fn planned_dates(&self, now: Timestamp) -> Vec<Planned> {
         let mut dates: Vec<Planned> = Vec::new();
         for (revision, it) in self.planned_revisions(now) {
@@ -197,7 +197,7 @@ impl Directory {
         dates
     }
 
-    /// What does not fit together in the configuration of an instant.
+    /// The problems of the configuration in force at an instant.
     pub(super) fn problems_at(&self, at: Timestamp, cell_count: u32) -> Vec<Problem> {
         self.wanted_at(at).map_or_else(Vec::new, |wanted| check(self, &wanted, at, cell_count))
     }

@@ -8,18 +8,18 @@ use trunkline_model::vocabulary::QueuePlan;
 
 /// A definition, or a part of one, that was planned when `before` was in force.
 pub(super) trait Rebase: Clone + PartialEq {
-    /// Takes over what a later decision changed from `before` to `after`, except where this one plans a change of its own.
+    /// Takes over what a later decision changed from `before` to `after`, except where this definition has a change of its own.
     fn carry(&mut self, before: &Self, after: &Self);
 }
 
-/// Fields that stand for themselves change whole.
+/// Rebases a field as a single value.
 fn whole<T: Clone + PartialEq>(planned: &mut T, before: &T, after: &T) {
     if planned == before {
         planned.clone_from(after);
     }
 }
 
-/// Of a list, each item changes by itself. What was taken out stays out.
+/// Rebases a list item by item. Removed items stay removed.
 fn each<T: Clone + PartialEq, K: PartialEq>(
     planned: &mut Vec<T>,
     before: &[T],

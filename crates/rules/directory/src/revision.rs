@@ -7,8 +7,8 @@ use trunkline_model::vocabulary::Timestamp;
 
 /// Make this the configuration.
 ///
-/// A revision is what a document changes at its date. One that is planned for later does not hinder others that count
-/// before: their changes stay, as far as the planned one does not change the same definitions again.
+/// A revision is what a document changes at its date. A scheduled revision does not block others that take effect earlier: their
+/// changes stay, unless it changes the same definitions again.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ApplyRevision {
     /// What the configuration shall be; `None` to withdraw only.
@@ -17,11 +17,11 @@ pub struct ApplyRevision {
     pub withdraws: Option<u64>,
     /// Its author.
     pub author: String,
-    /// From when it counts; `None` for now, or for the date of the revision that it withdraws.
+    /// When it takes effect; `None` for now, or for the date of the revision that it withdraws.
     pub effective_at: Option<Timestamp>,
     /// The revision that the author's plan was made for.
     pub base_revision: u64,
-    /// SHA-256 of the document it came in, in hex. Never empty for a document: the fold tells revocations by that.
+    /// SHA-256 of the source document, in hex. Never empty for a document: the fold recognises revocations by that.
     pub source_sha256: String,
     /// How many partitions the logs have.
     pub cell_count: u32,
@@ -46,8 +46,8 @@ impl Decider for Directory {
     type Event = DirectoryFact;
     type Rejection = Rejection;
 
-    /// The facts of the next revision, `RevisionApplied` first. None when nothing differs: the same document again, as by
-    /// a client that did not hear the answer, is no change and no conflict.
+    /// The facts of the next revision, `RevisionApplied` first. None when nothing differs: resending the same document, as after
+    /// a lost response, is no change and no conflict.
     fn decide(&self, now: Timestamp, command: ApplyRevision) -> Result<Vec<DirectoryFact>, Rejection> {
         let (revision, withdraws_only) = (self.revision(), command.wanted.is_none());
         let ChangePreview { effective_at, facts, .. } = self.foresee(now, &command)?;
@@ -55,7 +55,7 @@ impl Decider for Directory {
             return Ok(Vec::new());
         }
         let ApplyRevision { author, base_revision, source_sha256, .. } = command;
-        // A withdrawal names what it is about; a document rests on the plan that was made for it.
+        // A withdrawal names its target, so it needs no base revision; a document depends on the plan that was made for it.
         if !withdraws_only && base_revision != revision {
             return Err(Rejection::StaleBase { base_revision, revision });
         }
@@ -99,7 +99,7 @@ mod tests {
         command
     }
 
-    /// Decides on top of the good configuration, which counts from one minute after `NOW`.
+    /// Decides on top of the valid configuration, which takes effect one minute after `NOW`.
     #[track_caller]
     fn check(at: Timestamp, command: ApplyRevision, expected: Expect) {
         let first = Directory::default().decide(NOW, revision(0, Some(NOW + Millis(60_000)))).unwrap();

@@ -12,7 +12,7 @@ use trunkline_model::facts::{ApiKey, Person};
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::Timestamp;
 
-/// How the author of a revision begins that a sign-in at an identity provider made. Stored logs depend on this text.
+/// The author prefix of revisions made by a sign-in at an identity provider. Stored logs depend on this text.
 pub const PROVIDER_AUTHOR: &str = "identity provider ";
 
 /// Something by which a key or a person is recognised under any name.

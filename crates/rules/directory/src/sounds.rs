@@ -16,7 +16,7 @@ pub enum Sound {
 pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
     let mut sounds = Vec::new();
     let mut prompt = |path: String, name: &str| {
-        // What media puts together itself has no file of that name.
+        // Announcements that media assembles itself have no file of that name.
         if !name.is_empty() && spoken(name).is_none() {
             sounds.push((path, Sound::Prompt(name.to_owned())));
         }

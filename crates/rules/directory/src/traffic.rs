@@ -1,9 +1,9 @@
 //! Divides new calls and agents' phones among sites.
 //!
-//! Each caller and each agent has a *point* from 0 to 99, and each site has as many points as its share has percents. A site
-//! that gets a call of another site's point declines it, and the carrier tries the other site. Two sites must never decline
-//! the same call. So a site declines only what the other one takes for certain, also when their clocks or their news differ
-//! by some seconds.
+//! Each caller and each agent has a *point* from 0 to 99, and each site has one point per percent of its share. A site that gets
+//! a call with another site's point declines it, and the carrier tries the other site. Two sites must never decline the same
+//! call. So a site declines only what the other one is certain to accept, even if their clocks or their views differ by some
+//! seconds.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ const SITE_COUNT_MAX: usize = 50;
 /// The longest name of a site, in characters.
 const SITE_LEN_MAX: usize = 64;
 
-/// The division among sites. It moves from the earlier one to the wanted one by whole percents.
+/// The division of traffic among sites. It moves from the previous shares to the target in whole percents.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Traffic {
     from: BTreeMap<String, u32>,
@@ -80,7 +80,7 @@ pub fn traffic_point(name: &str) -> u32 {
     let mixed = name.bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)
     });
-    // The finish of MurmurHash3: numbers that follow each other have points of all kinds.
+    // The finaliser of MurmurHash3, so that consecutive numbers spread over all points.
     let mixed = (mixed ^ (mixed >> 33)).wrapping_mul(0xff51_afd7_ed55_8ccd);
     ((mixed >> 33) % u64::from(WHOLE)) as u32
 }
@@ -121,7 +121,7 @@ impl Traffic {
         shares
     }
 
-    /// The shares that are wanted in the end.
+    /// The target shares.
     pub fn wanted(&self) -> &BTreeMap<String, u32> {
         &self.to
     }
@@ -137,10 +137,10 @@ impl Traffic {
         u32::try_from(moved).unwrap_or(WHOLE).min(WHOLE)
     }
 
-    /// The site that takes what has this point, when another one than `own` takes it for certain.
+    /// The site that takes this point, when a site other than `own` is certain to.
     ///
-    /// `up` has each site that takes calls, with the time for which it has done so without a pause. A site that was lost and has
-    /// returned takes its share back at the usual pace, and the others help out until then.
+    /// `up` lists each site that takes calls, with its uninterrupted uptime. A site that returns after an outage regains its
+    /// share at the usual pace, and the others cover for it until then.
     pub fn elsewhere(
         &self,
         own: &str,
@@ -215,7 +215,7 @@ mod tests {
         ] {
             assert_eq!(told(&moves.shares(Timestamp(MINUTE + after))), expected, "after {after} ms");
         }
-        // A new command begins where the last one has come to.
+        // A new command starts from the shares that the last one has reached.
         let back = Traffic::moved(Some(&moves), &shares("north=100"), 1, true, Timestamp(MINUTE + 30_000));
         assert_eq!(told(&back.shares(Timestamp(MINUTE + 30_000))), "north=100 south=0 west=0");
     }
@@ -253,7 +253,7 @@ mod tests {
                 "{south_up} ms"
             );
         }
-        // Nothing is declined for a site that is gone, and by none when all sites have just begun.
+        // Nothing is declined in favour of a site that is down, or when all sites have just started.
         let alone = up(&[("north", LONG)]);
         assert!((0..WHOLE).all(|point| traffic.elsewhere("north", point, Timestamp(9), &alone).is_none()));
         let begun = up(&[("north", Millis(1)), ("south", Millis(1))]);
@@ -271,7 +271,7 @@ mod tests {
     }
 
     proptest! {
-        /// Two sites whose clocks and news differ by some seconds never decline the same call.
+        /// Two sites whose clocks and views differ by some seconds never decline the same call.
         #[test]
         fn no_call_is_declined_by_both_sites(
             before in 0u32..=100, after in 0u32..=100, pace in 1u32..=100, at_once: bool, point in 0u32..100,

@@ -1,7 +1,7 @@
 //! Definitions of one kind, by key and effective date.
 //!
-//! A revision may be planned for later, and others may count before it. It consists of what it changes: whatever a later
-//! decision changed in the meantime stays changed ([`Rebase`]), and what one removed stays removed.
+//! A revision may be scheduled for later, and others may take effect before it. It consists only of its changes: whatever a
+//! later decision changed in the meantime stays changed ([`Rebase`]), and what one removed stays removed.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -11,7 +11,7 @@ use crate::rebase::Rebase;
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::Timestamp;
 
-/// From when a version counts, and the revision that made it; later revisions win at the same instant.
+/// A version's effective time, and the revision that made it; later revisions win at the same instant.
 pub(super) type VersionKey = (Timestamp, u64);
 
 /// Every version of one definition. `None` is a removal.
@@ -19,7 +19,7 @@ pub(super) type VersionKey = (Timestamp, u64);
 pub(super) struct Versions<T> {
     /// As the revisions stated them, in the order of the decisions.
     stated: BTreeMap<u64, (Timestamp, Option<Arc<T>>)>,
-    /// What counts from when.
+    /// The resulting versions, by effective time.
     counts: BTreeMap<VersionKey, Option<Arc<T>>>,
 }
 
@@ -41,7 +41,7 @@ impl<T: Rebase> Versions<T> {
         }
     }
 
-    /// Forgets what was stated for exactly this instant.
+    /// Removes what was stated for exactly this instant.
     pub(super) fn withdraw(&mut self, at: Timestamp) {
         let count = self.stated.len();
         self.stated.retain(|_, (since, _)| *since != at);
@@ -107,7 +107,7 @@ pub(super) struct Divergence<'a, T> {
     pub revision: u64,
 }
 
-/// Adds the latest decision to what counts, also where an earlier one planned something for later.
+/// Applies the latest decision to the effective versions, including those that earlier decisions scheduled for later.
 fn count<T: Rebase>(
     counts: &mut BTreeMap<VersionKey, Option<Arc<T>>>,
     since: VersionKey,
@@ -149,7 +149,7 @@ impl<T: Rebase + Debug> Table<T> {
         self.by_key.entry(key).or_default().put(since, definition);
     }
 
-    /// Forgets every version that was stated for exactly this instant.
+    /// Removes every version that was stated for exactly this instant.
     pub(super) fn withdraw(&mut self, at: Timestamp) {
         self.by_key.retain(|_, versions| {
             versions.withdraw(at);
@@ -173,7 +173,7 @@ impl<T: Rebase + Debug> Table<T> {
         self.by_key.keys().filter_map(move |key| self.last(key, at))
     }
 
-    /// Every version that counted up to an instant, by key and then oldest first.
+    /// Every version that was in force up to an instant, by key and then oldest first.
     pub(super) fn history(&self, at: Timestamp) -> impl Iterator<Item = (&str, &T)> {
         self.by_key.iter().flat_map(move |(key, versions)| {
             let past = versions.counts.range(..=(at, u64::MAX));

@@ -5,8 +5,7 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{Company, Flow, Queue};
 use trunkline_model::vocabulary::{Destination, ExitCause, FlowId, LegId, PhoneNumber, Promise, Timestamp};
 
-/// How many closed flows may lead on to each other. The directory refuses flows that lead round in a circle; this
-/// bound holds whatever the directory says.
+/// How many closed flows may be chained. The directory refuses cycles of flows; this bound holds regardless.
 const CLOSED_COUNT_MAX: u32 = 20;
 
 /// Resolves destinations in the directory as of one instant.
@@ -26,10 +25,10 @@ impl<'a> DestinationResolver<'a> {
         Self { directory, at, leg, closed_count: 0 }
     }
 
-    /// The way to a destination. `caller` is the number to call back.
+    /// Resolves a destination. `caller` is the number to call back.
     ///
     /// # Errors
-    /// What the directory does not have.
+    /// The definition that the directory lacks.
     pub fn resolve_destination(
         &self,
         to: &Destination,
@@ -76,14 +75,14 @@ impl<'a> DestinationResolver<'a> {
         Ok((company, flow, queue))
     }
 
-    /// What a contact goes through that comes to a flow.
+    /// The service for a contact that enters a flow.
     pub fn service(&self, company: &Company, flow: &Flow, queue: &Queue) -> Service {
         let survey = flow.survey_flow_id.as_ref().and_then(|flow_id| self.flow(flow_id).ok());
         let survey = survey.map(|(company, flow, queue)| Box::new(self.without_survey(company, flow, queue)));
         Service { survey, ..self.without_survey(company, flow, queue) }
     }
 
-    /// The same without what follows the agent. The survey of a survey would never end.
+    /// The same without a survey. A survey's own survey would recurse for ever.
     fn without_survey(&self, company: &Company, flow: &Flow, queue: &Queue) -> Service {
         let hours = flow.calendar_id.clone().map(|calendar_id| {
             let open = self.directory.open(&calendar_id, self.at);

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::{Key, Millis};
 
 /// After this pause a command that was begun is forgotten.
 const PAUSE_MAX: Millis = Millis(5_000);
-/// A number has 15 digits at most (ITU-T E.164), behind a prefix.
+/// A number has at most 15 digits (ITU-T E.164), after a prefix.
 const DIGIT_COUNT_MAX: usize = 20;
 
 /// An agent's DTMF feature command. Digits name a colleague's phone, a queue's number or an external number.
@@ -44,7 +44,8 @@ pub enum FeatureKeyMatch {
 pub struct FeatureKeys(String);
 
 impl FeatureKeys {
-    /// Takes a key, `pause` after the one before. `**` sends one `*` to the other side; among digits, `*` takes the command back.
+    /// Processes a key pressed `pause` after the previous one. `**` sends one `*` to the other side; among digits, `*` cancels
+    /// the command.
     pub fn press(&mut self, key: Key, pause: Millis) -> FeatureKeyMatch {
         if pause > PAUSE_MAX {
             self.0.clear();

@@ -44,7 +44,7 @@ pub enum Input {
     Answered {
         /// The number of the question.
         number: u32,
-        /// What media found out.
+        /// The result of the lookup.
         answer: Answer,
     },
     /// The latest prompt reached its end, was cut, or could not be played.
@@ -68,7 +68,7 @@ pub enum Input {
         /// Where the contact goes.
         to: NextDestination,
     },
-    /// The directory no longer has the destination of a way out.
+    /// The directory no longer has the destination of a queue exit.
     ExitMissing {
         /// The queue visit that the contact was to leave.
         visit: u32,
@@ -169,7 +169,7 @@ pub enum Input {
     Recording(RecordingAction),
     /// The recording has ended by itself: the disk takes no more, or it is as long as it may be.
     RecordingCut,
-    /// A program opened a contact that no call began. Always the first input of such a contact.
+    /// An API client opened a contact that no call began. Always the first input of such a contact.
     Opened(Box<OpenedContact>),
     /// An agent calls a customer: a callback that is due now, with the agent as its owner. Always the first input of
     /// such a contact.
@@ -342,7 +342,7 @@ pub enum Target {
 pub struct Transfer {
     /// The target, for the log.
     pub target: Target,
-    /// The way there.
+    /// The resolved destination.
     pub to: NextDestination,
     /// The colleague that gets the caller before all others.
     pub owner: Option<Owner>,
@@ -371,7 +371,7 @@ pub enum ConsultedParty {
 pub enum RecordingAction {
     /// One begins.
     Begin,
-    /// Nothing is kept of what is said from now on.
+    /// Nothing is recorded from now on.
     Pause,
     /// It goes on.
     Resume,
@@ -504,7 +504,7 @@ pub struct QueueTerms {
     pub required_skills: Vec<Clause>,
     /// The longest wait. Zero for no limit.
     pub wait_ms_max: Millis,
-    /// The ways out that media itself opens: by a key, and after the longest wait.
+    /// The exits that media itself triggers: by a key, and after the longest wait.
     pub exits: Vec<Exit>,
     /// What the queue says to waiting callers.
     pub announcements: Vec<Announcement>,
@@ -513,7 +513,7 @@ pub struct QueueTerms {
 }
 
 impl QueueTerms {
-    /// Where the way out leads that this opens.
+    /// The destination of the exit with this cause.
     pub fn exit(&self, when: ExitCause) -> Option<&Destination> {
         self.exits.iter().find(|exit| exit.when == when).map(|exit| &exit.to)
     }

@@ -23,8 +23,8 @@ pub fn parse(plan: Option<&NumberPlan>, user: &str, home: Option<&PhoneNumber>) 
     read(plan, &digits, home)
 }
 
-/// The number of the directory that a user part means. One without its country code is understood if a single defined number has
-/// these digits behind a code.
+/// The directory's number that a user part refers to. One without a country code matches if exactly one defined number has these
+/// digits after its code.
 pub fn defined(
     directory: &Directory,
     plan: Option<&NumberPlan>,
@@ -44,7 +44,7 @@ pub fn defined(
         return None;
     }
     let fits = |number: &PhoneNumber| {
-        // A country code has one to three digits (ITU-T E.164 §6.2.1), behind the `+`.
+        // A country code has one to three digits (ITU-T E.164 §6.2.1), after the `+`.
         number.reveal().strip_suffix(national).is_some_and(|code| (2..=4).contains(&code.len()))
     };
     let mut found = directory.numbers(at).map(|it| &it.number).filter(|number| fits(number));

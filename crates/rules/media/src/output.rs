@@ -61,8 +61,8 @@ pub enum HangUpCause {
 /// One thing to do. Media does them in the order in which they come out.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Output {
-    /// Append these facts as one outcome. Later outputs wait until the facts are durable, except those that do not
-    /// [stand on them](Output::needs_durable_facts).
+    /// Append these facts as one outcome. Later outputs wait until the facts are durable, except those that do not [depend on
+    /// them](Output::needs_durable_facts).
     Record {
         /// When the facts happened.
         at: Timestamp,
@@ -115,7 +115,7 @@ pub enum Output {
         /// The prompt's name in the prompt library.
         prompt: String,
     },
-    /// Find something out for the contact. Media answers with [`Input::Answered`](crate::Input::Answered).
+    /// Do a lookup for the contact. Media answers with [`Input::Answered`](crate::Input::Answered).
     Ask {
         /// The number of the question.
         number: u32,
@@ -197,14 +197,14 @@ pub enum Output {
         /// The offer.
         offer_id: OfferId,
     },
-    /// Look up where a way out of the queue leads. Media answers at once with [`Input::Leave`](crate::Input::Leave),
-    /// or with [`Input::ExitMissing`](crate::Input::ExitMissing).
+    /// Resolve the destination of a queue exit. Media answers at once with [`Input::Leave`](crate::Input::Leave), or with
+    /// [`Input::ExitMissing`](crate::Input::ExitMissing).
     ResolveExit {
         /// The queue visit that ends.
         visit: u32,
         /// Why the contact leaves its queue.
         reason: FlowOutReason,
-        /// Where the way out leads.
+        /// The exit's destination.
         to: Destination,
     },
     /// Record what caller and agents say to each other from now on.
@@ -216,9 +216,9 @@ pub enum Output {
         /// Whether it begins paused, as the previous one ended.
         paused: bool,
     },
-    /// Keep nothing of what is said until it goes on.
+    /// Pause or resume the recording.
     PauseRecording {
-        /// Whether it pauses or goes on.
+        /// `true` pauses, `false` resumes.
         paused: bool,
     },
     /// End the recording.
@@ -249,8 +249,8 @@ impl Output {
 
     /// Whether this output has to wait until the facts before it are durable.
     ///
-    /// What happens when an agent answers does not wait. The reservation's token fences the question to agent-state,
-    /// and agent-state's grant, which is durable, permits the rest.
+    /// The effects of an agent's answer do not wait. The reservation's token fences the request to agent-state, and
+    /// agent-state's durable grant permits the rest.
     pub fn needs_durable_facts(&self) -> bool {
         !matches!(
             self,

@@ -6,15 +6,15 @@ use trunkline_model::vocabulary::{CalendarId, Destination, Millis};
 /// A question to the media service.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Question {
-    /// The way to a destination, as the directory has it now.
+    /// Resolves a destination in the current directory.
     Way(Destination),
     /// Whether a calendar is open now.
     Hours(CalendarId),
-    /// What a program of the company says about the caller.
+    /// A CRM lookup of the caller.
     Customer {
-        /// Where the program is asked.
+        /// The URL of the lookup.
         url: String,
-        /// How long the program has.
+        /// The lookup's timeout.
         wait_ms: Millis,
         /// What the caller typed last. Empty for nothing.
         digits: String,
@@ -24,7 +24,7 @@ pub enum Question {
 /// The answer to a [`Question`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Answer {
-    /// The way. `None` when the directory no longer has the destination.
+    /// The resolved destination. `None` when the directory no longer has it.
     Way(Option<Box<NextDestination>>),
     /// Whether the calendar is open.
     Hours {
@@ -38,11 +38,11 @@ pub enum Answer {
 /// The result of a CRM lookup for a caller.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Customer {
-    /// The word that decides about the way.
+    /// The answer that selects the branch.
     pub answer: String,
     /// What the agent reads about the caller. Empty for nothing.
     pub note: String,
-    /// The language in which the caller hears prompts from now on. Empty for the one it has.
+    /// The language in which the caller hears prompts from now on. Empty keeps the current one.
     pub language: String,
     /// What is added to the priority of queues.
     pub priority: i32,

@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 
 /// A site that takes no calls for less than this, as during an election, does not count as lost.
 const PAUSE_MAX: Millis = Millis(10_000);
-/// So many of a caller's last digits count: carriers write the beginning of a number in different ways.
+/// How many of a caller's last digits are used: carriers write the beginning of a number in different ways.
 const DIGIT_COUNT: usize = 8;
 /// How many redirected phones are remembered. The oldest are forgotten first.
 const PHONE_COUNT_MAX: usize = 10_000;
@@ -81,8 +81,8 @@ impl Sites {
         self.elsewhere(directory, &digits[digits.len().checked_sub(DIGIT_COUNT)?..], now)
     }
 
-    /// The site at which an agent's phone should register, if it is another one. A phone that asks here again, without having
-    /// registered elsewhere since, knows no other site, and is taken. `registered_at` is the agent's latest registration.
+    /// The site at which an agent's phone should register, if it is another one. A phone that asks here again without having
+    /// registered elsewhere knows no other site, and is accepted. `registered_at` is the agent's latest registration.
     pub fn site_of_phone(
         &mut self,
         directory: &Directory,
@@ -115,7 +115,7 @@ mod tests {
         let others = [("north", 50_000), ("south", 60_000), ("south", 10_000), ("", 9)];
         sites.note_others(others.map(|(site, up)| (site.to_owned(), Millis(up))), now);
         assert_eq!(format!("{:?}", sites.uptimes(now)), r#"{"north": 50000ms, "south": 10000ms}"#);
-        // A short pause is none. After a long one the site has returned.
+        // A short pause is ignored. After a long one the site counts as newly returned.
         sites.note_own(false, now + Millis(9_000));
         assert_eq!(sites.own_uptime(now + Millis(9_000)), Millis(59_000));
         sites.note_own(false, now + Millis(11_000));

@@ -1,9 +1,9 @@
-//! Announcements of queue position and expected wait. Each is put together from a few prompts, so that a centre can record them
-//! itself. Words that depend on a number stand in one prompt with it.
+//! Announcements of queue position and expected wait. Each is assembled from a few prompts, so that a centre can record them
+//! itself. Words that depend on a number are in the same prompt as the number.
 
 use trunkline_model::vocabulary::Millis;
 
-/// The last place that callers are told. Further behind they hear that many are before them.
+/// The highest position that is announced. Callers further back hear that many are ahead of them.
 const PLACE_MAX: u32 = 20;
 /// The waits that callers are told, in minutes. What lies between is rounded up.
 const MINUTES: [i64; 15] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 20, 30, 45, 60];

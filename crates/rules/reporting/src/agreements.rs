@@ -1,5 +1,5 @@
-//! What companies agreed on, from when: their terms in every version, with the calendars and the time zone that these are measured
-//! in.
+//! The companies' SLA terms in every version, with their effective dates and the calendars and time zone in which they are
+//! measured.
 
 use std::collections::BTreeMap;
 
@@ -9,25 +9,25 @@ use trunkline_model::vocabulary::{CalendarId, CompanyId, Term, Timestamp};
 /// The zone of an operator that was never defined.
 const NO_ZONE: &str = "UTC";
 
-/// The facts of the directory log that agreements depend on, as they were told. There are few of them.
+/// The facts of the directory log that agreements depend on, stored unchanged. There are few of them.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Agreements(Vec<DirectoryFact>);
 
 /// One version of a term.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermVersion {
-    /// From 1, in the order in which they count.
+    /// From 1, in the order in which versions take effect.
     pub number: u32,
-    /// From when it counts.
+    /// When it takes effect.
     pub since: Timestamp,
-    /// From when it no longer does; `None` for the one in force.
+    /// When it ceases to apply; `None` for the version in force.
     pub until: Option<Timestamp>,
     /// What was agreed.
     pub term: Term,
 }
 
 impl Agreements {
-    /// Takes a fact into account that was not heard before.
+    /// Applies a fact that is not a duplicate.
     pub(super) fn take(&mut self, fact: &DirectoryFact) {
         match fact {
             DirectoryFact::RevisionApplied { .. } => {
@@ -47,7 +47,7 @@ impl Agreements {
         self.0.push(fact.clone());
     }
 
-    /// Every version of a definition by the instant from which it counts, `None` where it is retired. `of` finds it in a fact.
+    /// Every version of a definition by its effective time, `None` where it is retired. `of` extracts it from a fact.
     fn versions<'a, T>(
         &'a self,
         of: impl Fn(&'a DirectoryFact) -> Option<Option<&'a T>>,
@@ -68,7 +68,7 @@ impl Agreements {
                 }
             }
         }
-        // Of one instant the latest revision counts.
+        // Among revisions with the same effective time, the latest wins.
         known.into_iter().map(|((at, _), version)| (at, version)).collect()
     }
 
@@ -82,7 +82,7 @@ impl Agreements {
         in_force.and_then(|(_, operator)| *operator).map_or(NO_ZONE, |operator| &operator.time_zone)
     }
 
-    /// The versions of a calendar by the instant from which they count, `None` where it is retired.
+    /// The versions of a calendar by their effective time, `None` where it is retired.
     pub fn calendar(&self, calendar_id: &CalendarId) -> BTreeMap<Timestamp, Option<&Calendar>> {
         self.versions(|fact| match fact {
             DirectoryFact::CalendarDefined(it) if it.calendar_id == *calendar_id => Some(Some(it)),
@@ -181,12 +181,12 @@ mod tests {
             agreements.clone()
         };
         say(1, 10, company(&[term("speed", 80)]));
-        // Another term comes, and this one stays.
+        // A second term is added, and the first is unchanged.
         let two = say(2, 20, company(&[term("speed", 80), term("loss", 5)]));
         assert_eq!(told(&two, 9), ["speed v1 since 10: 80"]);
         assert_eq!(told(&two, 19), ["speed v1 since 10: 80"]);
         assert_eq!(told(&two, 20), ["speed v1 since 10: 80", "loss v1 since 20: 5"]);
-        // Planned for 50; then, until then, for 40 also.
+        // A revision is scheduled for 50, then another for 40.
         let planned = say(3, 50, company(&[term("speed", 90)]));
         assert_eq!(told(&planned, 49), told(&two, 49));
         assert_eq!(told(&planned, 50), ["speed v2 since 50: 90"]);

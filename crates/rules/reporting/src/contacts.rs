@@ -11,12 +11,12 @@ use trunkline_model::vocabulary::{
     QueueId, Timestamp,
 };
 
-/// One contact, as it came out so far.
+/// The current record of one contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ContactRecord {
     /// Which.
     pub contact_id: ContactId,
-    /// The sequence of the last fact folded; what is not higher was heard before.
+    /// The sequence of the last fact folded; a fact with no higher sequence is a duplicate.
     pub sequence: u64,
     /// The company; `None` when the dialled number belongs to none.
     pub company_id: Option<CompanyId>,
@@ -32,7 +32,7 @@ pub struct ContactRecord {
     pub channel: Channel,
     /// The description of a contact without an inbound call.
     pub about: Option<About>,
-    /// The callback that its caller was promised and has not had.
+    /// The caller's pending callback.
     pub promised: Option<PromisedCallback>,
     /// Its origin and segments.
     pub history: ContactHistory,
@@ -44,7 +44,7 @@ pub struct ContactRecord {
     pub end: Option<ContactEnd>,
 }
 
-/// A callback that is to come.
+/// A pending callback.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PromisedCallback {
     /// From when on.
@@ -57,12 +57,12 @@ pub struct PromisedCallback {
     pub attempt_count: u32,
 }
 
-/// A message that a caller left, and where it is.
+/// A caller's voicemail and its location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeftVoicemail {
     /// When.
     pub left_at: Timestamp,
-    /// The queue that led there; none when the contact came to none.
+    /// The queue that led to the voicemail; `None` if the contact entered no queue.
     pub queue_id: Option<QueueId>,
     /// The media node that has it.
     pub node_id: NodeId,
@@ -107,7 +107,7 @@ impl ContactRecord {
         }
     }
 
-    /// Waiting time of all visits that ended. A wait that goes on in the next visit has no gap, as in reports: the caller also
+    /// Waiting time of all visits that ended. A wait that continues in the next visit has no gap, as in reports: the caller also
     /// waits while another media node takes the call over.
     pub fn waited_ms(&self) -> Millis {
         let queues = &self.history.queues;
@@ -156,14 +156,14 @@ impl ContactRecord {
     }
 }
 
-/// The fold of the contacts log: every contact's record. One that ended can be taken out; the digest stays the same.
+/// The fold of the contacts log: every contact's record. Ended records can be evicted without changing the digest.
 ///
-/// A fact whose sequence is not higher than the last one of its contact was heard before and changes nothing, so that
-/// duplicates, and any interleaving of contacts, give the same state.
+/// A fact whose sequence is not higher than its contact's last one is a duplicate and changes nothing, so duplicates and any
+/// interleaving of contacts give the same state.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Contacts {
     records: BTreeMap<ContactId, ContactRecord>,
-    // A function of the records, kept so that questions about the present need not walk them all.
+    // An index derived from the records, so that live queries need not scan them all.
     live: BTreeSet<ContactId>,
     taken_out: SetHash,
     newest_at: Option<Timestamp>,
@@ -271,7 +271,7 @@ impl Contacts {
         self.live.iter().filter_map(|contact_id| self.records.get(contact_id))
     }
 
-    /// The contacts of one company whose callers are to be called back, with what they were promised; the earliest due comes first.
+    /// One company's contacts with their pending callbacks, earliest due first.
     pub fn callbacks(&self, company_id: &CompanyId) -> Vec<(&ContactRecord, &PromisedCallback)> {
         let ours = self.live().filter(|record| record.company_id.as_ref() == Some(company_id));
         let mut callbacks: Vec<_> =
@@ -285,12 +285,12 @@ impl Contacts {
         self.newest_at
     }
 
-    /// Puts back when the newest fact happened.
+    /// Restores the time of the newest fact.
     pub fn restore_newest_at(&mut self, at: Option<Timestamp>) {
         self.newest_at = self.newest_at.max(at);
     }
 
-    /// Takes out the record of a contact that ended. `digest` has its [`ContactRecord::state_hash`] alone.
+    /// Evicts the record of an ended contact. `digest` contains only its [`ContactRecord::state_hash`].
     pub fn take_out(&mut self, contact_id: &ContactId, digest: &SetHash) -> Option<ContactRecord> {
         let record = self.records.remove(contact_id)?;
         self.live.remove(contact_id);
@@ -298,13 +298,13 @@ impl Contacts {
         Some(record)
     }
 
-    /// Puts a record back that was taken out, because there is more to say about it.
+    /// Reloads an evicted record, because a new fact concerns it.
     pub fn put_back(&mut self, record: ContactRecord) {
         self.taken_out.remove(&record.state_hash());
         self.restore(record);
     }
 
-    /// Puts a stored record back that was never taken out.
+    /// Restores a stored record that was never evicted.
     pub fn restore(&mut self, record: ContactRecord) {
         if record.end.is_none() {
             self.live.insert(record.contact_id.clone());
@@ -312,12 +312,12 @@ impl Contacts {
         self.records.insert(record.contact_id.clone(), record);
     }
 
-    /// The digest of the records that were taken out, which is stored with them.
+    /// The digest of the evicted records, which is stored with them.
     pub fn taken_out(&mut self) -> &mut SetHash {
         &mut self.taken_out
     }
 
-    /// Adds the state to a digest: that of all records, whether they were taken out or not.
+    /// Adds the state to a digest: all records, evicted or not.
     pub fn hash_into(&self, hasher: &mut StateHasher) {
         let mut all = self.taken_out;
         self.records.values().for_each(|record| all.add(&record.state_hash()));

@@ -24,7 +24,7 @@ pub fn served_in_time(definition: &ServiceLevel, visit: &Measured) -> Option<boo
     }
 }
 
-/// Whether the caller gave up so soon that the definition takes no account of it.
+/// Whether the caller abandoned so early that the definition ignores the visit.
 pub fn short(definition: &ServiceLevel, visit: &Measured) -> bool {
     visit.leaving == VisitExit::Abandoned && visit.waited_ms() < definition.short_ms
 }
@@ -86,7 +86,7 @@ mod tests {
                     prop::sample::select(vec![
                         VisitExit::Waiting, VisitExit::Answered, VisitExit::Abandoned, VisitExit::CalledBack, VisitExit::FlowedOut,
                     ]),
-                    // The bounds themselves, and what is beside them.
+                    // The bounds themselves and their neighbours.
                     prop_oneof![0..40_000_i64, 4_999..=5_001_i64, 19_999..=20_001_i64],
                 ),
                 0..60,

@@ -1,5 +1,5 @@
-//! What reporting needs from the directory log: the service-level threshold of each company by date, and of each queue
-//! that has its own; and what companies agreed on.
+//! What reporting needs from the directory log: the service-level threshold of each company by date, and of each queue that has
+//! its own; and the companies' SLA terms.
 
 use std::collections::BTreeMap;
 
@@ -23,13 +23,13 @@ pub struct Threshold {
 pub struct Definitions {
     /// The sequence of the last fact folded.
     pub sequence: u64,
-    /// From when the revision that is being read counts.
+    /// The effective time of the revision being read.
     pub revision_effective_at: Timestamp,
     /// The definitions of each company, by date, and of one date in the order they were applied.
     pub thresholds: BTreeMap<CompanyId, Vec<Threshold>>,
-    /// The same of queues, of those that ever had one of their own; zero for their company's.
+    /// Likewise for queues that ever had their own threshold; zero means the company's.
     pub queue_thresholds: BTreeMap<QueueId, Vec<Threshold>>,
-    /// What companies agreed on.
+    /// The companies' SLA terms.
     pub agreements: Agreements,
 }
 
@@ -67,7 +67,7 @@ impl Projection for Definitions {
     }
 }
 
-/// A revision may count earlier than one that was planned before it.
+/// A revision may take effect earlier than one that was scheduled before it.
 fn put(definitions: &mut Vec<Threshold>, definition: Threshold) {
     let place = definitions.partition_point(|it| it.effective_at <= definition.effective_at);
     definitions.insert(place, definition);
@@ -100,7 +100,7 @@ impl Definitions {
     pub fn set_threshold(&self, stay: &mut CountedVisit) {
         let it = &mut stay.measured;
         let threshold = self.service_level_threshold(&stay.company_id, &it.queue_id, it.entered_at);
-        // Without a definition no wait is in time.
+        // Without a definition, no wait is within the threshold.
         it.threshold_ms = threshold.unwrap_or(Millis(-1));
     }
 

@@ -36,7 +36,7 @@ pub const FIGURE_COUNTS: [(&str, FigureCount); 19] = [
     ("requeued_abandoned", |it| it.requeued.abandoned),
 ];
 
-/// The figure whose contacts are wanted.
+/// The figure whose contacts are requested.
 #[derive(Debug, Clone)]
 pub enum DrillTarget {
     /// A count of a report; with a reason, only the contacts that flowed out for it.
@@ -58,12 +58,12 @@ pub struct DrillDown {
     pub queue_id: Option<QueueId>,
     /// The figure's agent. With a term: an agent that took part.
     pub agent_id: Option<AgentId>,
-    /// The lengths of the counted wait that are wanted.
+    /// The requested range of the counted wait.
     pub waited: RangeInclusive<Millis>,
 }
 
 impl DrillDown {
-    /// No contact counts whose visits all began before this.
+    /// Contacts whose visits all began before this time are excluded.
     pub fn visits_from(&self) -> Timestamp {
         match self.target {
             DrillTarget::Report(..) => self.period.start,

@@ -11,13 +11,13 @@ use crate::work::Work;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{Millis, ServiceLevel};
 
-/// Callers who gave up sooner than this are short abandons, where a definition names no limit of its own.
+/// Callers who abandon sooner than this are short abandons, unless a definition has its own limit.
 pub const SHORT_ABANDON: Millis = Millis::from_secs(5);
 
-/// Upper bounds of the wait histogram, in seconds; what is longer is in one more bucket.
+/// Upper bounds of the wait histogram, in seconds; longer waits go into one more bucket.
 pub const WAIT_BOUNDS_SECS: [u32; 12] = [5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600];
 
-/// What was counted of contacts, each at most once in any count. Adding is commutative.
+/// Contact counts; a contact counts at most once in each. Adding is commutative.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Figures {
     /// The contacts that were offered.
@@ -57,9 +57,9 @@ pub struct Metric {
     pub variant: &'static str,
     /// Whether it is a share; else milliseconds.
     pub share: bool,
-    /// Above the line.
+    /// The ratio's numerator.
     pub numerator: u64,
-    /// Below it; zero when there was nothing to measure.
+    /// The ratio's denominator; zero when there was nothing to measure.
     pub denominator: u64,
 }
 
@@ -132,7 +132,7 @@ impl Figures {
         }
     }
 
-    /// Adds what was counted elsewhere.
+    /// Adds other figures to these.
     pub fn merge(&mut self, other: &Figures) {
         self.visits.merge(&other.visits);
         self.requeued.merge(&other.requeued);
@@ -150,7 +150,8 @@ impl Figures {
         self.abandoned_waits.extend(&other.abandoned_waits);
     }
 
-    /// The waits of answered visits at these percentiles, by nearest rank: the smallest wait that so many did not exceed.
+    /// The waits of answered visits at these percentiles, by nearest rank: the smallest wait that this share of them did not
+    /// exceed.
     pub fn percentiles<const N: usize>(&self, percents: [u32; N]) -> [Option<Millis>; N] {
         let mut waits = self.answered_waits.clone();
         waits.sort_unstable();
@@ -160,7 +161,8 @@ impl Figures {
         })
     }
 
-    /// How many answered and abandoned visits waited how long: by [`WAIT_BOUNDS_SECS`], each bound inclusive, and what is longer.
+    /// The histogram of answered and abandoned visits by wait: one bucket for each inclusive bound of [`WAIT_BOUNDS_SECS`], and
+    /// one for longer waits.
     pub fn waits(&self) -> [(u64, u64); WAIT_BOUNDS_SECS.len() + 1] {
         let mut buckets = [(0, 0); WAIT_BOUNDS_SECS.len() + 1];
         let place = |wait: u32| WAIT_BOUNDS_SECS.partition_point(|bound| bound * 1_000 < wait);

@@ -11,11 +11,11 @@ use trunkline_model::vocabulary::{AgentId, ContactId, Millis, OfferId, Timestamp
 pub struct Handling {
     /// When the agent accepted the offer.
     pub accepted_at: Option<Timestamp>,
-    /// Time for which one made the other wait, as far as it ended.
+    /// The total of the finished holds, by either party.
     pub hold_ms: Millis,
-    /// Since when one makes the other wait.
+    /// The start of the current hold.
     pub held_since: Option<Timestamp>,
-    /// The part of the hold in which the agent consulted, as far as it ended.
+    /// The part of the finished holds in which the agent consulted.
     pub consult_ms: Millis,
     /// Whether the present hold is a consultation.
     pub consulting: bool,
@@ -37,12 +37,12 @@ pub type ContactHandlings = BTreeMap<(AgentId, OfferId), Handling>;
 pub struct WrapUp {
     /// When it began.
     pub started_at: Timestamp,
-    /// When it ended; `None` while it goes on.
+    /// When it ended; `None` while in progress.
     pub ended_at: Option<Timestamp>,
 }
 
 impl Handling {
-    /// How long the wrap-up took, as far as it ended.
+    /// The duration of the finished wrap-up.
     pub fn wrap_up_ms(&self) -> Millis {
         let ended = self.wrap_up.and_then(|it| it.ended_at.map(|at| at.since(it.started_at)));
         ended.unwrap_or_default()
@@ -66,17 +66,17 @@ impl Handling {
     }
 }
 
-/// The work of agents for contacts. Work that is over can be taken out; the digest stays the same.
+/// The work of agents for contacts. Finished work can be evicted without changing the digest.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct HandlingIndex {
     known: BTreeMap<ContactId, ContactHandlings>,
-    /// What is not over, by agent.
+    /// Unfinished work, by agent.
     open: BTreeMap<AgentId, BTreeSet<(ContactId, OfferId)>>,
     taken_out: SetHash,
 }
 
 impl HandlingIndex {
-    /// Takes a fact of an agent into account that was not heard before.
+    /// Applies an agent's fact that is not a duplicate.
     pub(super) fn fold(&mut self, fact: &AgentFact, at: Timestamp) {
         match fact {
             AgentFact::ReservationAccepted { agent_id, offer_id, contact_id, .. } => {
@@ -91,7 +91,7 @@ impl HandlingIndex {
                 handling.retrieve(at);
                 (handling.held_since, handling.consulting) = (Some(at), *consulting);
             }
-            // What was never accepted has left nothing that could end.
+            // An offer that was never accepted has no handling to end.
             AgentFact::ReservationReleased { agent_id, offer_id, contact_id, .. } => {
                 self.end(contact_id, agent_id, offer_id, at);
             }
@@ -106,7 +106,7 @@ impl HandlingIndex {
                     handling.notes.push((at, note.clone()));
                 }
             }
-            // It comes behind the release, in the same record.
+            // This fact follows the release, in the same record.
             AgentFact::WrapUpStarted { agent_id, offer_id, contact_id, .. } => {
                 let handling = self.open(contact_id, agent_id, offer_id);
                 handling.wrap_up = Some(WrapUp { started_at: at, ended_at: None });
@@ -174,7 +174,7 @@ impl HandlingIndex {
         self.known.get(contact_id).is_none_or(|it| it.values().all(|handling| handling.over_at.is_some()))
     }
 
-    /// Takes out the work for a contact, which is over. `digest` is its [`HandlingIndex::hash_of`].
+    /// Evicts a contact's finished work. `digest` is its [`HandlingIndex::hash_of`].
     pub fn take_out(&mut self, contact_id: &ContactId, digest: &SetHash) {
         if self.known.remove(contact_id).is_some() {
             self.taken_out.merge(digest);
@@ -188,13 +188,13 @@ impl HandlingIndex {
         all
     }
 
-    /// Puts the work for a contact back that was taken out.
+    /// Reloads a contact's evicted work.
     pub fn put_back(&mut self, contact_id: &ContactId, work: ContactHandlings) {
         self.taken_out.split(&Self::hash_of(contact_id, &work));
         self.restore(contact_id, work);
     }
 
-    /// Puts stored work for a contact back that was never taken out.
+    /// Restores a contact's stored work that was never evicted.
     pub fn restore(&mut self, contact_id: &ContactId, work: ContactHandlings) {
         for ((agent_id, offer_id), _) in work.iter().filter(|(_, handling)| handling.over_at.is_none()) {
             let of_agent = self.open.entry(agent_id.clone()).or_default();
@@ -205,12 +205,12 @@ impl HandlingIndex {
         }
     }
 
-    /// The digest of what was taken out, which is stored with it.
+    /// The digest of the evicted work, which is stored with it.
     pub fn taken_out(&mut self) -> &mut SetHash {
         &mut self.taken_out
     }
 
-    /// The digest of all work, whether it was taken out or not.
+    /// The digest of all work, evicted or not.
     pub fn set_hash(&self) -> SetHash {
         let mut all = self.taken_out;
         self.known.iter().for_each(|(contact_id, work)| all.merge(&Self::hash_of(contact_id, work)));

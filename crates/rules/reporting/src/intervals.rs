@@ -75,7 +75,7 @@ pub struct IntervalCell {
     pub abandoned_wait_ms: Millis,
     /// The longest wait of any visit that ended.
     pub wait_ms_max: Millis,
-    /// All work of agents, as far as it ended.
+    /// All finished work of agents.
     pub work: Work,
     /// The part of it that belongs to callbacks.
     pub callback_work: Work,

@@ -13,7 +13,7 @@ pub struct LiveBoard {
     pub waiting_count: u32,
     /// Of these, in conversation.
     pub talking_count: u32,
-    /// Since when the longest waits.
+    /// When the longest-waiting contact began to wait.
     pub longest_waiting_since: Option<Timestamp>,
     /// Agents who could take a contact of the company now: ready, with a device that can be called.
     pub ready_agent_count: u32,

@@ -1,11 +1,11 @@
-//! One visit as reports measure it: what every figure of a period is made of.
+//! One visit as reports measure it: the input of every figure of a period.
 
 use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
 
 /// How a visit left its queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum VisitExit {
-    /// It has not: the caller waits.
+    /// The caller is still waiting.
     Waiting,
     /// An agent answered.
     Answered,
@@ -13,7 +13,7 @@ pub enum VisitExit {
     Abandoned,
     /// The caller asked to be called back.
     CalledBack,
-    /// The plan, the operator or a fault took it out.
+    /// The plan, the operator or a fault removed the contact from the queue.
     FlowedOut,
 }
 
@@ -26,7 +26,7 @@ pub struct Measured {
     pub entered_at: Timestamp,
     /// When it left the queue; while it waits, the time of the report.
     pub left_at: Timestamp,
-    /// When its contact ended; while it lives, the time of the report.
+    /// When its contact ended; while the contact is live, the time of the report.
     pub ended_at: Timestamp,
     /// How it left.
     pub leaving: VisitExit,

@@ -29,7 +29,7 @@ pub enum PeriodError {
     /// The end comes first.
     #[error("the period `{0}` ends before it begins")]
     Backwards(String),
-    /// An instant that no calendar has.
+    /// An instant outside the calendar's range.
     #[error("{0} ms since 1970 is outside the calendar")]
     Instant(i64),
     /// Not a step.
@@ -85,8 +85,8 @@ pub struct StepSpan {
     pub from: Timestamp,
     /// The first instant after it.
     pub to: Timestamp,
-    /// Where it begins by the local clock: `2026-12`, `2026-12-24` or `2026-12-24 09:15`. The times that come twice when clocks
-    /// go back have their offset: `2026-10-25 02:00+02:00`. Of [`Step::Total`]: the name of the period.
+    /// Its start by the local clock: `2026-12`, `2026-12-24` or `2026-12-24 09:15`. Times that repeat when clocks go back
+    /// include their offset: `2026-10-25 02:00+02:00`. For [`Step::Total`], the name of the period.
     pub label: String,
 }
 
@@ -108,7 +108,7 @@ impl Step {
         }
     }
 
-    /// Reads the word of a request; an empty one is [`Step::Total`].
+    /// Parses a step's name in a request; an empty one is [`Step::Total`].
     ///
     /// # Errors
     /// When there is no such step.

@@ -1,5 +1,5 @@
-//! Which figures are published, and when: those of a local day or month once it is complete, and again when a late fact
-//! changes one of them. What was published stays as it was.
+//! Decides which figures are published, and when: those of a local day or month once it is complete, and again when a late fact
+//! changes one of them. Published revisions never change.
 
 use std::collections::BTreeMap;
 
@@ -8,13 +8,13 @@ use trunkline_model::facts::{Correction, Figure, FiguresPublished, Recorded, Rep
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, EventId, Millis, QueueId, TermPeriod, Timestamp};
 
-/// How long behind the end of a period, in the time of facts, its own facts are waited for.
+/// How long after a period's end, in event time, the publisher waits for its facts.
 pub const LATE_MS: Millis = Millis::from_secs(15 * 60);
 
-/// A contact that goes on for longer than this no longer keeps its period from being published.
+/// A contact that lasts longer than this no longer blocks the publication of its period.
 pub const OPEN_MS_MAX: Millis = Millis::from_secs(24 * 3600);
 
-/// The first periods published of a company ended no longer ago than this. Older ones were never vouched for.
+/// How far back a company's first publications reach. Periods that ended earlier are never published.
 pub const PAST_MS_MAX: Millis = Millis::from_secs(62 * 24 * 3600);
 
 /// What each correction of the counting rules changed. Append an entry with any change that can alter a published
@@ -27,7 +27,7 @@ const RULE_CHANGES: [&str; 1] = [
 /// The version of the counting rules.
 pub const RULES_VERSION: u32 = RULE_CHANGES.len() as u32;
 
-/// No month is longer, whatever the clocks do.
+/// Upper bound on the length of a month, including clock changes.
 const MONTH_MS_MAX: Millis = Millis::from_secs(32 * 24 * 3600);
 
 /// A local day or month of a company.
@@ -48,9 +48,9 @@ pub struct Span {
 /// The measurements of a span.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Measurement {
-    /// In any order. One that is there twice counts once.
+    /// In any order; duplicates count once.
     pub figures: Vec<Figure>,
-    /// When the youngest visit began whose contact goes on.
+    /// The start of the latest visit whose contact is still live.
     pub open_since: Option<Timestamp>,
 }
 
@@ -89,7 +89,7 @@ impl Projection for Published {
 }
 
 impl Published {
-    /// Puts back what is known of a period; what is known already stays when it is newer.
+    /// Restores a period's metadata, unless a newer one is already known.
     pub fn restore(&mut self, company_id: &CompanyId, period: &str, outline: Outline) {
         let periods = self.periods.entry(company_id.clone()).or_default();
         if periods.get(period).is_none_or(|known| known.revision < outline.revision) {
@@ -97,7 +97,7 @@ impl Published {
         }
     }
 
-    /// Puts back the last fact of a stream.
+    /// Restores the last sequence of a stream.
     pub fn restore_sequence(&mut self, cell: Cell, company_id: &CompanyId, sequence: u64) {
         let known = self.sequences.entry((cell, company_id.clone())).or_default();
         *known = sequence.max(*known);
@@ -113,10 +113,10 @@ impl Published {
         self.sequences.get(&(cell, company_id.clone())).copied().unwrap_or_default() + 1
     }
 
-    /// The published periods that hold an instant.
+    /// The published periods that contain an instant.
     pub fn holding(&self, company_id: &CompanyId, at: Timestamp) -> impl Iterator<Item = Span> {
         let periods = self.periods.get(company_id).into_iter().flat_map(|it| it.iter().rev());
-        // A month comes behind its days, so the first day that ended before is not the end of the search.
+        // A month follows its days, so the search cannot stop at the first day that ended earlier.
         let near = periods.take_while(move |(_, it)| it.to + MONTH_MS_MAX > at);
         near.filter(move |(_, it)| (it.from..it.to).contains(&at))
             .map(|(period, it)| it.span(company_id, period))
@@ -135,8 +135,9 @@ impl Published {
         self.sequences.keys().filter(move |(of, _)| *of == cell).map(|(_, company_id)| company_id)
     }
 
-    /// The days and months of a company that are over and not published yet, in order. `heard_to` is how far the facts
-    /// have come. `first_since` tells when the first visit began since a time; it is asked when nothing was published.
+    /// A company's days and months that have ended and are not published yet, in order. `heard_to` is the event time that the
+    /// facts have reached. `first_since` returns the start of the first visit since a time; it is called when nothing was
+    /// published yet.
     ///
     /// # Errors
     /// When there is no such zone.
@@ -199,8 +200,8 @@ impl Outline {
 }
 
 impl Span {
-    /// What is to be published of it now: its first revision if it is complete, or another one if a published figure changed.
-    /// `before` is the last revision, and `cause` the last fact that touched it since.
+    /// The revision to publish now: the first if the period is complete, or a new one if a published figure changed. `before` is
+    /// the last revision, and `cause` the last fact that touched the period since.
     pub fn decide(
         &self,
         before: Option<&FiguresPublished>,

@@ -20,7 +20,7 @@ use crate::visits::CountedVisit;
 use trunkline_model::facts::Calendar;
 use trunkline_model::vocabulary::{CompanyId, CountedWhen, Millis, Term, TermMetric, TermPeriod, Timestamp};
 
-/// Of hours: calendars have no seconds.
+/// The resolution of business hours: calendars have no seconds.
 const MINUTE: Millis = Millis::from_secs(60);
 
 /// Measures visits by one term of a company, as of an instant.
@@ -32,13 +32,13 @@ pub struct TermMeter {
     threshold_ms: Millis,
     running: Period,
     previous: Period,
-    /// The time that the verdict is about.
+    /// The time range that the verdict covers.
     judged: Range<Timestamp>,
     /// The term's own periods that overlap it and have begun.
     periods: Vec<Period>,
     /// Local days without a gap, from the first that is needed to the last of the running period.
     days: Vec<StepSpan>,
-    /// By place in `days`.
+    /// By index in `days`.
     tallies: BTreeMap<usize, TermTally>,
     hours: Hours,
 }
@@ -46,7 +46,7 @@ pub struct TermMeter {
 /// What was counted for a term on one day. Adding is commutative.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct TermTally {
-    /// Visits or milliseconds above the line, visits below it.
+    /// Numerator (visits or milliseconds) and denominator (visits).
     pub sum: (u64, u64),
     /// The longest wait.
     pub wait_ms_max: Option<Millis>,
@@ -56,19 +56,19 @@ pub struct TermTally {
     pub short_abandon_count: u64,
 }
 
-/// A measured value with the counts behind it.
+/// A measured value with its underlying counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TermValue {
-    /// Above the line: visits, quarter-hours or milliseconds.
+    /// In visits, quarter-hours or milliseconds.
     pub numerator: u64,
-    /// Below it: visits or quarter-hours.
+    /// In visits or quarter-hours.
     pub denominator: u64,
     /// The ratio, rounded half-up: of shares in hundredths of a percent, else in milliseconds.
     pub value: u64,
 }
 
-/// What a term is expected to come to at the end of its period, in the unit of [`TermValue::value`]. The truth lies from `low` to
-/// `high` in about four of five periods.
+/// A term's forecast for the end of its period, in the unit of [`TermValue::value`]. The actual value lies from `low` to `high`
+/// in about four of five periods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[allow(missing_docs, reason = "said above")]
 pub struct TermExpected {
@@ -80,9 +80,9 @@ pub struct TermExpected {
 /// Whether a term is kept. The exact ratio is compared, not the rounded one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
-    /// It is, so far.
+    /// The target is met so far.
     Kept,
-    /// It is not, so far.
+    /// The target is missed so far.
     Missed,
     /// Nothing was measured yet.
     Open,
@@ -99,7 +99,7 @@ impl Verdict {
     }
 }
 
-/// A term against what happened.
+/// A term with its measured results.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermState {
     /// The version in force.
@@ -154,10 +154,10 @@ pub struct TermDay {
     pub so_far: TermValue,
 }
 
-/// Which of a term's contacts are wanted.
+/// Selects a subset of a term's contacts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TermPart {
-    /// Those above the line.
+    /// The contacts in the numerator.
     Numerator,
     /// All that count.
     Denominator,
@@ -177,7 +177,7 @@ impl TermPart {
     ];
 }
 
-/// What a visit adds above the line: 0 or 1 to a share, else milliseconds. `None` when the visit doesn't count.
+/// A visit's contribution to the numerator: 0 or 1 for a share, else milliseconds. `None` when the visit doesn't count.
 fn contribution(term: &Term, visit: &Measured) -> Option<u64> {
     let (definition, answered) = (&term.service_level, visit.leaving == VisitExit::Answered);
     match term.metric {
@@ -215,7 +215,7 @@ impl TermTally {
         *sum = plus(*sum, (above, 1));
     }
 
-    /// Adds what was counted elsewhere.
+    /// Adds another tally.
     pub fn merge(&mut self, other: &TermTally) {
         self.sum = plus(self.sum, other.sum);
         self.short_abandon_count += other.short_abandon_count;
@@ -228,7 +228,7 @@ impl TermTally {
 }
 
 impl TermMeter {
-    /// A visit that counts by its end is looked for so long before the period.
+    /// How long before the period to search for visits that count by their end.
     pub const BEGAN_BEFORE_MAX: Millis = Millis::from_secs(24 * 3600);
 
     /// A meter for each term that a company has in force at an instant, in the order of the contract. The verdicts are
@@ -352,14 +352,14 @@ impl TermMeter {
         counts.then_some((version, when))
     }
 
-    /// Adds what a meter of the same term and instant was given.
+    /// Merges another meter of the same term and instant.
     pub fn merge(&mut self, other: &TermMeter) {
         for (day, tally) in &other.tallies {
             self.tallies.entry(*day).or_default().merge(tally);
         }
     }
 
-    /// The place of the version in force at an instant. Where the term was not agreed for some time, the one before.
+    /// The index of the version in force at an instant; during a gap in which the term was not agreed, the previous version.
     fn version_at(&self, at: Timestamp) -> usize {
         self.versions.partition_point(|version| version.since <= at).saturating_sub(1)
     }
@@ -392,7 +392,7 @@ impl TermMeter {
         (it.denominator > 0).then(|| value(self.version().term.metric, it))
     }
 
-    /// The term against what happened.
+    /// The term with its measured results.
     pub fn state(&self) -> TermState {
         let (today, tomorrow) = self.today();
         let periods: Vec<JudgedPeriod> = self.periods.iter().filter_map(|it| self.judge(it)).collect();
@@ -436,7 +436,7 @@ impl TermMeter {
         today.map_or((self.at, self.at), |day| (day.from, day.to))
     }
 
-    /// From the days since the version in force counts: another one may have measured something else.
+    /// Uses only the days since the current version took effect: an earlier one may have measured something else.
     fn expected(&self, so_far: Share) -> Option<TermExpected> {
         let metric = self.version().term.metric;
         if metric == TermMetric::LongestWait {
@@ -525,9 +525,9 @@ fn verdict(term: &Term, it: Share) -> Verdict {
 /// The hours within which visits count, by version of the term.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Hours {
-    /// Each calendar by the instant from which it counts, `None` where it is retired. `None` for round the clock.
+    /// Each calendar by its effective time, `None` where it is retired. `None` for round the clock.
     calendars: Vec<Option<BTreeMap<Timestamp, Option<Calendar>>>>,
-    /// What was looked up already: calendars are slow, and most minutes have several visits.
+    /// A cache of lookups: calendars are slow, and most minutes have several visits.
     known: BTreeMap<(usize, Timestamp), bool>,
 }
 
@@ -543,7 +543,7 @@ impl Hours {
     fn open(&mut self, version: usize, at: Timestamp) -> bool {
         let Some(Some(calendar)) = self.calendars.get(version) else { return true };
         *self.known.entry((version, at.floor_to(MINUTE))).or_insert_with(|| {
-            // As of thresholds: before the first version, the first.
+            // As with thresholds, the first version also applies to earlier times.
             let in_force = calendar.range(..=at).next_back().or(calendar.iter().next());
             let in_force = in_force.and_then(|(_, it)| it.as_ref());
             in_force.is_some_and(|it| it.open_at(at).unwrap_or(false))

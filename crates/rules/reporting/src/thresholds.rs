@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 pub struct Thresholds<'a> {
     definitions: &'a Definitions,
     company_id: &'a CompanyId,
-    /// From when on each threshold counts, in order; before the first one, the first.
+    /// Each threshold with its effective time, in order; the first also applies to earlier times.
     known: BTreeMap<QueueId, Vec<(Timestamp, Millis)>>,
 }
 
@@ -34,7 +34,7 @@ impl Thresholds<'_> {
         };
         let place = changes.partition_point(|(from, _)| *from <= it.entered_at);
         let in_force = changes.get(place.saturating_sub(1));
-        // Without a definition no wait is in time.
+        // Without a definition, no wait is within the threshold.
         it.threshold_ms = in_force.map_or(Millis(-1), |(_, threshold)| *threshold);
     }
 

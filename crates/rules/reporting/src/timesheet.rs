@@ -29,13 +29,13 @@ pub const SIGNED_IN: &str = "signed in";
 /// What an agent does, in order of precedence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Activity {
-    /// Accepted a reservation that is not released, and is not on hold.
+    /// The agent has accepted a reservation that is neither released nor on hold.
     Talk,
     /// The same, on hold.
     Hold,
     /// Works on a chat, an e-mail or a task that it accepted.
     Written,
-    /// Held for an offer that is not answered.
+    /// Reserved for an offer that is not answered yet.
     Ring,
     /// Wrap-up.
     WrapUp,
@@ -71,7 +71,7 @@ pub struct Account {
     pub activity: Activity,
     /// Of a pause; else empty.
     pub reason: String,
-    /// How the contact came; `None` for paused and idle.
+    /// The contact's channel; `None` for paused and idle.
     pub channel: Option<Channel>,
     /// The company; `None` for paused and idle.
     pub company_id: Option<CompanyId>,
@@ -88,7 +88,7 @@ impl Account {
 pub enum Presence {
     /// It does.
     Ready,
-    /// It does not, and why.
+    /// Not ready, with the reason.
     NotReady(String),
 }
 
@@ -97,7 +97,7 @@ pub enum Presence {
 pub struct Engagement {
     /// Talk, hold, ring or wrap-up.
     pub activity: Activity,
-    /// How the contact came.
+    /// The contact's channel.
     pub channel: Channel,
     /// The sequence of its reservation's fact, which orders concurrent contacts.
     pub place: u64,
@@ -143,7 +143,7 @@ impl Session {
 /// The timesheet of one agent.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Timesheet {
-    /// The sequence of the last fact folded; what is not higher was heard before.
+    /// The sequence of the last fact folded; a fact with no higher sequence is a duplicate.
     pub sequence: u64,
     /// The session that is open.
     pub session: Option<Session>,
@@ -182,7 +182,8 @@ fn add(sum: &mut BTreeMap<Account, Millis>, account: Account, span: Millis) {
 }
 
 impl Timesheet {
-    /// Books the time of the open session up to `at`, in all and in `quarters`; an `at` before what is booked books nothing.
+    /// Books the time of the open session up to `at`, in the totals and in `quarters`; an `at` before the booked time books
+    /// nothing.
     fn book_until(&mut self, at: Timestamp, mut quarters: impl FnMut(Timestamp, &Account, Millis, Measure)) {
         let Some(session) = &mut self.session else { return };
         let (began, span) = (session.booked_until, at.since(session.booked_until));
@@ -266,9 +267,9 @@ fn split(from: Timestamp, to: Timestamp, mut part: impl FnMut(Timestamp, Millis)
     }
 }
 
-/// The fold of the agents log: every agent's timesheet, in all and by quarter-hour, and its work by contact.
+/// The fold of the agents log: every agent's timesheet, in total and by quarter-hour, and its work by contact.
 ///
-/// A fact whose sequence is not higher than the last one of its agent was heard before and changes nothing.
+/// A fact whose sequence is not higher than its agent's last one is a duplicate and changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Agents {
     sheets: BTreeMap<AgentId, Timesheet>,
@@ -300,7 +301,7 @@ impl Projection for Agents {
     }
 }
 
-/// What a fact changes about the activity from now on.
+/// Applies a fact to the agent's current activity.
 fn turn(sheet: &mut Timesheet, fact: &AgentFact, at: Timestamp) {
     match fact {
         AgentFact::AgentSignedIn { session_id, .. } => {
@@ -376,7 +377,7 @@ impl Agents {
         &self.quarters
     }
 
-    /// Puts time back that was taken and could not be stored.
+    /// Returns taken quarters that could not be stored.
     pub fn return_quarters(&mut self, quarters: BTreeMap<(Timestamp, AgentId), Quarter>) {
         quarters.into_iter().for_each(|(key, quarter)| self.quarters.entry(key).or_default().merge(&quarter));
     }
@@ -386,18 +387,17 @@ impl Agents {
         self.newest_at
     }
 
-    /// Puts a stored timesheet back.
+    /// Restores a stored timesheet.
     pub fn restore_sheet(&mut self, agent_id: AgentId, sheet: Timesheet) {
         self.sheets.insert(agent_id, sheet);
     }
 
-    /// Puts back when the newest fact happened.
+    /// Restores the time of the newest fact.
     pub fn restore_newest_at(&mut self, at: Option<Timestamp>) {
         self.newest_at = self.newest_at.max(at);
     }
 
-    /// Adds the state to a digest. How far the log was folded is no part of it: facts about no agent, as those of
-    /// leases, change nothing.
+    /// Adds the state to a digest. The log position is excluded, so facts about no agent, such as lease facts, change nothing.
     pub fn hash_into(&self, hasher: &mut StateHasher) {
         hasher.text("agents").debug(&self.sheets).debug(&self.handlings.set_hash());
     }

@@ -84,7 +84,7 @@ fn add_unconnected(stays: &mut [CountedVisit], agent_id: &AgentId, handling: &Ha
         let work = Work::unconnected(stay.entry, handling);
         if work != Work::default() {
             if stay.entry == QueueEntry::Outbound {
-                // The call is its agent's, answered or not.
+                // The call belongs to its agent, answered or not.
                 stay.measured.agent_id.get_or_insert_with(|| agent_id.clone());
             }
             stay.add(agent_id, work);

@@ -3,15 +3,15 @@
 use trunkline_model::facts::{OpenedReason, QueueMode};
 use trunkline_model::vocabulary::{AgentId, ContactId, Millis, QueueId};
 
-/// The longest author of an order, in bytes.
+/// Maximum length of a command's author, in bytes.
 pub const AUTHOR_LEN_MAX: usize = 128;
-/// The longest reason of an order, in bytes.
+/// Maximum length of a command's reason, in bytes.
 pub const REASON_LEN_MAX: usize = 200;
 
 /// A supervisor's command, with its author and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SupervisorCommand {
-    /// What the person decides.
+    /// The requested action.
     pub what: SupervisorAction,
     /// The author of the command: 1 to [`AUTHOR_LEN_MAX`] bytes.
     pub author: String,
@@ -22,14 +22,13 @@ pub struct SupervisorCommand {
 /// An action that a supervisor can take.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SupervisorAction {
-    /// Contacts that wait in this queue and are not leaving it are served as the queue is defined now.
+    /// Applies the queue's current definition to its waiting contacts, except those that are leaving it.
     Replan(QueueId),
-    /// The queue is paused, drained or open from now on.
+    /// Pauses, drains or opens the queue.
     Switch(QueueId, QueueMode),
-    /// The contact has this priority from now on. Its steps and ageing go on from there.
+    /// Sets the contact's priority. Its steps and ageing continue from there.
     Reprioritise(ContactId, i32),
-    /// The contact goes to this queue and keeps the time it has waited. An offer that rings goes on to its
-    /// end first.
+    /// Moves the contact to this queue, keeping its wait time. A ringing offer runs to its end first.
     Move(ContactId, QueueId),
     /// The contact belongs to this agent: for a time, no other agent gets it.
     Want {
@@ -42,7 +41,7 @@ pub enum SupervisorAction {
         /// Whether the contact waits while the agent has another one.
         wait_if_busy: bool,
     },
-    /// The contact is the next that this agent gets, before all other waiting contacts and whatever it needs.
+    /// Makes the contact this agent's next, ahead of all other waiting contacts and regardless of its requirements.
     Push {
         /// The contact.
         contact_id: ContactId,
@@ -61,7 +60,7 @@ pub enum SupervisorAction {
     },
 }
 
-/// Why the router does not carry out an order.
+/// Why the router refuses a supervisor command.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OrderRefused {
     /// The partition is being taken over, or another partition decides this.
@@ -73,7 +72,7 @@ pub enum OrderRefused {
     /// The queue is not defined, or it belongs to another company.
     #[error("queue {0} is not defined, or it belongs to another company")]
     UnknownQueue(QueueId),
-    /// The queue takes no contacts in now.
+    /// The queue does not admit contacts now.
     #[error("queue {0} is full or drained, and would turn the contact away")]
     NoRoom(QueueId),
     /// The contact waits in that queue already.

@@ -9,7 +9,7 @@ use trunkline_model::vocabulary::{
 };
 
 impl Router {
-    /// `transferred` when the fact's outcome transfers its contact.
+    /// `transferred` is set when the fact's outcome transfers its contact.
     pub(crate) fn contact_fact(&mut self, recorded: &Recorded<ContactFact>, transferred: bool) {
         let contact_id = recorded.fact.contact_id();
         let cause = || Cause {
@@ -169,9 +169,8 @@ impl Router {
     fn connected(&mut self, contact_id: &ContactId, offer_id: &OfferId, cause: impl Fn() -> Cause) {
         let live = self.book.waiting(contact_id).map(|waiting| waiting.offers.clone()).unwrap_or_default();
         for other in live.iter().filter(|live| *live != offer_id) {
-            // There are two cases. The node ended the other offers of the round and had not heard of this
-            // one. Or an earlier offer, which the router had given up too soon, was answered, and the offers
-            // after it are void.
+            // There are two cases. The node ended the other offers of the round before it received this one. Or an earlier
+            // offer, which the router had given up too soon, was answered, and the later offers are void.
             self.withdraw(other, cause());
         }
         // The conversation stands even when the router had given the offer up.

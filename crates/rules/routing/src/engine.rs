@@ -1,4 +1,4 @@
-//! The router of one partition. It takes each input, calls the part that decides, and puts out what follows.
+//! The router of one partition. It dispatches each input to the part that decides, and emits the resulting outputs.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -27,8 +27,8 @@ const UNRECORDED_MAX: u64 = 1_024;
 
 /// A routing partition.
 ///
-/// Its state is folded from four independent sources: routing's own log, the agents log, the directory log
-/// and the leases of media nodes. A restart forgets only the questions that agent-state has not answered.
+/// Its state is folded from four independent sources: routing's own log, the agents log, the directory log and the leases of
+/// media nodes. A restart loses only the pending reservation requests.
 #[derive(Debug)]
 pub struct Router {
     pub(crate) cell: Cell,
@@ -37,7 +37,7 @@ pub struct Router {
     pub(crate) agents: Agents,
     pub(crate) nodes: Nodes,
     pub(crate) directory: Directory,
-    /// The companies whose callers are remembered, by the directory in force.
+    /// The companies whose callers' last agents are recorded, according to the current directory.
     pub(crate) remembered: BTreeSet<CompanyId>,
     /// The newest record of each input log that the router has taken into account.
     positions: BTreeMap<(LogName, Cell), Position>,
@@ -46,7 +46,7 @@ pub struct Router {
     phase: Phase,
     /// The owner's epoch; 0 before a node takes the partition.
     pub(crate) epoch: Epoch,
-    /// How many facts this owner has named; `offer_count` counts its offers.
+    /// How many fact ids this owner has issued; `offer_count` counts its offers.
     fact_count: u64,
     pub(crate) offer_count: u64,
     /// Reservation requests that agent-state has not answered.
@@ -57,14 +57,14 @@ pub struct Router {
     pub(crate) pools: Pools,
     /// What has changed since the last turn.
     pub(crate) touched: DirtySet,
-    /// The queues that look different, for clients that watch them.
+    /// The queues whose live view changed, for clients that watch them.
     pub(crate) marked: Marked,
     pub(crate) timers: Timers<Timer>,
     /// Offers that were live when this owner took the partition; empty once it has caught up.
     pub(crate) found_live: BTreeSet<OfferId>,
-    /// The facts that the current input has led to.
+    /// The facts produced by the current input.
     facts: Vec<Recorded<RoutingFact>>,
-    /// What else the current input has led to.
+    /// The other outputs of the current input.
     pub(crate) commands: Vec<Output>,
     outputs: VecDeque<Output>,
 }
@@ -82,17 +82,17 @@ enum Phase {
 /// The router's timers.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Timer {
-    /// An offer lapses, because the router has heard nothing of it.
+    /// An offer lapses, because the router received no outcome for it.
     Lapse(OfferId),
-    /// An agent whom agent-state refused may be asked for again.
+    /// The back-off of an agent whom agent-state refused ends.
     AgentKeptBack(AgentId),
-    /// A contact that was refused may be offered again.
+    /// The back-off of a refused contact ends.
     ContactKeptBack(ContactId),
-    /// A contact that was turned away has not ended; its media node is told again.
+    /// A contact that was turned away has not ended; the command to its media node is resent.
     TurnedAway(ContactId),
     /// The next step of a waiting contact's plan begins.
     StepBegins(ContactId),
-    /// A contact that its plan sends away is still here; its media node is told again.
+    /// A contact that its plan sends elsewhere is still here; the command to its media node is resent.
     Leaves(ContactId),
     /// A contact has waited long enough for the agent it wants.
     Wanted(ContactId),
@@ -173,8 +173,7 @@ impl Router {
         self.positions.get(&(log, cell)).copied()
     }
 
-    /// A digest of the folded state. It is equal for a partition that lived through its inputs and one that
-    /// was replayed.
+    /// A hash of the folded state. It is equal for a live partition and a replayed one.
     pub fn state_hash(&self) -> StateHash {
         let mut hasher = StateHasher::new();
         self.book.hash_into(&mut hasher);
@@ -184,7 +183,7 @@ impl Router {
         hasher.finish()
     }
 
-    /// Whether a record is new. The router remembers a new record as taken into account.
+    /// Whether a record is new. If so, advances the log's consumed position.
     fn news(&mut self, log: LogName, cell: Cell, position: Position) -> bool {
         let last = self.positions.get(&(log, cell));
         let news = last.is_none_or(|last| *last < position);
@@ -211,8 +210,7 @@ impl Router {
         self.record(RoutingFact::PartitionTaken { owner, epoch }, Cause::nothing());
     }
 
-    /// Begins to make decisions. Tells the media nodes of every live offer again, and gives back reservations
-    /// that have no offer.
+    /// Starts making decisions. Resends every live offer to its media node, and releases reservations that have no offer.
     fn caught_up(&mut self) {
         self.phase = Phase::Live;
         self.touched.directory = true;
@@ -316,15 +314,15 @@ impl Router {
         self.touch_those_of(&recorded.fact);
         self.mark(&recorded.fact);
         self.await_step_of(&recorded.fact);
-        // Most inputs lead to one or two facts, and facts are large. So the list does not take room for four
-        // before it has three.
+        // Most inputs produce one or two facts, and facts are large, so avoid `Vec`'s minimum capacity of four until there are
+        // three.
         if self.facts.len() < 2 {
             self.facts.reserve_exact(1);
         }
         self.facts.push(recorded);
     }
 
-    /// Puts out what the input led to: first its facts as one outcome, then the commands that rely on them.
+    /// Emits the input's results: first its facts as one outcome, then the commands that depend on them.
     fn conclude(&mut self) {
         let contacts = self.positions.get(&(LogName::Contacts, self.cell)).copied();
         let count = |at: Option<Position>| at.map_or(0, |at| at.0 + 1);
@@ -363,7 +361,7 @@ impl Router {
     }
 }
 
-/// What was folded, without the directory: a router that was restored reads the directory log from its beginning.
+/// Saves the folded state except the directory: a restored router reads the directory log from its beginning.
 impl Saved for Router {
     fn save(&self, out: &mut Vec<u8>) {
         let Self { cell, book, agents, nodes, positions, recorded, .. } = self;

@@ -24,7 +24,7 @@ pub enum Input {
     Taken {
         /// The node that owns the partition.
         owner: NodeId,
-        /// The fence of this owner.
+        /// This owner's fencing token.
         epoch: Epoch,
     },
     /// A record of the contacts log of this cell.
@@ -63,9 +63,9 @@ pub enum Input {
         /// The offer that the node took.
         offer_id: OfferId,
     },
-    /// The media node did not take an offer, or could not be told in time.
+    /// The media node refused an offer, or could not be reached in time.
     OfferRefused {
-        /// The offer as the node was told.
+        /// The offer as sent to the node.
         offer: OfferCommand,
         /// Why the node did not take it.
         refusal: OfferRefusal,
@@ -83,8 +83,8 @@ pub enum OfferRefusal {
     NodeUnreachable,
 }
 
-/// Everything that the router may ask of its shell, in this order within one turn. An outcome is durable
-/// before anything behind it is done, except for reservations and offers ([`Outgoing`](super::Outgoing)).
+/// The router's requests to its shell, in this order within one turn. An outcome is durable before any later output is
+/// performed, except for reservations and offers ([`Outgoing`](super::Outgoing)).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Output {
     /// Append to the routing log.
@@ -93,8 +93,7 @@ pub enum Output {
     Reserve(Vec<ReservationRequest>),
     /// Tell the media node to call the agent. Retry until the offer's deadline.
     Offer(OfferCommand),
-    /// Tell the media node once that the offer is over. If the node does not hear it, the deadline ends the
-    /// offer.
+    /// Tell the media node once that the offer is cancelled. If the message is lost, the deadline ends the offer.
     Cancel(OfferCommand),
     /// Tell the media node once that the contact leaves its queue. The router asks for this again while the
     /// visit is not over.
@@ -119,7 +118,7 @@ pub struct ReservationRequest {
     pub beside: bool,
 }
 
-/// An offer as its media node is told.
+/// An offer as sent to its media node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "as in proto/trunkline/media/v1, OfferContactRequest")]
 pub struct OfferCommand {
@@ -136,7 +135,7 @@ pub struct OfferCommand {
     pub device_uri: Option<String>,
 }
 
-/// A contact that leaves its queue without an agent, as its media node is told.
+/// The command to a media node to take a contact out of its queue without an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "as in proto/trunkline/media/v1, TurnAwayContactRequest")]
 pub struct TurnAwayCommand {
@@ -149,7 +148,7 @@ pub struct TurnAwayCommand {
     pub address: String,
 }
 
-/// A reservation that is over.
+/// The command to release a reservation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "as in proto/trunkline/agent_state/v1, ReleaseReservationRequest")]
 pub struct ReleaseCommand {

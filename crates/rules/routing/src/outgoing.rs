@@ -1,12 +1,12 @@
-//! The router's outputs, on their way to the log and to the other services.
+//! Batches the router's outputs for the log and the other services.
 //!
 //! A contact's visit makes three outcomes, and phones wait for only one of them: the outcome with the offer.
 //! The others may be held back and join a later outcome. One record with several outcomes costs the log and
 //! all its readers about as much as a record with one.
 //!
-//! No other service has heard of an outcome that is held back. If the owner dies, the next owner finds in the
-//! input logs what led to the outcome, and decides again at its own time. In that case only one thing is
-//! recorded nowhere: that agent-state refused a reservation. Nothing depends on that.
+//! No other service has seen an outcome that is held back. If the owner dies, the next owner finds its cause in the input logs
+//! and decides again, at its own time. Only one thing is then lost: that agent-state refused a reservation. Nothing depends on
+//! that.
 
 use std::collections::VecDeque;
 
@@ -14,12 +14,12 @@ use super::input::Output;
 use trunkline_model::facts::{Outcome, RoutingFact};
 use trunkline_model::vocabulary::Millis;
 
-/// How long an outcome may wait for the next one. The shell keeps this time.
+/// How long an outcome may be held back for the next one. The shell runs this timer.
 pub const HELD_MAX: Millis = Millis(50);
-/// With this many facts, an outcome waits no longer.
+/// An outcome with this many facts is flushed at once.
 const FACT_COUNT_MAX: usize = 64;
 
-/// Stands between a [`Router`](super::Router) and its shell.
+/// Output buffer between a [`Router`](super::Router) and its shell.
 #[derive(Debug, Default)]
 pub struct Outgoing {
     /// The outcome that is held back. Nothing relies on it yet.
@@ -28,7 +28,7 @@ pub struct Outgoing {
 }
 
 impl Outgoing {
-    /// Takes what the router has put out, in the router's order.
+    /// Accepts the router's next output, in the router's order.
     pub fn put(&mut self, output: Output) {
         match output {
             Output::Append(outcome) => self.hold(outcome),
@@ -46,8 +46,7 @@ impl Outgoing {
             Some(held) => {
                 assert_eq!(held.epoch, outcome.epoch, "all of it is of one owner");
                 held.facts.extend(outcome.facts);
-                // Each outcome says for all logs how far they were taken into account, so the latest is
-                // enough.
+                // Each outcome has the consumed positions of all logs, so the latest is enough.
                 held.consumed = outcome.consumed;
                 held.facts.len()
             }
@@ -58,7 +57,7 @@ impl Outgoing {
         }
     }
 
-    /// Lets the outcome go that is held back, because something relies on it or its time is over.
+    /// Flushes the held outcome, because an output depends on it or its delay has expired.
     pub fn let_go(&mut self) {
         self.out.extend(self.held.take().map(Output::Append));
     }
@@ -68,11 +67,11 @@ impl Outgoing {
         self.held.is_some()
     }
 
-    /// What goes out next. An outcome must be durable before anything behind it is done, except for
-    /// [`Output::Reserve`] and [`Output::Offer`].
+    /// The next output. An outcome must be durable before any later output is performed, except for [`Output::Reserve`] and
+    /// [`Output::Offer`].
     ///
-    /// An offer relies on its reservation, which is durable in agent-state. The next owner takes back an
-    /// offer that the log does not know.
+    /// An offer relies on its reservation, which is durable in agent-state. The next owner withdraws an offer that is not in the
+    /// log.
     pub fn poll(&mut self) -> Option<Output> {
         self.out.pop_front()
     }
@@ -84,7 +83,7 @@ mod tests {
     use crate::tests::bench::*;
     use trunkline_model::vocabulary::InputPosition;
 
-    /// Everything that goes out, in short. For a record, how many facts it has and how far it had read.
+    /// A summary of all outputs. For a record, its number of facts and its consumed position.
     fn out(outgoing: &mut Outgoing) -> String {
         let word = |output| match output {
             Output::Append(Outcome { facts, consumed, .. }) => {

@@ -1,8 +1,8 @@
-//! A client's choice as a number. The machine compares it to tell a repeated command from another command with the same
-//! client sequence.
+//! Digest of a client's choice. The state machine compares digests to tell a retry from a different command with the same client
+//! sequence number.
 //!
-//! The number is FNV-1a of 64 bits (Fowler, Noll, Vo). It is stored with the session, so it must never change. It
-//! guards against mistakes, not against malice: a collision misleads only the client that made it.
+//! The digest is 64-bit FNV-1a (Fowler, Noll, Vo). It is stored with the session, so it must never change. It guards against
+//! mistakes, not against malice: a collision misleads only the client that caused it.
 
 use trunkline_model::vocabulary::Millis;
 
@@ -14,12 +14,12 @@ pub(super) fn ready() -> u64 {
     digest(&[1])
 }
 
-/// Not ready, for this reason and so long.
+/// Digest of a not-ready choice with this reason and duration.
 pub(super) fn not_ready(reason: &str, duration: Millis) -> u64 {
     digest(&[&[2][..], &duration.0.to_le_bytes()[..], reason.as_bytes()].concat())
 }
 
-/// The end of the session.
+/// Digest of a sign-out with this reason.
 pub(super) fn signed_out(reason: &str) -> u64 {
     digest(&[&[3][..], reason.as_bytes()].concat())
 }

@@ -42,10 +42,10 @@ impl Slot {
 }
 
 impl Agent {
-    /// The slot of the contact that the agent serves or wraps up under an offer, or under its only one.
+    /// The slot that the agent serves or wraps up under `offer_id`; without an id, its only such slot.
     ///
     /// # Errors
-    /// When there is no such slot, or several without an offer.
+    /// There is no such slot, or there are several and no offer is named.
     pub fn served_slot(&self, offer_id: Option<OfferId>) -> Result<&Slot, Rejection> {
         self.served_index(offer_id).map(|index| &self.slots[index])
     }

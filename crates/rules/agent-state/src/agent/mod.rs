@@ -32,23 +32,23 @@ pub use wrap_up::WrapUp;
 pub struct Agent {
     /// The agent.
     pub agent_id: AgentId,
-    /// The cell its facts go to; it changes only between sessions.
+    /// The cell that the agent's facts go to; it changes only between sessions.
     pub cell: Cell,
-    /// The sign-in that is live.
+    /// The current session.
     pub session: Option<Session>,
     /// Whether it takes contacts.
     pub presence: Presence,
-    /// What becomes of it once contacts and wrap-up are over.
+    /// The presence to apply once all contacts and wrap-ups have ended.
     pub next: Option<NextPresence>,
-    /// What it is held for or wraps up, in the order of the reservations.
+    /// Reservations and wrap-ups, in reservation order.
     pub slots: Vec<Slot>,
-    /// Where it can be called.
+    /// Registered devices.
     pub devices: BTreeMap<DeviceId, Device>,
     /// Offers missed in a row.
     pub missed_count: u32,
-    /// How steady its presence is.
+    /// Recent presence changes, to detect flapping.
     pub steadiness: Steadiness,
-    /// Since when it does what it does.
+    /// When the current activity began.
     pub since: Timestamp,
     /// Facts written about it so far.
     pub sequence: u64,
@@ -85,8 +85,7 @@ impl Agent {
         }
     }
 
-    /// What it mainly does now: with several slots taken, talking goes before hold, that before being reserved, and that
-    /// before wrap-up.
+    /// The agent's main activity. With several slots in use, the precedence is talking, on hold, reserved, wrap-up.
     pub fn activity(&self) -> Activity {
         if self.session.is_none() {
             return Activity::SignedOut;
@@ -103,22 +102,22 @@ impl Agent {
         })
     }
 
-    /// Whether it has a session of whose desktop nothing was heard for too long.
+    /// Whether the session is lost: the desktop's heartbeat timed out.
     pub fn lost(&self) -> bool {
         self.session.as_ref().is_some_and(Session::lost)
     }
 
-    /// Whether it can be called. What is expired was unregistered at its deadline.
+    /// Whether the agent has a registered device. Expired devices were unregistered at their deadline.
     pub fn reachable(&self) -> bool {
         !self.devices.is_empty()
     }
 
-    /// The device that can be called the longest.
+    /// The device whose registration expires last.
     pub fn device(&self) -> Option<&Device> {
         self.devices.values().max_by_key(|device| device.expires_at)
     }
 
-    /// When something about it happens by itself, at the earliest.
+    /// The agent's earliest deadline.
     pub fn next_deadline(&self) -> Option<Timestamp> {
         let slot = self.slots.iter().filter_map(Slot::deadline).min();
         let session = self.session.as_ref().and_then(Session::deadline);
@@ -127,7 +126,7 @@ impl Agent {
         [slot, session, presence, device].into_iter().flatten().min()
     }
 
-    /// The trace that what happens at an instant without a request of its own belongs to.
+    /// The trace for a change that a deadline at `at` causes, and that therefore has no request of its own.
     pub fn traceparent(&self, at: Timestamp) -> &str {
         let due = self.slots.iter().find(|it| it.deadline() == Some(at));
         due.or(self.slots.first()).map(Slot::traceparent).unwrap_or_default()
@@ -159,7 +158,7 @@ impl Agent {
         }
     }
 
-    /// Makes the one thing happen that is due at the moment, which is at [`Agent::next_deadline`].
+    /// Handles the one deadline that is due. `moment` is at [`Agent::next_deadline`].
     pub(super) fn expire(&mut self, moment: &mut DecisionContext<'_>) {
         let at = moment.at;
         match self.slots.iter().find(|it| it.deadline() == Some(at)) {
@@ -190,11 +189,11 @@ impl Agent {
 pub(super) struct DecisionContext<'a> {
     /// When.
     pub at: Timestamp,
-    /// What the directory says.
+    /// The roster from the directory.
     pub roster: &'a Roster,
-    /// Which rules hold.
+    /// The feature level in force.
     pub feature_level: u32,
-    /// What happened, in order.
+    /// The facts produced, in order.
     pub facts: Vec<AgentFact>,
     /// Whether the change is invisible to other clients.
     pub unseen: bool,
@@ -205,7 +204,8 @@ impl DecisionContext<'_> {
         self.facts.push(fact);
     }
 
-    /// What follows a contact or a missed offer of a queue; nothing when the directory dropped it since.
+    /// A queue's policy for wrap-up and missed offers; the default policy if the queue has since been removed from the
+    /// directory.
     fn policy(&self, queue_id: &QueueId) -> QueuePolicy {
         self.roster.queues.get(queue_id).cloned().unwrap_or_default()
     }

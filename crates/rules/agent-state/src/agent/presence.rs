@@ -1,4 +1,4 @@
-//! Presence: whether an agent takes contacts, as the agent has said.
+//! Presence: whether an agent has chosen to take contacts.
 
 use super::{Agent, DecisionContext, choice};
 use crate::command::{CommandSequence, ForcedState};
@@ -16,9 +16,9 @@ pub enum Presence {
     NotReady {
         /// Why.
         reason: String,
-        /// When it is ready again by itself.
+        /// When the agent becomes ready again automatically.
         until: Option<Timestamp>,
-        /// Set while the time the operator grants for this reason has not passed.
+        /// Set until the operator's time limit for this reason is exceeded.
         limit: Option<PauseLimit>,
     },
 }
@@ -26,19 +26,19 @@ pub enum Presence {
 /// How long a pause may last.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PauseLimit {
-    /// As the directory said when the pause began.
+    /// The limit in the directory when the pause began.
     pub length: Millis,
-    /// When that has passed.
+    /// When the limit is exceeded.
     pub passes_at: Timestamp,
 }
 
 impl Presence {
-    /// Not ready, until it says otherwise.
+    /// Not ready, with no end time.
     pub(super) fn not_ready(reason: String) -> Self {
         Self::NotReady { reason, until: None, limit: None }
     }
 
-    /// When something about it happens by itself.
+    /// The next deadline of this presence.
     pub fn deadline(&self) -> Option<Timestamp> {
         match self {
             Self::Ready => None,
@@ -56,7 +56,7 @@ pub enum NextPresence {
     NotReady {
         /// Why.
         reason: String,
-        /// How long from then on; zero until said otherwise.
+        /// Duration, counted from when it takes effect; zero for indefinite.
         duration: Millis,
     },
     /// Its session ends without wrap-up: a supervisor signed the agent out, and a signed-out agent enters no wrap-up data.
@@ -92,7 +92,7 @@ impl Agent {
         })
     }
 
-    /// The agent's own word, if it counts.
+    /// Applies the agent's own presence choice, unless it is a retry or out of order.
     fn choose(
         &mut self,
         said: CommandSequence,
@@ -117,9 +117,9 @@ impl Agent {
         Ok(())
     }
 
-    /// Whether the client's command is the last one again. What it sent before that is overtaken: a desktop's retry must
-    /// not undo what its person chose since. The last number with another choice is no retry but a client that counts
-    /// wrongly, and must hear so.
+    /// Whether the command is a retry of the client's last one. Older commands are superseded: a desktop's retry must not undo
+    /// what the agent has chosen since. The last sequence number with a different choice is not a retry but a numbering error in
+    /// the client, and is rejected.
     pub(super) fn heard(&self, said: &CommandSequence, digest: u64) -> Result<bool, Rejection> {
         let session = self.session.as_ref().ok_or(Rejection::NotSignedIn)?;
         if said.session_id.as_ref().is_some_and(|it| *it != session.session_id) {
@@ -134,7 +134,7 @@ impl Agent {
         }
     }
 
-    /// The agent changed its presence, now or for later.
+    /// Records that the agent changed its presence, with immediate or deferred effect.
     pub(super) fn changed(&mut self, moment: &mut DecisionContext<'_>) {
         if moment.feature_level < FEATURE_LEVEL_STEADINESS {
             return;
@@ -145,7 +145,7 @@ impl Agent {
         }
     }
 
-    /// A supervisor decides. A live contact is never cut: what would end it takes effect after it.
+    /// Applies a supervisor's command. A live contact is never cut off: a change that would end it takes effect after it.
     pub(crate) fn force(
         &mut self,
         force: ForcedState,
@@ -248,7 +248,7 @@ impl Agent {
         }
     }
 
-    /// One contact or wrap-up is over: once nothing else goes on, what was asked for meanwhile takes effect.
+    /// Called when a contact or wrap-up ends: applies the deferred presence once the agent is idle.
     pub(super) fn become_next(&mut self, moment: &mut DecisionContext<'_>) {
         if self.busy() {
             return;
@@ -258,7 +258,7 @@ impl Agent {
                 self.become_not_ready(reason, duration, moment)
             }
             Some(NextPresence::SignedOut { reason }) => {
-                // There is a session: without one there is nothing that could be next.
+                // Cannot fail: a deferred presence implies a session.
                 let _ = self.sign_out(reason, false, moment);
             }
             None => {}
@@ -280,7 +280,7 @@ impl Agent {
     ) {
         let until = (duration > Millis::ZERO).then_some(moment.at + duration);
         let limit = match &self.presence {
-            // Saying the same word again buys no more time.
+            // Repeating the same reason does not restart the time limit.
             Presence::NotReady { reason: before, limit, .. } if *before == reason => *limit,
             _ => moment
                 .roster
@@ -295,7 +295,7 @@ impl Agent {
         }
     }
 
-    /// A pause ends, or has lasted as long as it may.
+    /// Handles the end of a timed pause, or the expiry of its time limit.
     pub(super) fn expire_presence(&mut self, moment: &mut DecisionContext<'_>) {
         let Presence::NotReady { reason, until, limit } = &mut self.presence else { return };
         if *until == Some(moment.at) {

@@ -8,18 +8,18 @@ use trunkline_model::facts::UNCONFIRMED_GRACE;
 use trunkline_model::facts::{AgentFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
 
-/// The hold of one offer on one agent.
+/// An exclusive hold on an agent for one offer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reservation {
-    /// What was asked for.
+    /// The reservation request.
     pub wish: Wish,
     /// The fence.
     pub token: u64,
-    /// The routing partition that asked.
+    /// The routing partition that made the request.
     pub cell: Cell,
-    /// The epoch it had.
+    /// That partition's epoch at the time.
     pub routing_epoch: Epoch,
-    /// How far it is.
+    /// The current stage.
     pub stage: Stage,
     /// Set when the media node lost or renewed its lease: when the reservation ends unless a node first reports its outcome or
     /// takes it over.
@@ -28,22 +28,22 @@ pub struct Reservation {
     pub taken_over_by: Option<NodeId>,
     /// Whether the agent asked for wrap-up while it talked.
     pub wrap_up_requested: bool,
-    /// The trace of the command that made it.
+    /// The trace of the command that created the reservation.
     pub traceparent: String,
     /// The code and the note that the agent has entered so far.
     pub draft: WrapUpDraft,
 }
 
-/// How far a reservation is.
+/// The stage of a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stage {
-    /// The device is to ring, until the reservation request's deadline.
+    /// The offer rings until the reservation request's deadline.
     Offered,
     /// The agent answered and is with the contact; there is no deadline any more.
     Connected,
-    /// The same, and one of the two makes the other wait.
+    /// Connected, and on hold.
     OnHold,
-    /// The same, and the agent talks to another person while the caller waits.
+    /// Connected, and the agent consults another person while the caller is on hold.
     Consulting,
 }
 
@@ -65,7 +65,7 @@ impl Agent {
         self.slots.push(Slot::Held(held));
     }
 
-    /// The agent answered; the caller has checked token, node and epochs.
+    /// Marks the reservation as answered. The calling function has checked token, node and epochs.
     pub(crate) fn accept(
         &mut self,
         offer_id: &OfferId,
@@ -97,7 +97,7 @@ impl Agent {
         Ok(())
     }
 
-    /// The contact goes on hold or is retrieved; the caller has checked token, node and epoch.
+    /// Puts the contact on hold or retrieves it. The calling function has checked token, node and epoch.
     pub(crate) fn hold(
         &mut self,
         offer_id: &OfferId,
@@ -128,7 +128,7 @@ impl Agent {
         Ok(())
     }
 
-    /// The reservation is over; what follows is the queue's policy.
+    /// Ends the reservation. The queue's policy decides what follows.
     pub(crate) fn release(
         &mut self,
         offer_id: &OfferId,
@@ -150,7 +150,7 @@ impl Agent {
                 (false, missed)
             }
         };
-        // The caller who was called back did not answer, and the agent wants to write that down.
+        // The customer did not answer the callback, and the agent requested wrap-up to note that.
         let asked = held.accepted() && held.wrap_up_requested && outcome == ReleaseOutcome::CallerGone;
         let works = talked || (asked && moment.feature_level >= FEATURE_LEVEL_NOT_REACHED);
         let sent_away = matches!(self.next, Some(NextPresence::SignedOut { .. }));
@@ -174,7 +174,7 @@ impl Agent {
         self.become_next(moment);
     }
 
-    /// A media node lost or renewed its lease.
+    /// Marks the agent's reservations on a media node as unconfirmed, after the node lost or renewed its lease.
     pub(crate) fn unconfirm(&mut self, node_id: &NodeId, moment: &mut DecisionContext<'_>) {
         let resolves_at = moment.at + UNCONFIRMED_GRACE;
         for slot in &mut self.slots {
@@ -193,7 +193,8 @@ impl Agent {
         }
     }
 
-    /// A media node has the contact now, whatever became of the one before; the caller has checked which and the epoch.
+    /// Moves the reservation to the media node that now has the contact. The calling function has checked the previous node and
+    /// the epoch.
     pub(crate) fn take_over(
         &mut self,
         offer_id: &OfferId,
@@ -230,13 +231,13 @@ impl Reservation {
         self.taken_over_by.as_ref().unwrap_or(&self.wish.node_id)
     }
 
-    /// When it ends by itself.
+    /// When the reservation expires.
     pub fn deadline(&self) -> Option<Timestamp> {
         let offered = (self.stage == Stage::Offered).then_some(self.wish.expires_at);
         [offered, self.unconfirmed_until].into_iter().flatten().min()
     }
 
-    /// Whether that it lives is this media node's word alone, and nothing is known against it.
+    /// Whether the reservation is confirmed and on this media node, so that only the node's lease shows that it is still live.
     pub(crate) fn proven_by(&self, node_id: &NodeId) -> bool {
         self.node_id() == node_id && self.unconfirmed_until.is_none()
     }

@@ -1,4 +1,4 @@
-//! Sessions: from sign-in to sign-out, with the desktop's signs of life in between.
+//! Sessions: sign-in, desktop heartbeats and sign-out.
 
 use super::{Agent, DecisionContext, NextPresence, Presence, Slot, choice};
 use crate::command::CommandSequence;
@@ -14,20 +14,20 @@ pub struct Session {
     pub session_id: SessionId,
     /// Where.
     pub site_id: Option<SiteId>,
-    /// The highest number its client gave a command; zero when it does not count.
+    /// The client's highest command sequence number; zero if the client does not number its commands.
     pub client_sequence: u64,
-    /// What was chosen under that number; zero when nothing was.
+    /// Digest of the choice sent with that number; zero if there was none.
     pub choice_digest: u64,
-    /// How its desktop shows that it is there; `None` when it need not.
+    /// The heartbeat lease; `None` if the desktop need not send heartbeats.
     pub lease: Option<SessionLease>,
 }
 
-/// The time a session lasts without a sign of life.
+/// How long a session lasts without a heartbeat.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionLease {
-    /// From each sign.
+    /// Time to live, counted from each heartbeat.
     pub ttl: Millis,
-    /// When it is lost; of a lost one, when it ends.
+    /// When the session becomes lost or, if already lost, when it ends.
     pub expires_at: Timestamp,
     /// Whether nothing was heard of its desktop for too long.
     pub lost: bool,
@@ -40,7 +40,7 @@ impl SessionLease {
 }
 
 impl Session {
-    /// When something becomes of it unless its desktop is heard of.
+    /// When the session is lost or ends unless a heartbeat arrives.
     pub fn deadline(&self) -> Option<Timestamp> {
         self.lease.map(|lease| lease.expires_at)
     }
@@ -56,14 +56,14 @@ impl Agent {
     pub(crate) fn make_way(&mut self, for_session: &SessionId, moment: &mut DecisionContext<'_>) {
         let other = self.session.as_ref().is_some_and(|live| live.session_id != *for_session);
         if other && self.lost() && !self.busy() {
-            // There is a session: it is lost.
+            // Cannot fail: a lost session exists.
             let _ = self.sign_out(REASON_LOST.to_owned(), false, moment);
         }
     }
 
-    /// A session begins; or it is the live one, and its desktop shows that it is there.
+    /// Begins a session. For the current session, counts as a heartbeat.
     ///
-    /// Gives the live session, and the highest number its client gave a command.
+    /// Returns the live session and the client's highest command sequence number.
     pub(crate) fn sign_in(
         &mut self,
         session_id: SessionId,
@@ -124,7 +124,7 @@ impl Agent {
             self.drop_slots(written, ReleaseOutcome::SessionLost, false, moment);
         }
         if self.held().next().is_none() {
-            // There is a session: its lease has just been seen.
+            // Cannot fail: the session's lease was just read.
             let _ = self.sign_out(REASON_LOST.to_owned(), false, moment);
         }
     }
@@ -166,7 +166,7 @@ impl Agent {
         moment: &mut DecisionContext<'_>,
     ) -> Result<SessionId, Rejection> {
         if self.heard(&said, choice::signed_out(&reason))? {
-            // A sign-out with this number would have ended the session: it was given to another command.
+            // A sign-out with this sequence number would have ended the session, so another command used the number.
             return Err(Rejection::OutOfOrder { seen: said.sequence });
         }
         let session_id = self.sign_out(reason, true, moment)?;
@@ -189,7 +189,7 @@ impl Agent {
         Ok(session.session_id)
     }
 
-    /// A supervisor signed the agent out, who still talks: what rings and what is wrapped up is over.
+    /// Ends the ringing offers and wrap-ups of an agent whom a supervisor signed out during a conversation.
     pub(super) fn drop_all_but_talk(&mut self, moment: &mut DecisionContext<'_>) {
         self.drop_slots(|slot| !slot.in_conversation(), ReleaseOutcome::SignedOut, false, moment);
     }

@@ -8,7 +8,7 @@ use super::{Activity, Agent, Presence, Reservation, Stage, WrapUp};
 use crate::reply::Rejection;
 use trunkline_model::vocabulary::{Channel, Channels, ContactId, OfferId, Timestamp};
 
-/// One thing an agent is held for, talks in, or wraps up.
+/// One reservation or wrap-up of an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Slot {
     /// An offer, answered or not.
@@ -26,7 +26,7 @@ impl Slot {
         }
     }
 
-    /// The wrap-up, if that is what it is.
+    /// The wrap-up, if the slot is in wrap-up.
     pub fn wrap_up(&self) -> Option<&WrapUp> {
         match self {
             Self::WrapUp(wrap_up) => Some(wrap_up),
@@ -34,7 +34,7 @@ impl Slot {
         }
     }
 
-    /// Of which channel.
+    /// The contact's channel.
     pub fn channel(&self) -> Channel {
         match self {
             Self::Held(held) => held.wish.channel,
@@ -42,7 +42,7 @@ impl Slot {
         }
     }
 
-    /// Under which offer.
+    /// The offer that the slot belongs to.
     pub fn offer_id(&self) -> &OfferId {
         match self {
             Self::Held(held) => &held.wish.offer_id,
@@ -50,7 +50,7 @@ impl Slot {
         }
     }
 
-    /// Which contact.
+    /// The contact that the slot belongs to.
     pub fn contact_id(&self) -> &ContactId {
         match self {
             Self::Held(held) => &held.wish.contact_id,
@@ -73,7 +73,7 @@ impl Slot {
         self.held().is_some_and(Reservation::accepted)
     }
 
-    /// When something becomes of it by itself.
+    /// The slot's next deadline.
     pub fn deadline(&self) -> Option<Timestamp> {
         match self {
             Self::Held(held) => held.deadline(),
@@ -81,7 +81,7 @@ impl Slot {
         }
     }
 
-    /// Why nothing else can be in it.
+    /// The rejection for a request that needs this slot.
     pub(crate) fn taken(&self) -> Rejection {
         match self {
             Self::WrapUp(_) => Rejection::InWrapUp,
@@ -98,12 +98,12 @@ impl Slot {
 }
 
 impl Agent {
-    /// What it is held for, in the order of the reservations.
+    /// The agent's reservations, oldest first.
     pub fn held(&self) -> impl Iterator<Item = &Reservation> {
         self.slots.iter().filter_map(Slot::held)
     }
 
-    /// What it wraps up, in the order of the reservations.
+    /// The agent's wrap-ups, in reservation order.
     pub fn wrap_ups(&self) -> impl Iterator<Item = &WrapUp> {
         self.slots.iter().filter_map(Slot::wrap_up)
     }
@@ -113,12 +113,12 @@ impl Agent {
         self.held().find(|it| it.wish.offer_id == *offer_id)
     }
 
-    /// Whether it is with any contact, on hold or not.
+    /// Whether the agent is in any conversation, on hold or not.
     pub fn talking(&self) -> bool {
         self.held().any(Reservation::accepted)
     }
 
-    /// Whether it does anything for a contact.
+    /// Whether any slot is in use.
     pub fn busy(&self) -> bool {
         !self.slots.is_empty()
     }
@@ -130,7 +130,7 @@ impl Agent {
         })
     }
 
-    /// Why the agent cannot be held for one more contact of a channel now, if it cannot.
+    /// Why the agent cannot be reserved for another contact of `channel` now; `None` if it can.
     pub(crate) fn unavailable(&self, channel: Channel, channels: &Channels) -> Option<Rejection> {
         if self.session.is_none() {
             return Some(Rejection::NotSignedIn);
@@ -144,7 +144,7 @@ impl Agent {
                 last => last.taken(),
             });
         }
-        // What it asked for meanwhile takes effect once it is done: until then it takes nothing more.
+        // An agent with a deferred presence change takes no new contacts.
         if self.presence != Presence::Ready || self.next.is_some() {
             return Some(Rejection::NotReady);
         }
@@ -157,9 +157,9 @@ impl Agent {
             .map(|by| Rejection::BusyElsewhere { channel: by })
     }
 
-    /// Which slot a command is about: the one under the offer it names, else the only one it can mean.
+    /// The slot that a command refers to: that of the offer it names, or else the only eligible one.
     ///
-    /// A desktop that speaks of another conversation than those that are live has not seen what came since.
+    /// A command that names none of the live offers comes from a desktop with a stale view.
     pub(super) fn meant(
         &self,
         said: Option<OfferId>,

@@ -4,20 +4,20 @@
 use crate::{CHANGE_COUNT_MAX, STEADY_AFTER};
 use trunkline_model::vocabulary::Timestamp;
 
-/// How often an agent changed its presence lately, by its own word.
+/// The agent's own recent presence changes.
 ///
 /// Invariant: at most [`CHANGE_COUNT_MAX`] + 1 instants, in order, all within [`STEADY_AFTER`] of the last.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Steadiness {
     /// When.
     pub changed_at: Vec<Timestamp>,
-    /// Whether it was told that they are too many.
+    /// Whether the flapping has been reported.
     pub told: bool,
 }
 
 impl Steadiness {
-    /// Takes note of a change. Gives how many there were, and since when, if they are too many and that was not told
-    /// since the agent was steady.
+    /// Records a change. Returns the number of changes and the time of the first, if there are too many and this has not been
+    /// reported since the agent was last steady.
     pub(super) fn note(&mut self, at: Timestamp) -> Option<(u32, Timestamp)> {
         if self.changed_at.last().is_some_and(|last| at.since(*last) >= STEADY_AFTER) {
             self.told = false;

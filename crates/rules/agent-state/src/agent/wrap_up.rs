@@ -7,7 +7,7 @@ use crate::roster::QueuePolicy;
 use trunkline_model::facts::{AgentFact, WrapUpMode};
 use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, Millis, OfferId, QueueId, Timestamp};
 
-/// Wrap-up. By which rules it goes on is its queue's policy as it is now.
+/// An agent's wrap-up. It follows the queue's current policy.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WrapUp {
     /// The offer it follows.
@@ -20,9 +20,9 @@ pub struct WrapUp {
     pub queue_id: QueueId,
     /// How it came.
     pub channel: Channel,
-    /// When it ends by itself; `None` when only the agent ends it.
+    /// When it ends automatically; `None` if only the agent ends it.
     pub ends_at: Option<Timestamp>,
-    /// By how much the agent put its end off, altogether.
+    /// The total time by which the agent has extended it.
     pub extended: Millis,
     /// The trace of the reservation before it.
     pub traceparent: String,
@@ -31,7 +31,7 @@ pub struct WrapUp {
 }
 
 impl Agent {
-    /// The agent wants to write something down after this contact.
+    /// Requests wrap-up after this contact.
     pub(crate) fn request_wrap_up(&mut self, offer_id: Option<OfferId>) -> Result<(), Rejection> {
         if self.session.is_none() {
             return Err(Rejection::NotSignedIn);
@@ -42,7 +42,7 @@ impl Agent {
         Ok(())
     }
 
-    /// The agent is done. What has no end of its own can always be finished, by whichever policy the queue has since.
+    /// Ends wrap-up at the agent's request. Open-ended wrap-up can always be finished, even if the queue's policy has changed.
     pub(crate) fn finish_wrap_up(
         &mut self,
         offer_id: Option<OfferId>,
@@ -62,7 +62,7 @@ impl Agent {
         Ok(())
     }
 
-    /// The agent needs longer: its wrap-up ends later by `span`.
+    /// Extends the agent's wrap-up by `span`.
     pub(crate) fn extend_wrap_up(
         &mut self,
         offer_id: Option<OfferId>,
@@ -83,7 +83,7 @@ impl Agent {
         Ok(ends_at)
     }
 
-    /// The agent writes something down about a contact that it talks to or wraps up. The note replaces that of the draft.
+    /// Records the agent's note on a contact in conversation or wrap-up. The note replaces that of the draft.
     pub(crate) fn note_contact(
         &mut self,
         offer_id: Option<OfferId>,
@@ -121,7 +121,7 @@ impl Agent {
         }
     }
 
-    /// It is over, if there is any, and what was asked for meanwhile takes effect.
+    /// Ends the wrap-up, if there is one, and applies the deferred presence.
     pub(super) fn end_wrap_up(
         &mut self,
         offer_id: &OfferId,
@@ -198,8 +198,8 @@ impl Agent {
 }
 
 impl QueuePolicy {
-    /// The end of the wrap-up after a conversation that ended at `at`: `None` when there is none, else when it ends by
-    /// itself, if it does.
+    /// The wrap-up after a conversation that ended at `at`: `None` for no wrap-up, `Some(None)` if open-ended, else its
+    /// deadline.
     pub(super) fn wrap_up_after(&self, at: Timestamp, requested: bool) -> Option<Option<Timestamp>> {
         let timed = (self.wrap_up > Millis::ZERO).then_some(Some(at + self.wrap_up));
         match self.wrap_up_mode {

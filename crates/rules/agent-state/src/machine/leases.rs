@@ -56,9 +56,9 @@ impl Machine {
         Ok(CommandResult::LeaseAcquired { epoch, expires_at, previous_renewed_at })
     }
 
-    /// Why a resource is not granted once more at a Raft index: two ownerships would have one epoch, and no reader could
-    /// tell their records apart. The commands of one entry are stamped one by one, so the first may lapse before the
-    /// second asks. What was granted at the index is in the outbox: it is not published before the index is applied.
+    /// Rejects a second grant of a resource at one Raft index: both grants would have the same epoch, and no reader could tell
+    /// their records apart. The commands of one entry are timestamped separately, so the first lease may lapse before the second
+    /// request. Grants at this index are still in the outbox, because nothing is published before the index is applied.
     fn granted_at(&self, index: u64, resource: &str) -> Option<Rejection> {
         let first = OutboxKey { index, ordinal: 0 };
         self.state.outbox.range(first..).find_map(|(_, posted)| match &posted.fact {
@@ -141,7 +141,8 @@ impl Machine {
         }
     }
 
-    /// The reservations of a media node whose ownership began or ended: what it knew about them may be lost.
+    /// Marks a media node's reservations as unconfirmed when its lease begins or ends: the node may have lost its state for
+    /// them.
     fn unconfirm_node(&mut self, turn: &mut ApplyContext, resource: &str, at: Timestamp) {
         let Some(node_id) = node_of_resource(resource) else { return };
         let holds = |agent: &&Agent| agent.held().any(|it| it.proven_by(&node_id));

@@ -23,11 +23,12 @@ mod reservations;
 #[derive(Debug, Clone, Default)]
 pub struct Machine {
     state: State,
-    /// The agents reserved for a contact: exactly the reservations in `state.agents`. More than one only while it rings at many.
+    /// The agents reserved for each contact; an index of the reservations in `state.agents`. More than one only while the
+    /// contact rings at several.
     held: BTreeMap<ContactId, BTreeSet<AgentId>>,
     /// The next deadline of every agent and lease that has one.
     timers: Timers<DueTimer>,
-    /// Answers by their index: exactly `state.answers`.
+    /// The cached replies of `state.answers`, ordered by Raft index.
     answered: BTreeSet<(u64, CommandId)>,
     touched: DirtyKeys,
 }
@@ -46,7 +47,7 @@ struct ApplyContext {
 }
 
 impl Machine {
-    /// The machine in a state that another machine was in.
+    /// Restores a machine from a state.
     pub fn from_state(state: State) -> Self {
         let mut timers = Timers::default();
         let mut held: BTreeMap<ContactId, BTreeSet<AgentId>> = BTreeMap::new();
@@ -67,17 +68,17 @@ impl Machine {
         Self { state, held, timers, answered, touched: DirtyKeys::default() }
     }
 
-    /// Everything it knows.
+    /// The replicated state.
     pub fn state(&self) -> &State {
         &self.state
     }
 
-    /// The digest of everything it knows.
+    /// The hash of the replicated state.
     pub fn state_hash(&self) -> StateHash {
         self.state.hash()
     }
 
-    /// When something happens by itself, at the earliest. The leader proposes [`Action::Expire`] then.
+    /// The earliest deadline. The leader proposes [`Action::Expire`] then.
     pub fn next_deadline(&self) -> Option<Timestamp> {
         self.timers.next_timeout()
     }
@@ -90,8 +91,8 @@ impl Machine {
     /// Applies one command of the entry at a Raft index. Indexes never fall; the commands of one entry are applied in
     /// order with the same index.
     ///
-    /// `term` is that of the entry. Between the last command of one term and the first of the next there was no leader and no
-    /// renewal could be heard: that time does not count against leases.
+    /// `term` is the entry's Raft term. Between the last command of one term and the first of the next there was no leader to
+    /// receive renewals, so that time does not count against leases.
     pub fn apply(&mut self, index: u64, term: u64, command: Command) -> Reply {
         let Command { command_id, proposed_at, traceparent, action } = command;
         if let Some(answer) = self.state.answers.get(&command_id) {
@@ -134,7 +135,7 @@ impl Machine {
                 if lease > Millis::ZERO && !SESSION_LEASE.contains(&lease) {
                     return Err(Rejection::TtlOutOfBounds);
                 }
-                // Apart from what follows: between the two sessions the agent's cell may change.
+                // A separate change, because the agent's cell may change between the two sessions.
                 self.change(turn, &agent_id, now, |it, moment| it.make_way(&session_id, moment));
                 let (session_id, client_sequence) = self.change(turn, &agent_id, now, |agent, moment| {
                     if agent.session.is_none() {
@@ -317,7 +318,7 @@ impl Machine {
 
     // Time, retries, outbox.
 
-    /// Makes everything happen that is due by now, each at its own deadline, in order.
+    /// Fires all deadlines that are due, in order, each at its own time.
     fn settle(&mut self, turn: &mut ApplyContext) {
         while let Some((at, due)) = self.timers.pop_due(self.state.now) {
             match due {
@@ -364,7 +365,7 @@ impl Machine {
         }
     }
 
-    /// The one way an agent changes: indexes, deadlines, `since` and the outbox follow.
+    /// The only way to modify an agent: keeps indexes, deadlines, `since` and the outbox up to date.
     fn change<R>(
         &mut self,
         turn: &mut ApplyContext,
@@ -437,7 +438,7 @@ impl Machine {
         cell.ok_or_else(|| Rejection::UnknownAgent { agent_id: agent_id.clone() })
     }
 
-    /// The agent, if it ever did anything; `NotSignedIn` when only the directory knows it.
+    /// The agent's state; `NotSignedIn` if the agent is in the directory but has no state yet.
     fn known(&self, agent_id: &AgentId) -> Result<&Agent, Rejection> {
         match self.state.agents.get(agent_id) {
             Some(agent) => Ok(agent),

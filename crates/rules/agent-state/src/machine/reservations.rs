@@ -55,7 +55,7 @@ impl Machine {
         if let Some(slot) = agent.slots.iter().find(|it| *it.offer_id() == wish.offer_id) {
             return Err(slot.taken());
         }
-        // A call needs a phone; what is written comes to the desktop, and is not given to one that is lost.
+        // A call needs a phone. A digital contact goes to the desktop, so it needs a session that is not lost.
         let called = wish.channel == Channel::Voice;
         if called && self.state.feature_level >= FEATURE_LEVEL_REACHABILITY && !agent.reachable() {
             return Err(Rejection::Unreachable);
@@ -191,7 +191,7 @@ impl Machine {
         Ok(CommandResult::Released { released: true })
     }
 
-    /// What follows by itself belongs to the trace of the last command about the reservation.
+    /// Later deadline-driven changes belong to the trace of the last command about the reservation.
     fn continue_trace(&mut self, turn: &ApplyContext, agent_id: &AgentId, offer_id: &OfferId) {
         if turn.traceparent.is_empty() {
             return;
@@ -206,7 +206,7 @@ impl Machine {
         (held.token == token).then_some(held)
     }
 
-    /// A live reservation, for the media node that carries its contact and is the owner of itself still.
+    /// Returns a live reservation, after checking that this media node carries its contact and still holds its own lease.
     fn carried(
         &self,
         agent_id: &AgentId,
@@ -223,8 +223,8 @@ impl Machine {
         Ok(held)
     }
 
-    /// Whether one more agent may be held for a contact that has some: more phones may ring, or the agent that has the
-    /// contact wants to consult another one.
+    /// Whether another agent may be reserved for a contact that already has reservations: more phones may ring, or the contact's
+    /// agent wants to consult a colleague.
     fn joins(&self, wish: &Wish) -> Result<(), Rejection> {
         let held = self.reservations_of(&wish.contact_id);
         let mut count = 0;

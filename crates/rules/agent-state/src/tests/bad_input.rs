@@ -32,7 +32,7 @@ fn what_cannot_be_is_rejected_and_changes_nothing() {
     ];
     let state = |world: &World| {
         let mut state = world.machine.state().clone();
-        // Where the log is and what was answered is not what anybody asked for.
+        // Ignores the log position and the reply bookkeeping, which are not effects of the command.
         (state.last_index, state.fact_count, state.wish_count) = (0, 0, 0);
         state.answers.clear();
         state

@@ -16,7 +16,7 @@ impl World {
         }
     }
 
-    /// Time passes in which routing and the media node keep their leases.
+    /// Advances time while routing and the media node renew their leases.
     fn pass_until(&mut self, until: i64) {
         while self.now < until {
             let now = until.min(self.now + 100_000);
@@ -28,17 +28,17 @@ impl World {
         }
     }
 
-    /// The machine that another replica, or this one after a restart, makes of the snapshot.
+    /// The machine restored from a snapshot, as on another replica or after a restart.
     fn restarted(&self) -> Machine {
         Machine::from_state(self.machine.state().clone())
     }
 }
 
-/// Prevents: an agent locked in "incall" whom a call's lost end left busy for good.
+/// Prevents: an agent stuck in "incall" for ever because the end of the call was lost.
 #[test]
 fn nobody_is_locked_in_a_call_whose_end_never_comes() {
     let mut world = World::after(&talking());
-    // Its media node dies with the call and never says how it ended: the lease lapses, then the grace.
+    // The media node dies during the call and never reports its end: the lease lapses, then the grace period.
     world.go(&[(300_000, Action::Expire)]);
     assert_eq!(world.does("anna"), Activity::Talking, "unconfirmed: not given away, not free");
     world.go(&[(310_000, Action::Expire)]);
@@ -155,7 +155,7 @@ fn after_a_restart_nobody_is_busy_with_the_contact_of_another() {
     assert_eq!(other.offer(2_600, "ben", "c"), Err("ALREADY_RESERVED"), "ben's slot, not anna's contact");
 }
 
-/// Prevents: who passed a call on after two minutes had the hour that it took, and no wrap-up.
+/// Prevents: an agent who transferred a call after two minutes being credited with its whole hour, and getting no wrap-up.
 #[test]
 fn who_passes_a_contact_on_has_its_own_time_of_it_and_its_own_wrap_up() {
     let mut world = World::after(&[
@@ -188,7 +188,7 @@ fn who_passes_a_contact_on_has_its_own_time_of_it_and_its_own_wrap_up() {
     assert_eq!(talked, BTreeMap::from([("agt_anna", 120_000), ("agt_ben", 3_600_000)]));
 }
 
-/// Prevents: wrap-up that ended early or was skipped, since the queues an agent is in each have a clock for it.
+/// Prevents: wrap-up that ends early or is skipped because each of the agent's queues has its own wrap-up timer.
 #[test]
 fn wrap_up_lasts_as_its_queue_says_whatever_other_queues_do() {
     let mut world = World::after(&wrapping_up());
@@ -276,7 +276,7 @@ fn a_chat_does_not_stay_with_an_agent_whose_desktop_is_gone_and_a_call_does() {
         "{told:?}"
     );
     assert!(world.offer(gives_back_at, "anna", "chat").is_ok(), "somebody else has it");
-    // The phone may well be there: the call goes on for as long as the caller does.
+    // The phone may still be connected, so the call lasts as long as the caller stays.
     world.pass_until(2 * gives_back_at);
     assert_eq!(world.does("ben"), Activity::Talking);
     world.go(&[(world.now, release("ben", "call", 6145, ReleaseOutcome::Completed))]);
@@ -284,8 +284,8 @@ fn a_chat_does_not_stay_with_an_agent_whose_desktop_is_gone_and_a_call_does() {
     assert_eq!(world.does("ben"), Activity::SignedOut);
 }
 
-/// Prevents: more at once than an agent serves, and a place that became free and was not filled: the fourth chat was skipped, and
-/// the fifth taken.
+/// Prevents: more concurrent contacts than the agent's capacity, and a freed slot that stays empty, so that the fourth chat is
+/// skipped and the fifth taken.
 #[test]
 fn a_slot_that_is_free_is_filled_at_once_by_whoever_is_first_and_by_nobody_else() {
     let chats = |now: i64, contacts: &[&str]| {

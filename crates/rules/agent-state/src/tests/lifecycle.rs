@@ -7,7 +7,7 @@ use super::*;
 
 const PAGE: &str = include_str!("../LIFECYCLE.md");
 
-/// When the commands are given: after everything that made the state, before any of its deadlines.
+/// When the commands are applied: after the steps that set up the state, before any of its deadlines.
 const THEN: i64 = 11_500;
 
 /// The states an agent can be in, and how one gets there.
@@ -69,7 +69,7 @@ fn word(activity: Activity) -> &'static str {
     }
 }
 
-/// What a command comes to in a state, or the code it is rejected with.
+/// The outcome of a command in a state, or its rejection code.
 fn outcome(state: &str, given: &[Step], when: &Action) -> Result<String, &'static str> {
     let mut world = World::after(given);
     let before = world.machine.state().agents[&agent("anna")].clone();
@@ -90,7 +90,7 @@ fn outcome(state: &str, given: &[Step], when: &Action) -> Result<String, &'stati
     Ok(cell + &told(&world))
 }
 
-/// The facts of the last command, in brackets; without the word that all facts of their kind begin with.
+/// The facts of the last command, in brackets, without the prefix common to their kind.
 fn told(world: &World) -> String {
     let made = world.machine.state().outbox.iter().filter(|(key, _)| key.index == world.index);
     let short = |name: &'static str| {
@@ -101,7 +101,7 @@ fn told(world: &World) -> String {
     if facts.is_empty() { String::new() } else { format!(" [{}]", facts.join(", ")) }
 }
 
-/// A table of one cell a state and command.
+/// A table with one cell per state and command.
 fn table<S, C>(
     states: &[(&'static str, S)],
     commands: &[(&str, C)],
@@ -127,7 +127,7 @@ fn code(code: &'static str) -> String {
     format!("`{code}`")
 }
 
-/// The table behind a heading of the page.
+/// The table under a heading of `LIFECYCLE.md`.
 fn page(heading: &str) -> &'static str {
     let section = PAGE.split_once(&format!("## {heading}\n")).expect("the page has the heading").1;
     let from = section.find("| command |").expect("the section has the table");
@@ -154,7 +154,7 @@ fn the_table_of_rejections_is_what_the_machine_says() {
     same("Agent: why not", &table(&states(), &commands(), cell));
 }
 
-/// The resource, the lease of which is looked at.
+/// The resource whose lease is tested.
 const RESOURCE: &str = "billing/0";
 
 /// The states a lease can be in for the requesting node, `nod_x`; its epoch is 4, and its deadline before all others.
@@ -186,7 +186,7 @@ fn lease_commands() -> Vec<(&'static str, Step)> {
     ]
 }
 
-/// What a command comes to for a lease, or the code it is rejected with.
+/// The outcome of a lease command, or its rejection code.
 fn lease_outcome(state: &str, given: &[Step], (now, when): &Step) -> Result<String, &'static str> {
     let mut world = World::after(given);
     let holding =

@@ -96,10 +96,10 @@ impl World {
     }
 }
 
-/// A step of a case: an instant in milliseconds, and what is asked then.
+/// A test step: a time in milliseconds and the action applied then.
 type Step = (i64, Action);
 
-/// Applies `given`, then `when`; what it answers and the facts it makes must be `then`.
+/// Applies `given`, then `when`; the reply and the facts must match `then`.
 #[track_caller]
 fn check(given: &[Step], when: Step, then: expect_test::Expect) {
     let mut world = World::new();
@@ -175,8 +175,8 @@ fn list_reasons() -> Action {
     Action::DefineRoster(Roster { reasons, ..roster })
 }
 
-/// As [`define_roster`], with the modes of its queues moved on by some places: a revision that changes the rules for agents that
-/// are in wrap-up.
+/// As [`define_roster`], with the queues' wrap-up modes rotated by `by`: a revision that changes the rules for agents in
+/// wrap-up.
 fn change_modes(revision: u64, by: usize) -> Action {
     let Action::DefineRoster(mut roster) = define_roster(revision, &["anna", "ben"]) else { unreachable!() };
     for policy in roster.queues.values_mut() {
@@ -187,7 +187,7 @@ fn change_modes(revision: u64, by: usize) -> Action {
     Action::DefineRoster(roster)
 }
 
-/// One queue a policy.
+/// One queue per policy.
 fn policies() -> Vec<(&'static str, QueuePolicy)> {
     let main = QueuePolicy {
         wrap_up: Millis(5_000),
@@ -236,7 +236,7 @@ fn sign_in_for(name: &str, lease: i64) -> Action {
     sign_in_as(name, name, lease)
 }
 
-/// With a lease, in a session of another name.
+/// Signs in with a lease and the given session name.
 fn sign_in_as(name: &str, session: &str, lease: i64) -> Action {
     let (session_id, lease) = (SessionId::from_name(session).unwrap(), Millis(lease));
     Action::SignIn { agent_id: agent(name), session_id, site_id: None, lease }

@@ -8,7 +8,7 @@ use super::*;
 use trunkline_model::facts::AgentFact;
 
 const AGENTS: [&str; 3] = ["anna", "ben", "zoe"];
-/// The open one more often: what has no end by itself is where an agent can be locked in.
+/// `open` appears more often: open-ended wrap-up is where an agent can get stuck.
 const QUEUES: [&str; 8] = ["main", "open", "lenient", "none", "open", "forced", "asked", "coded"];
 const OUTCOMES: [ReleaseOutcome; 10] = ReleaseOutcome::ALL;
 
@@ -413,7 +413,7 @@ proptest! {
         prop_assert_eq!(world.machine.next_deadline(), None);
     }
 
-    /// Where agents get locked in is after a conversation: histories that begin there see more of it.
+    /// Agents get stuck after a conversation, so histories that begin there cover more such cases.
     #[test]
     fn every_history_after_a_conversation_keeps_the_laws(
         queue in prop::sample::select(&QUEUES[..]),

@@ -10,7 +10,7 @@ fn written(name: &str, contact: &str, channel: Channel) -> Wish {
     Wish { channel, ..wish(name, contact, "main", 20_000) }
 }
 
-/// Ben is ready, and is offered one contact a command from index 6 on, which he accepts.
+/// Ben is ready, and accepts one offered contact per command from index 6 on.
 fn with(contacts: &[(&str, Channel)]) -> Vec<Step> {
     let mut steps = vec![(100, sign_in("ben")), (200, go_ready("ben"))];
     for (place, (contact, channel)) in contacts.iter().enumerate() {
@@ -21,7 +21,7 @@ fn with(contacts: &[(&str, Channel)]) -> Vec<Step> {
     steps
 }
 
-/// What the machine says to one more contact.
+/// The machine's reply to a reservation for one more contact.
 #[track_caller]
 fn offered(given: &[(&str, Channel)], channel: Channel) -> String {
     let mut world = World::new();

@@ -288,7 +288,7 @@ fn acquiring_twice_at_one_raft_index_is_one_grant() {
 
 #[test]
 fn a_resource_whose_lease_ended_in_the_entry_that_granted_it_is_not_granted_again_in_that_entry() {
-    // The first is stamped while the disk is slow, the last when its lease has lapsed, and all are one entry.
+    // The first command is timestamped while the disk is slow, the last after its lease has lapsed, and all are in one entry.
     for end in [None, Some((2_000, give_back("billing/0", "nod_a", 9)))] {
         for holder in ["nod_a", "nod_b"] {
             let mut world = World::new();
@@ -324,7 +324,7 @@ fn time_in_which_nobody_led_does_not_count_against_a_lease() {
         world.apply(acquire_for("billing/0", "nod_a", 3_000)).unwrap();
         world.now = 1_010;
         world.apply(renew("billing/0", "nod_a", 4)).unwrap();
-        // The leader dies; a new one is elected after an hour, and hears from the owner two seconds later.
+        // The leader dies; a new one is elected after an hour, and receives the owner's renewal two seconds later.
         (world.term, world.now) = (term_of_the_rest, 3_601_010);
         world.apply(Action::Expire).unwrap();
         world.now += 2_000;
@@ -334,7 +334,7 @@ fn time_in_which_nobody_led_does_not_count_against_a_lease() {
         (renewed, world.machine.state().leases["billing/0"].holding.is_some())
     };
     assert_eq!(led(2), (Ok(CommandResult::LeaseRenewed { expires_at: Timestamp(3_606_010) }), false));
-    // Under one leader an hour of silence is the owner's own.
+    // Without a change of leader, an hour of silence counts against the owner.
     let gone = Err(Rejection::StaleEpoch { resource: "billing/0".to_owned(), current: None });
     assert_eq!(led(1), (gone, false));
 }

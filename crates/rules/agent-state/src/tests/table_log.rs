@@ -2,8 +2,8 @@
 
 use super::*;
 
-/// A log is replayed by the rules it was decided by: otherwise a replica that restarts with a newer program would part
-/// from those that did not.
+/// A log is replayed under the rules that decided it; otherwise a replica that restarts with a newer version would diverge from
+/// the others.
 #[test]
 fn before_its_feature_level_is_raised_a_rule_does_not_hold() {
     let mut world = World { machine: Machine::default(), index: 0, term: 1, now: 0 };

@@ -250,7 +250,7 @@ fn a_pause_goes_on_without_the_desktop_and_no_longer_ends_by_itself() {
         @9000 AgentBecameReady: agent_id: agt_anna
     "#]],
     );
-    // What is said after the loss counts as said, also its end.
+    // A pause chosen after the loss applies in full, including its end time.
     let again = [back, vec![(8_000, go_not_ready("anna", 1_000)), (8_500, keep_session("anna"))]].concat();
     check(
         &again,
@@ -339,7 +339,7 @@ fn a_lost_session_of_an_agent_that_talks_waits_for_the_end_of_the_contact() {
     assert_eq!(does(&world), Activity::SignedOut);
 }
 
-/// Nothing but the desktop could end what is written: it is given back with the session.
+/// Only the desktop can end a digital contact, so it is given back when the session ends.
 #[test]
 fn a_lost_session_that_holds_only_what_is_written_ends_and_gives_it_back() {
     let letter = |contact| Wish { channel: Channel::Email, ..wish("ben", contact, "main", 20_000) };

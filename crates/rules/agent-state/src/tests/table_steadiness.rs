@@ -68,7 +68,7 @@ fn a_number_that_was_used_for_another_command_signs_nobody_out_and_says_so() {
     );
 }
 
-/// A client that counts wrongly must hear so: to be told "done" of what was not done is worse than a refusal.
+/// A client that misnumbers its commands must be rejected: acknowledging a command that was not applied is worse.
 #[test]
 fn a_number_that_was_used_for_another_choice_is_refused() {
     let given = [(100, sign_in("anna")), (200, numbered(go_not_ready("anna", 60_000), 4))];
@@ -85,7 +85,7 @@ fn a_number_that_was_used_for_another_choice_is_refused() {
     }
 }
 
-/// A desktop counts anew in each session: what it said in the last one must not be taken for something newer in this one.
+/// Sequence numbers restart in each session: a command from the previous session must not count as newer in this one.
 #[test]
 fn a_command_of_another_session_is_refused_whatever_its_number() {
     let given = [
@@ -169,7 +169,7 @@ fn flips(count: i64) -> Vec<Step> {
     std::iter::once((100, sign_in("anna"))).chain((0..count).map(flip)).collect()
 }
 
-/// "The status switched every 3 s for 2 hours, seen in Insights afterwards": it is told when it begins.
+/// "The status switched every 3 s for 2 hours, seen in Insights afterwards": flapping is reported when it begins.
 #[test]
 fn a_presence_that_flips_is_told_once_and_again_only_after_a_steady_minute() {
     check(

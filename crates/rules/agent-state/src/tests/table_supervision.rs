@@ -77,7 +77,7 @@ fn a_forced_sign_out_takes_back_what_rings_and_ends_wrap_up() {
     );
 }
 
-/// "I logged the agent out and the customer was gone": a supervisor's word waits for the end of a contact.
+/// "I logged the agent out and the customer was gone": a supervisor's command waits for the end of a contact.
 #[test]
 fn a_live_contact_is_never_cut_by_a_supervisor() {
     check(
@@ -133,7 +133,7 @@ fn only_a_supervisor_takes_a_forced_sign_out_back() {
     );
 }
 
-/// What the agent alone could end must not keep a supervisor's word waiting for an agent who does not come back.
+/// Open-ended wrap-up must not delay a supervisor's command for an agent who never comes back.
 #[test]
 fn a_supervisor_s_word_ends_wrap_up_that_has_no_end() {
     check(

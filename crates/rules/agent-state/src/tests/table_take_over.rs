@@ -79,7 +79,7 @@ fn an_unconfirmed_reservation_is_resolved_once_whoever_comes_first() {
     };
     let over = Ok(CommandResult::TakenOver);
     let none = Err("NO_SUCH_RESERVATION");
-    // (why, what happened behind the loss, what is asked then, the answer, what Anna does)
+    // (description, steps after the loss, command, expected reply, Anna's activity)
     type Case = (&'static str, Vec<Step>, Step, Result<CommandResult, &'static str>, Activity);
     let cases: [Case; 14] = [
         ("just in time", vec![], (12_999, take_over("nod_m", "nod_k", 8)), over.clone(), Talking),

@@ -4,7 +4,7 @@ use expect_test::expect;
 
 use super::*;
 
-/// What the end of a conversation of a queue comes to.
+/// Checks what follows the end of a conversation in a queue.
 fn completed(queue: &str, asked: bool, then: expect_test::Expect) {
     let mut given = talking_in(queue);
     if asked {
@@ -191,7 +191,7 @@ fn wrap_up_without_an_end_can_be_finished_also_where_it_is_forced_by_now() {
     );
 }
 
-/// A desktop that is a contact behind must not end the wrap-up of the next.
+/// A desktop that still shows the previous contact must not end the wrap-up of the next.
 #[test]
 fn who_names_another_offer_than_the_live_one_is_refused() {
     let offer = |contact: &str| OfferId::from_name(&format!("{contact}-anna")).unwrap();

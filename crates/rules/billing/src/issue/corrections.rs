@@ -1,8 +1,9 @@
-//! What earlier months cost by now, against what was charged for them.
+//! Compares the current cost of earlier months with what was invoiced for them.
 //!
-//! A month is computed again as a whole, under the zone and the calendars that its invoice pinned. So a late call is right also under
-//! bands, a minimum and caps. What was charged is the sum of all invoices that stand, corrections included, and so no difference is
-//! charged twice. Credit notes do not count: what they gave back stays given back (`credited.rs`). Each correction names its cause.
+//! A month is recomputed as a whole, with the zone and calendars that its invoice pinned, so a late call is priced correctly
+//! under bands, a minimum and caps. The invoiced amount is the sum of all uncancelled invoices, corrections included, so no
+//! difference is charged twice. Credit notes do not count: their credits remain in effect (`credited.rs`). Each correction names
+//! its cause.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,7 +22,7 @@ use trunkline_model::vocabulary::{CalendarId, CompanyId, Currency, Millis};
 /// Separates the text of a correction from its cause.
 const CAUSE_LEAD: &str = ". Cause: ";
 
-/// What all invoices that stand charge for one line of a month.
+/// The total that uncancelled invoices charge for one line of a month.
 struct Charged<'a> {
     line: &'a InvoiceLine,
     currency: Currency,
@@ -78,7 +79,7 @@ pub(super) fn month_and_id<'a>(document: &'a Document, line: &'a InvoiceLine) ->
 /// A line for each difference, by month, for the invoice of `month` with `own_lines`. `currency` is that of the invoice, and becomes
 /// that of the corrections when there is none.
 ///
-/// The month of the invoice itself may have been corrected on invoices that stand while its own was taken back: that is taken off.
+/// If this month's earlier invoice was cancelled, other invoices may still carry corrections for the month; these are deducted.
 pub(super) fn corrections(
     books: &InvoiceInputs<'_>,
     company_id: &CompanyId,
@@ -97,7 +98,7 @@ pub(super) fn corrections(
             let cause = |_: &InvoiceLine| "an earlier invoice already has this correction".to_owned();
             differences(of, &credited.lines(own_lines), &charged, invoicing, cause)
         } else {
-            // What was taken back and not issued again is corrected by its next invoice.
+            // A month that was cancelled and not reissued is corrected by its next invoice.
             let Some(invoice) = documents.invoice_of(company_id, of) else { continue };
             let mut due = lines_by_now(books, invoice)
                 .map_err(|error| Problem::Unbillable { month: of_month, error })?;
@@ -124,7 +125,7 @@ pub fn correction_cause(line: &InvoiceLine) -> Option<&str> {
     Some(cause)
 }
 
-/// What a line is for, without the month and the cause of a correction.
+/// A line's description, without the month and the cause of a correction.
 pub(super) fn subject(line: &InvoiceLine) -> &str {
     let Some(text) = line.description.strip_prefix(&lead(&line.corrected_month)) else {
         return &line.description;
@@ -145,7 +146,7 @@ pub fn pinned_terms<'a>(terms: &'a Terms, invoice: &Document) -> Cow<'a, Terms> 
     terms.as_pinned(&invoice.says.time_zone, &calendars.collect::<Vec<_>>())
 }
 
-/// What the month of an invoice costs by now, under its [`pinned_terms`].
+/// The current cost of an invoice's month, under its [`pinned_terms`].
 ///
 /// # Errors
 /// When it cannot be added up.
@@ -242,7 +243,7 @@ fn correction(
     let like = now.or(before.map(|it| it.line));
     let text = like.map(subject);
     let taxed = before.map(|it| it.line);
-    // A line of no amount does not tell a credit from a bonus.
+    // A line with a zero amount does not distinguish a credit from a bonus.
     let kind = now.filter(|it| it.amount_micros != 0).or(taxed).map_or(InvoiceLineKind::Fee, |it| it.kind);
     let time = |now: Option<Millis>, before: Option<Millis>| {
         Millis(now.unwrap_or_default().0 - before.unwrap_or_default().0)

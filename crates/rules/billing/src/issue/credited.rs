@@ -1,7 +1,7 @@
-//! Keeps money that credit notes gave back from being charged again, or given back twice.
+//! Prevents credited amounts from being charged again or refunded twice.
 //!
-//! A correction compares a month with what was invoiced, so a credit on a standing invoice needs nothing more. Two cases need a
-//! line of their own:
+//! A correction compares a month with what was invoiced, so a credit on an uncancelled invoice needs nothing more. Two cases
+//! need a line of their own:
 //!
 //! - The credited invoice is cancelled. Its month is charged anew, so the credit is carried over.
 //! - A credited price falls below what was given back of it, as when a disputed cost is also reversed. The correction would
@@ -14,26 +14,26 @@ use super::documents::{Document, Documents};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind};
 use trunkline_model::vocabulary::{CompanyId, Currency};
 
-/// Ends the id of a line that carries over the credits on the line with the rest of that id.
+/// Appended to a line's id to form the id of the line that carries over its credits.
 pub const CARRIED_SUFFIX: &str = "/credited";
 /// The id of the line that withholds a second refund.
 pub const ALREADY_CREDITED: &str = "already_credited";
 
-/// What credit notes gave back of one month, cancellations aside.
+/// The credits on one month, excluding cancellations.
 #[derive(Default)]
 pub(super) struct Credited<'a> {
-    /// `None` when they gave nothing back.
+    /// `None` when there are no credits.
     pub currency: Option<Currency>,
     /// By the id of the credited line: the credits on cancelled invoices, as negative lines.
     carried: BTreeMap<&'a str, InvoiceLine>,
     /// By [`price_of`]: the credits on all invoices, in micro-units.
     by_price: BTreeMap<(&'a str, &'a str), i64>,
-    /// The most that the month has cost on invoices, in micro-units.
+    /// The highest total ever invoiced for the month, in micro-units.
     peak_micros: i64,
 }
 
 impl<'a> Credited<'a> {
-    /// Collects the credits on the lines of `month`, on whichever invoice these stood.
+    /// Collects the credits on the lines of `month`, whichever invoice they are on.
     pub fn of(documents: &'a Documents, company_id: &CompanyId, month: &str) -> Self {
         let mut credited = Self::default();
         let mut cost_micros = 0_i64;
@@ -76,7 +76,7 @@ impl<'a> Credited<'a> {
         }
     }
 
-    /// The lines that are due beside `charges`, which are what the month costs by now.
+    /// The lines that are due in addition to `charges`, the month's current cost.
     pub fn lines(&self, charges: &[InvoiceLine]) -> Vec<InvoiceLine> {
         let cost = |of: Option<(&str, &str)>| {
             let lines = charges.iter().filter(|it| of.is_none_or(|price| price_of(&it.line_id) == price));

@@ -7,7 +7,7 @@ use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument, Recorded}
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{CompanyId, Currency, InvoiceId, SellerId, Timestamp};
 
-/// An issued invoice or credit note. What it says never changes; what credit notes gave back of an invoice does.
+/// An issued invoice or credit note. Its content never changes; an invoice's credited amounts do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Document {
     /// Its id.
@@ -22,31 +22,31 @@ pub struct Document {
     pub issued_at: Timestamp,
     /// In what.
     pub currency: Currency,
-    /// Whether it is a credit note that cancels its invoice on request. Other credit notes give money back irrevocably, also when
-    /// they leave nothing of the invoice.
+    /// Whether this credit note cancels its invoice on request. Other credit notes are irrevocable refunds, even if they cover
+    /// the whole invoice.
     pub cancellation: bool,
-    /// The sum of its lines, in micro-units; on a credit note, what is given back.
+    /// The sum of its lines, in micro-units; on a credit note, the credited amount.
     pub net_micros: i64,
-    /// How many items are behind it.
+    /// The number of items that it covers.
     pub item_count: u64,
-    /// What stands on it.
+    /// The content as issued.
     pub says: Box<IssuedDocument>,
     /// The credit notes that correct it, in the order of their numbers.
     pub credit_notes: Vec<InvoiceId>,
-    /// Whether one of them gave back all that was left.
+    /// Whether one of its credit notes cancelled it.
     pub cancelled: bool,
-    /// What they gave back, with VAT, in micro-units.
+    /// The total of its credit notes, with VAT, in micro-units.
     pub credited_micros: i64,
     /// Its payment, once the operator has marked it as paid.
     pub payment: Option<Payment>,
     /// How often it was marked as paid or unpaid.
     pub payment_mark_count: u64,
-    /// What they gave back of each line, before VAT.
+    /// The credited amount of each line, before VAT.
     credited: BTreeMap<String, i64>,
 }
 
 impl Document {
-    /// What is to pay or given back, with VAT, in micro-units.
+    /// The amount payable or credited, with VAT, in micro-units.
     pub fn total_micros(&self) -> i64 {
         self.net_micros.saturating_add(self.says.tax_micros)
     }
@@ -56,18 +56,18 @@ impl Document {
         self.says.lines.iter().find(|it| it.line_id == line_id)
     }
 
-    /// What credit notes gave back of a line, before VAT, in micro-units.
+    /// The credited amount of a line, before VAT, in micro-units.
     pub fn credited_of(&self, line: &InvoiceLine) -> i64 {
         self.credited.get(&line.line_id).copied().unwrap_or_default()
     }
 
-    /// What is left of a line, before VAT, in micro-units.
+    /// The uncredited amount of a line, before VAT, in micro-units.
     pub fn left_of(&self, line: &InvoiceLine) -> i64 {
         line.amount_micros.saturating_sub(self.credited_of(line))
     }
 }
 
-/// The fold of all issued documents. A document's id is taken once, by the first fact that carries it.
+/// The fold of all issued documents. If several facts carry a document's id, the first wins.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Documents {
     documents: BTreeMap<InvoiceId, Document>,
@@ -86,7 +86,7 @@ impl Projection for Documents {
 impl Documents {
     /// Folds a fact that need not be recorded yet.
     pub(crate) fn apply(&mut self, fact: &BillingFact, issued_at: Timestamp) {
-        // Without its text there is nothing to show: so were the samples of the first schemas, and nothing else.
+        // A fact without the document's content is skipped. Only the samples of the first schemas lack it.
         let document = match fact {
             BillingFact::InvoiceIssued {
                 invoice_id,
@@ -181,7 +181,7 @@ impl Documents {
         self.documents.insert(document.invoice_id.clone(), document);
     }
 
-    /// A document of a company. That of another company is not found.
+    /// A company's document; `None` if it belongs to another company.
     pub fn get(&self, company_id: &CompanyId, invoice_id: &InvoiceId) -> Option<&Document> {
         self.documents.get(invoice_id).filter(|it| it.company_id == *company_id)
     }
@@ -192,17 +192,17 @@ impl Documents {
         of_company.filter_map(|it| self.documents.get(it))
     }
 
-    /// The invoices of a company that were not taken back.
+    /// A company's uncancelled invoices.
     pub fn standing(&self, company_id: &CompanyId) -> impl DoubleEndedIterator<Item = &Document> {
         self.of_company(company_id).filter(|it| it.corrects.is_none() && !it.cancelled)
     }
 
-    /// The invoice of a month that was not taken back.
+    /// The uncancelled invoice of a month.
     pub fn invoice_of(&self, company_id: &CompanyId, month: &str) -> Option<&Document> {
         self.standing(company_id).find(|it| it.says.month == month)
     }
 
-    /// The last number of a seller is at least this one: documents of other companies may be elsewhere.
+    /// Raises a seller's last number to at least `number`: other companies' documents may not be loaded here.
     pub fn reach(&mut self, seller_id: &SellerId, number: u64) {
         let last = self.last_numbers.entry(seller_id.clone()).or_default();
         *last = number.max(*last);

@@ -26,36 +26,36 @@ use trunkline_model::vocabulary::{
     CalendarId, CompanyId, ContractId, Currency, Exact, InvoiceId, Millis, Money, SellerId, Timestamp,
 };
 
-/// How long after its end a month without work for contacts waits for its figures. Reporting publishes a month in which every
-/// caller gave up well within this time, and none of a company that has never had a contact.
+/// How long after its end a month without contact work waits for its figures. Reporting publishes a month in which every caller
+/// abandoned well within this time, and publishes nothing for a company that has never had a contact.
 const IDLE_MONTH_WAIT: Millis = Millis::from_secs(3_600);
 
-/// The lines of earlier months by now, or why they cannot be added up.
+/// The current lines of earlier months, or the error that prevents computing them.
 pub type Settled = BTreeMap<String, Result<Vec<InvoiceLine>, InvoiceError>>;
 
-/// What an invoice follows from.
+/// The inputs of an invoice.
 #[derive(Clone, Copy)]
 pub struct InvoiceInputs<'a> {
     /// Contracts, calendars, parties.
     pub terms: &'a Terms,
     /// The work of the month, and of every earlier one that is not in `settled`.
     pub ledger: &'a Ledger,
-    /// What earlier months cost by now, as [`month_again`](super::month_again()) says. They are not computed again.
+    /// The current cost of earlier months, from [`month_again`](super::month_again()). They are not recomputed.
     pub settled: &'a Settled,
     /// What was issued so far.
     pub documents: &'a Documents,
-    /// The work that no contract is for, or that its contract does not charge.
+    /// The work that no contract covers, or that its contract does not charge.
     pub unpriced: &'a Unpriced,
     /// Whether the month is issued although figures are missing on which credits and bonuses depend.
     pub without_figures: bool,
-    /// Which version of the time-zone data this program has, as `2026b`.
+    /// The version of this program's time-zone data, such as `2026b`.
     pub tzdb: &'a str,
 }
 
 /// What keeps an invoice from being issued.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Problem {
-    /// Work may still come.
+    /// The month has not ended.
     #[error("{month} is not over: it ends at {end}")]
     NotOver {
         /// The month.
@@ -71,13 +71,13 @@ pub enum Problem {
         /// The number of its invoice.
         number: String,
     },
-    /// There is nothing to print for the buyer.
+    /// The company has no `invoicing` settings.
     #[error("the company has no `invoicing` in the operator's document: address, seller and VAT are missing")]
     NoInvoicing,
     /// The legal entity is not defined.
     #[error("the operator's document has no seller {0}")]
     UnknownSeller(SellerId),
-    /// Work would be free.
+    /// Some work has no price, because no contract was in force for it.
     #[error("{unit} of {work_count} pieces of work has no price: no contract was in force for it")]
     Unpriced {
         /// What kind of time.
@@ -94,7 +94,7 @@ pub enum Problem {
     NoFigures {
         /// The month.
         month: Month,
-        /// The terms of service.
+        /// The SLA terms.
         terms: Vec<String>,
     },
     /// The month cannot be added up.
@@ -105,7 +105,7 @@ pub enum Problem {
         /// Why.
         error: InvoiceError,
     },
-    /// A correction cannot stand on this invoice.
+    /// A correction is in another currency than this invoice.
     #[error(
         "{month} has to be corrected in {theirs}, and this invoice is in {ours}: cancel the invoice of {month}"
     )]
@@ -114,7 +114,7 @@ pub enum Problem {
         month: Month,
         /// Its currency.
         theirs: Currency,
-        /// That of the invoice.
+        /// The invoice's currency.
         ours: Currency,
     },
     /// EN 16931 allows no other VAT category beside O (BR-O-11).
@@ -125,7 +125,7 @@ pub enum Problem {
         /// The earlier month, `YYYY-MM`.
         month: String,
     },
-    /// An invoice has at least one line.
+    /// There is nothing to invoice; an invoice needs at least one line.
     #[error("there is nothing to charge")]
     Nothing,
 }
@@ -135,13 +135,13 @@ pub enum Problem {
 pub struct Draft {
     /// The company.
     pub company_id: CompanyId,
-    /// What the operator calls the company.
+    /// The operator's name for the company.
     pub company_name: String,
     /// For which month.
     pub month: Month,
-    /// From when to when (exclusive).
+    /// Start and end (exclusive).
     pub period: (Timestamp, Timestamp),
-    /// In what; `None` when there is nothing to charge.
+    /// `None` when there is nothing to charge.
     pub currency: Option<Currency>,
     /// The legal entity that issues it.
     pub seller: Option<Seller>,
@@ -161,15 +161,15 @@ pub struct Draft {
     pub items_hash: String,
     /// The last fact of the company's stream that was taken into account.
     pub items_sequence: u64,
-    /// Where the time of the month went.
+    /// The balance of the month's work time.
     pub balance: Vec<WorkPart>,
-    /// The definitions that the amounts follow from.
+    /// The definitions that determine the amounts.
     pub pinned: Vec<String>,
     /// The zone of the month.
     pub time_zone: String,
     /// The day on which it would be issued.
     pub issued_on: String,
-    /// The last day for the payment; empty when that is not agreed.
+    /// The due date; empty when none is agreed.
     pub due_on: String,
     /// Why it cannot be issued; empty when it can.
     pub problems: Vec<Problem>,
@@ -283,7 +283,7 @@ pub fn draft(
 }
 
 impl Draft {
-    /// The fact that it is issued, with the next number of its seller.
+    /// The fact that issues this draft, with its seller's next number.
     pub(super) fn pin(self, documents: &Documents, invoice_id: &InvoiceId) -> Result<BillingFact, Refused> {
         let (Some(seller), Some(invoicing), Some(currency), []) =
             (self.seller, self.invoicing, self.currency, self.problems.as_slice())
@@ -345,7 +345,7 @@ pub(super) fn month_lines(
     invoice(terms, ledger, company_id, month).map(with_line_ids)
 }
 
-/// The lines of a month, and a line of no amount for each measured term that earns neither a credit nor a bonus.
+/// The lines of a month, plus a zero line for each measured term that earns neither a credit nor a bonus.
 pub(super) fn due_lines(
     terms: &Terms,
     ledger: &Ledger,
@@ -411,7 +411,7 @@ fn pinned(terms: &Terms, lines: &[InvoiceLine], tzdb: &str) -> Vec<String> {
     contracts.chain(calendars).chain([format!("tzdb/{tzdb}"), RULES.to_owned()]).collect()
 }
 
-/// The day of `zone` that holds an instant.
+/// The date of an instant in `zone`.
 pub(super) fn local_day(at: Timestamp, zone: &str) -> Result<Date, InvoiceError> {
     let unknown = || InvoiceError::UnknownZone(zone.to_owned());
     let time_zone = TimeZone::get(zone).map_err(|_| unknown())?;
@@ -440,7 +440,7 @@ fn charged_days(
     let measured = measured.map(|it| (it.work.began_at, it.amount));
     let mut sums: BTreeMap<Date, Exact> = BTreeMap::new();
     for (at, amount) in priced.chain(measured) {
-        // What ends with the month belongs to its last day.
+        // Work that ends exactly at the end of the month belongs to its last day.
         let at = Timestamp(at.0.clamp(period.0.0, period.1.0 - 1));
         let Ok(day) = local_day(at, zone) else { return Vec::new() };
         let sum = sums.entry(day).or_insert(Exact::ZERO);

@@ -1,8 +1,8 @@
-//! Issues invoices, and gives them back in whole or in part with credit notes.
+//! Issues invoices, and credits them in whole or in part with credit notes.
 //!
-//! [`draft`] says what the invoice of a month would be, and what keeps it from being issued. [`issue`] pins it. From then on it stands:
-//! what is learned later is a line on the next invoice (`corrections.rs`), and what is given back is a credit note. [`Documents`] is
-//! the fold of all that was issued. The decisions are pure; the same request finds what it decided before.
+//! [`draft`] computes a month's invoice and the problems that block it. [`issue`] pins it, and it never changes afterwards:
+//! later facts become lines on the next invoice (`corrections.rs`), and refunds become credit notes. [`Documents`] is the fold
+//! of all issued documents. The decisions are pure and idempotent.
 
 mod corrections;
 mod credited;
@@ -30,20 +30,20 @@ use trunkline_model::vocabulary::{CompanyId, EventId, InvoiceId, Money, Timestam
 
 /// The longest reason, claim or answer, in characters.
 pub const TEXT_LEN_MAX: usize = 2_000;
-/// The longest name of a request, in characters.
+/// The longest request key, in characters.
 const KEY_LEN_MAX: usize = 100;
 
-/// What came of a request.
+/// The result of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decision<Id> {
-    /// It was decided before, and this came of it.
+    /// The request was already decided, with this result.
     Stands(Id),
-    /// It is decided now. The facts belong together.
+    /// A new decision. Its facts must be recorded together.
     Decided(Id, Vec<BillingFact>),
 }
 
 impl<Id> Decision<Id> {
-    /// The same, about something else.
+    /// Maps the id.
     pub fn map<Other>(self, of: impl FnOnce(Id) -> Other) -> Decision<Other> {
         match self {
             Self::Stands(id) => Decision::Stands(of(id)),
@@ -67,7 +67,7 @@ pub enum Refused {
     /// Only invoices can be corrected or disputed.
     #[error("{0} is a credit note")]
     CreditNote(String),
-    /// Nothing is left of it.
+    /// The invoice is cancelled.
     #[error("{0} is cancelled")]
     Cancelled(String),
     /// The invoice has no such line.
@@ -76,7 +76,7 @@ pub enum Refused {
     /// A line is named twice.
     #[error("line `{0}` is named twice")]
     LineTwice(String),
-    /// Nothing is to be given back.
+    /// The request credits nothing.
     #[error("credits must name at least one line")]
     NoCredits,
     /// An amount that cannot be paid.
@@ -89,7 +89,7 @@ pub enum Refused {
         /// The smallest amount of the currency.
         smallest: Money,
     },
-    /// More than there is.
+    /// The credit exceeds the uncredited amount of the line.
     #[error("line `{line_id}`: {asked} is more than {most}, which is left")]
     TooMuch {
         /// Of which line.
@@ -112,47 +112,47 @@ pub enum Refused {
     Text {
         /// The field.
         what: &'static str,
-        /// The most that it may have.
+        /// The limit, in characters.
         most: usize,
     },
-    /// The request was used for another invoice.
+    /// The request key was used for another invoice.
     #[error("request_key `{0}` was used for another invoice")]
     KeyUsed(String),
     /// The company has no such dispute.
     #[error("no such dispute")]
     UnknownDispute,
-    /// There is an open dispute about the same.
+    /// The same subject already has an open dispute.
     #[error("{0} is open about the same")]
     Disputed(String),
-    /// It has an answer, or was withdrawn.
+    /// The dispute is already answered or withdrawn.
     #[error("the dispute is closed")]
     Closed,
-    /// Nothing of this contact is on the line.
+    /// The line has no item of this contact.
     #[error("the line has no item of this contact")]
     UnknownContact,
     /// A month is disputed before its first day.
     #[error("{0} has not begun")]
     MonthNotBegun(Month),
-    /// The day of a payment is no date, or is in the future.
+    /// The payment date is invalid or in the future.
     #[error("paid_on: expected a day up to today, as 2026-12-24, not `{0}`")]
     PaidOn(String),
     /// The company has too many open disputes.
     #[error("the company has {0} open disputes, which is the most")]
     TooManyDisputes(usize),
-    /// A sum left the range of 64-bit micro-units.
+    /// A sum overflowed 64-bit micro-units.
     #[error("the sum is out of range")]
     OutOfRange,
     /// A cost cannot be recorded.
     #[error("cost {}: {error}", .place + 1)]
     Cost {
-        /// Which one, from 0.
+        /// The cost's index, from 0.
         place: usize,
         /// Why.
         error: CostError,
     },
 }
 
-/// Issues the invoice of a month under `invoice_id`; finds the one that stands.
+/// Issues the invoice of a month under `invoice_id`, or returns the month's existing invoice.
 ///
 /// # Errors
 /// When something keeps it from being issued.
@@ -171,7 +171,7 @@ pub fn issue(
     Ok(Decision::Decided(invoice_id.clone(), vec![fact]))
 }
 
-/// What is to be given back of a line.
+/// A requested credit on one line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineCredit {
     /// The line.
@@ -193,7 +193,7 @@ pub(super) fn correctable<'a>(
     Ok(document)
 }
 
-/// Takes an invoice back, with a credit note for all that is left of it; finds the one that did.
+/// Cancels an invoice with a credit note for its whole uncredited amount, or returns the credit note that already cancelled it.
 ///
 /// # Errors
 /// When there is no such invoice, or no reason.
@@ -212,17 +212,17 @@ pub fn cancel(
     check_text("reason", reason, TEXT_LEN_MAX)?;
     let lines = invoice.says.lines.iter();
     let left = lines.map(|it| (it, invoice.left_of(it)));
-    // Lines that were free from the beginning are kept, so that a free month can be taken back too.
+    // Lines that were always free are included, so that a free month can be cancelled too.
     let lines = left.filter(|(line, left)| *left != 0 || line.amount_micros == 0);
     let lines = lines.map(|(line, left)| given_back(line, left)).collect();
     let note = Note { lines, reason, request_key: "", cause: None };
     Ok(Decision::Decided(credit_note_id.clone(), vec![note.pin(documents, invoice, credit_note_id, now)?]))
 }
 
-/// Gives a part of an invoice back; `request_key` finds the credit note of the same request.
+/// Credits part of an invoice. A repeated `request_key` returns the same credit note.
 ///
 /// # Errors
-/// When there is no such invoice or line, or less is left of it.
+/// When there is no such invoice or line, or the credit exceeds its uncredited amount.
 pub fn credit(
     documents: &Documents,
     company_id: &CompanyId,
@@ -284,7 +284,7 @@ pub(super) fn credited(invoice: &Document, credits: &[LineCredit]) -> Result<Vec
     Ok(lines)
 }
 
-/// A line of a credit note: the invoice's own when all of it is given back, else an amount alone.
+/// A line of a credit note: a copy of the invoice's line if fully credited, else only an amount.
 fn given_back(line: &InvoiceLine, amount_micros: i64) -> InvoiceLine {
     if amount_micros == line.amount_micros {
         return line.clone();
@@ -352,7 +352,7 @@ impl Note<'_> {
     }
 }
 
-/// `None` when it leaves 64 bits.
+/// `None` on 64-bit overflow.
 fn sum(mut amounts: impl Iterator<Item = i64>) -> Option<i64> {
     amounts.try_fold(0_i64, i64::checked_add)
 }
@@ -362,7 +362,7 @@ fn printed(prefix: &str, number: u64) -> String {
     format!("{prefix}{number:06}")
 }
 
-/// A text of a person's: there is one, and it fits.
+/// Checks that a user's text is present and not too long.
 pub(super) fn check_text(what: &'static str, text: &str, most: usize) -> Result<(), Refused> {
     if text.trim().is_empty() || text.chars().count() > most {
         return Err(Refused::Text { what, most });
@@ -370,7 +370,7 @@ pub(super) fn check_text(what: &'static str, text: &str, most: usize) -> Result<
     Ok(())
 }
 
-/// What a message repeats of a text from outside.
+/// Truncates external text for quoting in a message.
 fn cut(text: &str) -> String {
     text.chars().take(80).collect()
 }

@@ -48,8 +48,8 @@ pub(super) fn of_invoice(
     sums.collect()
 }
 
-/// The VAT that a credit note gives back: the tax on what was left of the invoice, less the tax on what is left now. So the tax of an
-/// invoice and all its credit notes adds up to exactly that on the rest, and to nothing when nothing is left.
+/// The VAT of a credit note: the tax on the invoice's uncredited amount before it, less the tax on that amount after it. The tax
+/// of an invoice and all its credit notes thus adds up to exactly the tax on the remainder, and to zero once fully credited.
 pub(super) fn of_credit(invoice: &Document, lines: &[InvoiceLine]) -> Option<Vec<VatSum>> {
     let left = taxable(&invoice.says.lines, |it| invoice.left_of(it))?;
     let sums = taxable(lines, |it| it.amount_micros)?.into_iter().map(|(way, taxable_micros)| {

@@ -1,4 +1,4 @@
-//! What a month has besides work: fees, the top-up to a minimum, and credits and bonuses for service.
+//! A month's adjustments: fees, the top-up to a minimum, and service credits and bonuses.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use crate::tariff::usage::served_at;
 use trunkline_model::facts::{Credit, Due, MinimumPeriod};
 use trunkline_model::vocabulary::{Exact, Timestamp};
 
-/// How well an SLA term was kept in the month.
+/// The month's result for an SLA term.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermResult {
     /// The name of the term.
@@ -19,7 +19,7 @@ pub struct TermResult {
     pub target_basis_points: i64,
     /// What was reached, as the numerator and denominator that reporting published.
     pub reached: (u64, u64),
-    /// Whether more is better, as of a service level; else less is, as of abandonment.
+    /// Whether higher is better, as for service level; otherwise lower is, as for abandonment.
     pub more_is_better: bool,
 }
 
@@ -212,7 +212,8 @@ fn sum(sheets: &[Sheet], of: impl Fn(&BillLine) -> bool) -> Result<i64, RatingEr
     lines.map(|it| it.amount_micros).try_fold(0_i64, i64::checked_add).ok_or(RatingError::OutOfRange)
 }
 
-/// Adds to the last sheet what all sheets and `elsewhere_micros` lack of `minimum`, which is `None` when out of range.
+/// Adds to the last sheet the amount by which all sheets plus `elsewhere_micros` fall short of `minimum`, which is `None` when
+/// out of range.
 fn top_up_to(minimum: Option<Exact>, elsewhere_micros: i64, sheets: &mut [Sheet]) -> Result<(), RatingError> {
     let minimum = minimum.ok_or(RatingError::OutOfRange)?;
     let spent = sum(sheets, |_| true)?.checked_add(elsewhere_micros);

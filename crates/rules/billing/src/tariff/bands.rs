@@ -1,21 +1,21 @@
-//! What is free each month, whole packages, and bands of price: in the order in which the work began.
+//! Applies monthly allowances, whole packages and price bands, in the order in which the work began.
 
 use crate::tariff::quantity::{Charge, Free, Portion};
 use trunkline_model::facts::{BandRule, Price};
 use trunkline_model::vocabulary::Money;
 
-/// A band of a price, with the first one, which the price itself is.
+/// A price band; the base price is the first band.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Step {
-    /// It begins above so much, in milliseconds or pieces.
+    /// The quantity above which the band begins, in milliseconds or pieces.
     pub above: i64,
     /// What one unit costs in it.
     pub price: Money,
-    /// What is due once when it is reached.
+    /// The flat amount due once the band is reached.
     pub flat: Money,
 }
 
-/// The bands of a price, from nothing on.
+/// The bands of a price, starting at zero.
 pub fn steps(price: &Price) -> Vec<Step> {
     let first = Step { above: 0, price: price.price, flat: Money::zero(price.price.currency) };
     let bands = price.bands.iter();
@@ -24,8 +24,8 @@ pub fn steps(price: &Price) -> Vec<Step> {
     std::iter::once(first).filter(|_| !from_nothing).chain(bands).collect()
 }
 
-/// Takes what is free off the first charges, sells whole packages, and says in which band each portion is. Gives the flat
-/// amounts that are due, with their bands in the last version.
+/// Deducts the allowance from the first charges, rounds up to whole packages, and assigns each portion to a band. Returns the
+/// flat amounts due, with their bands in the last version.
 ///
 /// `versions` are the month of one price: each version of it with its charges, in the order in which the work began. A version
 /// has its own allowance and bands, and starts from what the earlier ones used.
@@ -46,7 +46,7 @@ pub(crate) fn apply(versions: &mut [(&Price, Vec<Charge>)]) -> Vec<(usize, Money
             total += rest;
         }
     }
-    // A band is reached with the first unit above where it begins; the one from nothing on always.
+    // A band is reached by the first unit above its lower bound; the band from zero is always reached.
     let reached = |price: &Price| {
         let volume = if price.bands_count_free { total + free_total } else { total };
         steps(price).iter().filter(|it| it.above == 0 || it.above < volume).count()
@@ -70,7 +70,7 @@ pub(crate) fn apply(versions: &mut [(&Price, Vec<Charge>)]) -> Vec<(usize, Money
     due.map(|(band, step)| (band, step.flat)).filter(|(_, flat)| flat.micros != 0).collect()
 }
 
-/// Makes up to `allowance` of the first charges free; gives how much that was.
+/// Makes up to `allowance` of the first charges free; returns the quantity made free.
 fn take_free(allowance: i64, charges: &mut [Charge]) -> i64 {
     let mut left = allowance;
     for charge in charges {
@@ -88,7 +88,7 @@ fn take_free(allowance: i64, charges: &mut [Charge]) -> i64 {
     allowance - left
 }
 
-/// A portion in as many parts as it has bands, when so much was used before.
+/// Splits a portion at the band limits, given the quantity already `used`.
 fn cut(steps: &[Step], used: &mut i64, portion: Portion) -> Vec<Portion> {
     let (from, to) = (*used, *used + portion.quantity);
     *used = to;

@@ -28,7 +28,7 @@ pub struct Billable<'a> {
     pub calendars: &'a BTreeMap<CalendarId, Calendar>,
     /// The month.
     pub month: Month,
-    /// From when to when (exclusive) these prices count; the month's part of it is charged.
+    /// Start and end (exclusive) of these prices' validity; the part within the month is charged.
     pub counts: (Timestamp, Timestamp),
     /// From when to when (exclusive) there is a contract, in whatever version.
     pub contract: (Timestamp, Timestamp),
@@ -36,7 +36,7 @@ pub struct Billable<'a> {
     pub closing: bool,
     /// The work, in any order. Each entry is priced as a contact of its own.
     pub usage: &'a [Usage],
-    /// How the SLA terms were kept.
+    /// The results of the SLA terms.
     pub kept: &'a [TermResult],
     /// What was charged before in the period of the minimum, as in earlier months of a quarter.
     pub spent_micros: i64,
@@ -68,7 +68,7 @@ pub(crate) struct Version<'a> {
     pub currency: Currency,
     /// Its index in [`ContractMonth::spans`].
     pub span: usize,
-    /// From when to when (exclusive) its prices count.
+    /// Start and end (exclusive) of its prices' validity.
     pub counts: (Timestamp, Timestamp),
     /// The work of the whole month. Each entry is priced as one, and has its segments in the order in which they began.
     pub contacts: &'a [&'a [Usage]],
@@ -84,7 +84,7 @@ pub struct Bill {
     pub total_micros: i64,
     /// What was charged for each piece of work, by price.
     pub charges: BTreeMap<String, Vec<Charge>>,
-    /// Work that no price is for.
+    /// Work that no price covers.
     pub unpriced: Vec<String>,
 }
 
@@ -95,15 +95,15 @@ pub struct BillLine {
     pub name: String,
     /// What it sums.
     pub kind: LineKind,
-    /// How many pieces of work it has a part of.
+    /// The number of pieces of work that contribute to it.
     pub item_count: u64,
-    /// What is charged: milliseconds of time, else pieces.
+    /// The charged quantity: milliseconds for time, otherwise pieces.
     pub quantity: i64,
-    /// What the price is for, in the same unit.
+    /// The quantity that the price refers to, in the same unit.
     pub per: i64,
-    /// The price of that, in micro-units, without the factor.
+    /// The price for `per`, in micro-units, without the factor.
     pub price_micros: i64,
-    /// What the price is multiplied with, in hundredths of a percent.
+    /// The price multiplier, in hundredths of a percent.
     pub factor: i64,
     /// The exact amount, in micro-units.
     pub exact: Exact,
@@ -124,15 +124,15 @@ pub enum LineKind {
     Pieces(usize),
     /// Costs and values that were passed through.
     Passed,
-    /// What is due once when a band is reached.
+    /// The flat amount due once a band is reached.
     Flat(usize),
     /// A fixed fee.
     Fee,
-    /// The rest up to the minimum.
+    /// The top-up to the minimum.
     Minimum,
-    /// What is taken off for service below a term.
+    /// A deduction for missing an SLA term.
     Credit,
-    /// What is added for service above a term.
+    /// A bonus for exceeding an SLA term.
     Bonus,
 }
 
@@ -142,16 +142,16 @@ pub enum RatingError {
     /// Not an IANA zone.
     #[error("`{0}` is not a time zone")]
     UnknownZone(String),
-    /// A surcharge names a calendar that is not there.
+    /// A surcharge names an undefined calendar.
     #[error("no calendar {0} is defined")]
     UnknownCalendar(CalendarId),
     /// Not a day.
     #[error("`{0}` is not a day: expected YYYY-MM-DD")]
     Date(String),
-    /// Two currencies met.
+    /// Amounts are in different currencies.
     #[error(transparent)]
     Money(#[from] MoneyError),
-    /// A sum left the range of 64-bit micro-units.
+    /// A sum overflowed 64-bit micro-units.
     #[error("the sum is out of range")]
     OutOfRange,
 }
@@ -159,7 +159,7 @@ pub enum RatingError {
 /// Charges a month.
 ///
 /// # Errors
-/// When a zone or calendar is unknown, two currencies meet or a sum is out of range.
+/// When a zone or calendar is unknown, currencies differ or a sum is out of range.
 pub fn bill(it: &Billable<'_>) -> Result<Bill, RatingError> {
     let mut usage: Vec<&Usage> = it.usage.iter().collect();
     usage.sort_by_key(|&it| (it.at, &it.name));
@@ -262,7 +262,7 @@ impl<'a> Meter<'a> {
         (&price.name, price.measure.timed())
     }
 
-    /// Adds what the next version's price charges for each contact. The first short ones are free, as many as it says.
+    /// Adds the next version's charges for each contact. The first short contacts are free, up to the price's limit.
     fn measure(
         &mut self,
         version: &Version<'_>,
@@ -300,7 +300,7 @@ impl<'a> Meter<'a> {
     }
 }
 
-/// The work that begins in `period` and whose contact no price of a version is for.
+/// The work that begins in `period` and whose contact no price of the version covers.
 fn unpriced_of(version: &Version<'_>, period: (Timestamp, Timestamp)) -> Vec<String> {
     let priced = |usage: &Usage| version.tariff.prices.iter().any(|price| usage.fits(price));
     let contacts = version.contacts.iter().copied().filter(|contact| !contact.iter().any(priced));
@@ -308,7 +308,7 @@ fn unpriced_of(version: &Version<'_>, period: (Timestamp, Timestamp)) -> Vec<Str
 }
 
 impl Bill {
-    /// What was measured, added by rounding, charged and free of a price, in milliseconds or pieces. The first two add up to the others.
+    /// A price's quantities, in milliseconds or pieces: `measured + added = charged + free`.
     pub fn balance(&self, price: &str) -> Balance {
         let mut balance = Balance::default();
         for charge in self.charges.get(price).into_iter().flatten() {
@@ -323,7 +323,7 @@ impl Bill {
     }
 }
 
-/// Where everything that was measured went.
+/// The split of the measured quantity.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Balance {
     /// What was measured.

@@ -1,10 +1,10 @@
-//! How the time that a price counts of one piece of work became the time that it bills.
+//! How a price turns the counted time of one piece of work into billed time.
 
 use crate::tariff::quantity::{Charge, Free};
 use trunkline_model::facts::{Activity, Boundary, Price, WorkSpan};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-/// What one time price made of one piece of work: the counted time plus `rounding_ms` is the sum of `free` and `parts`.
+/// How one time price billed one piece of work: the counted time plus `rounding_ms` is the sum of `free` and `parts`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Breakdown {
     /// The spans that the price counts: activity, start and end (exclusive).

@@ -2,7 +2,8 @@
 
 use trunkline_model::vocabulary::Millis;
 
-/// `measured` as charged: nothing for nothing, at least `first`, and beyond it whole increments of `next`, rounded up.
+/// The billed time for `measured`: zero for zero, otherwise at least `first`, and beyond that rounded up to whole increments of
+/// `next`.
 ///
 /// `bill(d) = 0 if d = 0; first if d ≤ first; first + ⌈(d − first) / next⌉ · next`. What telecoms write as `30/6` is
 /// `first` 30 s, `next` 6 s. Milliseconds are not rounded to seconds before: 60.4 s under 60/60 are charged as 120 s.

@@ -25,7 +25,7 @@ impl Month {
         (first_day.year() > 0).then_some(Self { first_day })
     }
 
-    /// The month of `zone` (an IANA name) that holds `at`; `None` when there is no such zone or instant.
+    /// The month of `zone` (an IANA name) that contains `at`; `None` when there is no such zone or instant.
     pub fn of(at: Timestamp, zone: &str) -> Option<Self> {
         let zone = TimeZone::get(zone).ok()?;
         let instant = jiff::Timestamp::from_millisecond(at.0).ok()?;
@@ -42,7 +42,7 @@ impl Month {
         (of(first), of(first + 2))
     }
 
-    /// The month behind it; `None` behind the year 9999.
+    /// The next month; `None` after the year 9999.
     pub fn next(self) -> Option<Self> {
         Some(Self { first_day: self.first_day.last_of_month().tomorrow().ok()? })
     }

@@ -67,8 +67,8 @@ impl Proration {
         if prorated { self.period_day_count } else { self.day_counts.iter().sum::<i64>().max(1) }
     }
 
-    /// The least that the period costs: each version's minimum for a period of this kind, for that version's days. `None`
-    /// when it leaves 128 bits.
+    /// The period's minimum charge: each version's minimum for a period of this kind, for that version's days. `None` on 128-bit
+    /// overflow.
     pub fn minimum(&self, spans: &[VersionSpan], kind: MinimumPeriod) -> Option<Exact> {
         spans.iter().zip(&self.day_counts).try_fold(Exact::ZERO, |sum, (span, day_count)| {
             match span.minimum.filter(|it| it.period == kind) {
@@ -81,7 +81,7 @@ impl Proration {
     }
 }
 
-/// What is missing from `minimum` after `spent_micros`; never negative. `None` when it leaves 128 bits.
+/// The shortfall of `spent_micros` against `minimum`; never negative. `None` on 128-bit overflow.
 pub(crate) fn top_up(minimum: Exact, spent_micros: i64) -> Option<Exact> {
     let rest = minimum.checked_sub(Exact::new(i128::from(spent_micros), 1)?)?;
     Some(if minimum.numerator() > 0 && rest.numerator() > 0 { rest } else { Exact::ZERO })

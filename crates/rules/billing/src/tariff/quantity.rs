@@ -8,7 +8,7 @@ use crate::tariff::usage::{Usage, UsageKind, share};
 use trunkline_model::facts::{Boundary, Measure, Price, Simultaneous, WorkSpan};
 use trunkline_model::vocabulary::{Exact, Millis, Timestamp};
 
-/// What a price makes of one piece of work, as far as it falls into a period.
+/// A price's charge for the part of one piece of work that falls into a period.
 ///
 /// Nothing is lost: `measured + added = charged + free`, in milliseconds or pieces.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub struct Charge {
 /// Why something is free.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Free {
-    /// The price does not count what the time was spent with.
+    /// The price does not count this activity.
     NotCounted,
     /// Other contacts of the agent pay for it.
     Shared,
@@ -40,7 +40,7 @@ pub enum Free {
     Beyond,
     /// The contact was short.
     Short,
-    /// It is within what is free each month.
+    /// The monthly allowance covers it.
     Allowance,
 }
 
@@ -75,7 +75,7 @@ impl Free {
 pub struct Portion {
     /// How much.
     pub quantity: i64,
-    /// What the price is multiplied with, in hundredths of a percent.
+    /// The price multiplier, in hundredths of a percent.
     pub factor: i64,
     /// The band that it is in, from 0.
     pub band: usize,
@@ -93,7 +93,7 @@ struct Piece {
 }
 
 impl Portion {
-    /// What it costs, exactly; `None` when that leaves 128 bits.
+    /// The exact amount; `None` on 128-bit overflow.
     pub fn amount(&self, price: &Price) -> Option<Exact> {
         let unit = steps(price).get(self.band).map_or(price.price, |it| it.price);
         let product = i128::from(unit.micros).checked_mul(i128::from(self.quantity))?;
@@ -220,7 +220,7 @@ fn spread(price: &Price, pieces: &[Piece], short: bool, charges: &mut [Charge]) 
         before -= skipped;
         let counts = (piece.own - skipped).min(open);
         open -= counts;
-        // The last part that counts takes what is left, and so what rounding added.
+        // The last counted part takes the remainder, including what rounding added.
         let charged = if counts > 0 && open == 0 { billed } else { counts.min(billed) };
         billed -= charged;
         if !piece.within {

@@ -10,7 +10,7 @@ use crate::tariff::usage::{Usage, UsageKind};
 use trunkline_model::facts::Price;
 use trunkline_model::vocabulary::{Currency, Exact, MoneyError};
 
-/// The lines as they come.
+/// The lines written so far.
 pub(crate) struct Sheet {
     currency: Currency,
     pub lines: Vec<BillLine>,

@@ -4,7 +4,7 @@ use crate::tariff::increments::billed;
 use trunkline_model::facts::{Rounding, Seconds, Steps};
 use trunkline_model::vocabulary::Millis;
 
-/// `measured` as charged: nothing for nothing, else rounded as the contract says and at least the first increment.
+/// The billed time for `measured`: zero for zero, otherwise rounded by the contract's rule and at least the first increment.
 pub(crate) fn rounded(steps: &Steps, measured: Millis) -> Millis {
     if measured <= Millis::ZERO {
         return Millis::ZERO;
@@ -21,7 +21,7 @@ pub(crate) fn rounded(steps: &Steps, measured: Millis) -> Millis {
     }
 }
 
-/// As [`billed`] for a positive time, but what exceeds the first increment goes to the nearest step, up from the half.
+/// As [`billed`] for a positive time, but time beyond the first increment is rounded half-up to the nearest step.
 fn nearest(measured: Millis, first: Millis, next: Millis) -> Millis {
     let (first, next) = (first.0.max(1), next.0.max(1));
     let beyond = (measured.0 - first).max(0);

@@ -1,4 +1,4 @@
-//! Other prices at certain times: which factor counts at an instant, and at which instants it changes.
+//! Time-dependent surcharges: the factor at an instant, and the instants at which it changes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use crate::RatingError;
 use trunkline_model::facts::{Calendar, Combined, SurchargeHours, Tariff};
 use trunkline_model::vocabulary::{CalendarId, Timestamp};
 
-/// The price as it stands, in hundredths of a percent.
+/// The factor of an unchanged price, in hundredths of a percent.
 pub const WHOLE: i64 = 10_000;
 
 /// The surcharges of a tariff on the clock of its zone.
@@ -71,7 +71,7 @@ impl Surcharges {
         Some(self.zone.to_datetime(jiff::Timestamp::from_millisecond(at.0).ok()?))
     }
 
-    /// What the price is multiplied with at an instant, in hundredths of a percent; never less than nothing.
+    /// The price multiplier at an instant, in hundredths of a percent; never negative.
     pub fn factor_at(&self, at: Timestamp) -> i64 {
         let Some(local) = self.local(at).filter(|_| !self.entries.is_empty()) else { return WHOLE };
         let holding = self.entries.iter().filter(|it| it.holds(local)).map(|it| it.basis_points);

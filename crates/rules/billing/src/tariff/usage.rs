@@ -1,4 +1,4 @@
-//! What is priced: a contact, a shift, messages, a cost; with the seconds that it took.
+//! The usage that tariffs price, with its durations: a contact, a shift, messages or a cost.
 
 use trunkline_model::facts::{Measure, Price, Tariff, WorkSpan};
 use trunkline_model::vocabulary::{Currency, Exact, QueueId, Timestamp};
@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::{Currency, Exact, QueueId, Timestamp};
 /// A piece of work as a tariff sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Usage {
-    /// Names it, and with the name of a price the item: a function of what was done.
+    /// A deterministic name for the work. Together with a price's name it identifies the item.
     pub name: String,
     /// What it is.
     pub kind: UsageKind,
@@ -16,14 +16,14 @@ pub struct Usage {
     pub queue_id: Option<QueueId>,
     /// The result of a contact; empty when there is none.
     pub wrap_up_code: String,
-    /// What it took, in order of time.
+    /// Its activity spans, in order of time.
     pub spans: Vec<WorkSpan>,
 }
 
 /// What kinds of work there are.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum UsageKind {
-    /// A contact that an agent served, or that spent time with menus.
+    /// A contact that an agent served, or that spent time in the IVR.
     Contact {
         /// Whether an agent served it.
         served: bool,
@@ -32,14 +32,14 @@ pub enum UsageKind {
     Written,
     /// A session of an agent in the company's team.
     Session,
-    /// So many messages, for the price of that name.
+    /// A number of messages, charged by the named price.
     Messages {
         /// The price.
         price: String,
         /// How many.
         count: u32,
     },
-    /// A cost or value, for the price of that name.
+    /// A cost or value, charged by the named price.
     Passed {
         /// The price.
         price: String,
@@ -87,7 +87,7 @@ pub(crate) fn share(span: &WorkSpan, ms: i64) -> i64 {
 }
 
 impl Usage {
-    /// Whether a price is for work of this kind, of this queue and with this result.
+    /// Whether a price applies to work of this kind, queue and result.
     pub fn fits(&self, price: &Price) -> bool {
         let kind = match (&self.kind, price.measure) {
             (UsageKind::Contact { served: true } | UsageKind::Written, Measure::ContactTime) => true,

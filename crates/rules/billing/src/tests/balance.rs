@@ -11,7 +11,7 @@ use trunkline_model::vocabulary::{ContactEndCause, Millis};
 /// One call a quarter of an hour: its ring, talk, hold and wrap-up in milliseconds.
 type Story = (i64, i64, i64, i64);
 
-/// The work of calls that an agent answered one after the other, over the end of January.
+/// The work of consecutive calls that one agent answered, spanning the end of January.
 fn work(stories: &[Story]) -> Vec<Work> {
     let (mut pen, mut talks, mut engagements) =
         (FactRecorder::default(), Talks::default(), Engagements::default());

@@ -34,7 +34,7 @@ fn cost(amount: Money, rate: Option<&str>) -> CostEntry {
     }
 }
 
-/// Records costs as one file, into a ledger that may have some; gives how many were new.
+/// Records costs as one file into a ledger that may already have some; returns how many were new.
 fn record(terms: &Terms, ledger: &mut Ledger, costs: &[CostEntry]) -> Result<usize, String> {
     let mut costs = costs.to_vec();
     name_costs(&mut costs);
@@ -67,7 +67,7 @@ fn a_cost_is_charged_at_its_rate_once_however_often_its_file_comes() {
     let sum = items.iter().fold(Exact::ZERO, |sum, it| sum.checked_add(it.amount).unwrap());
     assert_eq!(sum.round_half_up(10_000), Some(16_198_300_000));
     assert!(items.iter().all(|it| it.line_id == "ctr_aurora/1/carrier"));
-    // What a carrier gives back takes the same way.
+    // A carrier's refund is handled the same way.
     let back = CostEntry { reference: "credit".to_owned(), ..cost(euros("-10"), None) };
     assert_eq!(record(&terms, &mut ledger, &[back]), Ok(1));
     assert_eq!(january(&terms, &ledger), line(4, 1_618_730));
@@ -101,7 +101,7 @@ fn a_cost_that_cannot_be_charged_is_refused_with_its_place() {
     );
 }
 
-/// An agent serves a call and a letter.
+/// An agent serves a call and a digital contact.
 #[test]
 fn a_written_contact_is_a_message_and_a_call_is_none() {
     let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());

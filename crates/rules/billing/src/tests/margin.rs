@@ -1,4 +1,4 @@
-//! What companies bring and cost by the hour.
+//! Hourly revenue and cost of companies.
 
 use crate::tests::{DAY, call, charge, company, contract, defined};
 use crate::*;
@@ -61,19 +61,19 @@ fn talk(at: i64) -> Ledger {
 #[test]
 fn an_hour_brings_its_part_of_the_work_and_costs_its_part_of_the_agents() {
     let month = Month::parse("1970-01").unwrap();
-    // Berlin was an hour before UTC: this is 09:45.
+    // Berlin was one hour ahead of UTC: this is 09:45.
     let nine = DAY + 8 * HOUR;
     let ledger = talk(nine + 3 * QUARTER);
     let (aurora, other) = (Some("cmp_aurora"), Some("cmp_other"));
     let time = [
-        // Works for two, a third of it for Aurora, and waits for as long: half of 20 EUR, of which a third.
+        // Works for two companies, a third of it for Aurora, and is idle for as long. Aurora bears a third of half of 20 EUR.
         time("bert", nine, aurora, false, 5),
         time("bert", nine, other, false, 10),
         time("bert", nine + QUARTER, None, false, 15),
-        // Is in Aurora's team, and has nothing to do.
+        // Idle, in Aurora's team.
         time("anna", nine + HOUR, None, false, 15),
         time("anna", nine + HOUR, None, true, 45),
-        // Has nothing to do, for no company.
+        // Idle, in no company's team.
         time("carla", nine + HOUR, None, false, 15),
         // By night, for Aurora.
         time("carla", nine + 13 * HOUR, aurora, false, 15),

@@ -50,7 +50,7 @@ pub(super) fn contract(
     }
 }
 
-/// What there is, with contracts that became known at these times; and the pen that said so.
+/// The terms with contracts that became known at these times, and the writer that recorded them.
 pub(super) fn defined(contracts: impl IntoIterator<Item = (i64, Contract)>) -> (Terms, FactRecorder) {
     let mut pen = FactRecorder::default();
     let mut terms = Terms::default();

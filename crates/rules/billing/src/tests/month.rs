@@ -1,4 +1,4 @@
-//! What a month has besides the work of agents that has ended: credits for service, time without an agent, and sessions that go on.
+//! A month's charges besides agents' finished work: service credits, time without an agent, and open sessions.
 
 use crate::tests::{DAY, call, charge, company, contract, defined};
 use crate::*;
@@ -91,7 +91,7 @@ fn a_credit_follows_from_the_last_figures_that_reporting_published() {
         said(Some(published(3, &[(&name, 815, 1_000)]))),
         told("bonus for 80 % within 20 s: 81.5%, agreed 80%", 103_000)
     );
-    // An older revision that comes again changes nothing, and without any contact nothing was missed.
+    // A redelivered older revision changes nothing, and a term without any contact is not missed.
     assert_eq!(said(Some(published(2, &[(&name, 774, 1_000)]))).1, 103_000);
     assert_eq!(said(Some(published(4, &[(&name, 0, 0)]))), told("", 100_000));
 }

@@ -1,4 +1,4 @@
-//! Work that goes over the end of a month, a change of price or a change of team, and work that gets its price later.
+//! Work that spans the end of a month, a price change or a team change, and work that is priced later.
 
 use crate::tests::{DAY, call, charge, company, contract, defined};
 use crate::*;
@@ -48,7 +48,8 @@ fn row(item: &str, company: &str, version: u32, measured: i64, billed: i64) -> R
     (item.to_owned(), company.to_owned(), version, measured, billed)
 }
 
-/// The operator's months begin an hour before those of UTC. Rounding is one for both parts, and belongs to the second.
+/// The operator's months begin an hour before those of UTC. Both parts are rounded together, and the second carries the
+/// difference.
 #[test]
 fn a_shift_over_the_end_of_a_month_is_in_both_months() {
     let (terms, _) = defined([(0, hours("36"))]);
@@ -110,7 +111,7 @@ fn an_agent_that_is_removed_while_it_works_costs_until_it_signs_out() {
     assert_eq!(told(&ledger), [row("itm_s-one", "cmp_aurora", 1, 10_800, 10_800)]);
 }
 
-/// Signed on the 20th, from the 1st on: what was done before has a price now, and what had one keeps it.
+/// Signed on the 20th, effective from the 1st: earlier unpriced work now has a price, and priced work keeps its own.
 #[test]
 fn a_first_version_prices_earlier_work_and_no_item_is_billed_twice() {
     let (mut terms, mut pen) = defined([]);

@@ -1,4 +1,4 @@
-//! What an agent did when: with how many contacts at once, and whether it took contacts between them.
+//! An agent's activity over time: the number of concurrent contacts, and the availability between contacts.
 
 use std::collections::BTreeSet;
 
@@ -10,11 +10,11 @@ use trunkline_model::vocabulary::{OfferId, Timestamp};
 pub(crate) struct Busy(Vec<(Timestamp, BTreeSet<OfferId>)>);
 
 impl Busy {
-    /// A contact is with the agent from now on, or no longer.
+    /// Records that the agent gains or loses a contact at `at`.
     pub fn change(&mut self, at: Timestamp, offer_id: &OfferId, with_agent: bool) {
         let mut now = self.0.last().map(|(_, now)| now.clone()).unwrap_or_default();
         let changed = if with_agent { now.insert(offer_id.clone()) } else { now.remove(offer_id) };
-        // What was before the oldest contact that is left matters no longer.
+        // Drop the history from before the oldest remaining contact.
         let since = self.0.iter().position(|(_, with)| !with.is_disjoint(&now)).unwrap_or(self.0.len());
         self.0.drain(..since);
         if changed && !now.is_empty() {
@@ -50,19 +50,19 @@ impl Busy {
     }
 }
 
-/// What an agent did since it signed in: worked, waited or paused.
+/// An agent's activities since sign-in: working, idle or paused.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Day(Vec<(Timestamp, Activity)>);
 
 impl Day {
-    /// From now on the agent does this.
+    /// Records the agent's activity from `at` on.
     pub fn change(&mut self, at: Timestamp, activity: Activity) {
         if self.0.last().is_none_or(|(_, before)| *before != activity) {
             self.0.push((at, activity));
         }
     }
 
-    /// All of it until the agent signed out.
+    /// The activity spans up to the sign-out.
     pub fn spans(&self, to: Timestamp) -> Vec<WorkSpan> {
         let ends = self.0.iter().skip(1).map(|(at, _)| *at).chain([to]);
         let spans = self.0.iter().zip(ends).filter(|((from, _), to)| from < to);

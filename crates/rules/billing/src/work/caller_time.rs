@@ -1,10 +1,10 @@
-//! What a caller's line was busy with when no agent was on it: announcements, a message for voicemail, an external number.
+//! A caller's time without an agent: announcements, recording a voicemail, or talking to an external number.
 
 use crate::work::{Mark, Work, item_id};
 use trunkline_model::facts::{Activity, ContactFact, Meta, Recorded, WorkSpan};
 use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, EventId, QueueId, Timestamp};
 
-/// The line of one contact so far.
+/// One contact's time without an agent so far.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct CallerTime {
     company_id: Option<CompanyId>,
@@ -18,7 +18,7 @@ pub(crate) struct CallerTime {
 }
 
 impl CallerTime {
-    /// Takes a fact into account that was not heard before.
+    /// Applies a fact that is not a duplicate.
     pub fn take(&mut self, event: &Recorded<ContactFact>) {
         let at = event.meta.occurred_at;
         match &event.fact {
@@ -43,7 +43,7 @@ impl CallerTime {
         }
     }
 
-    /// Adds what ended with this fact. No instant counts twice.
+    /// Adds the span that this fact ends. No instant counts twice.
     fn add(&mut self, activity: Activity, from: Timestamp, end: &Meta) {
         let from = self.spans.last().map_or(from, |it| it.to.max(from));
         let began = self.began.take().map_or_else(|| end.event_id.clone(), |it| it.event_id);
@@ -54,7 +54,7 @@ impl CallerTime {
         }
     }
 
-    /// All of it when the contact has ended; `None` when there was nothing.
+    /// The accumulated work once the contact has ended; `None` if there is none.
     pub fn work(self, contact_id: &ContactId, end: &Meta) -> Option<Work> {
         let (began_at, ended_at) = (self.spans.first()?.from, self.spans.last()?.to);
         let (first, last) = self.causes?;

@@ -1,7 +1,7 @@
 //! Finds the pieces of work in the facts and measures them.
 //!
 //! There is one fold for each log, and each yields a piece of work at its last fact. [`Talks`](crate::Talks) finds the
-//! conversations in the contacts log, and what callers heard and said without an agent. [`Engagements`] finds the agents' work for
+//! conversations in the contacts log, and the callers' time without an agent. [`Engagements`] finds the agents' work for
 //! contacts, and their sessions, in the agents log. If an agent has several contacts at once, each counts with its own time: the
 //! contact time of the timesheet, not its activities.
 
@@ -22,35 +22,35 @@ use trunkline_model::vocabulary::{
 /// A piece of work that ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Work {
-    /// The item it becomes: a function of what was done, so that the same work is the same item.
+    /// The id of its item. It is deterministic, so the same work gives the same item.
     pub item_id: ItemId,
-    /// What contracts with one price charge it as; `None` of a caller's time without an agent, which only tariffs charge.
+    /// The unit in which one-price contracts charge it; `None` for a caller's time without an agent, which only tariffs charge.
     pub unit: Option<UsageUnit>,
     /// The company; `None` for a session, which belongs to the company whose team the agent is in.
     pub company_id: Option<CompanyId>,
     /// The agent; `None` for a caller's time without an agent.
     pub agent_id: Option<AgentId>,
-    /// On what; `None` for a session.
+    /// The contact; `None` for a session.
     pub contact_id: Option<ContactId>,
     /// In which session; only for a session.
     pub session_id: Option<SessionId>,
-    /// How long, or what does not fit.
+    /// The duration, or the contradiction that prevents measuring it.
     pub measured: Result<Millis, Contradiction>,
     /// The spans that add up to that, each as begin and end.
     pub spans: Vec<(Timestamp, Timestamp)>,
-    /// What the time was spent with, for tariffs: ringing, talk, hold, wrap-up. Empty of a conversation, which is a part of such work.
+    /// The activities, for tariffs: ringing, talk, hold, wrap-up. Empty for a conversation, which is a part of such work.
     pub activities: Vec<WorkSpan>,
     /// The queue of the contact; only for work.
     pub queue_id: Option<QueueId>,
-    /// What the contact came to, as the agent said; else empty.
+    /// The wrap-up code that the agent chose; empty if none.
     pub wrap_up_code: String,
-    /// How the contact came; a call also where there is none.
+    /// The contact's channel; a call if there is no contact.
     pub channel: Channel,
     /// When it began.
     pub began_at: Timestamp,
     /// When it ended.
     pub ended_at: Timestamp,
-    /// The facts that bound it, as pairs of begin and end; for a contradiction, the fact that does not fit.
+    /// The facts that bound it, as pairs of begin and end; for a contradiction, the contradictory fact.
     pub causes: Vec<EventId>,
     /// Trace context of the fact that ended it.
     pub traceparent: String,
@@ -87,7 +87,7 @@ impl Work {
     }
 }
 
-/// A bound of a piece of work.
+/// The start or end of a piece of work.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Mark {
     pub at: Timestamp,
@@ -149,7 +149,7 @@ struct Engagement {
     channel: Channel,
     reserved_at: Timestamp,
     accepted: Option<Mark>,
-    /// Each time in which the caller waited for the agent or the other way round, with its end when it is over.
+    /// The hold periods, whichever party waited, each with its end once it is over.
     held: Vec<Held>,
     /// From here on the contact's node was lost: not billable when the reservation ends as lost.
     unconfirmed: Option<Mark>,
@@ -158,7 +158,7 @@ struct Engagement {
     wrap_up_code: String,
 }
 
-/// A time in which one of the two waited, and what the agent did meanwhile: hold, or talk to another person.
+/// A hold period, with the agent's activity during it: hold, or talk to another person.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Held {
     activity: Activity,
@@ -167,7 +167,7 @@ struct Held {
 }
 
 impl Engagement {
-    /// What the time of the engagement was spent with, from the first ring to the end of wrap-up.
+    /// The engagement's activities, from the first ring to the end of wrap-up.
     fn activities(&self, offer_id: &OfferId, busy: &Busy, wrap_up_ended: Option<&Mark>) -> Vec<WorkSpan> {
         let Some((accepted, (released, outcome))) = self.accepted.as_ref().zip(self.released.as_ref()) else {
             return Vec::new();
@@ -218,7 +218,7 @@ impl Engagement {
         let lost = *outcome == ReleaseOutcome::MediaLost;
         let left = self.unconfirmed.as_ref().filter(|_| lost).unwrap_or(released);
         let spans = match (&self.wrap_up, wrap_up_ended) {
-            // Wrap-up that begins with the release goes on from it: one span.
+            // Wrap-up that begins at the release continues the same span.
             (Some(began), Some(ended)) if began.at == left.at => vec![(accepted, ended)],
             (Some(began), Some(ended)) => vec![(accepted, left), (began, ended)],
             _ => vec![(accepted, left)],
@@ -245,7 +245,7 @@ impl Engagement {
 }
 
 impl Engagements {
-    /// Takes the facts of one record into account; gives the work they ended.
+    /// Applies the facts of one record; returns the work that they ended.
     ///
     /// A release and the wrap-up it starts are facts of one decision, so of one record: a release without it ends the work. An
     /// imported record has a whole session. A fact whose sequence is not higher than the last one of its agent changes nothing.
@@ -272,7 +272,7 @@ impl Engagements {
         done
     }
 
-    /// The sessions that go on, as if they ended now. They have no fact yet that ends them.
+    /// The open sessions, as if they ended now. No fact has ended them yet.
     pub fn sessions(&self, now: Timestamp) -> impl Iterator<Item = Work> {
         self.agents.iter().filter_map(move |(agent_id, agent)| {
             let (session_id, began) = agent.session.as_ref().filter(|(_, began)| began.at < now)?;
@@ -356,7 +356,7 @@ impl AgentWork {
         Vec::new()
     }
 
-    /// Without a contact the agent does this from now on.
+    /// Sets the agent's activity between contacts from `at` on.
     fn stands(&mut self, at: Timestamp, activity: Activity) {
         self.between = Some(activity);
         if !self.busy.any() {
@@ -364,7 +364,7 @@ impl AgentWork {
         }
     }
 
-    /// An engagement is over: the work that it was.
+    /// Ends an engagement and yields its work.
     fn end(
         &mut self,
         agent_id: &AgentId,

@@ -7,7 +7,7 @@ use crate::work::{Contradiction, Mark, Work, bounds, causes, item_id, measure};
 use trunkline_model::facts::{ContactFact, FlowOutReason, Meta, Recorded, UsageUnit};
 use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, OfferId};
 
-/// The fold of the contacts log: conversations that go on. It holds live contacts only.
+/// The fold of the contacts log: conversations in progress. It holds live contacts only.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Talks {
     live: BTreeMap<ContactId, LiveContact>,
@@ -28,9 +28,9 @@ struct Talk {
 }
 
 impl Talks {
-    /// Takes one fact into account; gives the conversations it ended.
+    /// Applies one fact; returns the conversations that it ended.
     ///
-    /// A fact heard before changes nothing while its contact lives, and gives the same item once it has ended.
+    /// A duplicate fact changes nothing while its contact is live, and yields the same item once the contact has ended.
     pub fn fold(&mut self, event: &Recorded<ContactFact>) -> Vec<Work> {
         let contact_id = event.fact.contact_id();
         let live = self.live.entry(contact_id.clone()).or_default();

@@ -10,21 +10,22 @@ use trunkline_model::vocabulary::{CompanyId, ContractId, Millis, Timestamp};
 const MINUTE: Millis = Millis(60_000);
 const HOUR: Millis = Millis(3_600_000);
 
-/// When a contract prices a unit: from, to (exclusive; `None` for ever).
+/// The period in which a contract prices a unit: from, to (exclusive; `None` for open-ended).
 struct Period {
     contract_id: ContractId,
     from: Timestamp,
     to: Option<Timestamp>,
-    /// Where the document says so; a retired contract is not in it.
+    /// Its path in the document; a retired contract has none.
     path: Option<String>,
 }
 
-/// What a contract prices. One with a tariff prices everything, so that no other contract of the company stands beside it.
+/// The units that a contract prices. One with a tariff prices all of them, so the company can have no other contract at the same
+/// time.
 fn units(contract: &Contract) -> &[UsageUnit] {
     if contract.tariff.is_some() { &UsageUnit::ALL } else { std::slice::from_ref(&contract.unit) }
 }
 
-/// What is left of a span between pauses.
+/// The parts of a span that lie outside the pauses.
 fn spans_between(
     from: Timestamp,
     to: Option<Timestamp>,
@@ -121,7 +122,7 @@ impl Check<'_> {
                 *known == Contract { effective_at: known.effective_at, ..contract.clone() }
             };
             match known {
-                // What is planned for later may begin now.
+                // A version that is only scheduled may be brought forward.
                 Some(known) if planned && same_terms(known) => {}
                 Some(known) if *known != contract => {
                     let difference = crate::describe::difference(
@@ -160,8 +161,8 @@ impl Check<'_> {
         }
     }
 
-    /// The times for which a contract prices nothing. One that is listed prices work again from this revision on at the
-    /// latest, one that is not ends with it.
+    /// The periods in which a contract prices nothing. A listed contract resumes with this revision at the latest; an unlisted
+    /// one ends with it.
     fn pauses(&self, contract_id: &ContractId, listed: bool) -> Vec<(Timestamp, Option<Timestamp>)> {
         let mut pauses = self.directory.contract_pauses(contract_id);
         match pauses.last_mut() {
@@ -181,7 +182,7 @@ impl Check<'_> {
         before: &BTreeMap<u32, (Contract, Option<&str>)>,
     ) {
         let Some((last, _)) = before.values().next_back() else {
-            // The first version may look back: work done before it was typed in is priced by it.
+            // The first version may be retroactive: it prices work done before it was entered.
             if contract.version != 1 && !(self.alone && contract.version > 1) {
                 let reason =
                     format!("the first version of {} is 1, not {}", contract.contract_id, contract.version);
@@ -210,7 +211,7 @@ impl Check<'_> {
         }
     }
 
-    /// A version that is agreed and not yet in force cannot be dropped in silence.
+    /// A version that is agreed and not yet in force cannot be dropped silently.
     fn withdrawn(
         &mut self,
         contract_id: &ContractId,
@@ -232,7 +233,7 @@ impl Check<'_> {
         }
     }
 
-    /// Contracts that the document leaves out: over at the latest when this revision counts.
+    /// Contracts that the document omits end when this revision takes effect, at the latest.
     fn retired_periods(&self, periods: &mut BTreeMap<(CompanyId, UsageUnit), Vec<Period>>) {
         for contract_id in self.directory.all_contract_ids() {
             if self.wanted.contracts.iter().any(|it| it.wanted.contract.contract_id == *contract_id) {
@@ -269,7 +270,7 @@ impl Check<'_> {
                         unit.as_str()
                     );
                     let other = earlier.path.clone().filter(|other| other != path);
-                    // Two tariffs meet in every unit, and that is one problem.
+                    // Two tariffs overlap in every unit; report that as one problem.
                     let told = |it: &Problem| it.path == *path && it.other == other && other.is_some();
                     if !self.problems.iter().any(told) {
                         self.problems.push(Problem { path: path.clone(), reason, other });

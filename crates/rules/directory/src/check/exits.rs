@@ -1,4 +1,4 @@
-//! Rules about the ways out of queues: each can be taken, leads to something of the same company, and none leads round.
+//! Rules for queue exits: each can be taken, leads to a destination of the same company, and forms no cycle.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -110,7 +110,7 @@ impl Check<'_> {
         }
     }
 
-    /// Ways out lead to what is there, and not in a circle: who waits would go round for ever.
+    /// Exits must lead to defined destinations and form no cycle, in which a caller would loop for ever.
     pub(super) fn ways_out(&mut self) {
         let wanted = self.wanted;
         let mut ways = RouteGraph::new();
@@ -200,7 +200,7 @@ impl Check<'_> {
     }
 }
 
-/// Whether `other` has always led out when `exit` would.
+/// Whether `other` always triggers before `exit` can.
 fn comes_before(other: &Exit, exit: &Exit) -> bool {
     match (other.when, exit.when) {
         (ExitCause::Unserved(so_too), ExitCause::Unserved(unserved)) => {
@@ -210,7 +210,7 @@ fn comes_before(other: &Exit, exit: &Exit) -> bool {
     }
 }
 
-/// Every way out of a queue, with its place in the document, and whether a key opens it.
+/// Every exit of a queue, with its path in the document, and whether a DTMF digit triggers it.
 fn ways_of<'a>(path: &str, queue: &'a Queue) -> Vec<(String, bool, &'a Destination)> {
     let steps =
         queue.plan.steps.iter().enumerate().filter_map(|(index, step)| {
@@ -222,7 +222,7 @@ fn ways_of<'a>(path: &str, queue: &'a Queue) -> Vec<(String, bool, &'a Destinati
     steps.chain(exits).collect()
 }
 
-/// The same of a flow: where it leads when it is closed, and what its steps lead to.
+/// Likewise for a flow: its destination when closed, and the destinations of its steps.
 fn ways_of_flow<'a>(path: &str, flow: &'a Flow) -> Vec<(String, bool, &'a Destination)> {
     let closed = flow.closed_to.iter().map(|to| (format!("{path}.closed_to"), false, to));
     let steps = flow.steps.iter().enumerate().flat_map(|(index, step)| {
@@ -235,7 +235,7 @@ fn ways_of_flow<'a>(path: &str, flow: &'a Flow) -> Vec<(String, bool, &'a Destin
     closed.chain(steps).collect()
 }
 
-/// The place one may go on from.
+/// The queue or flow from which a contact sent to this destination can move on.
 fn place_of(to: &Destination) -> Option<&str> {
     match to {
         Destination::Queue(queue_id) => Some(queue_id.as_str()),
@@ -245,7 +245,7 @@ fn place_of(to: &Destination) -> Option<&str> {
     }
 }
 
-/// The places from which one may go for ever: what is left when those from which all ways end are taken away, again and again.
+/// The nodes from which a cycle is reachable: what remains after repeatedly removing those whose paths all end.
 fn endless<'a>(ways: &RouteGraph<'a>) -> BTreeSet<&'a str> {
     let mut open: BTreeMap<&str, usize> = ways.iter().map(|(from, to)| (*from, to.len())).collect();
     let mut into: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -269,7 +269,7 @@ fn endless<'a>(ways: &RouteGraph<'a>) -> BTreeSet<&'a str> {
     open.into_keys().collect()
 }
 
-/// The shortest way from one place to another, both included.
+/// The shortest path from one node to another, both included.
 fn way_between<'a>(ways: &RouteGraph<'a>, from: &'a str, to: &'a str) -> Option<Vec<&'a str>> {
     let mut came_from: BTreeMap<&str, &str> = BTreeMap::new();
     let mut next = VecDeque::from([from]);

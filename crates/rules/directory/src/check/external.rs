@@ -6,7 +6,7 @@ use super::Check;
 use trunkline_model::facts::calendar::time_zone;
 use trunkline_model::vocabulary::{CallbackTerms, Millis, TrunkId};
 
-/// More than these and a phone is called often, not once more.
+/// More attempts than this would pester the customer.
 const ATTEMPTS_MAX: u32 = 10;
 const MINUTE: Millis = Millis(60_000);
 const DAY: Millis = Millis(86_400_000);
@@ -60,7 +60,7 @@ impl Check<'_> {
         self.trunk(path, terms.trunk_id.as_ref());
     }
 
-    /// The trunk is there that a number is called through.
+    /// Checks that the trunk for a number is defined.
     pub(super) fn trunk(&mut self, path: &str, trunk_id: Option<&TrunkId>) {
         let trunks = &self.wanted.operator.wanted.trunks;
         match trunk_id {

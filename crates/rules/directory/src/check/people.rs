@@ -1,4 +1,4 @@
-//! Rules about who may do what: agents, API keys, blocked callers.
+//! Access rules: agents, API keys, blocked callers.
 
 use super::Check;
 use crate::Problem;

@@ -1,4 +1,4 @@
-//! Rules about how queues serve who waits: skills that exist, plans that come to an end.
+//! Rules for queue plans: skills must exist, and plans must terminate.
 
 use std::collections::BTreeSet;
 
@@ -11,12 +11,12 @@ use trunkline_model::vocabulary::{
 
 const DAY: Millis = Millis(86_400_000);
 const TIER_MAX: u32 = 100;
-/// By how much ageing may change a priority, at most; a step may set it to what a queue's may be.
+/// The most that ageing may change a priority; a step may set any priority that a queue may have.
 const AGED_MAX: u32 = 1_000;
-/// How often, at most: each time is a fact.
+/// The most ageing changes; each one is a fact.
 const AGED_TIMES_MAX: u32 = 100;
 const PREFER_MAX: usize = 20;
-/// Callers who hear the same more often hang up because of it.
+/// More frequent repetition makes callers hang up.
 const ANNOUNCED_EVERY_MIN: Millis = Millis(10_000);
 
 impl Check<'_> {

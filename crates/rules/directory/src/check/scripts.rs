@@ -1,10 +1,10 @@
-//! Rules about what agents see at their desks: scripts, and what a contact can come to.
+//! Rules for what agents see at their desks: scripts and wrap-up codes.
 
 use std::collections::BTreeSet;
 
 use super::Check;
 
-/// As long as agent-state takes one.
+/// The longest code that agent-state accepts.
 const CODE_LEN_MAX: usize = 64;
 const CODE_COUNT_MAX: usize = 200;
 /// The longest script, in bytes.

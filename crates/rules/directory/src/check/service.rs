@@ -1,4 +1,4 @@
-//! Rules about what callers meet: operator, skills, calendars, companies, queues, flows, numbers.
+//! Rules for the definitions that calls pass through: operator, skills, calendars, companies, queues, flows, numbers.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{CalendarId, Cell, Channel, CompanyId, Millis, 
 
 const HOUR: Millis = Millis(3_600_000);
 const DAY: Millis = Millis(86_400_000);
-/// An e-mail may have longer than a call.
+/// The limit for an e-mail is longer than for a call.
 const WEEK: Millis = Millis(7 * DAY.0);
 const PROMPT_LEN_MAX: usize = 100;
 const REASON_LEN_MAX: usize = 200;
@@ -156,7 +156,7 @@ impl Check<'_> {
         self.ways_out();
     }
 
-    /// What a queue says about wrap-up fits together: nothing is written down that would never happen.
+    /// A queue's wrap-up settings must be consistent: none may be without effect.
     fn wrap_up(&mut self, path: &str, queue: &Queue) {
         let extension = format!("{path}.wrap_up_extension_max");
         self.span(extension.clone(), queue.wrap_up_extension_ms_max, Millis::ZERO, Millis(8 * HOUR.0));
@@ -278,7 +278,7 @@ impl Check<'_> {
         }
     }
 
-    /// Where an agent or key may meet a company.
+    /// Checks that an agent or key is in the same cell as its company.
     pub(super) fn same_cell(&mut self, path: String, company_cell: Option<Cell>, cell: Cell) {
         if let Some(company_cell) = company_cell.filter(|company_cell| *company_cell != cell) {
             self.problem(path, format!("the company is in cell {company_cell}, the agent in cell {cell}"));

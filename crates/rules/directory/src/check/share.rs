@@ -1,4 +1,4 @@
-//! Rules about what companies share: what is said of one fits together, so that nothing is written down that never counts.
+//! Rules for companies' shares of the agents: a company's settings must be consistent, so that none is without effect.
 
 use super::Check;
 use trunkline_model::vocabulary::Share;

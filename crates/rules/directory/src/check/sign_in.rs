@@ -53,7 +53,7 @@ impl Check<'_> {
         }
     }
 
-    /// What the person sees must fit the role.
+    /// The person's scope must fit the role.
     fn reach(&mut self, path: &str, person: &Person, agents: &BTreeSet<&AgentId>) {
         let role = person.role.as_str();
         match (person.role.of_client(), person.companies.is_empty()) {
@@ -124,7 +124,7 @@ mod tests {
     use trunkline_model::samples::person;
     use trunkline_model::vocabulary::Timestamp;
 
-    /// What is said of one person in an otherwise good configuration.
+    /// Checks the problems of one person in an otherwise valid configuration.
     #[track_caller]
     fn check(person: Person, expected: Expect) {
         let mut wanted = good();

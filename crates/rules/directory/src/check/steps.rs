@@ -1,4 +1,4 @@
-//! Rules about the steps of flows: every step can be reached, a caller who does nothing comes to an end, and a person can be reached.
+//! Rules for IVR steps: every step is reachable, a caller who presses nothing reaches an end, and an agent is reachable.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use trunkline_model::vocabulary::{
     StepTarget,
 };
 
-/// The longest name of a step, and the longest word that a program may answer.
+/// The longest step name, and the longest answer of a CRM lookup.
 const WORD_LEN_MAX: usize = 40;
 const URL_LEN_MAX: usize = 500;
 
@@ -46,7 +46,7 @@ impl Check<'_> {
         self.ends(path, steps);
     }
 
-    /// What a caller comes to behind the agent.
+    /// Checks the flow's post-call survey.
     fn survey(&mut self, path: &str, flow: &Flow) {
         let Some(flow_id) = &flow.survey_flow_id else { return };
         let at = format!("{path}.survey");
@@ -112,7 +112,7 @@ impl Check<'_> {
         }
     }
 
-    /// Each way waits for something that can come out of the step.
+    /// Each branch must match a possible outcome of the step.
     fn outcomes(&mut self, at: &str, step: &FlowStep) {
         for (index, way) in step.ways.iter().enumerate() {
             let (path, when) = (format!("{at}.on[{index}].is"), way.when.as_str());
@@ -166,7 +166,7 @@ impl Check<'_> {
             let why = format!("never taken: no way leads to step {}", step.name);
             self.problem(format!("{path}.steps[{index}]"), why);
         }
-        // Behind an agent, no other person has to be reached.
+        // A survey follows the agent, so it need not reach another person.
         let surveys =
             self.wanted.flows.iter().any(|it| it.wanted.survey_flow_id.as_ref() == Some(&flow.flow_id));
         if !person && !surveys {
@@ -177,7 +177,7 @@ impl Check<'_> {
 
     /// A caller who presses nothing comes to an end.
     fn ends(&mut self, path: &str, steps: &[FlowStep]) {
-        // What is left when the steps from which all such ways end are taken away, again and again.
+        // The steps that remain after repeatedly removing those whose no-input paths all end.
         let mut round: BTreeSet<&str> = steps.iter().map(|it| it.name.as_str()).collect();
         loop {
             let goes_on = |it: &FlowStep| {

@@ -3,7 +3,7 @@
 use trunkline_model::facts::{InvoiceProfile, Invoicing, LegalParty, Seller};
 use trunkline_model::vocabulary::percent;
 
-/// Every text that is there, each with what is said before it.
+/// Lists the non-empty texts, each with its label.
 fn listed(texts: &[(&str, &str)]) -> String {
     let there = texts.iter().filter(|(_, text)| !text.is_empty());
     let words: Vec<String> = there.map(|(before, text)| format!("{before}{text}")).collect();

@@ -7,7 +7,7 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::{Millis, percent};
 
-/// What a contract says besides its one price. A contract without a tariff has the same fields, and nothing in them.
+/// A contract's fields besides its single price. They are empty for a contract without a tariff.
 pub(super) fn fields(contract: &Contract) -> Vec<Field> {
     let nothing = Tariff::default();
     let it = contract.tariff.as_deref().unwrap_or(&nothing);

@@ -26,9 +26,9 @@ struct Merge<'a> {
 }
 
 impl DesiredState {
-    /// Takes over the portal's changes after `known_revision`, and says where the document wants something else. A document may
-    /// remove a definition that a document made, even after the portal has changed it. A `forced` one overrides the definitions that
-    /// it states, and still removes nothing that the portal added.
+    /// Merges the portal's changes after `known_revision`, and returns a notice wherever the document differs. A document may
+    /// remove a definition that a document made, even after the portal has changed it. A `forced` one overrides the definitions
+    /// that it states, and still removes nothing that the portal added.
     pub fn keep_portal_changes(
         &mut self,
         directory: &Directory,

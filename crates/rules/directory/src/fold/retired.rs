@@ -5,7 +5,7 @@ use trunkline_model::facts::{Agent, Company, Flow, Queue};
 use trunkline_model::vocabulary::{AgentId, CompanyId, FlowId, QueueId, SkillId, Timestamp};
 
 impl Directory {
-    /// A queue. A retired one is as it was last.
+    /// A queue; if retired, its last version.
     pub fn last_queue(&self, queue_id: &QueueId, at: Timestamp) -> Option<&Queue> {
         self.queues.last(queue_id.as_str(), at)
     }
@@ -15,12 +15,12 @@ impl Directory {
         self.queues.last_of_all(at)
     }
 
-    /// A flow. A retired one is as it was last.
+    /// A flow; if retired, its last version.
     pub fn last_flow(&self, flow_id: &FlowId, at: Timestamp) -> Option<&Flow> {
         self.flows.last(flow_id.as_str(), at)
     }
 
-    /// A client company. A retired one is as it was last.
+    /// A client company; if retired, its last version.
     pub fn last_company(&self, company_id: &CompanyId, at: Timestamp) -> Option<&Company> {
         self.companies.last(company_id.as_str(), at)
     }
@@ -30,7 +30,7 @@ impl Directory {
         self.companies.last_of_all(at)
     }
 
-    /// An agent. A retired one is as it was last.
+    /// An agent; if retired, its last version.
     pub fn last_agent(&self, agent_id: &AgentId, at: Timestamp) -> Option<&Agent> {
         self.agents.last(agent_id.as_str(), at)
     }

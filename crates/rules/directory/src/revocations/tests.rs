@@ -75,7 +75,7 @@ impl Log {
         self.change(AccessChange::RemovePerson { login: login.to_owned() });
     }
 
-    /// Whether the key with this digit works at a date when all plans count.
+    /// Whether the key with this digit works once all scheduled revisions are in force.
     fn opens(&self, digit: &str) -> bool {
         self.directory().api_key(&digit.repeat(64), LATER).is_some()
     }

@@ -8,7 +8,7 @@ use crate::tests::plan::check;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 
-/// A rule that would never come to anything is a mistake in the document, and is told as one.
+/// A setting that could never take effect is reported as a mistake in the document.
 #[test]
 fn what_a_queue_says_about_wrap_up_and_misses_fits_together() {
     check(

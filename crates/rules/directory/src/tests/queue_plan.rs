@@ -1,4 +1,4 @@
-//! How queues serve who waits: what is refused, what is told, what is only noticed.
+//! Queue plans: what is refused, what is reported, and what only gets a notice.
 
 use expect_test::expect;
 

@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::*;
 const NOW: Timestamp = Timestamp(1_000_000);
 const LATER: Timestamp = Timestamp(9_000_000);
 
-/// The directory after these orders, each with its time and the time it is for.
+/// The directory after these commands, each with its own time and its effective time.
 fn after(orders: impl IntoIterator<Item = (Timestamp, ApplyRevision)>) -> Directory {
     let mut directory = Directory::default();
     for (now, order) in orders {
@@ -98,7 +98,7 @@ fn what_is_planned_is_listed_and_can_be_withdrawn_or_replaced() {
     }
 }
 
-/// A planned revision, a decision made after it that counts before, and what is in force when the planned one counts.
+/// A scheduled revision, a later decision that takes effect before it, and what is in force once the scheduled one applies.
 #[track_caller]
 fn check(
     planned: fn(&mut DesiredState),

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 
 /// How long a browser has from its offer until its data channel is open.
 const CONNECT_WITHIN: Millis = Millis(10_000);
-/// A browser that was silent for so long is away: its phone stops ringing, and the other party of its call hears music.
+/// After this much silence the browser counts as away: its phone stops ringing, and the other party of its call hears music.
 const AWAY_AFTER: Millis = Millis(3_000);
 /// An idle phone ends after this silence. With a tick every 500 ms it is unregistered within 8 s.
 const IDLE_ENDS_AFTER: Millis = Millis(7_000);
@@ -149,7 +149,7 @@ pub struct BrowserPhone {
     offered_until: Timestamp,
     line: LineState,
     muted: bool,
-    /// Whether a call found the browser away. Its phone then stays unregistered until the browser is heard.
+    /// Whether a call found the browser away. Its phone then stays unregistered until the browser sends something.
     unreachable: bool,
     /// Why the phone ends as soon as its line is idle.
     closing: Option<CloseReason>,
@@ -253,7 +253,7 @@ impl BrowserPhone {
                 self.give_up(actions);
                 self.closing = Some(reason);
             }
-            // The page acted on a state of the line that has passed.
+            // The page acted on an outdated line state.
             _ => {}
         }
     }

@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::{AgentId, Millis, OfferId, Party, RecordingEnd,
 /// How long a caller waits for the agent's device to reconnect.
 pub(super) const RECONNECT_WAIT_MAX: Millis = Millis(20_000);
 
-/// The reasons for which the agent's side holds the caller. The facts know only whether there is any.
+/// The reasons for which the agent's side holds the caller. The facts record only whether there is any.
 #[derive(Debug)]
 pub(super) struct AgentLine {
     pub phone_hold: bool,

@@ -38,7 +38,7 @@ impl AnnouncementSchedule {
 }
 
 impl Contact {
-    /// Tells a caller something once, now or after the announcement that is playing.
+    /// Plays a prompt to the caller once, now or after the current announcement.
     pub(super) fn say(&mut self, now: Timestamp, to: u32, prompt: &str) {
         let Phase::Queued { visit, announcing, .. } = &mut self.phase else { return };
         let playing = announcing.said.iter().map(|said| &said.announcement);

@@ -1,8 +1,7 @@
 //! Callbacks: a caller hangs up, keeps its place in the queue, and is called when its turn comes.
 //!
-//! The place is the time that the caller's wait counts from. When no agent is free in time, or the caller does not
-//! answer, the queue visit ends and the next one counts from the same time. The log has the promise, so it outlives
-//! the media node.
+//! The place is the time that the caller's wait counts from. When no agent is free in time, or the caller does not answer, the
+//! queue visit ends and the next one counts from the same time. The promise is in the log, so it outlives the media node.
 
 use super::{AfterPrompt, Call, Contact, IvrResult, Phase, Timer, Timers};
 use crate::input::{CallSignal, Offer, ResumedCallback, Service};
@@ -25,7 +24,7 @@ pub(super) struct Callback {
     missed_count: u32,
     /// Whether the caller is on the line: before hanging up, or after answering the callback.
     on_line: bool,
-    /// The agent that calls a customer who was promised nothing.
+    /// The agent that placed a manual outbound call; that customer was promised nothing.
     pub placed_by: Option<AgentId>,
 }
 
@@ -248,7 +247,7 @@ impl Contact {
         here && self.is_away() && first == Some(CalledFirst::Caller)
     }
 
-    /// Gives the offered agent back, and calls the caller. The caller then waits at the front of the queue.
+    /// Releases the offered agent, and calls the caller. The caller then waits at the front of the queue.
     pub(super) fn call_caller_first(&mut self, now: Timestamp, offer: Offer) {
         let Some(call) = &self.call else { return };
         let withdrawn = ContactFact::OfferWithdrawn {
@@ -299,7 +298,7 @@ impl Contact {
     }
 
     pub(super) fn callback(&mut self, now: Timestamp, called: &LegId, signal: CallSignal) {
-        // A signal of an earlier call means nothing: that call has ended.
+        // Ignore signals of an earlier call, which has ended.
         if matches!(&self.phase, Phase::CallingBack { leg_id, .. } if leg_id == called) {
             match signal {
                 CallSignal::Answered => self.reached(now),
@@ -412,7 +411,7 @@ impl Contact {
         matches!(&self.phase, Phase::CallingBack { waits: Some(waits), .. } if waits.offer.offer_id == *offer_id)
     }
 
-    /// The node stops. The promise stands: the node's next run keeps it, also to a caller who is still on the line.
+    /// The node stops. The promise remains: the node's next run fulfils it, also for a caller who is still on the line.
     pub(super) fn suspend(&mut self, now: Timestamp) {
         self.hung_up_with_callback(now, Some(ContactEndCause::Drained));
         if matches!(self.phase, Phase::Over) {
@@ -439,7 +438,7 @@ impl Contact {
         self.outputs.push_back(Output::Suspended);
     }
 
-    /// Goes on with a promise that the log has.
+    /// Resumes a promised callback from the log.
     pub(super) fn resumed(&mut self, now: Timestamp, resumed: ResumedCallback) {
         if !matches!(self.phase, Phase::New) {
             return;

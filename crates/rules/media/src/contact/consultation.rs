@@ -171,7 +171,7 @@ impl Contact {
         }
     }
 
-    /// The queue that the caller's agent had the contact from.
+    /// The queue from which the caller's agent got the contact.
     pub fn queue(&self) -> Option<&QueueTerms> {
         match &self.phase {
             Phase::Talking { place, .. } => Some(&place.service.queue),
@@ -405,7 +405,7 @@ impl Contact {
                         facts.push(disconnected(&contact_id, &service, offer, now.since(since), by));
                         ReleaseOutcome::Completed
                     }
-                    // Without a word to the caller there is nothing to wrap up.
+                    // A colleague who never talked to the caller has nothing to wrap up.
                     (stage, _) => {
                         let talked_ms = match stage {
                             Stage::Consulting(since) => now.since(since),
@@ -469,7 +469,7 @@ impl Contact {
             ConsultationTarget::Colleague { offer, .. } => offer.clone(),
             ConsultationTarget::Number { .. } => None,
         };
-        // An external number is on the line since it answered, a colleague talks to the caller from now on.
+        // An external number's time counts from its answer; a colleague's talk with the caller counts from now.
         consultation.stage = Stage::Joined(if theirs.is_some() { now } else { since });
         let joined = self.call.as_ref().map(|call| ContactFact::ContactJoined {
             contact_id: call.contact_id.clone(),

@@ -28,8 +28,8 @@ impl Contact {
             held_by.retain(|party| *party != by);
             ContactFact::LegRetrieved { contact_id, leg_id, by }
         };
-        // Both parties may hold at the same time. The agent talks again when neither does.
-        // While the agent consults, agent-state knows of that instead.
+        // Both parties may hold at the same time. The agent talks again when neither does. During a consultation, agent-state
+        // tracks the consultation instead.
         let on_hold = !held_by.is_empty();
         let consults = consultation.as_ref().is_some_and(|it| it.parts());
         let changed = (on_hold != was_on_hold && !consults).then(|| Output::Hold {

@@ -1,7 +1,7 @@
 //! Contacts that do not start with a call: digital contacts, and scheduled callbacks.
 //!
-//! A digital contact has no line. Its offers stand at the agent's desk until the agent takes one. Otherwise it is treated like a
-//! call. It outlives its media node: the node's next run gives it its place in the queue again, and offers it first to the agent
+//! A digital contact has no line. Its offers appear at the agent's desk until the agent takes one. Otherwise it is treated like
+//! a call. It outlives its media node: the node's next run restores its place in the queue, and offers it first to the agent
 //! that had it.
 
 use super::callback::{Callback, QueuePlace, leg_of};
@@ -98,7 +98,7 @@ impl Contact {
         self.queue_again(now, QueuePlace { service, visit: 0, enqueued_at: due_at }, due_at);
     }
 
-    /// Goes on with a digital contact that the log has.
+    /// Resumes a digital contact from the log.
     pub(super) fn reopened(&mut self, now: Timestamp, reopened: ReopenedContact) {
         let ReopenedContact { contact_id, node_id, service, visit, enqueued_at, owner } = reopened;
         let (Phase::New, Some(leg_id)) = (&self.phase, leg_of(&contact_id, 0)) else { return };
@@ -121,7 +121,7 @@ impl Contact {
         self.begin_visit(now, service, visit + 1, enqueued_at);
     }
 
-    /// Offers a digital contact: it stands at the agent's desk, and no phone rings.
+    /// Offers a digital contact: it appears at the agent's desk, and no phone rings.
     pub(super) fn offer_digital(&mut self, now: Timestamp, offer: super::Offer) {
         let (Phase::Queued { round, .. }, Some(call)) = (&mut self.phase, &self.call) else { return };
         let alerting = ContactFact::OfferAlerting {

@@ -103,7 +103,7 @@ impl Contact {
         }
     }
 
-    /// Goes on to the place where a closed flow leads.
+    /// Continues to the destination of a closed flow.
     pub(super) fn closed(&mut self, now: Timestamp, mut place: QueuePlace, facts: Vec<ContactFact>) {
         let to = place.service.closed_to.take().map_or(NextDestination::end(), |to| *to);
         self.route_from_silence(now, place, to, facts);

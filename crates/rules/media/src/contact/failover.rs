@@ -1,6 +1,6 @@
-//! A call whose media node was lost goes on at another one, or at the node's next run. The parties are invited again in
-//! their old dialogs. If the agent does not answer, the caller waits for its device (`agent_line.rs`). Any other party that
-//! does not answer ends the call.
+//! A call whose media node was lost continues at another one, or at the node's next run. The parties are invited again in their
+//! old dialogs. If the agent does not answer, the caller waits for its device (`agent_line.rs`). Any other party that does not
+//! answer ends the call.
 
 use super::callback::QueuePlace;
 use super::external::Stage;
@@ -13,7 +13,7 @@ use trunkline_model::facts::{ContactFact, FlowOutReason};
 use trunkline_model::vocabulary::{CallerDigest, ContactEndCause, Millis, Party, Timestamp};
 
 impl Contact {
-    /// Goes on where the facts end. The audio is connected at once, and flows as soon as the parties have answered.
+    /// Continues where the facts end. The audio is connected at once, and flows as soon as the parties have answered.
     pub(super) fn taken_over(&mut self, now: Timestamp, taken: TakenOver) {
         if !matches!(self.phase, Phase::New) {
             return;
@@ -67,7 +67,7 @@ impl Contact {
                     Offer { offer_id, agent_id, token, visit, expires_at: since, leg_id, device_uri: None };
                 let place = QueuePlace { service, visit, enqueued_at };
                 self.talk(place, offer, since, held_by);
-                // Before the audio: nothing is kept of what is said while the recording is paused.
+                // This comes before connecting the audio, so that nothing is recorded while the recording is paused.
                 if recorded {
                     self.continue_recording(now);
                 }

@@ -17,12 +17,12 @@ use trunkline_model::vocabulary::{
 
 /// The music of a caller who is expected to press keys: silence.
 pub const QUIET: &str = "silence";
-/// Steps that one contact takes, at most. The directory refuses flows that go round without the caller's doing; this bound holds
-/// whatever the directory says.
+/// The most steps that one contact takes. The directory refuses flows that loop without caller input; this bound holds
+/// regardless.
 const STEPS_TAKEN_MAX: u32 = 200;
-/// How much later than a program of the company may answer, media gives its answer.
+/// The margin added to a lookup's timeout for media's answer to arrive.
 const ANSWER_WITHIN: Millis = Millis(2_000);
-/// What agents read about a caller has at most so many characters.
+/// The maximum length of the note that agents see about a caller, in characters.
 const NOTE_LEN_MAX: usize = 200;
 /// How many DTMF digits are kept for later questions. Further ones are dropped.
 const TYPE_AHEAD_COUNT_MAX: usize = 64;
@@ -37,7 +37,7 @@ pub(super) struct IvrSession {
     visit: u32,
     /// The time that the contact's wait counts from. `None` when it has not been in a queue yet.
     enqueued_at: Option<Timestamp>,
-    /// The place of the step in the flow.
+    /// The index of the step in the flow.
     step: usize,
     doing: IvrActivity,
 }
@@ -48,7 +48,7 @@ enum IvrActivity {
     Saying { prompt: String, since: Timestamp, tries: u32 },
     /// The caller is to press a key. `keys` is what it has pressed.
     Listening { keys: String, tries: u32 },
-    /// Media finds something out.
+    /// Waits for media to answer a lookup.
     Resolving { number: u32 },
 }
 
@@ -61,11 +61,11 @@ pub(super) struct IvrResult {
     priority: i32,
     /// What the caller typed last.
     digits: String,
-    /// What agents are told about the caller.
+    /// Notes about the caller, for agents.
     notes: Vec<String>,
-    /// The language that the present step has chosen, until a fact says so. Empty for none.
+    /// The language that the current step has chosen, until a fact records it. Empty for none.
     language: String,
-    /// Why the present step's CRM lookup failed, until a fact says so.
+    /// Why the current step's CRM lookup failed, until a fact records it.
     failure: String,
     caller: Option<PhoneNumber>,
     dialled: Option<PhoneNumber>,
@@ -91,7 +91,7 @@ impl IvrResult {
         Self { caller, dialled, ..Self::default() }
     }
 
-    /// Of a caller whose media node was lost. `priority` is the one that it had in its last queue.
+    /// The result for a caller whose media node was lost. `priority` is the one that it had in its last queue.
     pub fn again(caller: Option<PhoneNumber>, priority: i32, queue: &QueueTerms) -> Self {
         Self { priority: priority.saturating_sub(queue.priority), ..Self::between(caller, None) }
     }
@@ -129,7 +129,7 @@ impl IvrResult {
         number.as_ref().map_or("", PhoneNumber::reveal)
     }
 
-    /// What agents are told, once.
+    /// Takes the note for agents; returns it only once.
     fn note(&mut self) -> Option<String> {
         let note = std::mem::take(&mut self.notes).join("; ");
         let plain = |it: char| if it.is_control() { ' ' } else { it };
@@ -267,7 +267,7 @@ impl Contact {
         self.phase = Phase::Ivr(Box::new(session));
     }
 
-    /// Takes the caller out of its step, which the next function decides about.
+    /// Takes the IVR session out of the phase; the caller of this method sets the next one.
     fn leave_step(&mut self) -> Option<IvrSession> {
         match std::mem::take(&mut self.phase) {
             Phase::Ivr(session) => {
@@ -283,7 +283,7 @@ impl Contact {
 
     /// The prompt of a step is over.
     pub(super) fn step_prompt_ended(&mut self, now: Timestamp, played_ms: Millis) {
-        // The end of a prompt that a key cut short comes later, and means nothing.
+        // The end of a prompt that a key interrupted arrives later, and is ignored.
         if !matches!(&self.phase, Phase::Ivr(session) if matches!(session.doing, IvrActivity::Saying { .. }))
         {
             return;
@@ -369,7 +369,7 @@ impl Contact {
                 self.typed(now, session, &keys, cut);
             }
             (StepAction::Digits { .. }, "#") => self.reprompt(now, session, tries, cut),
-            // The caller begins anew.
+            // The caller restarts the input.
             (StepAction::Digits { .. }, "*") => self.listen(now, session, String::new(), tries, cut),
             (StepAction::Digits { count_min, count_max, .. }, digit) => {
                 keys.push_str(digit);
@@ -403,7 +403,7 @@ impl Contact {
 
     fn reprompt(&mut self, now: Timestamp, session: IvrSession, tries: u32, facts: Vec<ContactFact>) {
         let prompt = session.step().map(|it| it.act.prompt().to_owned()).unwrap_or_default();
-        // What was typed behind a wrong answer is wrong too.
+        // Digits typed after a wrong answer are discarded too.
         self.call.iter_mut().for_each(|call| call.ivr.type_ahead.clear());
         match tries {
             0 | 1 => self.step_taken(now, session, StepAction::NOTHING, "", facts),
@@ -463,7 +463,7 @@ impl Contact {
         self.step_taken(now, session, StepAction::FAILED, "", Vec::new());
     }
 
-    /// Something came out of a step: the contact goes on where that leads.
+    /// A step has an outcome: the contact follows the matching branch.
     fn step_taken(
         &mut self,
         now: Timestamp,
@@ -473,7 +473,7 @@ impl Contact {
         mut facts: Vec<ContactFact>,
     ) {
         let (Some(step), Some(call)) = (session.step().cloned(), &mut self.call) else { return };
-        // Whose number it is stands with the contact's arrival already.
+        // The number is already recorded with the contact's arrival.
         let told = if matches!(step.act, StepAction::Number { .. }) { "" } else { outcome };
         let language = std::mem::take(&mut call.ivr.language);
         let failure = std::mem::take(&mut call.ivr.failure);
@@ -490,7 +490,7 @@ impl Contact {
         match step.way(outcome) {
             StepTarget::Step(name) => {
                 let steps = &session.service.steps;
-                // The directory refuses a way to a step that is not there. Behind the last one comes the queue.
+                // The directory refuses a branch to an undefined step. The queue follows the last step.
                 session.step = steps.iter().position(|it| it.name == *name).unwrap_or(steps.len());
                 self.take_step(now, session, facts);
             }

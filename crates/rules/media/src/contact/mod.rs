@@ -79,7 +79,7 @@ struct Call {
     digital: bool,
     /// Whether an agent has transferred the caller. A queue then admits the contact however full it is.
     transferred: bool,
-    /// What the steps of flows left.
+    /// The data that IVR steps collected.
     ivr: IvrResult,
 }
 

@@ -296,7 +296,7 @@ impl Contact {
         }
     }
 
-    /// Takes out the leg of an offer, with its timer, if `fits` returns true for it.
+    /// Removes the leg of an offer, with its timer, if `fits` returns true for it.
     fn take_leg(&mut self, offer_id: &OfferId, fits: impl Fn(&OfferLeg) -> bool) -> Option<OfferLeg> {
         let leg = self.phase.round()?.take(offer_id, fits)?;
         self.timers.cancel(&Timer::OfferExpiry(offer_id.clone()));

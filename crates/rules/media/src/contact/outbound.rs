@@ -1,7 +1,7 @@
 //! An agent calls a customer.
 //!
-//! The call goes the way of a callback, so routing reserves the agent, and reports and invoices count the work. But the
-//! customer was promised nothing: no other agent gets the call, nothing is tried twice, and no later node takes it up.
+//! The call is handled like a callback, so routing reserves the agent, and reports and invoices count the work. But the customer
+//! was promised nothing: no other agent gets the call, it is not retried, and no later node resumes it.
 
 use super::{Contact, Phase};
 use crate::input::OpenedContact;

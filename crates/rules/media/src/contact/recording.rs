@@ -22,7 +22,7 @@ pub(super) struct Recordings {
 }
 
 impl Recordings {
-    /// None goes on, and there have been this many.
+    /// No recording is in progress, and `count` have been made.
     pub fn after(count: u32, paused: bool) -> Self {
         Self { count, paused, ..Self::default() }
     }
@@ -62,7 +62,7 @@ impl Contact {
         }
     }
 
-    /// Why an agent cannot have this. `None` when it can.
+    /// Why this recording action is refused. `None` when it is allowed.
     pub fn recording_refusal(&self, action: RecordingAction) -> Option<RecordingRefusal> {
         let rule = self.recording_rule().unwrap_or_default();
         match (action, self.recordings.live.is_some()) {
@@ -143,7 +143,7 @@ impl Contact {
         }
         let contact_id = call.contact_id.clone();
         if paused {
-            // What is said next may be the number of a card: the recording pauses before the fact is in the log.
+            // The caller may say a card number next, so the recording pauses before the fact is in the log.
             self.outputs.push_back(Output::PauseRecording { paused });
             self.record(now, vec![ContactFact::RecordingPaused { contact_id, recording }]);
         } else {

@@ -28,7 +28,7 @@ pub(super) struct ContactLegs {
     pub paused: bool,
     /// The contact's priority in its last queue.
     pub priority: i32,
-    /// The language in which the caller hears prompts. Empty for the one that has no folder of its own.
+    /// The language in which the caller hears prompts. Empty for the default, which has no folder of its own.
     pub language: String,
     /// Whether the caller leaves a message.
     pub leaves_message: bool,

@@ -169,7 +169,7 @@ impl LiveContact {
         Some(DigitalContactState { queue_id, visit, enqueued_at: self.enqueued_at?, agent_id })
     }
 
-    /// The facts that close what was open when the node was lost at `at`. The contact goes on after them.
+    /// The facts that close what was open when the node was lost at `at`. The contact continues after them.
     pub fn closed(&self, contact_id: &ContactId, at: Timestamp) -> Vec<ContactFact> {
         let mut facts = Vec::new();
         if let Some((prompt, since)) = &self.prompt {
@@ -461,8 +461,8 @@ impl Projection for LiveContacts {
                     since: meta.occurred_at,
                 });
             }
-            // Any other fact leaves nothing open that a restart has to close. `property_tests` loses the node behind the facts of
-            // thousands of contacts, and fails when something stays open.
+            // Any other fact leaves nothing open that a restart has to close. `property_tests` simulates node loss after the
+            // facts of thousands of contacts, and fails when something stays open.
             _ => {}
         }
     }

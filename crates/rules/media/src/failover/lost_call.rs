@@ -16,8 +16,8 @@ pub enum FailoverAction {
     Continue(Box<LostCall>),
     /// The call ends. These are the dialogs of its parties.
     Ends(Vec<SipDialog>),
-    /// The contact waits for its own node, which alone can go on with it or end it: no caller is on a line, the caller's
-    /// message is on the node's disk, or the node's version did not record the dialogs.
+    /// The contact waits for its own node, which alone can continue or end it: no caller is on a line, the caller's message is
+    /// on the node's disk, or the node's version did not record the dialogs.
     Stays,
 }
 
@@ -34,7 +34,7 @@ pub struct LostCall {
     pub enqueued_at: Timestamp,
     /// The contact's priority in that queue.
     pub priority: i32,
-    /// The language in which the caller hears prompts. Empty for the one that has no folder of its own.
+    /// The language in which the caller hears prompts. Empty for the default, which has no folder of its own.
     pub language: String,
     /// The caller's number.
     pub caller: Option<PhoneNumber>,
@@ -44,7 +44,7 @@ pub struct LostCall {
     pub dialog: SipDialog,
     /// How many recordings there were.
     pub recording_count: u32,
-    /// Whether a recording went on.
+    /// Whether a recording was in progress.
     pub recorded: bool,
     /// Whether the last recording is paused, or ended paused.
     pub paused: bool,
@@ -52,7 +52,7 @@ pub struct LostCall {
     pub other: OtherSide,
 }
 
-/// The side that the caller has.
+/// The party that the caller is connected to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum OtherSide {
     /// None: the caller waits in the queue.
@@ -86,7 +86,7 @@ pub enum OtherSide {
 }
 
 impl LiveContact {
-    /// What becomes of the contact when its node is gone. `now` is the time of the next node.
+    /// The failover action for the contact when its node is gone. `now` is the next node's time.
     pub fn failover_action(&self, now: Timestamp) -> FailoverAction {
         let digital = self.about.as_ref().is_some_and(|about| about.channel != Channel::Voice);
         let caller = self.lines.caller_leg.as_ref();
@@ -153,7 +153,7 @@ impl LiveContact {
         }
     }
 
-    /// The facts that close what was open at `at`, besides the conversation. It goes on.
+    /// The facts that close what was open at `at`, except the conversation, which continues.
     pub fn interrupted(&self, contact_id: &ContactId, at: Timestamp) -> Vec<ContactFact> {
         let mut besides = self.clone();
         besides.talks.clear();
@@ -182,7 +182,7 @@ impl LiveContacts {
     }
 }
 
-/// Writes into the facts of answers what another node needs to go on with those lines. Only the media service knows it.
+/// Adds to the facts of answered legs the dialogs that another node needs to continue them. Only the media service knows these.
 pub fn with_dialogs(
     mut facts: Vec<ContactFact>,
     dialog_of: impl Fn(Party, &LegId) -> Option<SipDialog>,

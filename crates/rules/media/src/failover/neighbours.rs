@@ -20,8 +20,8 @@ struct Neighbour {
 }
 
 impl Neighbours {
-    /// Learns from a fact of the agents log. Returns a node whose lease has just run out: another node may take its calls
-    /// over. A node that stops in order gives its lease back, and has no calls left.
+    /// Applies a fact of the agents log. Returns a node whose lease has just expired: another node may take its calls over. A
+    /// node that stops gracefully releases its lease, and has no calls left.
     pub fn fold(&mut self, fact: &AgentFact) -> Option<NodeId> {
         match fact {
             AgentFact::LeaseGranted { resource, holder, address, .. } => {
@@ -49,7 +49,7 @@ impl Neighbours {
         }
     }
 
-    /// Learns of a node that holds its lease, when the fact of that was not read.
+    /// Registers a node that holds its lease, when the fact of the grant was not read.
     pub fn know(&mut self, node_id: NodeId, address: String) {
         self.0.entry(node_id).or_insert(Neighbour { serving: !address.is_empty(), address, held: true });
     }

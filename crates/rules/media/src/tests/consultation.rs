@@ -1,4 +1,4 @@
-//! Agents consult others, bring three together, and hand callers on.
+//! Consultations, three-way conferences and transfers.
 
 use expect_test::{Expect, expect};
 

@@ -1,4 +1,4 @@
-//! Media nodes die at any moment, one after the other, and each call tells one story.
+//! Media nodes die at any moment, one after the other, and each call's facts stay consistent.
 
 use expect_test::{Expect, expect};
 use proptest::prelude::*;
@@ -42,7 +42,7 @@ fn taken_over(lost: &LiveContact, service: Service, now: i64) -> Option<Input> {
     })))
 }
 
-/// A contact of one node after the other.
+/// One contact across successive nodes.
 #[derive(Default)]
 struct FailoverRun {
     contact: Contact,
@@ -51,7 +51,7 @@ struct FailoverRun {
     now: i64,
     /// The records of the present node.
     log: Vec<(Timestamp, Vec<ContactFact>)>,
-    /// Whether parties answer that are invited again.
+    /// Whether re-invited parties answer.
     answers: bool,
 }
 
@@ -89,7 +89,7 @@ impl FailoverRun {
         }
     }
 
-    /// The node dies behind this many of its records. Returns the contact as the log has it, unless it has ended.
+    /// The node dies after this many of its records. Returns the contact as the log has it, unless it has ended.
     fn die(&mut self, record_count: usize, story: &mut Story) -> Option<LiveContact> {
         let records = std::mem::take(&mut self.log);
         for (at, facts) in records.into_iter().take(record_count) {

@@ -1,4 +1,4 @@
-//! Callers on their way through menus, digits and branches, and what follows their agent.
+//! Callers in menus, digit collection and branches, and in the post-call survey.
 
 use expect_test::expect;
 

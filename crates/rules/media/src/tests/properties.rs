@@ -1,4 +1,4 @@
-//! Whatever happens, in whatever order, the facts of a contact tell a story that can be true.
+//! For any inputs in any order, the facts of a contact form a consistent history.
 
 use proptest::prelude::*;
 

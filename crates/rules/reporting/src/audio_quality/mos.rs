@@ -49,7 +49,7 @@ impl Mos {
         Self((100.0 * mos.max(1.0)).round() as u32)
     }
 
-    /// What users make of it.
+    /// The user-satisfaction band of this score.
     pub fn rating(self) -> AudioRating {
         match self.0 {
             403.. => AudioRating::Good,

@@ -18,7 +18,7 @@ pub fn lines_needed(offered_load: f64, lost: f64) -> Option<u32> {
     possible.then(|| least(1, |servers| blocking(offered_load, servers) <= lost)).flatten()
 }
 
-/// What callers who never give up see, by Erlang C (M/M/n).
+/// Queue performance when callers never abandon, by Erlang C (M/M/n).
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct ErlangC {
     agents: f64,
@@ -29,7 +29,7 @@ pub struct ErlangC {
 }
 
 impl ErlangC {
-    /// `handle_secs` is the mean time an agent is taken by a contact, wrap-up included; positive.
+    /// `handle_secs` is the mean handle time, wrap-up included; positive.
     ///
     /// Source: `C = n·B / (n − A·(1 − B))` for `n > A`, with `B` by [`blocking`].
     pub fn new(offered_load: f64, agents: u32, handle_secs: f64) -> Self {
@@ -77,7 +77,7 @@ pub fn agents_needed(offered_load: f64, handle_secs: f64, target: f64, threshold
     })
 }
 
-/// Fewer agents or lines than this are looked for.
+/// Exclusive upper bound of the search for a number of agents or lines.
 const COUNT_MAX: u32 = 1 << 20;
 
 /// The smallest whole number above a load.
@@ -90,7 +90,7 @@ pub(crate) fn above(offered_load: f64) -> u32 {
     (offered_load as u32).saturating_add(1)
 }
 
-/// The least number from `first` on that reaches something which every greater number reaches too.
+/// The smallest number from `first` on that satisfies the monotonic predicate `reaches`.
 pub(crate) fn least(first: u32, reaches: impl Fn(u32) -> bool) -> Option<u32> {
     let (mut short, mut enough, mut step) = (first, first, 1);
     while !reaches(enough) {
@@ -108,14 +108,14 @@ pub(crate) fn least(first: u32, reaches: impl Fn(u32) -> bool) -> Option<u32> {
     Some(enough)
 }
 
-/// What callers with finite patience see, by Erlang A (M/M/n+M).
+/// Queue performance when callers have finite patience, by Erlang A (M/M/n+M).
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct ErlangA {
     arrivals: f64,
     /// How fast all agents together finish contacts.
     capacity: f64,
     leaving: f64,
-    /// Logarithm of the chance that all agents but one are taken. The chance itself may be too small for a number.
+    /// Logarithm of the probability that all agents but one are busy. The probability itself may underflow.
     ln_one_free: f64,
     /// The probability of waiting, in `[0, 1]`.
     pub wait_probability: f64,
@@ -136,11 +136,11 @@ pub struct ServedWithin {
     pub offered: f64,
     /// Answered in time, of those that are answered.
     pub answered: f64,
-    /// Of callers who would never give up, were there one among the others: the *virtual* service level.
+    /// The *virtual* service level: that of a caller who never abandons, among others who do.
     pub patient: f64,
 }
 
-/// Terms of a series, each the one before it times a ratio. What grows beyond a number's range is divided by `e^ln_scale`.
+/// Terms of a series, each the previous one times a ratio. Terms are divided by `e^ln_scale` to avoid overflow.
 #[derive(Debug, Clone, Copy)]
 struct Series {
     term: f64,
@@ -167,8 +167,8 @@ impl Series {
 }
 
 impl ErlangA {
-    /// All arguments positive: contacts a second, mean handle time and mean patience in seconds. Takes a step for each agent and for
-    /// each contact that arrives while one is patient.
+    /// All arguments are positive: contacts a second, mean handle time and mean patience in seconds. Takes one step per agent
+    /// and per contact that arrives within the mean patience.
     ///
     /// Source: Palm (1957); the birth-death chain solved from state `n` downwards and upwards, so that the largest terms
     /// are near 1 and no factorial is formed.
@@ -205,9 +205,9 @@ impl ErlangA {
 
     /// The shares that are served within `threshold_secs`, which is not negative.
     ///
-    /// A caller who would wait for ever is answered after `s` seconds at the density
-    /// `v(s) = λ·p(n−1)·e^(λ·(1−e^(−θs))/θ − nμs)`: those before it leave by an agent or give up. One among the others is still there
-    /// with the chance `e^(−θs)`. The integrals are taken by Gauss and Legendre over steps in which the density changes little.
+    /// The wait `s` of a caller who never abandons has the density `v(s) = λ·p(n−1)·e^(λ·(1−e^(−θs))/θ − nμs)`: the callers
+    /// ahead are answered or abandon. An ordinary caller is still waiting with probability `e^(−θs)`. The integrals use
+    /// Gauss-Legendre quadrature over steps in which the density changes little.
     pub fn served_within(&self, threshold_secs: f64) -> ServedWithin {
         // Positive nodes on [-1, 1] with their weights; the others are their mirror images.
         const NODES: [(f64, f64); 4] = [
@@ -246,7 +246,7 @@ impl ErlangA {
     }
 }
 
-/// More would take longer than a person waits.
+/// More steps would take too long for an interactive request.
 const STEP_COUNT_MAX: f64 = 1e6;
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
-//! Says what a ratio is expected to come to at the end of a period, from daily counts.
+//! Forecasts a ratio at the end of a period, from daily counts.
 //!
-//! What is still to come is taken to be like the same weekday of the last eight weeks. This simple mean is hard to beat more than two
-//! or three days ahead: J. W. Taylor, *A Comparison of Univariate Time Series Methods for Forecasting Intraday Arrivals at a Call
-//! Center*, Management Science 54 (2008).
+//! Each remaining day is assumed to equal the mean of its weekday over the last eight weeks. This simple mean is hard to beat
+//! more than two or three days ahead: J. W. Taylor, *A Comparison of Univariate Time Series Methods for Forecasting Intraday
+//! Arrivals at a Call Center*, Management Science 54 (2008).
 //!
 //! The interval comes from how far each known day was from its weekday's mean. With the expected ratio `R = N / D`, the distance of a
 //! day is `e = (n − R·d) − (n̄ − R·d̄)`, and its variance is taken to be in proportion to the weekday's mean `d̄`. Distances of days to
@@ -11,7 +11,7 @@
 
 use crate::planning::service_level::Share;
 
-/// How often the truth is expected to be within the interval.
+/// The coverage probability of the prediction interval.
 pub const COVERAGE: f64 = 0.8;
 /// The fewest days with calls that anything is predicted from.
 pub const DAY_COUNT_MIN: usize = 14;
@@ -19,7 +19,7 @@ pub const DAY_COUNT_MIN: usize = 14;
 pub const DAY_COUNT_MAX: usize = 56;
 
 const WEEK: usize = 7;
-/// The normal distribution has [`COVERAGE`] within so many standard deviations.
+/// The number of standard deviations that contain [`COVERAGE`] of the normal distribution.
 const DEVIATIONS: f64 = 1.281_551_565_544_6;
 
 /// What is known on a day of a period.
@@ -52,7 +52,7 @@ struct Weekday {
     day_count: f64,
     numerator: f64,
     denominator: f64,
-    /// How many of its days are to come; part of one for today.
+    /// How many such days remain; today counts as a fraction.
     to_come: f64,
 }
 
@@ -86,7 +86,7 @@ pub fn forecast(known: &ForecastInput) -> Option<Forecast> {
     Some(Forecast { low: (middle - reach).max(0.0), middle, high: middle + reach })
 }
 
-/// The weekday of a day is its place among the known ones modulo seven; today comes behind them.
+/// A day's weekday is its index among the known days modulo seven; today follows them.
 fn weekdays(days: &[Share], known: &ForecastInput) -> [Weekday; WEEK] {
     let mut weekdays = [Weekday::default(); WEEK];
     for (place, day) in days.iter().enumerate() {
@@ -102,7 +102,7 @@ fn weekdays(days: &[Share], known: &ForecastInput) -> [Weekday; WEEK] {
     for place in 1..=known.days_to_come {
         weekdays[(days.len() + place) % WEEK].to_come += 1.0;
     }
-    // Of today, what its weekday usually has and it has not had yet.
+    // For today, only the part of its weekday's usual volume that has not arrived yet.
     let today = &mut weekdays[days.len() % WEEK];
     let rest = today.denominator - known.today.denominator as f64;
     if rest > 0.0 {

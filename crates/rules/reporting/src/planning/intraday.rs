@@ -32,7 +32,7 @@ fn time_of_day(interval: &StepSpan) -> &str {
 }
 
 impl DayForecast {
-    /// Adds one earlier day. A day without contacts, such as a holiday or one before the first call, says nothing.
+    /// Adds one earlier day. A day without contacts, such as a holiday or one before the first call, is ignored.
     pub fn add_day(&mut self, intervals: &[StepSpan], counts: &[ServiceCounts]) {
         if counts.iter().all(|it| it.offered_count == 0) {
             return;
@@ -45,7 +45,7 @@ impl DayForecast {
         }
     }
 
-    /// The weeks behind the forecast; zero when they are too few for one.
+    /// The number of weeks that the forecast is based on; zero when there are too few.
     pub fn week_count(&self) -> u32 {
         if self.week_count < WEEK_COUNT_MIN { 0 } else { self.week_count }
     }

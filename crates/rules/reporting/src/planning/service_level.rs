@@ -74,9 +74,9 @@ pub enum Formula {
 /// A ratio that has not been divided yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Share {
-    /// Above the line.
+    /// The ratio's numerator.
     pub numerator: u64,
-    /// Below it; zero when there was nothing to measure.
+    /// The ratio's denominator; zero when there was nothing to measure.
     pub denominator: u64,
 }
 

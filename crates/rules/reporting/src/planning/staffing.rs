@@ -1,13 +1,13 @@
 //! How many agents a load needs.
 //!
-//! Callers who never give up are computed by Erlang C, others by Erlang A. Both take one group of agents who can all serve every
-//! contact, arrivals at random, and a load that stays the same for some time: a half-hour at most.
+//! Uses Erlang C if callers never abandon, otherwise Erlang A. Both assume one group of agents who can all serve every contact,
+//! random arrivals, and a load that is constant for some time: a half-hour at most.
 
 use crate::planning::erlang::{ErlangA, ErlangC, above, least};
 
 /// The most erlangs that staffing is computed for.
 pub const LOAD_MAX: f64 = 100_000.0;
-/// The most contacts that may arrive, on average, while one is patient.
+/// The maximum mean number of arrivals within the mean patience.
 pub const QUEUE_MAX: f64 = 1_000_000.0;
 
 const WHOLE: u32 = 10_000;
@@ -17,36 +17,36 @@ const WHOLE: u32 = 10_000;
 pub struct Demand {
     /// Contacts a second.
     pub arrivals_per_sec: f64,
-    /// How long an agent is taken by one, wrap-up included.
+    /// The handle time of one contact, wrap-up included.
     pub handle_secs: f64,
     /// How long callers wait before they give up, on average; `None` when they never do. That is the wait of all callers, divided by
     /// the number of those who gave up, and not the mean wait of the latter.
     pub patience_secs: Option<f64>,
 }
 
-/// What is to be reached. Shares are in hundredths of a percent.
+/// The targets. Shares are in hundredths of a percent.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Goal {
     /// How many of all contacts are answered within the threshold.
     pub service_level: u32,
     /// The threshold.
     pub threshold_secs: f64,
-    /// The most that agents may be taken; all of their time for no limit.
+    /// The maximum occupancy; 100 % for no limit.
     pub occupancy_max: u32,
     /// The part of their paid time in which agents are not there to serve: breaks, training, leave.
     pub shrinkage: u32,
 }
 
-/// What a number of agents gives.
+/// The service that a number of agents achieves.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Service {
-    /// The agents who are there.
+    /// The number of agents on duty.
     pub agents: u32,
     /// Answered within the threshold, of all contacts.
     pub service_level: f64,
-    /// The same of answered contacts.
+    /// The service level among answered contacts.
     pub of_answered: f64,
-    /// The same of a caller who would never give up.
+    /// The service level of a caller who never abandons.
     pub of_patient: f64,
     /// The chance of having to wait.
     pub wait_probability: f64,
@@ -54,23 +54,23 @@ pub struct Service {
     pub mean_wait_secs: Option<f64>,
     /// The share of callers who give up.
     pub abandonment: f64,
-    /// The part of their time that agents are taken.
+    /// The share of time that agents are busy.
     pub occupancy: f64,
 }
 
 /// How many agents are needed.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Staffing {
-    /// What the fewest that reach the goal give.
+    /// The service with the fewest agents that reach the goal.
     pub service: Service,
-    /// How many must be paid, so that so many are there.
+    /// The number of agents to schedule, allowing for shrinkage.
     pub scheduled: u32,
 }
 
 /// Why staffing cannot be computed.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum StaffingError {
-    /// Not a number that can be computed with.
+    /// An input is not a valid positive number.
     #[error("{0} must be more than zero")]
     Positive(&'static str),
     /// More than [`LOAD_MAX`].
@@ -79,10 +79,10 @@ pub enum StaffingError {
     /// More than [`QUEUE_MAX`].
     #[error("{0:.0} contacts arrive while one is patient: at most {QUEUE_MAX} can be computed")]
     Queue(f64),
-    /// No number of agents does that.
+    /// No number of agents reaches this service level.
     #[error("a service level of 100 % cannot be promised: ask for less")]
     ServiceLevel,
-    /// Agents who are never taken, or never there.
+    /// The occupancy or shrinkage would leave agents never busy or never on duty.
     #[error("{0}")]
     Share(&'static str),
 }
@@ -114,10 +114,10 @@ impl Demand {
         Ok(())
     }
 
-    /// What a number of agents gives.
+    /// The service that a number of agents achieves.
     ///
     /// # Errors
-    /// When the demand cannot be computed with, or there is no agent.
+    /// When the demand is invalid, or there is no agent.
     pub fn served_by(&self, agents: u32, threshold_secs: f64) -> Result<Service, StaffingError> {
         self.check()?;
         if agents == 0 {
@@ -162,7 +162,7 @@ impl Demand {
 /// The fewest agents that reach a goal.
 ///
 /// # Errors
-/// When the demand cannot be computed with, or no number of agents reaches the goal.
+/// When the demand is invalid, or no number of agents reaches the goal.
 pub fn staffing(demand: &Demand, goal: &Goal) -> Result<Staffing, StaffingError> {
     demand.check()?;
     if goal.service_level >= WHOLE {
@@ -176,7 +176,7 @@ pub fn staffing(demand: &Demand, goal: &Goal) -> Result<Staffing, StaffingError>
     }
     let share = |basis_points: u32| f64::from(basis_points) / f64::from(WHOLE);
     let (level, occupancy_max) = (share(goal.service_level), share(goal.occupancy_max));
-    // Without patience fewer agents than the load would never do.
+    // If callers never abandon, fewer agents than the load can never suffice.
     let first = if demand.patience_secs.is_none() { above(demand.load()) } else { 1 };
     let agents = least(first, |agents| {
         let it = demand.service(agents, goal.threshold_secs);

@@ -1,4 +1,4 @@
-//! The figures that the floor shows: service level by the agreed definition, abandons, ASA and AHT, and their recent course.
+//! The figures that the floor shows: service level by the agreed definition, abandons, ASA and AHT, and their recent trend.
 
 use std::ops::Range;
 
@@ -33,7 +33,8 @@ impl ServiceTarget {
         Some(Self { definition: term.service_level, basis_points: Some(basis_points) })
     }
 
-    /// The target of a queue: a term that names it goes before one about all queues. Without a queue, the company's.
+    /// The target of a queue: a term that names it takes precedence over one for all queues. Without a queue, the company's
+    /// target.
     pub fn of(terms: &[Term], queue_id: Option<&QueueId>) -> Self {
         let naming = terms.iter().filter(|term| queue_id.is_some_and(|it| term.queues.contains(it)));
         let general = terms.iter().filter(|term| term.queues.is_empty());
@@ -95,7 +96,7 @@ impl ServiceCounts {
 /// One queue today.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueToday {
-    /// What is agreed.
+    /// The agreed service level.
     pub target: ServiceTarget,
     /// Since midnight.
     pub counts: ServiceCounts,

@@ -193,7 +193,8 @@ fn local_months_are_made_of_quarter_hours_in_every_zone() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(96))]
 
-    /// The naive twin walks by quarter-hours and begins a step wherever the local clock or its offset says so.
+    /// The naive reference implementation walks by quarter-hours and begins a step wherever the local clock or its offset
+    /// requires one.
     #[test]
     fn steps_are_the_runs_of_quarter_hours_with_the_same_local_time(
         zone in prop::sample::select(vec![

@@ -80,7 +80,7 @@ fn a_restatement_appears_exactly_when_a_published_figure_changes() {
     other_version.figures.iter_mut().for_each(|it| it.definition_version = 2);
     assert_eq!(span.decide(Some(&first), other_version, heard_to, Some(&cause)), None);
 
-    // The contact goes on again: that does not hide what is already known to be wrong.
+    // The contact is live again, but that does not delay a correction that is already known.
     let late = Measurement { open_since: Some(span.from), ..answered(4) };
     let second = span.decide(Some(&first), late, heard_to, Some(&cause)).unwrap();
     assert_eq!((second.revision, &second.cause), (2, &Some(cause)));
@@ -93,7 +93,7 @@ fn a_restatement_appears_exactly_when_a_published_figure_changes() {
 
     record(&mut published, &mut pen, heard_to + Millis(HOUR), second);
     assert_eq!(revision(&published, "2026-12-24"), Some(2));
-    // An older one that is heard late changes nothing.
+    // An older revision that arrives late changes nothing.
     record(&mut published, &mut pen, heard_to, first);
     assert_eq!((revision(&published, "2026-12-24"), revision(&published, "2026-12")), (Some(2), None));
 }

@@ -55,7 +55,8 @@ impl Story {
         figures
     }
 
-    /// The names of the counts that have the contact. Checks that exactly these open it, and that none has it twice.
+    /// The names of the counts that include the contact. Checks that exactly their drill-downs list it, and that none counts it
+    /// twice.
     #[track_caller]
     fn counted_in(&self, scope: Scope<'_>) -> String {
         let figures = self.figures(scope);

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use trunkline_reporting_rules::{ErlangA, ErlangC, agents_needed, blocking};
 
-/// The rows of a table as numbers, without its head.
+/// The rows of a table as numbers, without its header.
 fn rows(name: &str) -> Vec<Vec<f64>> {
     let root = std::env::var("TRUNKLINE_DATA").unwrap_or_else(|_| {
         let workspace = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../..");

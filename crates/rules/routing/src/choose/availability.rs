@@ -7,15 +7,14 @@ use crate::state::agents::AgentView;
 use trunkline_model::facts::PassedOverReason;
 use trunkline_model::vocabulary::{AgentId, Channel, ChannelRule, Channels, CompanyId};
 
-/// How near a signed-in agent is to being offered a contact whose skills it has, the nearest first.
+/// A signed-in agent's availability for a contact whose skills it has, the most available first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Availability {
     /// It can be offered one now.
     Available,
     /// It lacks only a phone.
     NoDevice,
-    /// It is reserved, talks, does wrap-up or has an offer. Or the router is asking for it, or agent-state has just
-    /// refused it.
+    /// The agent is reserved, talking, in wrap-up or has an offer; or its reservation request is pending or was just refused.
     Busy,
     /// It takes no contacts.
     NotReady,
@@ -24,7 +23,7 @@ pub(crate) enum Availability {
 impl Availability {
     pub(crate) const COUNT: usize = 4;
 
-    /// Why an agent this near was skipped, though it could serve the contact.
+    /// Why an agent with this availability was skipped, though it could serve the contact.
     pub(crate) fn reason(self) -> PassedOverReason {
         match self {
             Self::Available => PassedOverReason::RanksBehind,
@@ -38,9 +37,9 @@ impl Availability {
 /// A signed-in agent's availability for each channel, and its selection statistics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct AgentAvailability {
-    /// How near the agent is to a contact of each channel, in the order of [`Channel::ALL`].
+    /// The agent's availability for each channel, in the order of [`Channel::ALL`].
     pub nearness: [Availability; Channel::ALL.len()],
-    /// What selection looks at.
+    /// The statistics that selection uses.
     pub stats: Stats,
     /// The group of the company that the agent works for.
     pub at_work_for: GroupNo,
@@ -59,7 +58,7 @@ pub(crate) fn served(rules: &[ChannelRule]) -> Option<Channels> {
 }
 
 impl Router {
-    /// How an agent of the directory stands who serves these channels; `None` while it is signed out.
+    /// The availability of an agent who serves these channels; `None` while it is signed out.
     pub(crate) fn standing(
         &self,
         agent_id: &AgentId,
@@ -112,16 +111,14 @@ impl Router {
         Some(AgentAvailability { nearness, stats, at_work_for })
     }
 
-    /// Whether the router itself keeps an agent back, because agent-state has not answered a question about
-    /// it or has just refused it.
+    /// Whether the router withholds an agent because a reservation request for it is pending or was just refused.
     pub(crate) fn keeps_back(&self, agent_id: &AgentId) -> bool {
         self.pending.about_agent(agent_id)
             || self.timers.get(&Timer::AgentKeptBack(agent_id.clone())).is_some()
     }
 
-    /// The channels of all contacts that an agent is called for, has or does wrap-up of. The router knows of an offer
-    /// before the agents log says that the agent is reserved, and still knows of it after the log says that the agent is
-    /// not.
+    /// The channels of all contacts that an agent is offered, handles or wraps up. The router knows of an offer before the
+    /// agents log shows the reservation, and still after the log shows its release.
     pub(crate) fn at_hand(&self, agent_id: &AgentId, view: &AgentView) -> Vec<Channel> {
         let held = view.held.iter().map(|held| held.channel);
         let offers = self.book.offers_to(agent_id).iter().filter(|it| view.held_under(it).is_none());
@@ -129,8 +126,8 @@ impl Router {
         held.chain(view.wrap_ups.values().copied()).chain(offered).collect()
     }
 
-    /// The company that an agent works for: the company of the contact that the router last asked it for, that it is called for or
-    /// has, or that it does wrap-up of.
+    /// The company that an agent works for: that of the contact in its latest reservation request, offer, conversation or
+    /// wrap-up.
     pub(crate) fn at_work_for<'a>(
         &'a self,
         agent_id: &AgentId,

@@ -1,5 +1,5 @@
-//! The dirty set that an input leaves for the next turn: which contacts seek an agent now, and which agents are available now.
-//! The router tells the pools before each turn.
+//! The dirty set that an input leaves for the next turn: contacts that now seek an agent, and agents who are now available. The
+//! router updates the pools from it before each turn.
 
 use std::collections::BTreeSet;
 
@@ -43,7 +43,7 @@ impl DirtySet {
     }
 }
 
-/// Tells which agents missed which contacts a short time ago.
+/// Looks up recent misses of contacts by agents.
 pub(crate) struct Missed<'a> {
     pub book: &'a RoutingState,
     pub directory: &'a Directory,
@@ -218,7 +218,7 @@ impl Router {
             && self.in_reach(contact_id, waiting)
     }
 
-    /// Whether a waiting contact stays in its queue and its media node can be told about it now.
+    /// Whether a waiting contact is staying in its queue and its media node is reachable.
     pub(crate) fn in_reach(&self, contact_id: &ContactId, waiting: &Waiting) -> bool {
         waiting.leaves_for().is_none()
             && self.timers.get(&Timer::ContactKeptBack(contact_id.clone())).is_none()

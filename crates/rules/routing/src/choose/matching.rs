@@ -43,7 +43,7 @@ pub(crate) struct MatchCandidates {
     pub contacts: Vec<SeekOrder>,
     /// Agents who are available.
     pub agents: Vec<AgentNo>,
-    /// Companies that may have agents again.
+    /// Companies that are below their hard limit again.
     pub groups: Vec<GroupNo>,
 }
 
@@ -71,8 +71,8 @@ struct Front {
 impl Pools {
     /// Runs a turn and makes the pairs that are possible because of `fresh`, at most `count_max` of them.
     ///
-    /// Calls `meet` for each pair before making it. After that the agent is no longer available. The contact
-    /// seeks its next agent if more phones may ring for it.
+    /// Calls `meet` for each pair before making it. After that the agent is no longer available. The contact seeks its next
+    /// agent if more phones may ring for it.
     pub(crate) fn turn<T>(
         &mut self,
         fresh: &MatchCandidates,
@@ -83,7 +83,7 @@ impl Pools {
         let mut fronts = self.fronts_of(fresh);
         let mut pairs = Vec::new();
         while pairs.len() < count_max {
-            // During a turn, agents only become fewer. So a front without an available agent is finished.
+            // No agent becomes available during a turn, so a front without an available agent is finished.
             fronts.retain(|front| self.staffed(front.among));
             let firsts = fronts.iter_mut().filter_map(|front| Some((self.first(front)?, front)));
             let first = firsts.min_by(|(one, _), (other, _)| one.cmp(other));
@@ -96,7 +96,7 @@ impl Pools {
                     self.take(&rank.2, agent);
                     fronts.extend(self.reopened());
                 }
-                // Every available agent missed this contact: look at the contact behind it.
+                // Every available agent missed this contact: go on to the next contact.
                 None => front.from = Bound::Excluded(seeker.ask.clone()),
             }
         }
@@ -201,8 +201,8 @@ impl Pools {
         }
     }
 
-    /// The fronts of companies that may have agents again. This happens when an agent leaves an e-mail of one company for a
-    /// contact of another.
+    /// The fronts of companies that are below their hard limit again. This happens when an agent leaves an e-mail of one company
+    /// for a contact of another.
     fn reopened(&mut self) -> Vec<Front> {
         let groups = self.shares.opened();
         let theirs = self.fronts.keys().filter(|(_, group)| groups.contains(group));

@@ -1,4 +1,4 @@
-//! One pool: contacts that want the same, and the agents who can serve them.
+//! One pool: contacts with the same requirements, and the agents who can serve them.
 
 use std::collections::BTreeSet;
 
@@ -8,14 +8,13 @@ use super::selection::{Fixed, Key, key_of};
 use crate::state::want::Want;
 use trunkline_model::vocabulary::Unserved;
 
-/// Contacts that want the same, and the agents who can serve them.
+/// Contacts with the same requirements, and the agents who can serve them.
 #[derive(Debug, Default)]
 pub(crate) struct Pool {
     pub want: Want,
     /// Agents who are available or who lack only a phone, in the order of selection.
     near: BTreeSet<(Availability, Key, AgentNo)>,
-    /// Every signed-in agent, ordered by what never changes of its place. So an agent keeps its entry here
-    /// when it begins to talk.
+    /// Every signed-in agent, ordered by the constant part of its rank, so that its entry does not move when it begins to talk.
     there: BTreeSet<(Key, AgentNo)>,
     /// How many of these agents have each [`Availability`].
     counts: [u32; Availability::COUNT],
@@ -27,7 +26,7 @@ pub(crate) struct Pool {
     pub restaffed: bool,
 }
 
-/// Whether an agent this near has a place in the order of selection.
+/// Whether agents with this availability are kept in selection order.
 fn is_near(nearness: Availability) -> bool {
     matches!(nearness, Availability::Available | Availability::NoDevice)
 }
@@ -38,8 +37,7 @@ impl Pool {
         Self { want, ..Self::default() }
     }
 
-    /// Updates the pool when one of its agents signs in, signs out or changes. Returns whether the agent came
-    /// nearer or went further away.
+    /// Updates the pool when one of its agents signs in, signs out or changes. Returns whether the agent's availability changed.
     pub fn moves(
         &mut self,
         agent: AgentNo,
@@ -91,8 +89,8 @@ impl Pool {
         (!serves).then_some(Unserved::NobodyReady)
     }
 
-    /// The signed-in agents: first those who are available or lack only a phone, in the order of selection;
-    /// then the others, by what never changes of their place. `standing` returns how an agent stands.
+    /// The signed-in agents: first those who are available or lack only a phone, in selection order; then the others, by the
+    /// constant part of their rank. `standing` returns an agent's availability.
     pub fn staff<'a>(
         &'a self,
         standing: impl Fn(AgentNo) -> Option<AgentAvailability> + 'a,
@@ -110,8 +108,8 @@ impl Pool {
         available.map(|(_, key, agent)| (*key, *agent))
     }
 
-    /// The available agents where chance selects. In each preferred group, agents from the drawn place on
-    /// come first; those before it follow.
+    /// The available agents for random selection. In each preferred group, the order starts at the `drawn` position and wraps
+    /// around.
     pub fn available_from(&self, drawn: i64) -> impl Iterator<Item = AgentNo> {
         let mut group = self.available().next().map(|(key, _)| key.group());
         std::iter::from_fn(move || {

@@ -1,7 +1,7 @@
 //! The contacts that seek an agent and the agents of the directory, kept ready for the next turn.
 //!
-//! Contacts that want the same share a pool (`pool.rs`). An input updates only what it changes, so its cost
-//! does not grow with the number of waiting contacts or idle agents. `matching.rs` makes the pairs.
+//! Contacts with the same requirements share a pool (`pool.rs`). An input updates only what it changes, so its cost does not
+//! grow with the number of waiting contacts or idle agents. `matching.rs` makes the pairs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +33,7 @@ pub(crate) struct Pools {
     numbers: Index<AgentId, AgentNo>,
     pub(super) pools: Vec<Pool>,
     by_want: Index<Want, PoolNo>,
-    /// For each defined queue, the pool of a contact that comes there now.
+    /// For each defined queue, the pool of a contact that enters it now.
     queues: BTreeMap<QueueId, PoolNo>,
     /// Whether the number of available agents has changed in any pool.
     restaffed: bool,
@@ -46,7 +46,7 @@ pub(crate) struct Pools {
     pub shares: Shares,
     /// The signed-in agents, the longest idle first.
     signed_in: BTreeSet<(Timestamp, AgentNo)>,
-    /// For each watched pool, since when no agent serves it.
+    /// For each watched pool, since when it has been unserved.
     watches: Watches,
 }
 
@@ -66,7 +66,7 @@ pub(super) struct Agent {
     rules: Vec<ChannelRule>,
     /// The channels that follow from the rules; `None` for one call at a time and nothing else.
     channels: Option<Box<Channels>>,
-    /// The pools that the agent can serve, with what never changes of its place in each.
+    /// The pools that the agent can serve, with the constant part of its rank in each.
     pub(super) pools: Vec<(PoolNo, Fixed)>,
     /// `None` while the agent is signed out.
     pub(super) standing: Option<AgentAvailability>,
@@ -106,23 +106,23 @@ impl Pools {
         pools
     }
 
-    /// Makes the pool of a want before a contact needs it.
+    /// Creates the pool for a [`Want`] before a contact needs it.
     pub(crate) fn prepare(&mut self, want: &Want) {
         self.pool(want);
     }
 
-    /// Makes the pool of a queue before a contact comes there.
+    /// Creates the pool of a queue before a contact enters it.
     pub(crate) fn prepare_for(&mut self, queue_id: &QueueId, want: &Want) {
         let pool = self.pool(want);
         self.queues.insert(queue_id.clone(), pool);
     }
 
-    /// How many agents could be offered a contact that comes to a queue now.
+    /// How many agents could be offered a contact that enters a queue now.
     pub(crate) fn available_in(&self, queue_id: &QueueId) -> u32 {
         self.queues.get(queue_id).map_or(0, |pool| self.pools[*pool as usize].count(Availability::Available))
     }
 
-    /// What keeps a contact that comes to a queue now from being served; `None` when an agent serves it.
+    /// Why a contact that enters a queue now would be unserved; `None` if an agent serves it.
     pub(crate) fn missing_in(&self, queue_id: &QueueId) -> Option<Unserved> {
         self.queues.get(queue_id).and_then(|pool| self.pools[*pool as usize].missing())
     }
@@ -158,7 +158,7 @@ impl Pools {
         self.agents[agent as usize].channels.as_deref()
     }
 
-    /// Records how an agent stands now. Returns whether it is available for any channel.
+    /// Records an agent's availability. Returns whether it is available for any channel.
     pub(crate) fn stands(&mut self, agent: AgentNo, standing: Option<AgentAvailability>) -> bool {
         let it = &mut self.agents[agent as usize];
         let before = std::mem::replace(&mut it.standing, standing);
@@ -182,15 +182,14 @@ impl Pools {
         standing.is_some_and(|it| it.nearness.contains(&Availability::Available))
     }
 
-    /// A contact seeks up to `count` agents from now on. `missed` says that an agent missed it a short time
-    /// ago.
+    /// Registers a contact as seeking up to `count` agents. `missed` is set if an agent recently missed it.
     pub(crate) fn seeks(&mut self, ask: SeekOrder, group: GroupNo, want: &Want, count: u32, missed: bool) {
         let among = AgentScope::Pool(self.pool(want));
         self.enter(SeekingContact { ask, among, group, count, missed });
     }
 
-    /// A contact seeks only this agent from now on. Its pool is made too, because explanations list the other
-    /// agents who could serve it.
+    /// Registers a contact as seeking only this agent. Its pool is created too, because explanations list the other agents who
+    /// could serve it.
     pub(crate) fn seeks_one(&mut self, ask: SeekOrder, group: GroupNo, agent: AgentNo, want: &Want) {
         self.prepare(want);
         self.enter(SeekingContact {
@@ -202,7 +201,7 @@ impl Pools {
         });
     }
 
-    /// A contact seeks no agent any more, and the router no longer watches its pool for it.
+    /// Removes a contact from matching, and stops watching its pool for it.
     pub(crate) fn seeks_no_more(&mut self, contact_id: &ContactId) {
         self.leave(contact_id);
         self.watches.leave(contact_id);
@@ -233,7 +232,7 @@ impl Pools {
         Some(seeker)
     }
 
-    /// The pool of a want. The first contact with this want makes the pool, which looks at every agent once.
+    /// The pool for a [`Want`]. The first use creates the pool, which scans every agent once.
     fn pool(&mut self, want: &Want) -> PoolNo {
         if let Some(pool) = self.by_want.get(want) {
             return *pool;
@@ -249,22 +248,22 @@ impl Pools {
                 pool.moves(agent, fixed, None, it.standing.as_ref());
             }
         }
-        // The number of available agents has not changed; the new pool has only learned it.
+        // The new pool has only counted the available agents; their number has not changed.
         pool.restaffed = false;
         self.pools.push(pool);
         self.by_want.insert(want.clone(), number);
         number
     }
 
-    /// Since when no agent serves a want. From now on the pools keep this up to date, and [`Pools::turned`]
-    /// returns `leaver` when it changes.
+    /// Since when the pool of `want` has been unserved. Starts watching the pool; [`Pools::turned`] returns `leaver` when this
+    /// changes.
     pub(crate) fn watch(&mut self, now: Timestamp, want: &Want, leaver: Option<&ContactId>) -> Watch {
         let number = self.pool(want);
         let missing = self.pools[number as usize].missing();
         self.watches.begin(now, number, missing, leaver)
     }
 
-    /// The same for a want that is watched already; `None` for any other.
+    /// The same for a pool that is already watched; `None` for any other.
     pub(crate) fn watched(&self, want: &Want) -> Option<Watch> {
         self.by_want.get(want).and_then(|pool| self.watches.get(*pool))
     }
@@ -280,8 +279,8 @@ impl Pools {
         contacts
     }
 
-    /// Whether a contact of another company comes first by its company's claim. Only contacts count that have
-    /// no agent yet and could get one of the same agents.
+    /// Whether another company's contact has precedence by its claim. Counts only contacts that have no agent yet and compete
+    /// for the same agents.
     pub(crate) fn others_first(&self, want: &Want, group: GroupNo) -> bool {
         let Some(ours) = self.shares.precedence(group) else { return false };
         let without_share =
@@ -300,26 +299,26 @@ impl Pools {
         !theirs.is_empty() && self.staff(want).any(|(_, _, agent)| shared(agent))
     }
 
-    /// The signed-in agents who can serve a want: first those who are available or lack only a phone, in the
-    /// order of selection; then the others.
+    /// The signed-in agents who can serve `want`: first those who are available or lack only a phone, in selection order; then
+    /// the others.
     pub(crate) fn staff(&self, want: &Want) -> impl Iterator<Item = (Availability, Key, AgentNo)> {
         let pool = self.by_want.get(want).map(|pool| &self.pools[*pool as usize]);
         pool.into_iter().flat_map(|pool| pool.staff(|agent| self.standing(agent)))
     }
 
-    /// The signed-in agents who cannot serve a want, the longest idle first.
+    /// The signed-in agents who cannot serve `want`, the longest idle first.
     pub(crate) fn others(&self, want: &Want) -> impl Iterator<Item = AgentNo> {
         let able = move |agent: &AgentNo| self.able(*agent, want);
         self.signed_in.iter().map(|(_, agent)| *agent).filter(move |agent| !able(agent))
     }
 
-    /// How many agents of the directory can serve a want, signed in or not.
+    /// How many agents of the directory can serve `want`, signed in or not.
     pub(crate) fn able_count(&self, want: &Want) -> u32 {
         let able = self.agents.iter().filter(|it| want.fulfilled_by(&it.skills, &it.rules)).count();
         u32::try_from(able).unwrap_or(u32::MAX)
     }
 
-    /// How many signed-in agents can serve a want, by how near they are.
+    /// How many signed-in agents can serve `want`, by availability.
     pub(crate) fn staffing(&self, want: &Want) -> BTreeMap<Availability, u32> {
         use Availability::{Available, Busy, NoDevice, NotReady};
         let pool = self.by_want.get(want).map(|pool| &self.pools[*pool as usize]);
@@ -329,7 +328,7 @@ impl Pools {
         counts.filter(|(_, count)| *count > 0).collect()
     }
 
-    /// Skills that a want names and that no agent of the directory has at any level.
+    /// Skills in `want` that no agent of the directory has at any level.
     pub(crate) fn unheard_of<'a>(&self, want: &'a Want) -> Vec<&'a SkillId> {
         let mut named: Vec<&SkillId> =
             want.required.iter().flat_map(|it| &it.conditions).map(|it| &it.skill_id).collect();
@@ -343,19 +342,19 @@ impl Pools {
         self.standing(agent).is_some_and(|standing| standing.near(channel) == Availability::Available)
     }
 
-    /// How an agent stands; `None` while it is signed out.
+    /// An agent's availability; `None` while it is signed out.
     pub(crate) fn standing(&self, agent: AgentNo) -> Option<AgentAvailability> {
         self.agents[agent as usize].standing
     }
 
-    /// An agent's place in the order of selection; `None` while it is signed out.
+    /// An agent's rank in selection order; `None` while it is signed out.
     pub(crate) fn key(&self, agent: AgentNo, want: &Want) -> Option<Key> {
         let it = &self.agents[agent as usize];
         let fixed = want.fixed(&it.agent_id, &it.skills);
         it.standing.map(|standing| key_of(&want.selection, fixed, &standing.stats))
     }
 
-    /// Whether an agent can serve a want.
+    /// Whether an agent can serve `want`.
     pub(crate) fn able(&self, agent: AgentNo, want: &Want) -> bool {
         let it = &self.agents[agent as usize];
         want.fulfilled_by(&it.skills, &it.rules)

@@ -54,8 +54,8 @@ impl Router {
             || self.pending.wish_for(agent_id).is_some_and(|wish| wish.contact_id == *contact_id)
     }
 
-    /// When an agent answers or a reservation ends, a contact that may ring at several phones is marked: it
-    /// may ring at more now, or at no more.
+    /// Marks a contact that may ring at several phones when an agent answers or a reservation ends, because the number that may
+    /// ring has changed.
     pub(crate) fn touch_ringing(&mut self, fact: &AgentFact) {
         let (AgentFact::ReservationAccepted { contact_id, .. }
         | AgentFact::ReservationReleased { contact_id, .. }) = fact

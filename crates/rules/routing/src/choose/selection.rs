@@ -1,7 +1,6 @@
 //! Which agent a contact gets, among those who are available and can serve it.
 //!
-//! The strategy of the queue gives each agent a place, and the lowest place comes first. Agents with equal
-//! places are ordered by id.
+//! The queue's strategy gives each agent a rank, and the lowest comes first. Agents of equal rank are ordered by id.
 //!
 //! | strategy | place within a preferred group | name in other products |
 //! |---|---|---|
@@ -29,14 +28,12 @@ use trunkline_model::vocabulary::{
 /// The statistics of a signed-in agent that selection uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Stats {
-    /// Since when the agent could take a contact. An offer that the agent missed puts it behind the others;
-    /// an offer that failed for another reason does not.
+    /// Since when the agent has been idle. A missed offer resets this; an offer that failed for another reason does not.
     pub idle_since: Timestamp,
     /// When the agent's last contact ended, wrap-up included; its sign-in when it had none.
     pub last_contact_at: Timestamp,
     pub signed_in_at: Timestamp,
-    /// When the agent last answered a contact that came by itself, so no callback; its sign-in when it
-    /// answered none.
+    /// When the agent last answered an inbound contact (not a callback); its sign-in time if it answered none.
     pub last_inbound_at: Timestamp,
     /// How many contacts the agent has answered since it signed in.
     pub contact_count: u32,
@@ -54,11 +51,11 @@ pub(crate) struct Stats {
 pub(crate) struct Fixed {
     /// The preferred group of the agent, the most preferred first.
     group: i32,
-    /// What the agent's skills, or its id, are worth to the strategy.
+    /// The strategy's weight for the agent's skills or id.
     weight: i64,
 }
 
-/// An agent's place among those who are equally near.
+/// An agent's rank among agents of equal availability.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Key {
     group: i32,
@@ -66,18 +63,17 @@ pub(crate) struct Key {
 }
 
 impl Key {
-    /// The place of an agent whom selection does not look at. It does not depend on what the agent has done,
-    /// or when.
+    /// The rank of an agent who is not a candidate for selection. It does not depend on the agent's statistics.
     pub(crate) fn at_rest(fixed: Fixed) -> Self {
         Self { group: fixed.group * LOADS, places: [fixed.weight, 0] }
     }
 
-    /// The lowest place of a group.
+    /// The lowest key of a group.
     pub(crate) fn first_of(group: i32) -> Self {
         Self::of(group, i64::MIN)
     }
 
-    /// The lowest place of a group from `place` on.
+    /// The lowest key of a group from `place` on.
     pub(crate) fn of(group: i32, place: i64) -> Self {
         Self { group, places: [place, i64::MIN] }
     }
@@ -92,12 +88,12 @@ impl Key {
 const LOADS: i32 = 1 << 8;
 
 impl Want {
-    /// The want of a contact that needs `required` and has this plan.
+    /// The requirements of a contact that needs `required` and has this plan.
     pub(crate) fn of(required: Vec<Clause>, plan: &QueuePlan) -> Self {
         Self { required, selection: plan.selection.clone(), channel: plan.channel }
     }
 
-    /// Whether an agent with these skills and channels can serve the want.
+    /// Whether an agent with these skills and channels meets the requirements.
     pub(crate) fn fulfilled_by(&self, skills: &[SkillLevel], channels: &[ChannelRule]) -> bool {
         // An agent without channel rules serves calls.
         let served = match channels {
@@ -107,7 +103,7 @@ impl Want {
         served && self.required.iter().all(|clause| clause.holds(|skill_id| level_of(skills, skill_id)))
     }
 
-    /// What never changes of the place of an agent with these skills.
+    /// The constant part of the rank of an agent with these skills.
     pub(crate) fn fixed(&self, agent_id: &AgentId, skills: &[SkillLevel]) -> Fixed {
         let prefer = &self.selection.prefer;
         let preferred = prefer.iter().position(|it| it.holds(|skill_id| level_of(skills, skill_id)));
@@ -129,7 +125,7 @@ impl Want {
     }
 }
 
-/// The agent's place in the order of selection.
+/// The agent's rank in selection order.
 pub(crate) fn key_of(selection: &Selection, fixed: Fixed, stats: &Stats) -> Key {
     let idle_since = match selection.idle_since {
         IdleBasis::Available => stats.idle_since.0,
@@ -143,8 +139,7 @@ pub(crate) fn key_of(selection: &Selection, fixed: Fixed, stats: &Stats) -> Key 
         SelectionStrategy::FewestContacts => (i64::from(stats.contact_count), idle_since),
         SelectionStrategy::LeastTalkTime => (stats.talk_ms.0, idle_since),
         SelectionStrategy::RoundRobin => (ordinal, 0),
-        // Drawn anew with each offer. If places were fixed, an agent behind a wide gap would be selected more
-        // often for ever.
+        // Drawn again with each offer. With fixed positions, an agent after a wide gap would always be selected more often.
         SelectionStrategy::Random => {
             (mix(fixed.weight.cast_unsigned() ^ mix(stats.offered_last)).cast_signed(), 0)
         }

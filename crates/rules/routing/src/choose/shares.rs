@@ -51,10 +51,10 @@ pub(crate) type GroupNo = u32;
 /// The contacts of all companies without a share.
 pub(crate) const NO_SHARE: GroupNo = 0;
 
-/// The sort key of claims: the claim and, below a guarantee, the part of it that is reached, of 2³².
+/// The sort key of claims: the claim and, below a guarantee, the fraction of it that is reached, scaled to 2³².
 pub(crate) type Precedence = (Claim, u32);
 
-/// Comes before all claims. A contact that is its agent's next has it.
+/// Precedes all claims. Used for a contact that is its agent's next.
 pub(crate) const FIRST: Precedence = (Claim::BelowGuarantee, 0);
 
 /// The companies that have a share, and how many agents work for each.
@@ -63,7 +63,7 @@ pub(crate) struct Shares {
     numbers: BTreeMap<CompanyId, GroupNo>,
     /// By group number, from 1.
     groups: Vec<Group>,
-    /// Groups that had reached their hard limit and may have agents again.
+    /// Groups that had reached their hard limit and are below it again.
     opened: Vec<GroupNo>,
 }
 
@@ -73,7 +73,7 @@ struct Group {
     at_work: u32,
 }
 
-/// How a company stands with `at_work` agents working for it; `None` while it may have no more (rule G).
+/// A company's precedence with `at_work` agents working for it; `None` while it may have no more (rule G).
 pub(crate) fn precedence(share: &Share, at_work: u32) -> Option<Precedence> {
     let reached = |bound: u32| bound > 0 && at_work >= bound;
     if reached(share.agent_count_max) {
@@ -107,7 +107,7 @@ impl Shares {
         self.groups.is_empty()
     }
 
-    /// What a company may take.
+    /// A company's share.
     pub(crate) fn of_company(&self, company_id: &CompanyId) -> Share {
         self.get(self.group(company_id)).map(|it| it.share).unwrap_or_default()
     }
@@ -121,7 +121,7 @@ impl Shares {
         self.groups.get((group as usize).checked_sub(1)?)
     }
 
-    /// How a group stands now; `None` while it may have no more agents.
+    /// A group's current precedence; `None` while it may have no more agents.
     pub(crate) fn precedence(&self, group: GroupNo) -> Option<Precedence> {
         self.get(group).map_or(Some((Claim::InOrder, 0)), |it| precedence(&it.share, it.at_work))
     }
@@ -131,7 +131,7 @@ impl Shares {
         self.get(group).map_or(0, |it| it.at_work)
     }
 
-    /// An agent who worked for group `from` works for group `to` now.
+    /// Moves an agent from the count of group `from` to that of group `to`.
     pub(crate) fn moves(&mut self, from: GroupNo, to: GroupNo) {
         if from == to {
             return;
@@ -149,7 +149,7 @@ impl Shares {
         }
     }
 
-    /// The groups that may have agents again since the last call.
+    /// The groups that dropped below their hard limit since the last call.
     pub(crate) fn opened(&mut self) -> Vec<GroupNo> {
         std::mem::take(&mut self.opened)
     }
@@ -158,7 +158,7 @@ impl Shares {
 /// How the shares of companies affect a contact's turn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ShareView {
-    /// What the contact's company may take.
+    /// The share of the contact's company.
     pub share: Share,
     /// How many agents work for its company; 0 when the company has no share.
     pub at_work: u32,

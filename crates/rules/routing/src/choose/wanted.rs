@@ -34,16 +34,16 @@ fn calls_back(plan: &QueuePlan) -> bool {
 }
 
 impl Router {
-    /// Learns which companies have their callers remembered: those with a queue that asks for it
-    /// (`last_agent`), or that promises callbacks.
+    /// Determines which companies need their callers' last agents recorded: those with a queue that sets `last_agent` or offers
+    /// callbacks.
     pub(crate) fn learn_whom_to_remember(&mut self) {
         let asks = |plan: &QueuePlan| plan.last_agent.is_some() || calls_back(plan);
         let asks = self.directory.queues(self.now).filter(|queue| asks(&queue.plan));
         self.remembered = asks.map(|queue| queue.company_id.clone()).collect();
     }
 
-    /// The digest of a caller, if the company has its callers remembered, or the queue is to call this one back.
-    /// Otherwise the log says nothing about the caller.
+    /// The caller's digest, if the company records last agents or the queue is to call this caller back. Otherwise the log holds
+    /// nothing about the caller.
     pub(crate) fn remembers(
         &self,
         company_id: &CompanyId,
@@ -54,21 +54,20 @@ impl Router {
         caller.filter(|caller| self.remembered.contains(company_id) || promised(*caller))
     }
 
-    /// The agent whom a contact wants because it belongs to that agent; `None` when the agent's time is over.
+    /// The contact's owner as its wanted agent; `None` once the ownership has expired.
     pub(crate) fn owner(&self, owner: Option<&Owner>, transferred: bool) -> Option<WantedAgent> {
         let Owner { agent_id, until } = owner.filter(|owner| owner.until > self.now)?.clone();
         let because = if transferred { WantedBecause::Transferred } else { WantedBecause::Promised };
         Some(WantedAgent { agent_id, because, until, wait_if_busy: true })
     }
 
-    /// The colleague whom the agent that has a contact wants to consult. Media ends the consultation long before this
-    /// time is over.
+    /// The colleague to consult, as the wanted agent. Media ends the consultation long before this expires.
     pub(crate) fn colleague(&self, agent_id: &AgentId) -> WantedAgent {
         self.wanted(agent_id, WantedBecause::Consulted, CONSULTED_FOR, true)
     }
 
-    /// The agent whom a contact wants because its caller talked to that agent last. A contact that comes from
-    /// another queue has waited already, so it wants no one agent.
+    /// The agent that the caller last talked to, as the wanted agent. A contact from another queue has already waited, so it
+    /// gets none.
     pub(crate) fn last_agent(
         &self,
         plan: &QueuePlan,
@@ -182,7 +181,7 @@ impl Router {
         Ok(())
     }
 
-    /// Carries out an order that a contact waits for one agent.
+    /// Executes a supervisor command that makes a contact wait for one agent.
     pub(crate) fn want(
         &self,
         contact_id: &ContactId,

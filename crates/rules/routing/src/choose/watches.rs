@@ -1,4 +1,4 @@
-//! Since when no agent serves a pool, for the exits of plans (`queue/unserved.rs`).
+//! Tracks since when a pool has been unserved, for the exits of plans (`queue/unserved.rs`).
 
 use crate::choose::pools::PoolNo;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{ContactId, Exit, ExitCause, QueuePlan, Timesta
 pub(crate) struct Watch([Option<Timestamp>; Unserved::ALL.len()]);
 
 impl Watch {
-    /// Records what is missing now. Returns whether that has changed.
+    /// Records why the pool is unserved now, if it is. Returns whether that has changed.
     pub(crate) fn look(&mut self, now: Timestamp, missing: Option<Unserved>) -> bool {
         let before = *self;
         for (since, unserved) in self.0.iter_mut().zip(Unserved::ALL) {
@@ -20,7 +20,7 @@ impl Watch {
         *self != before
     }
 
-    /// What is missing, as last recorded.
+    /// Why the pool is unserved, as last recorded.
     pub(crate) fn missing(&self) -> Option<Unserved> {
         Unserved::ALL.into_iter().find(|unserved| self.since(*unserved).is_some())
     }
@@ -55,7 +55,7 @@ pub(crate) struct Watches {
     pools: BTreeMap<PoolNo, Watched>,
     /// The waiting contacts with such an exit, each with its pool.
     leavers: BTreeMap<ContactId, PoolNo>,
-    /// Watched pools of which an agent has changed since the last look.
+    /// Watched pools in which an agent has changed since the last check.
     stirred: BTreeSet<PoolNo>,
 }
 
@@ -67,7 +67,7 @@ struct Watched {
 }
 
 impl Watches {
-    /// Begins to watch a pool, unless it is watched already. Returns since when no agent serves it.
+    /// Starts watching a pool, unless it is already watched. Returns since when it has been unserved.
     ///
     /// `missing` is what the pool lacks now. `leaver` is a contact to recheck when that changes.
     pub(crate) fn begin(
@@ -89,7 +89,7 @@ impl Watches {
         watched.since
     }
 
-    /// Since when no agent serves a pool, as last recorded; `None` when the pool is not watched.
+    /// Since when a pool has been unserved, as last recorded; `None` if the pool is not watched.
     pub(crate) fn get(&self, pool: PoolNo) -> Option<Watch> {
         self.pools.get(&pool).map(|watched| watched.since)
     }

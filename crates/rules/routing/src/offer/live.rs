@@ -1,4 +1,4 @@
-//! Live offers: what the media node is told about them, and how they end.
+//! Live offers: the commands sent to the media node, and how offers end.
 
 use crate::engine::{Cause, Router, Timer};
 use crate::input::{OfferCommand, OfferRefusal, Output, ReleaseCommand};
@@ -6,15 +6,14 @@ use crate::state::agents::HeldFor;
 use trunkline_model::facts::{OfferEnd, OfferFailure, ReleaseOutcome, RoutingFact};
 use trunkline_model::vocabulary::{AgentId, Millis, OfferId};
 
-/// How long after its deadline an offer lapses when the router has heard nothing of it. This leaves time for
-/// the media node's word to arrive.
+/// How long after its deadline an offer without a reported outcome lapses. This leaves time for the media node's report to
+/// arrive.
 pub const LAPSE_AFTER: Millis = Millis(2_000);
-/// How long the router keeps a contact back when a refusal was about the contact, or when its media node
-/// could not be reached.
+/// Back-off for a contact after a refusal that concerned the contact, or when its media node was unreachable.
 pub(crate) const CONTACT_KEPT_BACK: Millis = Millis(500);
 
 impl Router {
-    /// A live offer as its media node is told; `None` while the node has no lease.
+    /// The media node's command for a live offer; `None` while the node has no lease.
     pub(crate) fn offer_command(&self, offer_id: &OfferId) -> Option<OfferCommand> {
         let offer = self.book.offer(offer_id)?;
         let device = self.agents.get(&offer.agent_id).and_then(|agent| agent.devices.to_call(self.now));
@@ -44,7 +43,7 @@ impl Router {
         self.record(fact, cause);
     }
 
-    /// Takes back a live offer: the media node and agent-state are told.
+    /// Withdraws a live offer, and notifies the media node and agent-state.
     pub(crate) fn withdraw(&mut self, offer_id: &OfferId, cause: Cause) {
         let Some(offer) = self.book.offer(offer_id) else { return };
         let (agent_id, token) = (offer.agent_id.clone(), offer.token);
@@ -68,7 +67,7 @@ impl Router {
         let Some(offer) = self.book.offer(offer_id) else { return };
         let held = self.agents.get(&offer.agent_id).and_then(|agent| agent.held_under(offer_id));
         if held.is_some_and(HeldFor::accepted) {
-            // The agent answered. The contacts log will tell of the conversation, or of the loss of the node.
+            // The agent answered. The contacts log will record either the conversation or the loss of the node.
             self.timers.set(Timer::Lapse(offer_id.clone()), self.now + LAPSE_AFTER);
             return;
         }
@@ -115,11 +114,11 @@ impl Router {
         self.end_offer(offer_id, end, cause);
     }
 
-    /// Gives back an agent's reservations that an earlier owner asked for and whose offer the log does not
-    /// know. They would keep the agent and the contact apart until their deadline.
+    /// Releases an agent's orphaned reservations: those that an earlier owner requested and whose offer is not in the log. They
+    /// would keep the agent and the contact apart until their deadline.
     ///
-    /// A phone may ring for such a reservation. The earlier owner told the media node at once, and died
-    /// before the log had the offer.
+    /// A phone may be ringing for such a reservation: the earlier owner sent the offer to the media node at once, and died
+    /// before the log had it.
     pub(crate) fn give_back_orphan(&mut self, agent_id: &AgentId) {
         for held in self.agents.get(agent_id).into_iter().flat_map(|agent| &agent.held) {
             let made = self.book.offer(&held.offer_id).is_some()
@@ -135,8 +134,8 @@ impl Router {
         }
     }
 
-    /// The offer that the media node may have been told for such a reservation; `None` when the contact does
-    /// not wait or its node has no lease.
+    /// The offer that the media node may have received for an orphaned reservation; `None` if the contact is not waiting or its
+    /// node has no lease.
     fn orphan(&self, agent_id: AgentId, held: &HeldFor) -> Option<OfferCommand> {
         let waiting = self.book.waiting(&held.contact_id)?;
         Some(OfferCommand {

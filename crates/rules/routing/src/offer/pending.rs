@@ -14,7 +14,7 @@ pub(crate) struct PendingReservation {
     pub visit: u32,
     /// Why the other agents were skipped, as of the turn that made the reservation request.
     pub passed_over: Vec<PassedOver>,
-    /// How the contacts of the company stood in that turn.
+    /// The company's claim in that turn.
     pub claim: Claim,
 }
 
@@ -48,7 +48,7 @@ impl Pending {
         Some(asked)
     }
 
-    /// How many agents the router is asking for on behalf of a contact.
+    /// How many reservation requests are pending for a contact.
     pub(crate) fn count_of(&self, contact_id: &ContactId) -> u32 {
         self.contacts.get(contact_id).copied().unwrap_or(0)
     }

@@ -18,9 +18,9 @@ use trunkline_model::vocabulary::{
 /// How many agents an offer names at most as passed over.
 pub const PASSED_OVER_MAX: usize = 5;
 
-/// How long the router keeps an agent back after a refusal, unless the agent's log says something new before.
+/// Back-off for an agent after a refusal; a new fact about the agent ends it early.
 const AGENT_KEPT_BACK: Millis = Millis(1_000);
-/// How long it keeps back an agent who has another contact.
+/// Back-off for an agent who has another contact.
 const BUSY_AGENT_KEPT_BACK: Millis = Millis(5_000);
 /// How long an offer rings when its queue was never defined.
 const OFFER_TIMEOUT_DEFAULT: Millis = Millis(15_000);
@@ -46,7 +46,7 @@ pub(crate) struct MatchedPair {
     pub agent_id: AgentId,
     /// Why the other agents were skipped.
     pub passed_over: Vec<PassedOver>,
-    /// How the contacts of the company stood before the pair was made.
+    /// The company's claim before the pair was made.
     pub claim: Claim,
 }
 
@@ -56,8 +56,8 @@ impl Router {
         while self.plan_turn() {}
     }
 
-    /// Plans one turn. Returns whether another one is due, because a contact wants an agent who was just
-    /// given away.
+    /// Plans one turn. Returns whether another one is due, because a contact's wanted agent was just matched with another
+    /// contact.
     fn plan_turn(&mut self) -> bool {
         self.open_in_vain();
         let fresh = self.freshen();
@@ -129,8 +129,7 @@ impl Router {
         Some(PendingReservation { wish, visit, passed_over, claim })
     }
 
-    /// The name of the `ordinal`-th offer of this epoch. It is unique, because no two owners have the same
-    /// epoch.
+    /// The id of the `ordinal`-th offer of this epoch. It is unique, because no two owners have the same epoch.
     fn offer_id(&self, ordinal: u64) -> OfferId {
         OfferId::parse(&format!("{}_r{}-{}-{ordinal}", OfferId::PREFIX, self.cell.0, self.epoch.0))
             .expect("a letter, digits and dashes, under 60 of them, are an id")
@@ -195,8 +194,7 @@ impl Router {
         if ABOUT_CONTACT.contains(&code.as_str()) {
             self.timers.set(Timer::ContactKeptBack(wish.contact_id.clone()), self.now + CONTACT_KEPT_BACK);
         } else {
-            // A busy agent may have said that it takes nothing more. No log says so before its contact is
-            // over.
+            // A busy agent may have a deferred not-ready, which no log shows before its contact ends.
             let busy = self.agents.get(&wish.agent_id).is_some_and(AgentView::busy);
             let kept_back = if busy { BUSY_AGENT_KEPT_BACK } else { AGENT_KEPT_BACK };
             self.timers.set(Timer::AgentKeptBack(wish.agent_id.clone()), self.now + kept_back);

@@ -1,4 +1,4 @@
-//! Whether a queue takes a contact in, and how many contacts may wait.
+//! Queue admission, and the limits on waiting contacts.
 //!
 //! There are three limits: of the queue, of its company over all the company's queues, and of the cell. The
 //! definition in force now counts. A queue and a company have no limit unless their definition sets one. The
@@ -9,8 +9,7 @@
 //! cell fills M and keeps no other company out. When all of n companies flood the cell, about M (1 + 1/2 + …
 //! + 1/n) contacts wait.
 //!
-//! A contact that is moved from another queue has its place from the moment its media node is told
-//! (`moving.rs`).
+//! A contact that is moved from another queue has its place reserved once the command is sent to its media node (`moving.rs`).
 //!
 //! A contact whose caller was promised a callback has its place already, and so has a digital contact that comes back. The router
 //! takes them in even when their queue or company has no room, or the queue is drained.
@@ -25,8 +24,8 @@ use trunkline_model::vocabulary::{
 };
 
 impl Router {
-    /// Why a queue does not take a contact in and where the contact goes instead, with what has no room and
-    /// how many wait there. `None` when the queue takes the contact in.
+    /// Why a queue does not admit a contact and where the contact goes instead, with the limit that is reached and its waiting
+    /// count. `None` if the queue admits the contact.
     pub(crate) fn kept_out(
         &mut self,
         keeps_place: bool,
@@ -45,8 +44,8 @@ impl Router {
         Some((way_out, (CapacityLimit::Queue, self.book.waiting_in(queue_id))))
     }
 
-    /// What has no room for a contact, and how many contacts wait there; `None` when the contact may come in.
-    /// A drained queue has no room.
+    /// The limit that keeps a contact out, and its waiting count; `None` if the contact is admitted. A drained queue counts as
+    /// full.
     fn full(
         &mut self,
         keeps_place: bool,
@@ -75,8 +74,8 @@ impl Router {
         (all >= of_cell && part_taken).then_some((CapacityLimit::Cell, all))
     }
 
-    /// Whether a queue takes in one more contact. A contact that comes from another queue of the same company
-    /// has its place in the company and the cell already.
+    /// Whether a queue admits one more contact. A contact from another queue of the same company already counts towards the
+    /// company's and the cell's limits.
     pub(crate) fn has_room(&self, queue_id: &QueueId) -> bool {
         let bound = self.directory.queue(queue_id, self.now).map_or(0, |queue| queue.waiting_count_max);
         let there = self.book.waiting_in(queue_id) + self.underway.count(queue_id);

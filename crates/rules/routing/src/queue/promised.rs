@@ -7,20 +7,20 @@ use crate::engine::{Cause, Router};
 use trunkline_model::facts::{FlowOutReason, WayOut};
 use trunkline_model::vocabulary::{CapacityLimit, ContactId, Destination};
 
-/// How a contact leaves whose caller is not to be called any more.
+/// The exit of a contact whose callback is cancelled.
 pub(crate) fn called_off() -> WayOut {
     WayOut { reason: FlowOutReason::CallbackPromised, to: Destination::end() }
 }
 
 impl Router {
-    /// The contact by which the caller of a waiting contact is to be called back, if that is another contact.
+    /// The other contact, if any, that is a pending callback to the caller of this waiting contact.
     pub(crate) fn promised_beside(&self, contact_id: &ContactId) -> Option<ContactId> {
         let waiting = self.book.waiting(contact_id)?;
         let promised = self.book.promises().of(&waiting.queue_id, waiting.caller_digest?)?;
         (promised != contact_id).then(|| promised.clone())
     }
 
-    /// Takes a callback that is called off out of its queue.
+    /// Removes a cancelled callback from its queue.
     pub(crate) fn call_off(&mut self, contact_id: &ContactId) {
         let Some(waiting) = self.book.waiting(contact_id) else { return };
         let (queue_id, visit, node_id) = (waiting.queue_id.clone(), waiting.visit, waiting.node_id.clone());

@@ -16,7 +16,7 @@ impl Router {
         clause.conditions.iter().all(|it| !it.negated && retired(&it.skill_id))
     }
 
-    /// What a contact that comes to a queue needs, without skills that are no longer defined.
+    /// The requirements of a contact that enters a queue, without skills that are no longer defined.
     pub(crate) fn needed(&self, queue_id: &QueueId, required: &[Clause]) -> Vec<Clause> {
         if !required.iter().any(|clause| self.cannot_hold(clause)) {
             return required.to_vec();

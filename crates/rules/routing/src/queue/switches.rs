@@ -1,9 +1,8 @@
-//! Queues that a person has paused or drained, with author, reason and time. A paused queue takes contacts in
-//! and offers none. A drained queue serves the contacts that wait there and takes no more in.
+//! Queues that a supervisor has paused or drained, with author, reason and time. A paused queue admits contacts and offers none.
+//! A drained queue serves its waiting contacts and admits no more.
 //!
-//! The plans of waiting contacts go on in both cases. A contact in a paused queue grows older, needs less,
-//! and goes to another queue when its plan says so. An offer that rings when its queue is paused goes on to
-//! its end.
+//! The plans of waiting contacts continue in both cases. In a paused queue a contact still ages, relaxes its requirements and
+//! overflows as its plan says. An offer that is ringing when its queue is paused runs to its end.
 
 use crate::command::{OrderRefused, SupervisorCommand};
 use crate::engine::Router;

@@ -5,12 +5,11 @@ use crate::input::{Output, TurnAwayCommand};
 use trunkline_model::facts::{RoutingFact, WayOut};
 use trunkline_model::vocabulary::{CapacityLimit, ContactId, Destination, Millis, NodeId, QueueId};
 
-/// How long after it told a media node the router tells it again, while the contacts log does not say that
-/// the visit is over.
+/// Interval at which the router resends the command to the media node, until the contacts log shows that the visit has ended.
 pub const TELL_AGAIN_AFTER: Millis = Millis(1_000);
 
 impl Router {
-    /// Records that a queue does not take a contact in, or serves it no longer.
+    /// Records that a queue does not admit a contact, or no longer serves it.
     pub(crate) fn turn_away(
         &mut self,
         contact_id: &ContactId,

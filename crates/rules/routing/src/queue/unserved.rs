@@ -1,10 +1,9 @@
 //! Contacts that leave because no agent serves them. The contact's plan says what counts as that and after
 //! how long; the pools know which agents are there.
 //!
-//! The time counts from when the contact came, and from when this owner first saw the case under the
-//! directory in force. The later of the two decides. So a take-over or a new directory may keep a contact
-//! longer, and never sends it away sooner. The router looks at a contact when its pool begins or ceases to be
-//! served, and when the contact's time is over; never in between.
+//! The time counts from the later of the contact's arrival and the moment this owner first saw the condition under the current
+//! directory. So a take-over or a new directory may keep a contact longer, and never sends it away sooner. The router checks a
+//! contact only when its pool begins or ceases to be served, and when the contact's timer expires.
 //!
 //! Only the agents count, and not whether the queue makes offers. So pausing a queue opens no exit and closes none. A contact does
 //! not leave while a phone rings for it or is about to. It does not leave while it waits for one agent alone either: when that agent
@@ -47,8 +46,8 @@ impl Router {
         first_exit(exits, self.pools.watched(&waiting.want)?, waiting.queued_at)
     }
 
-    /// Sends a contact away that no agent has served for too long. Otherwise sets a timer for when that will
-    /// be. Returns whether the contact has left.
+    /// Sends away a contact that has been unserved for too long, or else sets a timer for that moment. Returns whether the
+    /// contact has left.
     pub(crate) fn leaves_unserved(&mut self, contact_id: &ContactId) -> bool {
         let Some(waiting) = self.book.waiting(contact_id).filter(|it| leads_out(&it.plan)) else {
             return false;

@@ -31,8 +31,7 @@ pub struct AgentView {
     pub last_release: Option<(OfferId, ReleaseOutcome)>,
     /// The phones at which the agent can be called.
     pub devices: AgentPhones,
-    /// Since when the agent could take a contact. An offer that the agent missed puts it behind the others;
-    /// an offer that failed for another reason does not.
+    /// Since when the agent has been idle. A missed offer resets this; an offer that failed for another reason does not.
     pub idle_since: Timestamp,
     /// When the agent signed in.
     pub signed_in_at: Timestamp,
@@ -44,20 +43,20 @@ pub struct AgentView {
     pub talk_ms: Millis,
 }
 
-/// A reservation, as the agents log tells it.
+/// A reservation, according to the agents log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeldFor {
     /// The offer that the agent is reserved for.
     pub offer_id: OfferId,
     /// The contact of that offer.
     pub contact_id: ContactId,
-    /// The fence of the reservation.
+    /// The reservation's fencing token.
     pub token: u64,
     /// The epoch of the routing owner that asked for it.
     pub routing_epoch: Epoch,
     /// When the agent answered; `None` while its phone rings.
     pub accepted_at: Option<Timestamp>,
-    /// How the contact reaches the agent.
+    /// The contact's channel.
     pub channel: Channel,
 }
 
@@ -199,7 +198,7 @@ impl Projection for Agents {
     }
 }
 
-/// Whether a reservation ended by what the agent did or left undone, or after a conversation.
+/// Whether a reservation ended through the agent's action or inaction, or after a conversation.
 fn its_doing(outcome: ReleaseOutcome) -> bool {
     match outcome {
         ReleaseOutcome::Completed

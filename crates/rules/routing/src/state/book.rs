@@ -24,8 +24,8 @@ pub struct RoutingState {
     /// The same contacts by queue, in the order of service.
     queues: BTreeMap<QueueId, BTreeSet<Rank>>,
     lines: QueueLines,
-    /// How many contacts of each company wait; companies without any are missing. Counted when first asked
-    /// for and kept from then on.
+    /// How many contacts of each company wait; companies without any are absent. Computed on first use and maintained from then
+    /// on.
     companies: Option<BTreeMap<CompanyId, u32>>,
     /// Contacts that their queue does not serve and whose visit is not over.
     turned_away: BTreeMap<ContactId, TurnedAway>,
@@ -52,12 +52,12 @@ pub(crate) struct Turns {
     live: Vec<OfferId>,
     /// The number of the agent's last offer, counted over all agents; 0 when it had none.
     pub offered_last: u64,
-    /// When the agent last answered a contact that came by itself, so no callback.
+    /// When the agent last answered an inbound contact (not a callback).
     pub answered_inbound_at: Option<Timestamp>,
 }
 
-/// A contact that found no room, or that no agent serves there. The router tells its media node until the
-/// contacts log says that the visit is over.
+/// A contact that found the queue full or unserved. The router resends the command to its media node until the contacts log
+/// shows that the visit has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TurnedAway {
     /// The queue that turned it away.
@@ -80,7 +80,7 @@ pub struct Offer {
     pub contact_id: ContactId,
     /// The number of the contact's queue visit.
     pub visit: u32,
-    /// The fence of the reservation.
+    /// The reservation's fencing token.
     pub token: u64,
     /// The media node that holds the contact.
     pub node_id: NodeId,
@@ -88,7 +88,7 @@ pub struct Offer {
     pub expires_at: Timestamp,
     /// Whether other phones may ring beside this one.
     pub ring_many: bool,
-    /// How the contact reaches the agent.
+    /// The contact's channel.
     pub channel: Channel,
     /// The fact that made the offer.
     pub made_by: EventId,
@@ -286,7 +286,7 @@ impl RoutingState {
         );
     }
 
-    /// A contact leaves its queue: notes what that means for the callbacks that its caller was promised.
+    /// Updates the caller's pending callbacks when a contact leaves its queue.
     fn keep_promises(&mut self, contact_id: &ContactId, reason: DequeueReason) {
         let there = self.waiting.get(contact_id);
         let caller = there.and_then(|waiting| Some((waiting.queue_id.clone(), waiting.caller_digest?)));
@@ -360,7 +360,7 @@ impl RoutingState {
         }
     }
 
-    /// Applies `change` to a waiting contact, and moves it to the place that follows.
+    /// Applies `change` to a waiting contact, and moves it to its new rank.
     fn rerank(&mut self, contact_id: &ContactId, change: impl FnOnce(&mut Waiting)) {
         let Some(waiting) = self.waiting.get_mut(contact_id) else { return };
         let (before, queue_id) = (waiting.rank(contact_id), waiting.queue_id.clone());

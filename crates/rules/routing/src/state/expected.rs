@@ -22,11 +22,11 @@ use std::collections::VecDeque;
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-/// How many gaps count: enough for a mean, few enough to follow the hour.
+/// How many gaps are sampled: enough for a mean, few enough to track changes within the hour.
 const GAPS_MAX: usize = 32;
 /// With fewer gaps there is no estimate.
 const GAPS_MIN: usize = 4;
-/// How many past waits count for the rate at which callers give up.
+/// How many past waits are sampled for the abandon rate.
 const WAITS_MAX: usize = 128;
 /// How many places are calculated one by one. A contact further behind gets the estimate of the last of them.
 const PLACE_MAX: u32 = 10_000;
@@ -36,8 +36,8 @@ const PLACE_MAX: u32 = 10_000;
 pub struct Pace {
     /// Times between contacts that agents took while other contacts waited, the latest last.
     gaps_ms: VecDeque<i64>,
-    /// For each contact that left: how long it had waited, whether it gave up, and how many contacts had been
-    /// overtaken since the one before it left. The latest is last.
+    /// For each contact that left: how long it waited, whether it abandoned, and how many contacts were overtaken since the
+    /// previous departure. The latest is last.
     waits_ms: VecDeque<(i64, bool, u32)>,
     /// How many waiting contacts have been overtaken since a contact last left.
     overtaken_count: u32,
@@ -63,13 +63,12 @@ impl ExpectedWait {
 }
 
 impl Pace {
-    /// A contact came and was placed before `count` waiting contacts.
+    /// Records that a new contact was placed ahead of `count` waiting contacts.
     pub(crate) fn came_before(&mut self, count: u32) {
         self.overtaken_count = self.overtaken_count.saturating_add(count);
     }
 
-    /// A contact left after it had `waited`. An agent `answered` it, or it left by itself. So many `others`
-    /// still wait in its queue.
+    /// Records that a contact left after `waited`, `answered` by an agent or not. `others` contacts still wait in its queue.
     pub(crate) fn departed(&mut self, at: Timestamp, waited: Millis, answered: bool, others: usize) {
         let overtaken = std::mem::take(&mut self.overtaken_count);
         self.waits_ms.push_back((waited.0.max(0), !answered, overtaken));
@@ -87,8 +86,7 @@ impl Pace {
         }
     }
 
-    /// How long a contact at a place of the queue, from 1, will wait; `None` while the router has seen too
-    /// little.
+    /// The expected wait at a queue position, from 1; `None` while there are too few samples.
     #[expect(
         clippy::cast_precision_loss,
         clippy::cast_possible_truncation,

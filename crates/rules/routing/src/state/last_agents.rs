@@ -6,8 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{AgentId, CallerDigest, ContactId, Millis, REMEMBERED_MAX, Timestamp};
 
-/// How many callers are remembered. Beyond that, the caller is forgotten whose last conversation is the
-/// longest ago.
+/// How many callers are remembered. Beyond that, the caller with the oldest conversation is evicted.
 const CALLERS_MAX: usize = 100_000;
 
 /// The agent that each caller talked to last.

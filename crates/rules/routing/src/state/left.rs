@@ -1,5 +1,4 @@
-//! Contacts that left a queue and may come back to one. Their facts go on being numbered from where they
-//! stopped.
+//! Contacts that left a queue and may return to one. Their facts' sequence numbers continue where they stopped.
 
 use std::collections::VecDeque;
 
@@ -14,7 +13,7 @@ const ANSWERED_KEPT: Millis = Millis(4 * 3_600_000);
 /// How many contacts that flowed out are remembered. They come to another queue at once or never.
 const FLOWED_OUT_KEPT: usize = 10_000;
 
-/// How long a contact is remembered whose caller is to be called back. No promise is kept for longer.
+/// How long a contact with a pending callback is remembered. No callback stays pending for longer.
 const PROMISED_KEPT: Millis = Millis(7 * 24 * 3_600_000);
 
 /// How many of these contacts are remembered at most.
@@ -28,8 +27,8 @@ pub(crate) struct Left {
     /// When each contact left and with which sequence, the latest last. Some have come back since.
     answered: VecDeque<(Timestamp, ContactId, u64)>,
     flowed_out: VecDeque<(ContactId, u64)>,
-    /// Contacts that will come back, each with the time of the promise. Contacts that flow out do not push
-    /// them out. `promises` has the same in the order of time, the latest last.
+    /// Contacts with a pending callback, each with the time of the promise. Contacts that flow out do not evict them. `promises`
+    /// has the same entries in time order, the latest last.
     promised: Index<ContactId, Timestamp>,
     promises: VecDeque<(Timestamp, ContactId)>,
 }

@@ -1,4 +1,4 @@
-//! Where the media nodes answer, folded from their leases.
+//! The gRPC addresses of the media nodes, folded from their leases.
 
 use std::collections::BTreeMap;
 
@@ -11,12 +11,12 @@ use trunkline_model::vocabulary::{Epoch, NodeId};
 pub(crate) struct Nodes(BTreeMap<NodeId, (Epoch, String)>);
 
 impl Nodes {
-    /// Where a node answers gRPC; `None` while it has no lease.
+    /// A node's gRPC address; `None` while it has no lease.
     pub(crate) fn address(&self, node_id: &NodeId) -> Option<&str> {
         self.0.get(node_id).map(|(_, address)| address.as_str())
     }
 
-    /// Takes a fact into account. Returns whether it brought a node or took one away.
+    /// Folds a fact. Returns whether it added or removed a node.
     pub(crate) fn fold(&mut self, fact: &AgentFact) -> bool {
         let before = self.0.len();
         match fact {

@@ -11,17 +11,17 @@ const REMEMBERED_MAX: usize = 100_000;
 /// The promises of one cell.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Promises {
-    /// The contact by which each caller is to be called back.
+    /// The callback contact of each caller.
     by_caller: BTreeMap<(QueueId, CallerDigest), ContactId>,
     /// The same callers, the latest last. Some have been served since.
     callers: VecDeque<(QueueId, CallerDigest)>,
-    /// Contacts whose caller is not to be called any more.
+    /// Contacts whose callback is no longer needed.
     settled: BTreeSet<ContactId>,
     settlements: VecDeque<ContactId>,
 }
 
 impl Promises {
-    /// A caller hung up and is to be called back. `waits` tells whether a contact waits in its queue.
+    /// Records that a caller hung up and is to be called back. `waits` returns whether a contact waits in its queue.
     ///
     /// An earlier promise that has its place in the queue stands, and the new one is settled. Otherwise the new
     /// one replaces it: the contact of the earlier one may have ended.
@@ -48,8 +48,8 @@ impl Promises {
         }
     }
 
-    /// The caller of a contact talks to an agent of a queue. If another contact is to call the caller back, that is
-    /// settled.
+    /// Records that a contact's caller is talking to an agent of a queue. This settles any other contact's callback to that
+    /// caller.
     pub(crate) fn served(&mut self, queue_id: &QueueId, caller: CallerDigest, contact_id: &ContactId) {
         let promised = self.by_caller.remove(&(queue_id.clone(), caller));
         if let Some(promised) = promised.filter(|promised| promised != contact_id) {
@@ -57,17 +57,17 @@ impl Promises {
         }
     }
 
-    /// Whether a contact's caller is not to be called any more.
+    /// Whether a contact's callback is no longer needed.
     pub(crate) fn settled(&self, contact_id: &ContactId) -> bool {
         self.settled.contains(contact_id)
     }
 
-    /// The contact by which a caller is to be called back.
+    /// The callback contact of a caller.
     pub(crate) fn of(&self, queue_id: &QueueId, caller: CallerDigest) -> Option<&ContactId> {
         self.by_caller.get(&(queue_id.clone(), caller))
     }
 
-    /// A contact has ended.
+    /// Removes a contact that has ended.
     pub(crate) fn forget(&mut self, contact_id: &ContactId) {
         self.settled.remove(contact_id);
     }

@@ -11,7 +11,7 @@ use trunkline_model::vocabulary::{
 /// How many priorities one tier is worth: more than any priority can reach.
 const TIER: i32 = 1_000_000;
 
-/// The place of a contact that is its agent's next: before all others.
+/// The rank of a contact that is its agent's next: before all others.
 pub(crate) const NEXT: i32 = i32::MIN;
 
 /// The order of service: the lower tier and the smaller priority first, then the longer wait with the head
@@ -35,14 +35,13 @@ pub struct Waiting {
     pub want: Want,
     /// How the queue serves it, and what changes while it waits.
     pub plan: QueuePlan,
-    /// What it needed and its priority when it came, before any step of its plan.
+    /// Its requirements and priority on entry, before any step of its plan.
     pub came_with: (Vec<Clause>, i32),
     /// When it came to this queue.
     pub queued_at: Timestamp,
-    /// When its plan begins to count: when it came to this queue. If its caller was promised to keep the
-    /// place, when its wait began.
+    /// The start time of its plan: when it entered this queue or, for a callback that keeps its place, when its wait began.
     pub plan_from: Timestamp,
-    /// Whether its caller was promised a call.
+    /// Whether its caller was promised a callback.
     pub called_back: bool,
     /// How many steps of its plan have begun.
     pub step: u32,
@@ -58,7 +57,7 @@ pub struct Waiting {
     pub rings_since: Timestamp,
     /// The agents who missed it, each with the offer and the time.
     pub missed: BTreeMap<AgentId, (OfferId, Timestamp)>,
-    /// The digest of its caller, if the company has its callers remembered.
+    /// The digest of its caller, if the company records last agents.
     pub caller_digest: Option<CallerDigest>,
     /// The one agent it may be offered to now; `None` when any agent may serve it.
     pub wanted: Option<WantedAgent>,
@@ -79,8 +78,7 @@ impl Waiting {
         rank_of(&self.plan, self.priority, self.enqueued_at, contact_id)
     }
 
-    /// The place by which it gets an agent. A contact that is the next of the agent it wants comes before all
-    /// others.
+    /// Its rank for matching. A contact that is its wanted agent's next comes before all others.
     pub(crate) fn turn(&self, contact_id: &ContactId) -> Rank {
         let (place, since, contact_id) = self.rank(contact_id);
         let next = self.wanted.as_ref().is_some_and(WantedAgent::comes_next);
@@ -88,7 +86,7 @@ impl Waiting {
     }
 }
 
-/// The place of a contact with this plan.
+/// The rank of a contact with this plan.
 pub(crate) fn rank_of(
     plan: &QueuePlan,
     priority: i32,

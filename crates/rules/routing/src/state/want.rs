@@ -9,7 +9,7 @@ pub struct Want {
     pub required: Vec<Clause>,
     /// How one of the agents who fulfil them is selected.
     pub selection: Selection,
-    /// How the contact reaches an agent.
+    /// The contact's channel.
     pub channel: Channel,
 }
 

@@ -1,8 +1,7 @@
 //! The live view of each queue, and which queues have changed since a client last looked.
 //!
-//! While a client watches, an input only marks the queues that it changes. The router puts the picture of a
-//! queue together when a client asks for it, once for any number of inputs. It uses numbers that are kept up
-//! to date and counts no waiting contact.
+//! While a client watches, an input only marks the queues that it changes. The router builds a queue's view when a client asks
+//! for it, once for any number of inputs. It uses running counters and never iterates over waiting contacts.
 
 use std::collections::BTreeSet;
 
@@ -27,17 +26,17 @@ pub struct QueueBoard<'a> {
     pub longest_waiting_since: Option<Timestamp>,
     /// How many agents could be offered one of its contacts now, by what the queue requires as it is defined.
     pub available_count: u32,
-    /// How long a contact that comes now will wait; `None` while the router cannot say.
+    /// The expected wait of a contact that enters now; `None` while there is no estimate.
     pub expected: Option<ExpectedWait>,
     /// The decision that paused or drained the queue.
     pub switch: Option<&'a Switch>,
 }
 
-/// The queues that may look different.
+/// The queues whose view may have changed.
 #[derive(Debug, Default)]
 pub(crate) struct Marked {
     watched: bool,
-    /// Every queue may look different.
+    /// Every queue's view may have changed.
     all: bool,
     queues: BTreeSet<QueueId>,
 }
@@ -50,19 +49,18 @@ impl Marked {
 }
 
 impl Router {
-    /// Begins to note which queues look different, or ceases to. At first every queue counts as different.
+    /// Starts or stops tracking changed queues. At the start every queue counts as changed.
     pub fn watch_queues(&mut self, watched: bool) {
         self.marked = Marked { watched, all: watched, queues: BTreeSet::new() };
     }
 
-    /// Whether a queue may look different since the last call of [`Router::changed_queues`].
+    /// Whether a queue may have changed since the last call of [`Router::changed_queues`].
     pub fn queues_changed(&self) -> bool {
         let Marked { watched, all, queues } = &self.marked;
         *watched && (*all || !queues.is_empty() || self.pools.restaffed())
     }
 
-    /// The queues that may look different since the last call. `None` means every queue, also those that no
-    /// longer exist.
+    /// The queues that may have changed since the last call. `None` means every queue, including those that no longer exist.
     pub fn changed_queues(&mut self) -> Option<BTreeSet<QueueId>> {
         let mut queues = std::mem::take(&mut self.marked.queues);
         queues.extend(self.pools.restaffed_queues());
@@ -77,7 +75,7 @@ impl Router {
         defined.chain(self.book.lines().queue_ids()).cloned().collect()
     }
 
-    /// What a queue looks like; `None` when it is not defined and no contact waits there.
+    /// A queue's live view; `None` if it is not defined and no contact waits there.
     pub fn queue_board(&self, queue_id: &QueueId) -> Option<QueueBoard<'_>> {
         let queue = self.directory.queue(queue_id, self.now);
         let first = self.book.in_queue(queue_id).next().map(|(_, waiting)| &waiting.company_id);

@@ -24,7 +24,7 @@ pub struct Explanation<'a> {
     pub why: WaitReason,
     /// How many agents can serve it.
     pub staffing: Staffing,
-    /// The agents nearest to it, and why each is not offered the contact; at most five.
+    /// The closest candidates, and why each is not offered the contact; at most five.
     pub candidates: Vec<PassedOver>,
     /// The skills it needs that no agent of the directory has at any level.
     pub nobody_has: Vec<SkillId>,
@@ -32,7 +32,7 @@ pub struct Explanation<'a> {
     pub next_step: Option<NextStep>,
     /// When the contact leaves if no agent serves it until then, and where it goes.
     pub unserved_exit: Option<(Timestamp, Destination)>,
-    /// How long it will still wait in its queue; `None` while the router cannot say.
+    /// Its expected remaining wait in the queue; `None` while there is no estimate.
     pub expected: Option<ExpectedWait>,
     /// How the shares of companies affect its turn.
     pub share: ShareView,
@@ -46,7 +46,7 @@ pub enum WaitReason {
         /// The agents whose phones ring, and until when.
         to: Vec<(AgentId, Timestamp)>,
     },
-    /// The router has asked agent-state for an agent.
+    /// A reservation request for the contact is pending.
     Asked,
     /// The contact's plan sends it away, and its media node has not done so yet.
     Leaves {
@@ -89,7 +89,7 @@ pub enum WaitReason {
     },
 }
 
-/// How many agents can serve a contact, by how near they are to it.
+/// How many agents can serve a contact, by availability.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Staffing {
     /// Agents of the directory who can serve it, signed in or not.

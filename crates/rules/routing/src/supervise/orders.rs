@@ -13,11 +13,11 @@ use trunkline_model::vocabulary::{
 };
 
 impl Router {
-    /// Carries out an order and returns how many facts it led to: one for each contact or queue that changed.
-    /// What follows from it comes out as after an input.
+    /// Executes a supervisor command and returns how many facts it produced: one for each contact or queue that changed. Its
+    /// outputs are polled as after an input.
     ///
     /// # Errors
-    /// Returns why the order cannot be carried out. Nothing has happened then.
+    /// Returns why the command was refused. A refused command has no effect.
     pub fn order(&mut self, now: Timestamp, order: &SupervisorCommand) -> Result<u32, OrderRefused> {
         if !self.decides() {
             return Err(OrderRefused::NotOwned);
@@ -66,7 +66,7 @@ impl Router {
         let queue = self.directory.queue(queue_id, self.now);
         let queue = queue.ok_or_else(|| OrderRefused::UnknownQueue(queue_id.clone()))?;
         self.decides_for(&queue.company_id)?;
-        // A contact on its way to another queue goes on: its media node may have been told already.
+        // A contact that is being moved to another queue is left alone: its media node may already have the command.
         let there = self
             .book
             .in_order()

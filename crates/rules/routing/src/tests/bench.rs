@@ -11,7 +11,7 @@ use trunkline_model::vocabulary::*;
 pub(crate) const QUEUE: &str = "aurora";
 pub(crate) const NODE: &str = "one";
 
-/// One routing partition, the logs it reads, and everything it has put out.
+/// One routing partition, the logs it reads, and all its outputs.
 pub(crate) struct RouterFixture {
     pub router: Router,
     pub now: Timestamp,
@@ -247,7 +247,7 @@ impl RouterFixture {
         self.take_outputs();
     }
 
-    /// Collects what an order led to.
+    /// Collects the outputs of a supervisor command.
     pub(crate) fn take_outputs(&mut self) {
         while let Some(output) = self.router.poll() {
             self.lines.extend(lines(&output));
@@ -318,7 +318,7 @@ impl RouterFixture {
         self.now = until;
     }
 
-    /// What the router has put out since the last call, one line each.
+    /// The router's outputs since the last call, one line each.
     pub(crate) fn told(&mut self) -> String {
         std::mem::take(&mut self.lines).iter().map(|line| format!("{line}\n")).collect()
     }

@@ -120,7 +120,7 @@ fn an_agent_who_is_only_offered_a_letter_can_still_be_called() {
     bench.told();
     bench.comes_to("calls", "c1");
     assert!(bench.told().contains("→ reserve agt_anna for ctc_c1"));
-    // This holds before and after the agents log has told of either reservation.
+    // This holds before and after the agents log shows either reservation.
     bench.granted("r0-1-2", 2);
     bench.comes_to("letters", "l2");
     let held = on(Channel::Email, reserved("anna", "r0-1-1", "l1", 1, 1));
@@ -139,8 +139,7 @@ fn an_agent_needs_a_phone_for_calls_and_none_for_chats() {
     assert!(bench.told().contains("→ reserve agt_anna for ctc_h1"));
 }
 
-/// An agent may say that it takes nothing more while it has a contact. No log says so before that contact is
-/// over.
+/// A busy agent may have a deferred not-ready, which no log shows before its contact ends.
 #[test]
 fn a_busy_agent_who_refused_is_asked_again_after_five_seconds() {
     let mut bench = office(&["anna"]);
@@ -155,7 +154,7 @@ fn a_busy_agent_who_refused_is_asked_again_after_five_seconds() {
     assert!(bench.told().contains("→ reserve agt_anna for ctc_h2"), "she may have thought better of it");
     bench.refused("r0-1-3", "NOT_READY");
     bench.told();
-    // Anything that Anna's log says is a reason to ask again.
+    // Any fact about Anna ends the back-off.
     bench.is_done("anna", "r0-1-1", "h1", 1);
     assert!(bench.told().contains("→ reserve agt_anna for ctc_h2"));
 }

@@ -1,4 +1,4 @@
-//! The simple twin of `choose/matching.rs`: finds the pairs of a turn by looking at every contact and every
+//! A naive reference implementation of `choose/matching.rs`: finds the pairs of a turn by scanning every contact and every
 //! agent. Both must find the same pairs.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -74,7 +74,7 @@ pub(crate) fn plan(router: &Router) -> Vec<MatchedPair> {
     }
 }
 
-/// How the contacts of a company stand; `None` while it may have no more agents.
+/// A company's precedence; `None` while it may have no more agents.
 pub(crate) fn claims(
     router: &Router,
     at_work: &BTreeMap<CompanyId, u32>,
@@ -114,7 +114,7 @@ fn best_agent(
     first.map(|(agent_id, _)| agent_id.clone())
 }
 
-/// What keeps contacts with this want from being served; `None` when an agent serves them.
+/// Why contacts with these requirements are unserved; `None` if an agent serves them.
 fn missing(router: &Router, want: &Want) -> Option<Unserved> {
     if !router.directory.agents(router.now).any(|agent| skilled(router, &agent.agent_id, want)) {
         return Some(Unserved::NobodyCan);
@@ -134,9 +134,8 @@ fn missing(router: &Router, want: &Want) -> Option<Unserved> {
 
 /// Checks each contact whose plan has an exit for contacts that no agent serves.
 ///
-/// The router must know what is missing, and the contact must not wait past its time to leave. Three kinds of
-/// contacts stay all the same: those for which a phone rings, those that want one agent, and those whose
-/// media node cannot be told.
+/// The router must know why the contact is unserved, and the contact must not wait past its exit time. Three kinds of contacts
+/// stay anyway: those for which a phone rings, those that want one agent, and those whose media node is unreachable.
 pub(crate) fn check_unserved(router: &Router) {
     for (contact_id, waiting) in router.book.in_order().filter(|(_, it)| leads_out(&it.plan)) {
         let watch = router.pools.watched(&waiting.want).unwrap();
@@ -180,7 +179,7 @@ fn skilled(router: &Router, agent_id: &AgentId, want: &Want) -> bool {
     known.is_some_and(|agent| want.fulfilled_by(&agent.skills, &agent.channels))
 }
 
-/// The place of an agent who is busy or not ready.
+/// The rank of an agent who is busy or not ready.
 fn at_rest(router: &Router, want: &Want, agent_id: &AgentId) -> Key {
     let known = router.directory.agent(agent_id, router.now);
     Key::at_rest(want.fixed(agent_id, known.map_or(&[], |agent| agent.skills.as_slice())))

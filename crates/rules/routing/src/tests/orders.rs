@@ -1,4 +1,4 @@
-//! An operator's order takes effect at once, is recorded as a fact, and holds under the next owner.
+//! A supervisor command takes effect at once, is recorded as a fact, and holds under the next owner.
 
 use super::bench::*;
 use super::shares::sharing;

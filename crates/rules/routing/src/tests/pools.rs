@@ -22,8 +22,8 @@ fn named(mask: u8) -> Vec<&'static str> {
     SKILLS.iter().enumerate().filter(|(bit, _)| mask & (1 << bit) != 0).map(|(_, name)| *name).collect()
 }
 
-/// What a contact wants that needs these skills. Each set of skills has another strategy, so that the test
-/// covers all of them.
+/// The requirements of a contact that needs these skills. Each set of skills has a different strategy, so that the test covers
+/// all of them.
 fn want(mask: u8) -> Want {
     let strategy = SelectionStrategy::ALL[usize::from(mask) % SelectionStrategy::ALL.len()];
     let prefer = if mask & 2 == 0 { Vec::new() } else { clauses(&["w", "z"]) };
@@ -120,7 +120,7 @@ impl Model {
         (standing.near(Channel::Voice) == Availability::Available).then_some(standing.stats)
     }
 
-    /// How a group stands, found by counting every agent at work.
+    /// A group's precedence, found by counting every working agent.
     fn stands_for(&self, group: GroupNo) -> Option<Precedence> {
         let at_work = self.standings.iter().flatten().filter(|it| it.at_work_for == group).count();
         let share = (group as usize).checked_sub(1).map(share).unwrap_or_default();

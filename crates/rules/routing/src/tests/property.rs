@@ -1,4 +1,4 @@
-//! The router keeps its promises whatever happens, and in whatever order.
+//! The router's invariants hold for any inputs in any order.
 
 use std::collections::{BTreeMap, BTreeSet};
 

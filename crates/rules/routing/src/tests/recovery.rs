@@ -85,8 +85,8 @@ fn a_reservation_that_a_dead_owner_never_turned_into_an_offer_is_given_back() {
     let mut bench = bench();
     bench.comes("anna");
     bench.queues("one", &["german"]);
-    // Agent-state has granted the reservation, and the owner has died. It died before it heard of the grant,
-    // or when it had told the node and the log did not have the offer yet.
+    // Agent-state granted the reservation, and the owner died: either before it received the grant, or after it sent the offer
+    // to the node and before the log had it.
     bench.tell_agents(vec![reserved("anna", "r0-7-1", "one", 51, 7)]);
     let mut bench = bench.restarted(9);
     check(
@@ -179,8 +179,8 @@ fn a_long_time_without_decisions_is_recorded_as_consumed() {
     assert!(consumed.iter().any(|it| it.log == LogName::Contacts && it.position == Position(1_023)));
 }
 
-/// A new owner knows everything from the logs. Two thousand contacts wait, of three companies that share the
-/// agents. One owner has lived through it all, another has read the logs, and both go on alike.
+/// A new owner recovers everything from the logs. Two thousand contacts of three companies that share the agents are waiting.
+/// One owner processed them live, another replayed the logs, and both continue identically.
 #[test]
 fn a_new_owner_serves_a_full_house_as_the_old_one_would_have() {
     let house = || {

@@ -53,10 +53,9 @@ pub(crate) struct World {
     holds: Vec<Hold>,
     ready: BTreeSet<String>,
     calls: BTreeMap<ContactId, Call>,
-    /// What the router has asked for and is not done yet. The number says how many outcomes of routing's own
-    /// log stood before it.
+    /// The router's pending effects, each with the number of outcomes that preceded it in routing's own log.
     effects: VecDeque<(usize, Output)>,
-    /// How many outcomes of routing's own log other services have been told of. Those are durable.
+    /// How many outcomes of routing's own log other services have seen effects of. Those are durable.
     told_of: usize,
     answers: VecDeque<Input>,
     agents_told: usize,
@@ -229,7 +228,7 @@ impl World {
                 SupervisorAction::Want { contact_id, agent_id, for_ms, wait_if_busy: whom.is_multiple_of(2) }
             }
         };
-        // The router refuses orders that make no sense.
+        // The router refuses invalid commands.
         drop(self.orders(what));
     }
 
@@ -435,7 +434,7 @@ impl World {
 
     fn media_turn_away(&mut self, id: &ContactId) {
         match self.calls.get(id) {
-            // An agent has answered, and the router has not heard of it yet. The conversation stands.
+            // An agent has answered, and the router does not know yet. The conversation continues.
             None | Some(Call::Talking(_)) => {}
             Some(Call::Waiting(phones)) if phones.is_empty() => {
                 self.calls.remove(id);
@@ -485,8 +484,8 @@ impl World {
         expired.into_iter().for_each(|(agent, token)| self.releases(&agent, token, ReleaseOutcome::Expired));
     }
 
-    /// The owner dies. Everything it had not done is lost, and so are some or all of the decisions that it
-    /// had told no other service. Another owner reads the logs.
+    /// The owner dies. Its pending effects are lost, and so are some or all of the decisions that no other service has seen.
+    /// Another owner reads the logs.
     fn crashes(&mut self, whom: usize) {
         let told_of = self.told_of;
         let own = &mut self.bench().own;

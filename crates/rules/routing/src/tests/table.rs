@@ -189,7 +189,7 @@ fn a_caller_who_leaves_while_it_rings_ends_the_offer() {
         left ctc_one Abandoned
     "#]],
     );
-    // The node heard of the offer too late. It will not release a reservation that it never took.
+    // The node received the offer too late. It will not release a reservation that it never took.
     bench.give(Input::OfferRefused { offer, refusal: OfferRefusal::ContactGone });
     check(
         &mut bench,

@@ -10,13 +10,13 @@ fn by_volume() -> Contract {
     Contract { tariff: Some(Box::new(tariff)), ..banded() }
 }
 
-/// What the corrections on an invoice add up to, in cents.
+/// The sum of the corrections on an invoice, in cents.
 fn corrected(invoice: &Document) -> i64 {
     let corrections = invoice.says.lines.iter().filter(|it| !it.corrected_month.is_empty());
     corrections.map(|it| it.amount_micros / 10_000).sum()
 }
 
-/// March is invoiced with so many minutes, and so many cents of a line are given back. April and May have work too.
+/// Invoices March with `minutes` and credits `cents` on a line. April and May have work too.
 fn credited(contract: Contract, minutes: i64, line: usize, cents: i64) -> (Desk, Document) {
     let mut desk = Desk::new(contract);
     for (name, at, minutes) in [("a", MARCH, minutes), ("b", APRIL, 30), ("c", MAY, 30)] {
@@ -38,7 +38,7 @@ fn a_credit_stands_when_late_work_moves_its_amount_to_another_line() {
     assert_eq!(cause, Some("work or costs were recorded after NW-000001 of 2026-04-01"));
     assert_eq!(corrected(&desk.issue("2026-05", JUNE).unwrap()), 0);
 
-    // The top-up of 3.00 is given back, and late work takes its place.
+    // The top-up of 3.00 is credited, and late work replaces it.
     let (mut desk, _) = credited(banded(), 9, 1, 300);
     desk.record(APRIL, measured("late", MARCH + 2 * DAY, 5));
     assert_eq!(corrected(&desk.issue("2026-04", MAY).unwrap()), 0);

@@ -1,4 +1,4 @@
-//! What issued lines keep to explain themselves, and the one VAT category that cannot be mixed.
+//! The explanatory details of issued lines, and the one VAT category that cannot be mixed.
 
 use super::*;
 

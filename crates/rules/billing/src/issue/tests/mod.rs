@@ -49,7 +49,7 @@ fn invoicing(category: &str, rate_milli_percent: u32) -> Invoicing {
     }
 }
 
-/// All that issuing knows, and the pen that writes what it decides.
+/// Test fixture: the inputs of issuing, and the writer that records its decisions.
 struct Desk {
     terms: Terms,
     ledger: Ledger,
@@ -192,7 +192,7 @@ fn banded() -> Contract {
     Contract { tariff: Some(Box::new(tariff)), ..samples::contract("aurora") }
 }
 
-/// So many minutes of talk, priced alone.
+/// `minutes` of talk, priced as a single item.
 fn talk(name: &str, at: i64, minutes: i64) -> BillingFact {
     BillingFact::UsageRated {
         item_id: id::<ItemId>(&format!("itm_{name}")),
@@ -287,7 +287,7 @@ fn an_issued_invoice_says_everything_and_is_issued_once() {
         ("Northwind GmbH", "Aurora AG")
     );
 
-    // The invoice stands, also when later facts or contracts would change it.
+    // The invoice is unchanged, even if later facts or contracts would change it.
     desk.record(APRIL, talk("late", MARCH + DAY, 1));
     desk.invoiced(APRIL, None);
     assert_eq!(desk.issue("2026-03", MAY).unwrap(), invoice);
@@ -348,7 +348,7 @@ fn late_work_is_a_correction_on_the_next_invoice_and_on_no_other() {
     );
     // Nine minutes were charged as twelve euros. With the late ones there are fourteen: 10.00 + 2.00, which is the minimum.
     desk.record(APRIL, measured("late", MARCH + 2 * DAY, 5));
-    // The rate of VAT changed meanwhile; that of March stands for March.
+    // The VAT rate has changed since; March keeps its own rate.
     desk.invoiced(APRIL, Some(invoicing("S", 7_000)));
     let april = desk.issue("2026-04", MAY).unwrap();
     shows(
@@ -493,7 +493,7 @@ fn a_dispute_keeps_its_evidence_and_is_answered_once() {
     );
     refused(open(&mut desk, &id("cmp_other"), "2", &dead), "no such invoice");
 
-    // What is learned later does not change the evidence.
+    // Later facts do not change the evidence.
     desk.record(MAY, talk("c", MARCH + DAY, 3));
     let dispute = desk.disputes.get(&mine, &first).unwrap();
     assert_eq!((dispute.evidence.len(), dispute.claimed), (1, euros("3")));
@@ -535,7 +535,7 @@ impl Desk {
     }
 }
 
-/// Everything that was charged and given back, before VAT and with it.
+/// The balance of all charges and credits, without and with VAT.
 fn balance(desk: &Desk) -> (i64, i64) {
     let sign = |it: &Document| if it.corrects.is_some() { -1 } else { 1 };
     let whose = company();

@@ -7,7 +7,7 @@ use super::*;
 proptest! {
     #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
 
-    /// However the records are cut, repeated and ordered, the documents are the same to the last letter.
+    /// However the records are split, repeated and ordered, the documents are identical.
     #[test]
     fn permuted_duplicated_and_split_facts_give_the_same_invoice(
         minutes in proptest::collection::vec(1_i64..9, 1..12),
@@ -45,7 +45,7 @@ proptest! {
         let mut issued = Vec::new();
         for (nth, of) in months.iter().enumerate() {
             for (at, (month, late, minutes)) in work.iter().enumerate() {
-                // Known at the end of its month, or so many months later; at the last invoice all is known.
+                // Known at the end of its month, or `late` months later; everything is known by the last invoice.
                 if (month + late).min(2) == nth as i64 {
                     let began = starts[*month as usize] + DAY + at as i64 * HOUR;
                     desk.record(began, measured(&format!("w{at}"), began, *minutes));
@@ -61,7 +61,7 @@ proptest! {
         prop_assert_eq!(balance(&desk).0, months.iter().map(cost).sum::<i64>());
     }
 
-    /// However an invoice is given back, piece by piece, its VAT never goes below zero, and nothing is left at the end.
+    /// However an invoice is credited in parts, its VAT never goes below zero, and nothing is left at the end.
     #[test]
     fn an_invoice_and_its_credit_notes_never_sum_below_zero(
         rate in 0_u32..30_000,

@@ -54,7 +54,7 @@ fn a_credit_granted_in_the_running_month_is_issued_with_its_invoice_and_only_onc
     assert_eq!((note.says.printed_number.as_str(), note.total_micros()), ("NW-000002", 3_570_000));
     assert_eq!((invoice.net_micros, invoice.outstanding_micros()), (15_000_000, 14_280_000));
 
-    // The dispute that was still open is now one of the invoice.
+    // The dispute that was still open now belongs to the invoice.
     grant(&mut desk, &open, 1_000_000).unwrap();
     assert_eq!(credit_note(&desk, &open).unwrap().corrects, Some(invoice.invoice_id.clone()));
     desk.cancel(&invoice, MAY).unwrap();

@@ -35,7 +35,7 @@ fn a_month_or_quarter_costs_its_minimum() {
     assert_eq!(line(&february, LineKind::Minimum), "0.00 EUR");
 }
 
-/// The bill of a month that the contract does not fill.
+/// The bill of a month that the contract only partly covers.
 fn part(month: &str, from: &str, to: &str, tariff: &Tariff, usage: &[Usage]) -> Bill {
     let contract = (at(from), at(to));
     let it = Billable {
@@ -81,7 +81,7 @@ fn a_part_of_a_month_costs_its_days() {
     let bill = part("2024-03", "2024-02-28T00:00:00Z", end, &recurring, &usage);
     assert_eq!(line(&bill, LineKind::Minimum), "9890.00 EUR");
 
-    // A minimum that is not by days is due in full when the contract ends on the 20th; a setup fee only in the first month.
+    // A minimum that is not prorated is due in full when the contract ends on the 20th; a setup fee only in the first month.
     let setup = Fee { due: Due::Once, ..fee("500", false) };
     let whole = Tariff {
         minimum: Some(minimum("1000", MinimumPeriod::Month)),
@@ -159,7 +159,7 @@ fn service_above_a_term_adds_a_bonus() {
     assert_eq!((line(&bill, LineKind::Bonus), total(&bill)), ("30.00 EUR".to_owned(), "1030.00".to_owned()));
 }
 
-/// What is left of a period, tax and foreign money are the same arithmetic: exact, and rounded once.
+/// Proration, tax and currency conversion use the same arithmetic: exact, and rounded once.
 #[test]
 fn parts_are_exact_and_rounded_once() {
     let cents = |exact: Exact| exact.round_half_up(10_000).unwrap() / 10_000;
@@ -175,7 +175,7 @@ fn parts_are_exact_and_rounded_once() {
         let (net, tax) = (cents(net), cents(net.part(tax, WHOLE).unwrap()));
         assert_eq!([net, tax, net + tax], expected, "{amount}");
     }
-    // By line and on the sum.
+    // Rounded per line, and on the sum.
     for (lines, tax, by_line, on_sum) in [
         (vec!["33.33", "33.33", "33.34", "0.05", "0.05", "0.05"], 2_000, 2_004, 2_003),
         (vec!["10.13"; 7], 1_900, 1_344, 1_347),

@@ -3,7 +3,7 @@
 use super::*;
 use trunkline_model::facts::{BandRule, Boundary, Minimum, MinimumPeriod, Surcharge, SurchargeHours};
 
-/// Nine pieces at the edges of months: each is in the month that the clock of the contract shows, also in the month in which it changes.
+/// Nine pieces at month boundaries: each belongs to its month in the contract's time zone, also when the clocks change.
 #[test]
 fn a_piece_is_in_the_month_of_the_contracts_clock() {
     let times = [
@@ -28,7 +28,7 @@ fn a_piece_is_in_the_month_of_the_contracts_clock() {
     assert_eq!(months.map(|it| total(&billed_in(it, &new_york, &usage, &[], 0))), ["3.00", "4.00", "2.00"]);
 }
 
-/// Twenty units at 0.002 for ten, ten seconds before the price changes: what has no length is priced at its start.
+/// Twenty units at 0.002 for ten, ten seconds before the price changes: usage without a duration is priced at its start.
 #[test]
 fn a_piece_before_a_change_of_price_has_the_old_one() {
     let hours = |weekday| SurchargeHours { weekday, from_minute: 60, to_minute: 1_440 };
@@ -79,7 +79,7 @@ fn late_pieces_cost_the_difference_of_their_month() {
     }
 }
 
-/// There is no most that a month costs: upstream's caps of 125 and 170 have no counterpart in a contract.
+/// There is no monthly maximum: upstream's caps of 125 and 170 have no counterpart in a contract.
 #[test]
 fn a_month_is_raised_to_its_minimum() {
     for (least, spent, expected) in
@@ -98,7 +98,7 @@ fn a_month_is_raised_to_its_minimum() {
     }
 }
 
-/// Each call by itself to cents, up to cents or to four places, and all of them on the line. Trunkline does the last.
+/// Rounding per call (to cents, up to cents or to four places) against rounding per line. Trunkline rounds per line.
 #[test]
 fn money_could_be_rounded_elsewhere_and_would_be_another_sum() {
     let call = Exact::from_money(euros("0.10")).part(20, 60).unwrap();

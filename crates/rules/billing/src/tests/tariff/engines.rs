@@ -54,7 +54,7 @@ fn a_new_price_changes_the_whole_call() {
     }
 }
 
-/// Seven lines of work, the rest up to the minimum, and four percent less for a service level that was missed by a point.
+/// Seven lines of work, the top-up to the minimum, and a 4 % credit for a service level missed by a point.
 #[test]
 fn a_whole_month_adds_up() {
     let calls = |name: &str, queue: &str, price: &str| Price {

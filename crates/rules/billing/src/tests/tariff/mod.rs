@@ -22,7 +22,7 @@ fn at(text: &str) -> Timestamp {
 /// Noon of a weekday in March.
 const NOON: &str = "2026-03-02T12:00:00Z";
 
-/// Contacts of so many milliseconds of talk, each beginning when the one before ended.
+/// Consecutive contacts with these talk times in milliseconds.
 fn talks(from: &str, lengths: impl IntoIterator<Item = i64>) -> Vec<Usage> {
     let mut from = at(from);
     let talk = |(n, ms): (usize, i64)| {
@@ -42,7 +42,7 @@ fn talks(from: &str, lengths: impl IntoIterator<Item = i64>) -> Vec<Usage> {
     lengths.into_iter().enumerate().map(talk).collect()
 }
 
-/// So much of something that has no length.
+/// `count` units of usage without a duration.
 fn counted(price: &str, count: u32) -> Vec<Usage> {
     let kind = UsageKind::Messages { price: price.to_owned(), count };
     vec![Usage { kind, spans: Vec::new(), ..talks(NOON, [0]).remove(0) }]
@@ -80,7 +80,7 @@ fn tariff(prices: impl IntoIterator<Item = Price>) -> Tariff {
     Tariff { prices: prices.into_iter().collect(), ..Tariff::default() }
 }
 
-/// The bill of March 2026, or another month, under a contract that was always there.
+/// The bill of March 2026, or another month, under a contract that has always been in force.
 #[track_caller]
 fn billed_in(month: &str, tariff: &Tariff, usage: &[Usage], kept: &[TermResult], spent_micros: i64) -> Bill {
     let always = (Timestamp(0), Timestamp(i64::MAX));

@@ -164,7 +164,7 @@ fn calls_cost_what_a_telephone_company_charges() {
     }
 }
 
-/// The earlier call has the free minute, whichever came first.
+/// The call that began earlier gets the free minute, whatever the input order.
 #[test]
 fn what_is_free_goes_to_the_first_calls() {
     let free = tariff([Price { free_ms: Millis::from_secs(60), ..time("0.6", 60, 1, 1) }]);

@@ -1,4 +1,4 @@
-//! Prices that depend on the time, and work that goes over a change.
+//! Time-dependent prices, and work that spans a price change.
 
 use super::*;
 use trunkline_model::facts::{Boundary, Combined, Simultaneous, Surcharge, SurchargeHours};

@@ -96,7 +96,7 @@ fn an_agent_who_declines_ends_only_its_own_offer_and_the_next_phone_rings() {
         → offer ofr_r0-7-3 of ctc_one to agt_cora
     "#]],
     );
-    // Anna missed the contact. Her phone does not ring again before her time, though one more phone may ring.
+    // Anna missed the contact. Her phone does not ring again before the re-offer delay ends, though one more phone may ring.
     bench.tell_contacts(vec![unanswered("one", "r0-7-2", "bert")]);
     check(
         &mut bench,
@@ -150,7 +150,7 @@ fn one_more_phone_rings_after_each_span_and_nothing_happens_in_between() {
         → offer ofr_r0-7-3 of ctc_one to agt_cora
     "#]],
     );
-    // As many phones ring as may. The next event is the end of the first offer.
+    // The maximum number of phones ring. The next event is the end of the first offer.
     assert_eq!(bench.router.next_timeout(), Some(began + Millis(15_000) + LAPSE_AFTER));
     bench.wait(Millis(4_999));
     check(&mut bench, expect![""]);
@@ -222,8 +222,7 @@ fn the_other_agents_are_free_as_soon_as_agent_state_says_that_one_answered() {
     bench.wait(Millis(10));
     bench.queues("two", &[]);
     bench.told();
-    // The media node's word is late. Meanwhile the router asks for no more agents for a caller who already
-    // talks.
+    // The media node's report is late. Meanwhile the router requests no more agents for a caller who is already connected.
     let rescinded = released("anna", "r0-7-1", "one", 1, ReleaseOutcome::Rescinded);
     bench.tell_agents(vec![accepted("bert", "r0-7-2", "one", 2), rescinded]);
     check(
@@ -248,7 +247,7 @@ fn the_other_agents_are_free_as_soon_as_agent_state_says_that_one_answered() {
     );
 }
 
-/// The node had not heard of the second offer when the first was answered.
+/// The node had not received the second offer when the first was answered.
 #[test]
 fn an_offer_on_its_way_when_another_is_answered_is_taken_back() {
     let mut bench = bench(ringing(2, 0, 2), &["anna", "bert"]);

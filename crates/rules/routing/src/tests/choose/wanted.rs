@@ -5,7 +5,7 @@ use crate::tests::*;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 
-/// The same contact, from a caller whom the router knows again.
+/// The same contact, with a caller digest.
 pub(crate) fn called_by(mut fact: ContactFact, caller: u64) -> ContactFact {
     if let ContactFact::ContactQueueRequested { caller_digest, .. } = &mut fact {
         *caller_digest = CallerDigest::new(caller);
@@ -218,7 +218,7 @@ fn a_contact_waits_for_the_owner_named_by_an_order_also_after_a_restart() {
     let mut bench = bench.restarted(2);
     assert_eq!(bench.router.explain(&contact_id("c1")).unwrap().why.as_str(), "waits_for_agent");
     bench.told();
-    // The router refuses orders that make no sense, with their reason.
+    // The router refuses invalid commands, with a reason.
     for (contact, agent, for_s, refused) in [
         ("c9", "ben", 5, OrderRefused::NotWaiting(contact_id("c9"))),
         ("c1", "ben", 0, OrderRefused::BadSpan(Millis(0))),
@@ -236,7 +236,7 @@ fn a_contact_waits_for_the_owner_named_by_an_order_also_after_a_restart() {
     assert!(bench.told().contains("opened ctc_c1, not agt_ben alone: waited long enough\n"));
 }
 
-/// The order comes between the router's question and agent-state's answer.
+/// The command arrives between the router's reservation request and agent-state's reply.
 #[test]
 fn a_reservation_is_given_back_when_the_contact_wants_another_agent_meanwhile() {
     let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);

@@ -129,7 +129,7 @@ fn the_media_node_is_told_again_until_the_contacts_log_says_that_the_visit_is_ov
         → turn away ctc_three at one:1
     "#]],
     );
-    // While the node has no lease, the router has no address to tell.
+    // While the node has no lease, the router has no address to send the command to.
     bench.tell_agents(vec![node_lapsed(1)]);
     bench.wait(Millis(5_000));
     check(&mut bench, expect![[""]]);
@@ -176,8 +176,7 @@ fn a_new_owner_tells_the_node_again_of_turned_away_contacts_that_have_not_ended(
         → turn away ctc_three at one:1
     "#]],
     );
-    // The contacts log says behind the last consumed record that the contact has ended. The new owner reads
-    // that first.
+    // The contact's end is in the contacts log after the last consumed record. The new owner reads that first.
     bench.log_contacts(vec![flowed_out("three"), ended("three")]);
     let mut bench = bench.restarted(9);
     check(
@@ -311,8 +310,8 @@ fn a_contact_that_is_turned_away_is_told_what_was_full_and_how_many_wait_there()
     );
 }
 
-/// Ageing counts before the time of waiting. It goes on while the caller is away; otherwise a contact that
-/// came later would be served first.
+/// Ageing takes precedence over wait time. It continues while the caller is away; otherwise a contact that came later would be
+/// served first.
 #[test]
 fn a_caller_who_is_called_back_has_aged_as_if_it_had_stayed() {
     let ageing = Some(Ageing { every_ms: Millis::from_secs(60), by: 1, most: 100 });

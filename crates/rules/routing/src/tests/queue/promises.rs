@@ -69,7 +69,7 @@ fn arranged(name: &str) -> ContactFact {
     }
 }
 
-/// No caller of this queue can ask for a callback, and its company has no callers remembered.
+/// No caller of this queue can ask for a callback, and its company records no last agents.
 #[test]
 fn an_arranged_callback_is_not_made_when_the_customer_was_served_before_its_time() {
     let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
@@ -95,7 +95,7 @@ fn a_callback_that_is_arranged_anew_replaces_the_earlier_one() {
         bench.tell_contacts(vec![called_by(again(name, 1, QUEUE, bench.now), arranged_caller())]);
     }
     assert_eq!(["first", "second"].map(|name| bench.waits(name)), [false, true]);
-    // One that waits already stands.
+    // A callback that is already waiting is kept.
     bench.tell_contacts(vec![arranged("third")]);
     bench.tell_contacts(vec![called_by(again("third", 1, QUEUE, bench.now), arranged_caller())]);
     assert_eq!(["second", "third"].map(|name| bench.waits(name)), [true, false]);

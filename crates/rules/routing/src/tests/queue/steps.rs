@@ -113,8 +113,7 @@ fn overflowing() -> QueuePlan {
     QueuePlan { steps, ..QueuePlan::default() }
 }
 
-/// The router tells the node until the contacts log says that the visit is over. The next owner goes on with
-/// it.
+/// The router resends the command until the contacts log shows that the visit has ended. The next owner continues to do so.
 #[test]
 fn a_contact_that_overflows_is_offered_to_no_agent_here_and_its_node_is_told_until_it_has_gone() {
     let mut bench =
@@ -151,7 +150,7 @@ fn an_offer_that_rings_goes_on_before_the_contact_overflows() {
     assert_eq!(bench.told(), "ended ofr_r0-1-1 Declined\n→ send ctc_c1 to que_rest at one:1\n");
 }
 
-/// The contact's time to leave comes between the router's question and agent-state's answer. No phone rings.
+/// The contact's exit time falls between the router's reservation request and agent-state's reply. No phone rings.
 #[test]
 fn a_reservation_that_comes_too_late_is_given_back() {
     let mut bench =
@@ -165,8 +164,7 @@ fn a_reservation_that_comes_too_late_is_given_back() {
     assert_eq!(bench.told(), "→ release agt_anna token 7\n→ send ctc_c1 to que_rest at one:1\n");
 }
 
-/// The media node does not know the queue that was taken away, and the router would tell it every second for
-/// ever.
+/// The media node does not know the retired queue, and the router would resend the command every second for ever.
 #[test]
 fn a_contact_whose_plan_leads_to_a_retired_queue_stays_and_is_served() {
     let mut bench =
@@ -204,7 +202,7 @@ fn a_full_queue_is_sent_only_as_many_contacts_as_it_has_room_for() {
     let told = bench.told();
     assert_eq!(told.matches("→ send").count(), 1, "{told}");
     assert_eq!(told.matches("by routing").count(), 2, "{told}");
-    // The place of the contact on its way is kept.
+    // The place of the contact being moved stays reserved.
     bench.tell_contacts(vec![to_queue("new", "rest", bench.now)]);
     assert!(bench.told().contains("turned away ctc_new"));
     bench.tell_contacts(vec![overflowed("c1"), again("c1", 2, "rest", Timestamp(0))]);

@@ -55,8 +55,8 @@ fn a_paused_queue_takes_contacts_in_and_offers_none_until_it_is_resumed() {
     assert_eq!(bench.router.book().switch(&que(QUEUE)), None);
 }
 
-/// The queue is paused between the router's question and agent-state's answer. A phone that rings already
-/// goes on ringing.
+/// The queue is paused between the router's reservation request and agent-state's reply. A phone that is already ringing keeps
+/// ringing.
 #[test]
 fn after_a_pause_no_new_phone_rings_and_a_ringing_one_goes_on() {
     let definitions = vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])];

@@ -89,7 +89,7 @@ fn a_waiting_contact_leaves_when_no_agent_has_been_there_for_the_grace_time() {
         → send ctc_one to que_rest at one:1
     "#]],
     );
-    // The node is told until the contact has gone. Then the contact waits in the other queue.
+    // The command is resent until the contact has left. Then the contact waits in the other queue.
     bench.wait(Millis(1_000));
     bench.tell_contacts(vec![overflowed("one"), again("one", 2, "rest", Timestamp(0))]);
     check(
