@@ -14,7 +14,7 @@ mod ledger;
 mod reports;
 mod routing;
 
-/// The longest name of an id that is shown whole, in characters. What the mint makes is longer, what people write is not.
+/// The longest id name that is shown whole, in characters. Generated names are longer; hand-written ones are not.
 const NAME_LEN_MAX: usize = 20;
 
 /// One line without the meta: `queued in que_aurora, place 2, priority 10`.

@@ -39,10 +39,9 @@ facts! {
     LeaseReleased { resource, holder, epoch }
 }
 
-/// Version 2: wrap-up may have no end. A reader before it would take the missing one for the beginning of Unix time.
-/// Version 3: there are channels. A reader before it would take everything for a call.
-/// Version 4: agents write notes, and consult others while the caller waits. A reader before it would charge for a hold.
-/// Version 5: calls between colleagues leave a fact.
+/// Version 2: wrap-up may have no end; an older reader would take the missing end for the Unix epoch. Version 3: channels; an
+/// older reader would take everything for a call. Version 4: agents write notes, and consult others while the caller waits; an
+/// older reader would charge for a hold. Version 5: calls between colleagues leave a fact.
 fn version_of(fact: &AgentFact) -> u32 {
     match fact {
         AgentFact::InternalCallEnded { .. } => 5,

@@ -41,12 +41,12 @@ message!(AuditEntry {
     source, note_number, action, actor_kind, actor, role, address, company_id, subject, detail | at as at_ms
 });
 
-/// An entry as a message, for answers.
+/// Converts an entry for responses.
 pub fn action_audited(it: &ActionAudited) -> Option<wire::ActionAudited> {
     it.to_wire()
 }
 
-/// An entry as a message, to have it written.
+/// Converts an entry for a write request.
 pub fn audit_entry(it: &AuditEntry) -> Option<wire::AuditEntry> {
     it.to_wire()
 }
@@ -54,7 +54,7 @@ pub fn audit_entry(it: &AuditEntry) -> Option<wire::AuditEntry> {
 /// Reads what [`audit_entry`] made.
 ///
 /// # Errors
-/// When a field does not hold what it should.
+/// When a field is invalid.
 pub fn read_audit_entry(wire: wire::AuditEntry) -> Result<AuditEntry, DecodeError> {
     Field::from_wire(Some(wire), "audit_entry")
 }

@@ -218,27 +218,27 @@ message!(WorkPart { fate, reason, work_count, measured_ms });
 repeated!(WorkPart);
 values!(WorkFate as wire::WorkFate [Charged, Free, Suspended]);
 
-/// Parts of a month's time as messages, for answers.
+/// Converts the parts of a month's time for responses.
 pub fn work_parts(parts: &Vec<WorkPart>) -> Vec<wire::WorkPart> {
     parts.to_wire()
 }
 
-/// Lines as messages, for answers.
+/// Converts invoice lines for responses.
 pub fn invoice_lines(lines: &Vec<InvoiceLine>) -> Vec<wire::InvoiceLine> {
     lines.to_wire()
 }
 
-/// A span that a price counts as a message, for answers.
+/// Converts a span that a price counts, for responses.
 pub fn counted_span(activity: Activity, from: Timestamp, to: Timestamp) -> wire::CountedSpan {
     wire::CountedSpan { activity: activity.to_wire(), from_ms: from.0, to_ms: to.0 }
 }
 
-/// Sums of VAT as messages, for answers.
+/// Converts VAT sums for responses.
 pub fn vat_sums(sums: &Vec<VatSum>) -> Vec<wire::VatSum> {
     sums.to_wire()
 }
 
-/// A cost as it was recorded, for answers.
+/// Converts a recorded cost for responses.
 pub fn recorded_cost(
     item_id: &ItemId,
     company_id: &CompanyId,
@@ -249,7 +249,7 @@ pub fn recorded_cost(
     wire::CostRecorded { item_id, company_id, cost: cost.to_wire(), occurred_at_ms: occurred_at.0 }
 }
 
-/// Items as messages, for answers.
+/// Converts items for responses.
 pub fn rated_items(items: &Vec<RatedItem>) -> Vec<wire::RatedItem> {
     items.to_wire()
 }

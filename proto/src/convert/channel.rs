@@ -55,7 +55,7 @@ impl Field for BTreeSet<Channel> {
     }
 }
 
-/// How a contact came, from the number in a request.
+/// The channel for the number in a request.
 ///
 /// # Errors
 /// When it is not a known channel.
@@ -68,7 +68,7 @@ pub fn channel_rules<'a>(rules: impl IntoIterator<Item = &'a ChannelRule>) -> Ve
     rules.into_iter().filter_map(Field::to_wire).collect()
 }
 
-/// The rules in a message. Whether they can be is not looked at.
+/// Decodes the rules in a message, without validating them.
 ///
 /// # Errors
 /// When a channel is not known.

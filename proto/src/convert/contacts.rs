@@ -175,7 +175,7 @@ message!(SipDialog {
     withheld
 });
 
-/// Written under every version: a reader that does not know it takes no calls over, and misunderstands nothing.
+/// Written under every version: an older reader ignores it and merely takes no calls over.
 impl Field for Option<Box<SipDialog>> {
     type Wire = Option<wire::SipDialog>;
 
@@ -209,12 +209,12 @@ pub fn flow_out_reason(reason: FlowOutReason) -> i32 {
     reason.to_wire()
 }
 
-/// What a contact is about, as in a message.
+/// Encodes a contact's subject.
 pub fn about(about: &About) -> Option<wire::About> {
     about.to_wire()
 }
 
-/// What a contact is about, out of a message.
+/// Decodes a contact's subject.
 ///
 /// # Errors
 /// When its channel is not known.

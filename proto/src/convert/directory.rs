@@ -48,24 +48,24 @@ facts! {
     PromptDefined(prompt)
 }
 
-/// Version 2: wrap-up has a mode. A reader before it would take every queue's for timed. Version 3: agents serve channels. A reader
-/// before it would give a call to an agent without the channel. Version 4: skills have levels, queues plans. A reader before it
-/// would not know which agents may get a contact. Version 5: contacts ring at many, want one agent first, or leave without one;
-/// companies have shares, and cells bounds. A reader before it would not know whose contacts come first. Version 6: queues are for
-/// digital contacts, have a threshold of their own and play announcements; callers leave messages, and closed flows lead on. Version
-/// 7: single days have hours of their own, callers without a number can be blocked, planned revisions be withdrawn, and retired
-/// contracts be restored. A reader before it would open on a closed day, and do what is no longer planned. Version 8: clients don't
-/// see the names of agents. A reader before it would show them. Version 9: contracts have tariffs. A reader before it would charge
-/// by a price that says nothing. Version 10: people sign in. A reader before it does not know these facts. Version 11: the portal
-/// changes people and keys, keys end, and all session tokens of a person at once; trunks have number plans and accounts, and rules
-/// say which numbers agents may call and what agents are paid. A reader before it would let in a client that has no key any more,
-/// call other numbers, or lose the pay when it stores or writes the definition again. Version 12: queues are recorded, and companies
-/// say how long recordings are kept. A reader before it would record nothing and delete what is to be kept. Version 13: new calls
-/// are divided among sites. A reader before it does not know this fact. Version 14: flows have IVR steps and surveys. A reader
-/// before it would send every caller to the queue. Version 15: contracts are priced per segment, count free time in bands, or credit
-/// the top-up; a company has an XML profile or VAT category O. A reader before it would ignore these terms. Version 16: teams,
-/// supervisors with limits, alert thresholds, uploaded prompts, comments, and names of flows and calendars. A reader before it would
-/// show a limited supervisor everything.
+/// Version 2: wrap-up has a mode; an older reader would treat all wrap-up as timed. Version 3: agents serve channels; an older
+/// reader would give a call to an agent without that channel. Version 4: skills have levels and queues have plans; an older
+/// reader would not know which agents may get a contact. Version 5: contacts ring several agents, prefer one, or exit without
+/// one; companies have shares and cells have limits; an older reader would not know whose contacts come first. Version 6: queues
+/// serve digital contacts, have their own threshold and play announcements; callers leave voicemail, and closed flows have a
+/// destination. Version 7: single days have their own hours, anonymous callers can be blocked, planned revisions withdrawn and
+/// retired contracts restored; an older reader would open on a closed day and apply withdrawn revisions. Version 8: agents'
+/// names are hidden from clients; an older reader would show them. Version 9: contracts have tariffs; an older reader would
+/// charge the unused single price. Version 10: people sign in; an older reader does not know these facts. Version 11: the portal
+/// changes people and keys, keys expire, and all of a person's session tokens can be revoked at once; trunks have number plans
+/// and accounts; there are call rules and pay rules. An older reader would admit a client whose key is no longer valid, call
+/// other numbers, or lose the pay rules when it stores or rewrites the definition. Version 12: queues are recorded, and
+/// companies set the retention of recordings; an older reader would record nothing and delete what must be kept. Version 13: new
+/// calls are divided among sites; an older reader does not know this fact. Version 14: flows have IVR steps and surveys; an
+/// older reader would send every caller to the queue. Version 15: contracts are priced per segment, count free time in bands, or
+/// credit the top-up; a company has an XML profile or VAT category O; an older reader would ignore these terms. Version 16:
+/// teams, supervisors with limits, alert thresholds, uploaded prompts, comments, and names of flows and calendars; an older
+/// reader would show a limited supervisor everything.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -339,17 +339,17 @@ pub fn alert_kind(number: i32) -> Option<AlertKind> {
     Field::from_wire(number, "kind").ok()
 }
 
-/// The number of a kind of alert, for answers.
+/// The wire number of an alert kind, for responses.
 pub fn alert_kind_number(kind: AlertKind) -> i32 {
     kind.to_wire()
 }
 
-/// The number of a recording rule, for answers.
+/// The wire number of a recording rule, for responses.
 pub fn recording_rule(rule: RecordingRule) -> i32 {
     rule.to_wire()
 }
 
-/// The number of a role, for answers.
+/// The wire number of a role, for responses.
 pub fn role_number(role: Role) -> i32 {
     role.to_wire()
 }
@@ -362,7 +362,7 @@ pub fn role(number: i32) -> Result<Role, DecodeError> {
     Field::from_wire(number, "role")
 }
 
-/// What a contact can come to, for answers.
+/// Converts a wrap-up code for responses.
 pub fn wrap_up_code(it: &WrapUpCode) -> Option<wire::WrapUpCode> {
     it.to_wire()
 }
@@ -405,7 +405,7 @@ impl Field for AudioSamples {
     }
 }
 
-/// No share is no message: so it was before there were any.
+/// An empty share is an absent message, as in records from before shares existed.
 impl Field for Share {
     type Wire = Option<wire::Share>;
 
@@ -423,7 +423,7 @@ impl Field for Share {
     }
 }
 
-/// Timed has no number of its own: so wrap-up was before there were modes.
+/// Timed is the unspecified value, as in records from before modes existed.
 impl From<WrapUpMode> for wire::WrapUpMode {
     fn from(mode: WrapUpMode) -> Self {
         match mode {

@@ -19,7 +19,7 @@ pub enum DecodeError {
     FutureSchema {
         /// The log.
         log: LogName,
-        /// Of the record.
+        /// The record's schema version.
         found: u32,
         /// The highest known.
         known: u32,
@@ -52,7 +52,7 @@ pub enum DecodeError {
         /// The field.
         field: &'static str,
     },
-    /// A text is not a key of a telephone.
+    /// A text is not a DTMF key.
     #[error("{field} is no key of a telephone")]
     BadKey {
         /// The field.

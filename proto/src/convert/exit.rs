@@ -9,7 +9,7 @@ use super::{DecodeError, Field};
 use crate::common::v1 as wire;
 use crate::common::v1::destination::Place;
 
-/// Whether a reader from before there were ways out would not know where contacts with this plan are.
+/// Whether the plan has exits that a reader from before exits existed could not follow.
 pub(super) fn leads_out(plan: &QueuePlan) -> bool {
     let elsewhere = |to: &Destination| !matches!(to, Destination::Queue(_));
     !plan.exits.is_empty() || plan.steps.iter().any(|step| step.to.as_ref().is_some_and(elsewhere))
@@ -51,7 +51,7 @@ impl Field for Vec<Exit> {
     }
 }
 
-/// The number of a cause, and the key behind it.
+/// The wire form of a cause, and its DTMF key.
 fn cause(cause: ExitCause) -> (wire::ExitCause, String) {
     match cause {
         ExitCause::Unserved(Unserved::NobodyCan) => (wire::ExitCause::NobodyCan, String::new()),
@@ -153,15 +153,15 @@ impl Field for Option<Destination> {
     }
 }
 
-/// Where a contact goes, as in a message.
+/// Encodes a destination.
 pub fn destination(to: &Destination) -> Option<wire::Destination> {
     to.to_wire()
 }
 
-/// Where a contact goes, out of a message. Whether it is there is not looked at.
+/// Decodes a destination, without checking that it exists.
 ///
 /// # Errors
-/// When there is no place, or a malformed or unknown one.
+/// When the destination is missing, malformed or unknown.
 pub fn read_destination(wire: wire::Destination) -> Result<Destination, DecodeError> {
     Field::from_wire(Some(wire), "to")
 }

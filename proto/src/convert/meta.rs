@@ -10,7 +10,7 @@ use crate::envelope::v1::fact::Body;
 pub trait FactBody: LogFact {
     /// The schema version of the log.
     const SCHEMA_VERSION: u32;
-    /// The version of the first reader that does not misunderstand this one.
+    /// The oldest schema version whose readers understand this fact correctly.
     fn schema_version(&self) -> u32 {
         Self::SCHEMA_VERSION
     }

@@ -101,7 +101,7 @@ impl<F: FactBody> WireFact for F {
     }
 }
 
-/// Looks at the two fields that stay the same for ever, before anything else is read.
+/// Checks the two header fields that never change, before anything else is read.
 fn check_header(bytes: &[u8], log: LogName, known: u32) -> Result<(), DecodeError> {
     let header = wire::OutcomeHeader::decode(bytes)
         .map_err(|source| DecodeError::Malformed { message: "OutcomeHeader", source })?;

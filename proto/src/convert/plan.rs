@@ -140,7 +140,7 @@ impl Field for QueuePlan {
 
 fn step(it: &Step) -> wire::Step {
     let need = it.required_skills.as_ref().map(|it| wire::Need { required_skills: it.to_wire() });
-    // Another queue has a field of its own: so it was when there was nothing else.
+    // A queue destination has its own field, from when it was the only kind.
     let (overflow_queue_id, to) = match &it.to {
         Some(Destination::Queue(queue_id)) => (queue_id.to_wire(), None),
         other => (String::new(), other.as_ref().and_then(Field::to_wire)),
@@ -163,13 +163,13 @@ fn read_step(it: wire::Step) -> Result<Step, DecodeError> {
     })
 }
 
-/// Whether a reader of the first plans understands this one.
+/// Whether a reader of the first plan schema understands this plan.
 pub(super) fn of_first_kind(plan: &QueuePlan) -> bool {
     let called = plan.channel == Channel::Voice;
     called && plan.ring == Ring::default() && plan.last_agent.is_none() && !plan.pullable && !leads_out(plan)
 }
 
-/// Whether a reader from before contacts were written knows how this plan selects.
+/// Whether a reader from before digital contacts understands this plan's agent selection.
 pub(super) fn selects_as_ever(plan: &QueuePlan) -> bool {
     plan.selection.idle_since != IdleBasis::LastInbound
 }

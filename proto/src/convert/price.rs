@@ -1,4 +1,4 @@
-//! Converts tariffs. What has no number of its own is what counts unless a contract says otherwise.
+//! Converts tariffs. The unspecified value of each enum is the contract's default.
 
 use trunkline_model::facts::{
     Activity, Band, BandRule, Boundary, Combined, Credit, Due, Fee, Measure, Minimum, MinimumPeriod,
@@ -109,7 +109,7 @@ impl Field for Option<Minimum> {
     }
 }
 
-/// A contract with one price has no tariff: so it was before there were any.
+/// A single-price contract has no tariff message, as in records from before tariffs existed.
 impl Field for Option<Box<Tariff>> {
     type Wire = Option<wire::Tariff>;
 
@@ -122,12 +122,12 @@ impl Field for Option<Box<Tariff>> {
     }
 }
 
-/// A tariff as a message, for answers.
+/// Converts a tariff for responses.
 pub fn tariff(tariff: &Tariff) -> Option<wire::Tariff> {
     tariff.to_wire()
 }
 
-/// Its number in a message, for answers.
+/// The wire number, for responses.
 pub fn priced_per(priced_per: PricedPer) -> i32 {
     priced_per.to_wire()
 }

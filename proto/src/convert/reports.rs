@@ -41,7 +41,7 @@ repeated!(Figure);
 message!(Correction { queue_id, name, old_numerator, old_denominator, new_numerator, new_denominator });
 repeated!(Correction);
 
-/// Published figures as a message, for answers.
+/// Converts published figures for responses.
 pub fn figures_published(it: &FiguresPublished) -> Option<wire::FiguresPublished> {
     it.to_wire()
 }
@@ -49,7 +49,7 @@ pub fn figures_published(it: &FiguresPublished) -> Option<wire::FiguresPublished
 /// Reads what [`figures_published`] made.
 ///
 /// # Errors
-/// When a field does not hold what it should.
+/// When a field is invalid.
 pub fn read_figures_published(wire: wire::FiguresPublished) -> Result<FiguresPublished, DecodeError> {
     Field::from_wire(Some(wire), "figures_published")
 }

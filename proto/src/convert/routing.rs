@@ -38,13 +38,13 @@ facts! {
     CallbackArranged { queue_id, callback_id, caller_digest }
 }
 
-/// Version 2: contacts have plans. A reader before it would not know in what order they are served, nor by which agents. Version 3:
-/// contacts ring at many, want one agent first, or leave without one, a caller's last agent is remembered, queues are paused and
-/// drained, and companies have shares. A reader before it would take the second offer for the end of the first, a contact that came
-/// first by a guarantee for the longest waiting one, and a full cell for a full queue. Version 4: contacts are digital, and have
-/// owners. A reader before it would ring a phone for an e-mail. Version 5: callbacks that were arranged are remembered; a reader
-/// before it would make them although the caller was served. Version 6: agents consult colleagues; a reader before it would give
-/// their callers to others. Version 7: agents consult queues, and a transfer to a colleague is a cause of its own.
+/// Version 2: contacts have plans; an older reader would not know in what order they are served, nor by which agents. Version 3:
+/// contacts ring several agents, prefer one, or exit without one; a caller's last agent is remembered; queues are paused and
+/// drained; companies have shares. An older reader would take the second offer for the end of the first, a contact that came
+/// first by a guarantee for the longest-waiting one, and a full cell for a full queue. Version 4: contacts are digital, and have
+/// owners; an older reader would ring a phone for an e-mail. Version 5: scheduled callbacks are remembered; an older reader
+/// would make them although the caller was served. Version 6: agents consult colleagues; an older reader would give their
+/// callers to others. Version 7: agents consult queues, and a transfer to a colleague is a cause of its own.
 fn version_of(fact: &RoutingFact) -> u32 {
     let promised = |wanted: &WantedAgent| wanted.because == WantedBecause::Promised;
     match fact {
@@ -122,8 +122,8 @@ fn ended(reason: FlowOutReason) -> WayOut {
     WayOut { reason, to: Destination::end() }
 }
 
-/// Whether the queue was drained, and anything else. A contact was turned away from a full queue, or from a drained one, and went
-/// nowhere, before there was another reason: both are said as ever.
+/// Encoded as a drained flag plus any other way out. The two original cases, a full or drained queue with no destination, keep
+/// their old encoding.
 impl Field for WayOut {
     type Wire = (bool, Option<wire::WayOut>);
 
@@ -146,7 +146,7 @@ impl Field for WayOut {
     }
 }
 
-/// The one enum with data: the failure stands beside the kind, and only beside FAILED.
+/// The only enum with data: the failure is a separate field, set only with FAILED.
 impl Field for OfferEnd {
     type Wire = Option<wire::OfferEnd>;
 

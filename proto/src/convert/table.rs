@@ -2,8 +2,9 @@
 //!
 //! In a list of fields, those before the bar have the same name on both sides; after it, `core as wire` renames.
 
-/// All facts of one log: `Name { fields | core as wire; core as wire }`, and below the bar the facts that hold one
-/// definition. `by` names a function that gives a fact's own version, where not every fact needs the log's. Behind the semicolon stand times that are zero on the wire when there are none, behind the ampersand what has two fields there.
+/// All facts of one log: `Name { fields | core as wire; core as wire }`, and below the bar the facts that hold one definition.
+/// `by` names a function that gives a fact's own version, where not every fact needs the log's. After the semicolon come
+/// optional times that are zero on the wire when absent; after the ampersand, values that take two wire fields.
 macro_rules! facts {
     (
         $core:ident as $oneof:ident, body $body:ident, schema version $version:literal $(by $version_of:ident)?;
@@ -151,7 +152,7 @@ macro_rules! values {
     };
 }
 
-/// Enums whose first value is what was before there was a choice: it has no number of its own.
+/// Enums whose first variant is the behaviour from before the field existed, encoded as the unspecified value.
 macro_rules! since_ever {
     ($core:ident as $wire:path: $first:ident, $($other:ident),*) => {
         impl $crate::convert::Field for $core {

@@ -109,7 +109,7 @@ pub(super) fn agent(fact: &Fact) -> String {
     }
 }
 
-/// Nothing is said of a call, which nearly everything is.
+/// Empty for calls, which are nearly all contacts.
 fn by(channel: Channel) -> String {
     if channel == Channel::Voice { String::new() } else { format!(" by {channel}") }
 }

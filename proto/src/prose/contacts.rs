@@ -215,7 +215,7 @@ pub(super) fn failure(failure: OfferFailure) -> &'static str {
     }
 }
 
-/// What a contact is that has been described. A call may have been described by its flow, or by an agent.
+/// The noun for a described contact. A call may have been described by its flow, or by an agent.
 fn thing(channel: Channel) -> &'static str {
     match channel {
         Channel::Voice => "a call",

@@ -116,7 +116,7 @@ pub(super) fn directory(fact: &Fact) -> String {
     }
 }
 
-/// The key of a retired definition; a number stands redacted, and so does what should be one and is not.
+/// The key of a retired definition. Phone numbers are redacted, including malformed ones.
 fn retired(kind: DefinitionKind, key: &str) -> String {
     match kind {
         DefinitionKind::Number | DefinitionKind::BlocklistEntry => {

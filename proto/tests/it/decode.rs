@@ -15,7 +15,7 @@ use trunkline_proto::convert::{DecodeError, WireFact, decode_any, release_outcom
 use trunkline_proto::envelope::v1::{Outcome, fact::Body};
 use trunkline_proto::routing::v1::routing_fact::Fact as RoutingArm;
 
-/// The record of one sample, to spoil.
+/// The record of one sample, to be corrupted.
 fn record<F: WireFact>(samples: Vec<samples::Sample<F>>, name: &str) -> Outcome {
     let sample = samples.into_iter().find(|(_, fact, _)| fact.name() == name).unwrap();
     Outcome::decode(F::encode_outcome(&outcome(&sample))).unwrap()
@@ -25,7 +25,7 @@ fn refusal<F: WireFact>(record: &Outcome) -> String {
     F::decode_outcome(&record.encode_to_vec()).unwrap_err().to_string()
 }
 
-/// Spoils the wire form of one contact fact.
+/// Corrupts the wire form of one contact fact.
 fn contact(name: &str, spoil: impl FnOnce(&mut ContactArm)) -> String {
     let mut record = record(contacts(), name);
     match record.facts[0].body.as_mut() {
@@ -41,7 +41,7 @@ fn a_future_schema_is_refused_before_anything_is_read() {
     record.schema_version = ContactFact::SCHEMA_VERSION + 1;
     record.facts[0].meta = None;
     let mut bytes = record.encode_to_vec();
-    // Field 9 of the future: a length-delimited text this program has never heard of.
+    // An unknown field 9, as a later version might add: a length-delimited string.
     bytes.extend([0x4a, 0x02, b'h', b'i']);
     let refused = ContactFact::decode_outcome(&bytes).unwrap_err();
     assert_eq!(refused, DecodeError::FutureSchema { log: LogName::Contacts, found: 10, known: 9 });
@@ -96,7 +96,7 @@ fn an_envelope_with_a_hole_is_refused() {
     );
 }
 
-/// As a reader of today meets a fact of tomorrow that came without a new schema version.
+/// As when a later release adds a fact without raising the schema version.
 #[test]
 fn an_arm_this_program_does_not_know_is_refused() {
     let mut bytes = Outcome { facts: vec![], ..record(contacts(), "ContactArrived") }.encode_to_vec();

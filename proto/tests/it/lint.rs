@@ -152,7 +152,7 @@ fn fields(pool: &DescriptorPool) -> Vec<FieldDescriptor> {
     messages(pool).iter().flat_map(|it| it.fields().collect::<Vec<_>>()).collect()
 }
 
-/// One test's findings, told all at once.
+/// One test's findings, reported together.
 #[derive(Default)]
 struct Findings(Vec<String>);
 

@@ -1,4 +1,4 @@
-//! Callers who are handed on and agents who are consulted, and the carriers through whom calls go outside.
+//! Transfers, consultations, and the trunks for external calls.
 
 use trunkline_model::facts::{
     CallRule, ContactFact, DirectoryFact, NumberPlan, NumberZone, Operator, Rewrite, Trunk,

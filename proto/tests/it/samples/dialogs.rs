@@ -1,4 +1,4 @@
-//! Answers with what another media node needs to go on with the line.
+//! Answered legs with the dialog state that another media node needs to take them over.
 
 use trunkline_model::facts::{ContactFact, SipDialog};
 use trunkline_model::vocabulary::{Millis, Party};

@@ -530,7 +530,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
     ]
 }
 
-/// A queue of which nothing is said but its plan.
+/// A queue with defaults and this plan.
 fn served_by(plan: QueuePlan) -> DirectoryFact {
     DirectoryFact::QueueDefined(Queue {
         company_id: id("cmp_cobalt"),
@@ -541,7 +541,7 @@ fn served_by(plan: QueuePlan) -> DirectoryFact {
     })
 }
 
-/// A queue that says something to who waits.
+/// A queue with announcements.
 fn telling() -> DirectoryFact {
     let announcement = |after_ms, every_ms, prompt: &str| Announcement {
         after_ms: Millis(after_ms),

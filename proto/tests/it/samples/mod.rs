@@ -43,7 +43,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
     [directory::directory(), access::access(), teams::teams(), calls::carriers()].concat()
 }
 
-/// Which variant of its name a fact is, the first of a name has none; the fact; and its sentence, which may change.
+/// The variant name (empty for a fact's first sample), the fact, and its description, which may change.
 pub type Sample<F> = (&'static str, F, &'static str);
 
 /// 2026-03-02 12:00:00 UTC.
@@ -86,7 +86,7 @@ pub fn plan() -> QueuePlan {
     }
 }
 
-/// A plan with ways out that lead elsewhere than to another queue.
+/// A plan with exits to destinations other than queues.
 pub fn exits() -> QueuePlan {
     let exit = |unserved, after_ms, to| {
         let when = ExitCause::Unserved(unserved);
@@ -104,13 +104,13 @@ pub fn exits() -> QueuePlan {
     }
 }
 
-/// A plan with a key that leads out.
+/// A plan with an exit key.
 pub fn exit_key() -> QueuePlan {
     let (when, to) = (ExitCause::Key(id("#")), Destination::Queue(id("que_rest")));
     QueuePlan { exits: vec![Exit { when, after_ms: Millis::ZERO, to }], ..QueuePlan::default() }
 }
 
-/// What a caller is promised, with everything in it.
+/// Callback settings with every field set.
 pub fn callback_terms() -> CallbackTerms {
     CallbackTerms {
         prompt: "vm-goodbye".to_owned(),
@@ -124,7 +124,7 @@ pub fn callback_terms() -> CallbackTerms {
     }
 }
 
-/// A plan that leads to another flow, and to a number outside.
+/// A plan with exits to another flow and to an external number.
 pub fn outside() -> QueuePlan {
     let number = OutsideNumber {
         number: number("+4930555900"),
@@ -140,7 +140,7 @@ pub fn outside() -> QueuePlan {
     QueuePlan { exits, ..QueuePlan::default() }
 }
 
-/// A plan with a key for who wants to be called back.
+/// A plan with a callback key.
 pub fn callback() -> QueuePlan {
     let (when, to) = (ExitCause::Key(id("2")), Destination::Callback(Box::new(callback_terms())));
     QueuePlan { exits: vec![Exit { when, after_ms: Millis::ZERO, to }], ..QueuePlan::default() }
@@ -152,13 +152,13 @@ pub fn voicemail() -> Destination {
     Destination::Voicemail(Box::new(VoicemailTerms { prompt, length_ms_max: Millis(180_000) }))
 }
 
-/// A plan with a key for who wants to leave a message.
+/// A plan with a voicemail key.
 pub fn leaving_a_message() -> QueuePlan {
     let exit = Exit { when: ExitCause::Key(id("3")), after_ms: Millis::ZERO, to: voicemail() };
     QueuePlan { exits: vec![exit], ..QueuePlan::default() }
 }
 
-/// A plan that rings at one, and then at more.
+/// A plan that rings one agent, then more.
 pub fn ringing() -> QueuePlan {
     QueuePlan { ring: Ring { at_once: 2, one_more_every_ms: Millis(5_000), most: 4 }, ..QueuePlan::default() }
 }
@@ -169,7 +169,7 @@ pub fn plan_with_last_agent() -> QueuePlan {
     QueuePlan { last_agent: Some(last_agent), ..QueuePlan::default() }
 }
 
-/// A plan for letters.
+/// A plan for e-mails.
 pub fn letters() -> QueuePlan {
     QueuePlan { tier: 1, channel: Channel::Email, ..QueuePlan::default() }
 }
