@@ -36,7 +36,7 @@ impl HttpService for Adapter {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
         let (head, body) = request.into_parts();
         let request = http::Request::from_parts(head, body.collect().await?.to_bytes());
-        // `object_store` decides by the kind whether to repeat a request.
+        // `object_store` uses the error kind to decide whether to retry.
         match self.0.send(request, self.1, usize::MAX).await {
             Ok(response) => Ok(response.map(Into::into)),
             Err(https::HttpError::Request(error)) => {

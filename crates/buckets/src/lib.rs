@@ -11,9 +11,9 @@ use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey};
 
 use self::https::Connector;
 
-/// For how long a request is repeated before it counts as failed.
+/// How long a request is retried before it counts as failed.
 const REPEAT_TIME_MAX: Duration = Duration::from_secs(30);
-/// For one request with its part of a file, from the name lookup to the last byte of the answer.
+/// Timeout of one request with its file part, from the DNS lookup to the last byte of the response.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// The pairs of variables with which Kubernetes gives a pod a role: a web identity (IRSA), and EKS Pod Identity.
@@ -39,7 +39,7 @@ pub struct BucketSettings<'a> {
     pub endpoint: &'a str,
     /// Its region.
     pub region: &'a str,
-    /// The name of the key. Without a key, the role that the environment names is used.
+    /// The access key id. Without one, the role that the environment names is used.
     pub access_key_id: &'a str,
     /// The key.
     pub secret_access_key: &'a str,
@@ -62,7 +62,7 @@ pub enum SettingsError {
     },
 }
 
-/// A bucket by its settings; no request is made. The caller puts the folder before its names.
+/// Builds a bucket client; no request is made. The caller prefixes object names with the folder.
 ///
 /// # Errors
 /// When a setting is missing or wrong. Without a key or a role the library would ask the instance metadata service.

@@ -1,12 +1,12 @@
-//! How often a delivery is tried, and what is told of it.
+//! The retry schedule and status of a delivery.
 
 use serde::{Deserialize, Serialize};
 
-/// How long after each failed attempt the next one follows, in milliseconds: over a night and a morning, so that a server
-/// that was down gets the file, and a person who looks at nine can still repair the rest.
+/// Delay after each failed attempt, in milliseconds. The retries span a night and a morning, so that a server that was down
+/// still gets the file and an operator can fix other faults at 9:00.
 const AGAIN_AFTER_MS: [i64; 8] =
     [60_000, 5 * 60_000, 15 * 60_000, 3_600_000, 2 * 3_600_000, 4 * 3_600_000, 6 * 3_600_000, 8 * 3_600_000];
-/// Characters kept of a reason.
+/// Maximum length of a stored reason, in characters.
 const REASON_LENGTH_MAX: usize = 300;
 
 /// The progress of a delivery. It is stored in this form, so the field names must not change.
@@ -16,11 +16,11 @@ pub struct Attempts {
     pub count: u32,
     /// Unix milliseconds of the last one; zero before the first.
     pub last_at_ms: i64,
-    /// Where it stands.
+    /// The delivery's status.
     pub state: State,
 }
 
-/// Where a delivery stands.
+/// The status of a delivery.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
@@ -48,12 +48,12 @@ pub enum State {
 pub struct Failure {
     /// In words, for the person who asked for the delivery.
     pub reason: String,
-    /// Whether the same attempt may succeed later.
+    /// Whether the failure is transient, so that a retry may succeed.
     pub passing: bool,
 }
 
 impl Attempts {
-    /// Takes the outcome of an attempt into account.
+    /// The progress after an attempt with this outcome.
     #[must_use]
     pub fn after(&self, outcome: Result<(), Failure>, now_ms: i64) -> Self {
         let again_after = AGAIN_AFTER_MS.get(self.count as usize);
@@ -85,7 +85,7 @@ impl Attempts {
     }
 }
 
-/// A reason as one line. Servers send whole pages.
+/// Shortens a reason to one line. Servers may send whole pages.
 fn short(reason: &str) -> String {
     let line: String = reason.split_whitespace().collect::<Vec<_>>().join(" ");
     line.chars().filter(|it| !it.is_control()).take(REASON_LENGTH_MAX).collect()

@@ -4,7 +4,7 @@
 //! bucket or a mailbox. [`Schedule`] says when a regular export is due, and [`Attempts`] when a failed delivery is tried
 //! again.
 //!
-//! It depends on no other crate of ours, so that it is built beside them.
+//! It depends on no other crate of ours, so that it builds in parallel with them.
 
 mod attempts;
 mod deliver;

@@ -7,11 +7,11 @@ use jiff::{Timestamp, ToSpan};
 /// The frequency of a scheduled export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Frequency {
-    /// Each day, about the day before.
+    /// Daily, covering the previous day.
     Day,
-    /// Each week on this day, about the last whole week from Monday to Sunday.
+    /// Weekly on this day, covering the last whole week from Monday to Sunday.
     Week(Weekday),
-    /// Each month on this day, 1 to 31, about the month before. Shorter months have it on their last day.
+    /// Monthly on this day, 1 to 31, covering the previous month. Shorter months use their last day.
     Month(i8),
 }
 
@@ -26,7 +26,7 @@ pub struct Schedule {
     pub zone: TimeZone,
 }
 
-/// One time that an export is due.
+/// One scheduled run of an export.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Due {
     /// From then on.
@@ -36,12 +36,12 @@ pub struct Due {
 }
 
 impl Schedule {
-    /// The first time after `after`; `None` at the end of time.
+    /// The first run after `after`; `None` beyond the supported date range.
     ///
-    /// Each date has one, also when clocks change: a local time that the date skips is as much later as clocks are put
-    /// forward, and of one that it has twice the first counts.
+    /// Clock changes neither drop nor repeat a run: a skipped local time moves later by the length of the gap, and a repeated
+    /// one uses its first occurrence.
     pub fn next_after(&self, after: Timestamp) -> Option<Due> {
-        // Yesterday's may be ahead still: clocks that skip a whole day move its time into the next one.
+        // Yesterday's run may still be ahead: when a zone skips a whole day, its run moves to the next day.
         let mut date = after.to_zoned(self.zone.clone()).date().yesterday().ok()?;
         loop {
             date = self.date_from(date)?;
@@ -53,7 +53,7 @@ impl Schedule {
         }
     }
 
-    /// The first date from `date` on that has one.
+    /// The first scheduled date on or after `date`.
     fn date_from(&self, date: Date) -> Option<Date> {
         match self.every {
             Frequency::Day => Some(date),
@@ -89,7 +89,7 @@ impl Schedule {
 mod tests {
     use super::*;
 
-    /// Times in a row, each with what it covers.
+    /// Checks consecutive runs and the period that each covers.
     #[track_caller]
     fn check(every: Frequency, at: &str, zone: &str, after: &str, expected: &[&str]) {
         let schedule = Schedule { every, at: at.parse().unwrap(), zone: TimeZone::get(zone).unwrap() };

@@ -18,7 +18,7 @@ pub enum Kind {
     Time,
     /// A length of time.
     Duration,
-    /// A part of a whole.
+    /// A ratio.
     Share,
 }
 
@@ -30,8 +30,8 @@ pub struct Column {
 }
 
 impl Column {
-    /// A column named in lower case letters, digits and underscores, as queries like them. A duration's name says no unit:
-    /// formats that write a bare number add it.
+    /// A column whose name has only lower-case letters, digits and underscores, to suit queries. A duration's name has no unit:
+    /// formats that write a bare number append it.
     ///
     /// # Panics
     /// When the name has another character, or a decimal more than 18 places.
@@ -68,7 +68,7 @@ impl Column {
 /// The description of an exported table, without its rows.
 #[derive(Debug, Clone)]
 pub struct Table {
-    /// What it is called: the name of a spreadsheet's page. 1 to 20 letters, digits or underscores.
+    /// The worksheet name: 1 to 20 letters, digits or underscores.
     pub name: &'static str,
     /// Its columns, in order.
     pub columns: Vec<Column>,
@@ -91,7 +91,7 @@ pub enum Value {
     Time(i64),
     /// Milliseconds.
     Duration(i64),
-    /// `part` of `of`. Nothing of nothing is missing.
+    /// The ratio `part / of`. 0/0 counts as missing.
     Share {
         /// The numerator.
         part: u64,
@@ -112,7 +112,7 @@ impl Value {
         if unix_ms == 0 { Value::Missing } else { Value::Time(unix_ms) }
     }
 
-    /// A count. What no file could hold is the greatest number that one can.
+    /// A count, saturating at the largest number that a file can hold.
     pub fn count(count: u64) -> Self {
         Value::Whole(i64::try_from(count).unwrap_or(i64::MAX))
     }

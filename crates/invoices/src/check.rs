@@ -12,7 +12,7 @@ use crate::{
     codes,
 };
 
-/// A document that keeps every rule. Only these can be written.
+/// A document that passed validation. Only these can be written.
 #[derive(Debug, Clone, Copy)]
 pub struct Checked<'a>(&'a Document);
 
@@ -57,7 +57,7 @@ impl Document {
         Ok(self)
     }
 
-    /// Proves that the document can be sent: its sums hold, and it says all that the law and EN 16931 ask for.
+    /// Validates the document: its sums are correct, and it has everything that the law and EN 16931 require.
     ///
     /// # Errors
     /// With every rule that is broken, and where.
@@ -368,7 +368,7 @@ impl VatCategory {
         }
     }
 
-    /// What EN 16931 says of the rate, the seller, the buyer and the reason.
+    /// The EN 16931 rules for the rate, the seller, the buyer and the reason.
     fn rules(self) -> [&'static str; 4] {
         match self {
             VatCategory::Standard => ["BR-S-05", "BR-S-02", "BR-S-02", "BR-S-10"],
@@ -390,8 +390,8 @@ fn plain(amount: Amount) -> i64 {
     amount.0
 }
 
-/// By ISO 13616: moved behind the rest, country and check digits make the whole 1 modulo 97. A number that does not
-/// begin as an IBAN is another kind of account.
+/// ISO 13616: with the country code and check digits moved to the end, the number is 1 modulo 97. A number that does not begin
+/// like an IBAN is another kind of account.
 fn iban_holds(number: &str) -> bool {
     if !looks_like_iban(number) {
         return true;

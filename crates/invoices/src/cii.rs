@@ -209,7 +209,7 @@ fn payment_means(xml: &mut Xml, document: &Document) {
 fn totals(xml: &mut Xml, document: &Document) {
     let (totals, currency) = (&document.totals, document.currency);
     let if_any = |sum: Amount| (sum != Amount(0)).then(|| amount(sum, currency));
-    // A sum is required as soon as there is an allowance or charge, even of nothing (BR-CO-11, BR-CO-12).
+    // A sum is required whenever there is an allowance or charge, even of zero (BR-CO-11, BR-CO-12).
     let adjusted = |effect: Effect, sum: Amount| {
         document.adjustments.iter().any(|it| it.effect == effect).then(|| amount(sum, currency))
     };

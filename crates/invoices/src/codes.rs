@@ -1,6 +1,6 @@
 //! The code lists that EN 16931 allows, as far as an invoice of a contact centre needs them.
 
-/// Whether the list, codes parted by spaces, has exactly this code.
+/// Whether the space-separated list contains exactly this code.
 pub(crate) fn contains(list: &str, code: &str) -> bool {
     !code.is_empty() && list.split_ascii_whitespace().any(|it| it == code)
 }

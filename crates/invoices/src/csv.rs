@@ -1,7 +1,7 @@
 //! Lines and items as CSV: RFC 4180, UTF-8, commas, a point in numbers.
 //!
-//! A spreadsheet computes a cell that begins with `=`, `+`, `-` or `@`. Text that begins so gets an apostrophe in front,
-//! so that it stays text. Numbers are never changed.
+//! A spreadsheet evaluates a cell that begins with `=`, `+`, `-` or `@`. Such text is prefixed with an apostrophe, so that it
+//! stays text. Numbers are never changed.
 
 use std::io::{self, Write};
 
@@ -86,11 +86,11 @@ pub fn lines(document: Checked<'_>) -> String {
 /// One thing that was charged: a call, a shift, a message.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Item {
-    /// Follows from the facts and the price, so that it is the same however often it is computed.
+    /// Derived from the facts and the price, so that recomputing gives the same id.
     pub id: String,
     /// The line that it belongs to.
     pub line: String,
-    /// The contact or session behind it.
+    /// The contact or session that it charges for.
     pub contact: String,
     /// Its beginning, in the contract's zone.
     pub from: Zoned,
@@ -104,21 +104,22 @@ pub struct Item {
     pub agent: String,
     /// What was measured.
     pub measured: Decimal,
-    /// What of it is free.
+    /// The free part of the measured quantity.
     pub free: Decimal,
-    /// By which term of the contract.
+    /// The contract term that makes it free.
     pub free_because: String,
     /// What rounding added.
     pub added: Decimal,
-    /// What is charged: measured, less free, and added.
+    /// The charged quantity: `measured - free + added`.
     pub charged: Decimal,
-    /// What these numbers count.
+    /// The unit of these quantities.
     pub unit: Unit,
-    /// What it costs, in whole currency units, as exactly as decimals can say it. Only the line is rounded to money.
+    /// The cost in major currency units, as precise as a decimal allows. Only the line is rounded to the currency's smallest
+    /// unit.
     pub amount: Decimal,
 }
 
-/// Writes the file of all items, one at a time, and takes its digest on the way.
+/// Streams the items to a file and computes its digest.
 pub struct ItemFile<W> {
     to: W,
     currency: Currency,
@@ -130,7 +131,7 @@ impl<W: Write> ItemFile<W> {
     /// Begins a file with its header.
     ///
     /// # Errors
-    /// When `to` does not take it.
+    /// When writing to `to` fails.
     pub fn new(to: W, currency: Currency) -> io::Result<Self> {
         let mut file = Self { to, currency, digest: Sha256::new(), count: 0 };
         file.put(&header(&ITEM_COLUMNS))?;
@@ -140,7 +141,7 @@ impl<W: Write> ItemFile<W> {
     /// Adds an item.
     ///
     /// # Errors
-    /// When the file does not take it.
+    /// When the write fails.
     pub fn push(&mut self, item: &Item) -> io::Result<()> {
         let time = |at: &Zoned| at.strftime("%Y-%m-%dT%H:%M:%S%.f%:z").to_string();
         let mut row = Row::default();
@@ -152,7 +153,7 @@ impl<W: Write> ItemFile<W> {
         self.put(&row.end())
     }
 
-    /// Ends the file. What it returns belongs into the document, under the name that the file will have.
+    /// Finishes the file and returns the document's reference to it, with `name` as the file name.
     ///
     /// # Errors
     /// When the last bytes can't be written.

@@ -55,7 +55,7 @@ impl Decimal {
         self.digits > 0
     }
 
-    /// The number as a whole one, when it is.
+    /// The value as an integer, if it has no fraction.
     pub(crate) const fn as_whole(self) -> Option<i64> {
         if self.places == 0 { Some(self.digits) } else { None }
     }
@@ -107,7 +107,7 @@ impl Amount {
         text
     }
 
-    /// As a number of whole currency units, of which one has `10^places` smallest units.
+    /// Converts to major currency units, each of `10^places` minor units.
     pub(crate) const fn in_units(self, places: u8) -> Decimal {
         Decimal::new(self.0, places)
     }

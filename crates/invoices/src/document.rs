@@ -1,4 +1,4 @@
-//! What an invoice says. Plain data: billing fills it, [`Document::check`] judges it.
+//! The content of an invoice. Plain data: billing fills it, [`Document::check`] validates it.
 //!
 //! `BT-…` and `BG-…` are the names of EN 16931 for the same thing.
 
@@ -33,7 +33,7 @@ pub struct Document {
     pub preceding: Vec<Preceding>,
     /// What is charged (BG-25), in the order in which people read it.
     pub lines: Vec<Line>,
-    /// What the whole document is reduced or raised by (BG-20, BG-21), such as a credit for a missed service level.
+    /// Document-level allowances and charges (BG-20, BG-21), such as a credit for a missed service level.
     pub adjustments: Vec<Adjustment>,
     /// Already paid (BT-113).
     pub paid: Amount,
@@ -43,11 +43,11 @@ pub struct Document {
     pub tax_currency: Option<TaxCurrency>,
     /// How and when to pay.
     pub payment: Payment,
-    /// What the words of the lines mean, as the contract puts it.
+    /// The contract's definitions of the terms used in the lines.
     pub definitions: Vec<Definition>,
     /// Anything else to say (BT-22); a paragraph each.
     pub notes: Vec<String>,
-    /// The file of all items behind the lines.
+    /// The file that itemises the lines.
     pub items: Option<Items>,
     /// Charges by day, before VAT, for the chart; in order. May be empty.
     pub days: Vec<Day>,
@@ -56,12 +56,12 @@ pub struct Document {
 /// What kind of document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// Asks for money. Code 380.
+    /// An invoice. Code 380.
     Invoice,
-    /// Gives some back. Its amounts are positive all the same. Code 381.
+    /// A credit note. Its amounts are positive too. Code 381.
     CreditNote,
-    /// What an invoice would be: a month that runs, or was not issued yet. It has no number, says that it is no invoice, and there is
-    /// no XML of it.
+    /// A draft invoice for a month that is running or not yet invoiced. It has no number and no XML, and states that it is not
+    /// an invoice.
     Preview,
 }
 
@@ -162,13 +162,13 @@ pub struct Line {
     pub price: Decimal,
     /// For how many units the price is (BT-149): 60 when seconds are charged by the minute.
     pub per: Decimal,
-    /// What the line alone is reduced or raised by (BG-27, BG-28).
+    /// Line-level allowances and charges (BG-27, BG-28).
     pub adjustments: Vec<Adjustment>,
     /// `quantity × price / per`, rounded half away from zero, and adjusted (BT-131).
     pub net: Amount,
     /// How it is taxed.
     pub vat: Vat,
-    /// How many items are behind it; zero for a fixed fee.
+    /// The number of items in the line; zero for a fixed fee.
     pub item_count: u64,
 }
 
@@ -191,7 +191,7 @@ pub enum Unit {
     LumpSum,
 }
 
-/// Something that is taken off, or added on.
+/// An allowance or a charge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Adjustment {
     /// Which of the two.
@@ -204,7 +204,7 @@ pub struct Adjustment {
     pub reason: String,
     /// Why, as a code: of UNTDID 5189 for an allowance, of UNTDID 7161 for a charge.
     pub reason_code: Option<String>,
-    /// How it is taxed. That of its line, for an adjustment of a line.
+    /// The VAT treatment. A line's adjustment uses that of the line.
     pub vat: Vat,
 }
 
@@ -248,7 +248,7 @@ pub enum VatCategory {
     ReverseCharge,
     /// An exempt export to a country outside the EU. `G`.
     Export,
-    /// Not subject to VAT, as a service to a business outside the EU. No other category may stand beside it. `O`.
+    /// Not subject to VAT, such as a service to a business outside the EU. It cannot be combined with another category. `O`.
     OutsideScope,
 }
 
@@ -282,7 +282,8 @@ pub struct VatTotal {
     pub taxable: Amount,
     /// The tax on it, rounded once (BT-117).
     pub tax: Amount,
-    /// Why there is none (BT-120). Stated for exempt services; [`Document::total`] has the words for the others.
+    /// The exemption reason (BT-120). It must be stated for exempt services; [`Document::total`] supplies the wording for the
+    /// other categories.
     pub reason: Option<String>,
 }
 
@@ -293,18 +294,18 @@ pub struct TaxCurrency {
     pub currency: Currency,
     /// All VAT in it (BT-111).
     pub tax: Amount,
-    /// At which rate and of which day, in words.
+    /// The exchange rate and its date, as text.
     pub rate: String,
 }
 
 /// How and when to pay.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Payment {
-    /// The last day (BT-9).
+    /// The due date (BT-9).
     pub due_on: Option<Date>,
-    /// In words (BT-20).
+    /// The payment terms (BT-20).
     pub terms: String,
-    /// Where to (BG-17).
+    /// The account to pay into (BG-17).
     pub account: Option<Account>,
 }
 
@@ -328,7 +329,7 @@ pub struct Definition {
     pub meaning: String,
 }
 
-/// The file with everything behind the lines, as [`crate::csv::ItemFile`] writes it.
+/// The file that itemises the lines, as written by [`crate::csv::ItemFile`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Items {
     /// Its name.

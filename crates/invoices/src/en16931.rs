@@ -22,7 +22,7 @@ pub(crate) fn inexpressible(document: &Document) -> Vec<Broken> {
     broken
 }
 
-/// Amounts that two places after the point can't hold.
+/// Amounts that need more than two decimal places.
 fn too_fine(document: &Document) -> Vec<Broken> {
     let fine = |amount: Amount, currency: Currency| amount.in_units(currency.places()).places() > PLACES_MAX;
     let own = |amount: &Amount| fine(*amount, document.currency);

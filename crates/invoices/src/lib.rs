@@ -1,8 +1,7 @@
 //! Invoices and credit notes as documents.
 //!
-//! Billing fills a [`Document`]. [`Document::check`] refuses one whose sums or particulars don't hold and names the
-//! rule that is broken. What it returns, a [`Checked`] document, can be written as a PDF for people ([`pdf`]), as
-//! EN 16931 XML for their programs ([`ubl`], [`cii`]) and as CSV ([`csv`]).
+//! Billing fills a [`Document`]. [`Document::check`] rejects one with wrong sums or details and names the broken rule. The
+//! resulting [`Checked`] document can be written as a PDF ([`pdf`]), as EN 16931 XML ([`ubl`], [`cii`]) and as CSV ([`csv`]).
 //!
 //! Every writer is pure: the same document gives the same bytes, on every day and on every machine.
 

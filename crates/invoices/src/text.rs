@@ -1,10 +1,10 @@
-//! Text from outside, on its way into a document.
+//! Sanitises external text for documents.
 
 use std::borrow::Cow;
 
 use unicode_normalization::{UnicodeNormalization, is_nfc};
 
-/// The text as documents can hold it.
+/// Removes the characters that documents cannot hold.
 ///
 /// XML 1.0 §2.2 has no place for most control characters, and a PDF no shape for them. They come from pasted text and
 /// mean nothing to a reader: a control character becomes a space, a byte order mark and the characters that Unicode
@@ -32,7 +32,7 @@ pub(crate) fn clean_line(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// As it can be printed: the many spaces and hyphens of Unicode as the usual ones, and without what only steers how text is set.
+/// Prepares text for printing: normalises Unicode's spaces and hyphens and removes formatting characters.
 pub(crate) fn printable(text: &str) -> Cow<'_, str> {
     let steers = |c: char| matches!(c, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{fe00}'..='\u{fe0f}');
     let spaces = |c: char| matches!(c, '\u{2000}'..='\u{200a}' | '\u{205f}' | '\u{3000}');

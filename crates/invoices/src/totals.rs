@@ -10,8 +10,8 @@ pub(crate) const OUTSIDE_SCOPE: &str = "Not subject to VAT";
 
 /// The sums as they follow from lines, adjustments and what was paid.
 ///
-/// Tax is computed for each category and rate on the sum of what is taxed so, never by line (BR-CO-17). Reasons of
-/// exemption are carried over from what the document states.
+/// Tax is computed per category and rate on the taxable sum, never per line (BR-CO-17). Exemption reasons are copied from the
+/// document.
 pub(crate) fn totals(document: &Document) -> Result<Totals, Refused> {
     let lines = sum("BR-CO-10", document.lines.iter().map(|line| line.net))?;
     let allowances = sum("BR-CO-11", amounts(&document.adjustments, Effect::Allowance))?;
@@ -32,7 +32,7 @@ pub(crate) fn totals(document: &Document) -> Result<Totals, Refused> {
             .ok_or_else(|| out_of_range("BR-CO-17"))?;
         let stated = document.totals.vat.iter().find(|total| total.vat == way);
         let reason = stated.and_then(|total| total.reason.clone()).or_else(|| usual_reason(way));
-        // An invoice and its credit notes add up to nothing, so one of these may round in another way.
+        // An invoice and its credit notes must sum to zero, so a credit note may round differently.
         let rest = stated
             .map(|total| total.tax)
             .filter(|it| document.kind == Kind::CreditNote && it.0.abs_diff(tax) <= 1);
@@ -50,7 +50,7 @@ impl Line {
     /// What the line comes to: `quantity × price / per`, rounded once, half away from zero, and its own adjustments.
     ///
     /// # Errors
-    /// When the price is for nothing, or the amount leaves the range of 64 bits.
+    /// When `per` is zero, or the amount overflows 64 bits.
     pub fn expected_net(&self, currency: Currency) -> Result<Amount, Refused> {
         let rule = "PEPPOL-EN16931-R120";
         let places = u32::from(currency.places());
@@ -60,7 +60,7 @@ impl Line {
     }
 }
 
-/// The words that the law asks for. Every category without tax needs some, but for the rate of zero.
+/// The legally required wording. Every category without tax needs one, except zero-rated.
 fn usual_reason(vat: Vat) -> Option<String> {
     match vat.category {
         VatCategory::ReverseCharge => Some("Reverse charge".to_owned()),

@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use crate::text::clean;
 
-/// An XML document in the making. Elements without content are left out with their parents.
+/// An XML document under construction. Empty elements are omitted, as are parents left empty.
 pub(crate) struct Xml {
     text: String,
     depth: usize,

@@ -22,7 +22,7 @@ pub struct Bucket {
     folder: String,
 }
 
-/// Why a bucket cannot be used, or a file is not in it.
+/// Why a bucket cannot be used, or an upload failed.
 #[derive(Debug, thiserror::Error)]
 pub enum BucketError {
     /// A setting is missing or wrong.
@@ -51,7 +51,7 @@ pub enum BucketError {
 }
 
 impl Bucket {
-    /// A bucket by its settings; no request is made.
+    /// Builds a bucket client; no request is made.
     ///
     /// # Errors
     /// When a setting is missing or wrong.
@@ -63,7 +63,7 @@ impl Bucket {
         })
     }
 
-    /// Sends a small file at once and a large one in parts. The object is there when all of them are.
+    /// Uploads a small file in one request and a large one in parts. The object appears once all parts are uploaded.
     pub(super) async fn put(&self, parcel: &ExportFile) -> Result<(), BucketError> {
         let folder = if self.folder.is_empty() { String::new() } else { format!("{}/", self.folder) };
         let key = format!("{folder}{}", parcel.key);

@@ -6,13 +6,13 @@ use std::path::{Path, PathBuf};
 
 use super::ExportFile;
 
-/// Why a file is not in the folder.
+/// Why delivery to a folder failed.
 #[derive(Debug, thiserror::Error)]
 pub enum FolderError {
-    /// An empty folder in place of one that is not mounted would swallow the file.
+    /// The folder does not exist. It is not created: if it is an unmounted share, the file would be lost.
     #[error("the folder {} is not there", _0.display())]
     Missing(PathBuf),
-    /// The system refused.
+    /// A file system operation failed.
     #[error("could not write {}", path.display())]
     Io {
         /// What was to be written.
@@ -23,7 +23,7 @@ pub enum FolderError {
     },
 }
 
-/// Copies the file under a temporary name, makes it durable, and gives it its name at once.
+/// Copies the file under a temporary name, syncs it and renames it atomically.
 pub(super) fn put(root: &Path, parcel: &ExportFile) -> Result<(), FolderError> {
     if !root.is_dir() {
         return Err(FolderError::Missing(root.to_owned()));
@@ -40,7 +40,7 @@ pub(super) fn put(root: &Path, parcel: &ExportFile) -> Result<(), FolderError> {
         File::open(folder)?.sync_all()
     };
     copy().map_err(|source| {
-        // What is left of it is replaced by the next attempt at the latest.
+        // Best effort: the next attempt overwrites any leftover.
         let _ = fs::remove_file(&partial);
         FolderError::Io { path: path.clone(), source }
     })
@@ -66,7 +66,7 @@ mod tests {
         let folder = root.join("contacts/day=2026-12-24");
         assert_eq!(fs::read_to_string(folder.join("contacts.csv")).unwrap(), "new");
 
-        // A source that is gone leaves what is there.
+        // A missing source file leaves the delivered file intact.
         fs::remove_file(&path).unwrap();
         assert!(matches!(put(&root, &parcel), Err(FolderError::Io { .. })));
         assert_eq!(fs::read_to_string(folder.join("contacts.csv")).unwrap(), "new");

@@ -3,11 +3,11 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-/// Bytes of a part: what file systems allow, less what a temporary name needs.
+/// Maximum bytes of a path component: the file systems' limit, less room for a temporary name.
 const PART_LENGTH_MAX: usize = 200;
 const PART_COUNT_MAX: usize = 10;
 
-/// Folders and a file name: always below where it is put, whatever the parts were made from.
+/// A relative path of folders and a file name. It cannot escape its root, whatever the input.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Key(Vec<String>);
 
@@ -23,7 +23,7 @@ impl Key {
     /// Folders, and the name of the file last.
     ///
     /// # Errors
-    /// When a part could lead elsewhere, or some file system refuses it.
+    /// When a component could escape the root, or is invalid on some file system.
     pub fn new<'a>(parts: impl IntoIterator<Item = &'a str>) -> Result<Self, KeyError> {
         let parts: Vec<String> = parts.into_iter().map(part).collect::<Result<_, _>>()?;
         match parts.len() {
@@ -37,7 +37,7 @@ impl Key {
         self.0.last().map_or("", String::as_str)
     }
 
-    /// Where it is below a folder.
+    /// The full path under `root`.
     pub fn below(&self, root: &Path) -> PathBuf {
         self.0.iter().fold(root.to_owned(), |path, part| path.join(part))
     }
@@ -50,7 +50,7 @@ impl fmt::Display for Key {
     }
 }
 
-/// One part, if every common file system has such names. Windows counts: folders are shared.
+/// Validates one path component for every common file system, including Windows, because folders are shared.
 fn part(name: &str) -> Result<String, KeyError> {
     let refuse = |reason| Err(KeyError { name: name.chars().take(PART_LENGTH_MAX).collect(), reason });
     let stem = name.split('.').next().unwrap_or_default().to_ascii_uppercase();

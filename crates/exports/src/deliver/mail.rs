@@ -13,13 +13,13 @@ use lettre::{Address, AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executo
 
 use super::ExportFile;
 
-/// What most servers take, once a third was added by the encoding.
+/// The largest attachment that most servers accept after Base64 has added a third.
 pub const ATTACHMENT_BYTES_MAX: u64 = 10 * 1024 * 1024;
 /// For the TCP connection; lettre's asynchronous transport applies its timeout to nothing else.
 const CONNECT_TIME_MAX: Duration = Duration::from_secs(20);
-/// For a whole mail without its attachment, from the name lookup to the server's last reply.
+/// Timeout for a mail without its attachment, from the DNS lookup to the server's last reply.
 const SEND_TIME_MAX: Duration = Duration::from_secs(60);
-/// The slowest upload that is waited for: the largest attachment gets 160 s more.
+/// The slowest tolerated upload rate: the largest attachment gets 160 s more.
 const BYTES_PER_SECOND_MIN: u64 = 64 * 1024;
 const SUBJECT_LENGTH_MAX: usize = 200;
 
@@ -30,11 +30,11 @@ pub enum Security {
     Tls,
     /// TLS after a greeting, usually on port 587. A server without it is refused.
     StartTls,
-    /// Not at all: for a server on this machine or in its own network.
+    /// No encryption: for a server on this machine or its local network.
     None,
 }
 
-/// The server that takes our mails.
+/// The outgoing SMTP server.
 #[derive(Clone)]
 pub struct MailServer {
     /// Its name, as its certificate has it.
@@ -71,10 +71,10 @@ pub struct Email {
 /// Why an e-mail cannot be built.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LetterError {
-    /// Of the recipient.
+    /// The recipient's address is invalid.
     #[error("{0:?} is no mail address")]
     Address(String),
-    /// Of the subject.
+    /// The subject is invalid.
     #[error("a subject is one line of at most 200 characters")]
     Subject,
     /// Of the id.
@@ -94,10 +94,10 @@ pub enum MailError {
         #[source]
         source: io::Error,
     },
-    /// The file does not go into a mail.
+    /// The file is too large to attach.
     #[error("the file has {0} bytes, a mail takes {ATTACHMENT_BYTES_MAX}; use a folder or a bucket")]
     TooLarge(u64),
-    /// The sender is none.
+    /// The sender's address is invalid.
     #[error("{0:?} is no sender")]
     Sender(String),
     /// The e-mail cannot be put together.
@@ -106,7 +106,7 @@ pub enum MailError {
     /// The server cannot be reached, or refused.
     #[error("the mail server did not take the mail")]
     Server(#[from] lettre::transport::smtp::Error),
-    /// The server went silent. One that expects TLS from the first byte does so when it is asked for STARTTLS.
+    /// The server stopped responding, as one that expects implicit TLS does when the client uses STARTTLS.
     #[error("the mail server did not answer within {} s; check its port and security setting", .0.as_secs())]
     TimedOut(Duration),
 }
@@ -125,7 +125,7 @@ impl MailError {
 /// Checks a mail address.
 ///
 /// # Errors
-/// When it is none.
+/// When the address is invalid.
 pub fn mail_address(text: &str) -> Result<(), LetterError> {
     address(text).map(|_| ())
 }
@@ -139,10 +139,10 @@ fn address(text: &str) -> Result<Address, LetterError> {
 }
 
 impl Email {
-    /// An e-mail to one recipient. An e-mail that is sent again has the same `id`, so that servers know it.
+    /// An e-mail to one recipient. A resent e-mail has the same `id`, so that servers recognise the duplicate.
     ///
     /// # Errors
-    /// When a part of it could be taken for something else.
+    /// When a field is invalid or could be misinterpreted.
     pub fn new(to: &str, subject: &str, text: &str, id: &str) -> Result<Self, LetterError> {
         let to = address(to)?;
         if subject.chars().count() > SUBJECT_LENGTH_MAX || subject.contains(char::is_control) {
@@ -160,7 +160,7 @@ impl MailServer {
     /// Checks what can be checked without the server.
     ///
     /// # Errors
-    /// When the sender or the certificate is none.
+    /// When the sender or the certificate is invalid.
     pub fn check(&self) -> Result<(), MailError> {
         self.sender()?;
         self.transport().map(|_| ())

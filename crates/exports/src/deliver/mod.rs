@@ -1,4 +1,4 @@
-//! Brings a finished file to where it is wanted: a folder, a bucket or a mailbox.
+//! Delivers a finished file to a folder, a bucket or a mailbox.
 
 mod bucket;
 mod folder;
@@ -20,7 +20,7 @@ use crate::attempts::Failure;
 pub struct ExportFile {
     /// Where it is.
     pub path: PathBuf,
-    /// What it is called where it goes. A mail takes the name of the file alone.
+    /// Its path at the destination. An e-mail uses only the file name.
     pub key: Key,
     /// Its media type.
     pub media_type: &'static str,
@@ -40,25 +40,25 @@ pub enum Target<'a> {
 /// Why a file did not arrive.
 #[derive(Debug, thiserror::Error)]
 pub enum DeliveryError {
-    /// In the folder.
+    /// Folder delivery failed.
     #[error(transparent)]
     Folder(#[from] FolderError),
-    /// In the bucket.
+    /// Bucket delivery failed.
     #[error(transparent)]
     Bucket(#[from] BucketError),
-    /// In the mailbox.
+    /// Mail delivery failed.
     #[error(transparent)]
     Mail(#[from] MailError),
-    /// A task that blocks ended by a panic.
+    /// A blocking task panicked.
     #[error("could not finish the delivery")]
     Task(#[from] tokio::task::JoinError),
 }
 
 impl DeliveryError {
-    /// Whether the same attempt may succeed later.
+    /// Whether the error is transient, so that a retry may succeed.
     pub fn passing(&self) -> bool {
         match self {
-            // What an operator repairs within a day is delivered all the same.
+            // Retried, so that the file is still delivered if an operator fixes the fault within a day.
             Self::Folder(_) | Self::Bucket(_) | Self::Task(_) => true,
             Self::Mail(error) => error.passing(),
         }
@@ -69,7 +69,7 @@ impl DeliveryError {
         let (mut reason, mut cause) = (self.to_string(), std::error::Error::source(self));
         while let Some(error) = cause {
             let text = error.to_string();
-            // Some libraries say their cause themselves.
+            // Some libraries already include the cause in their message.
             if !reason.contains(&text) {
                 reason = format!("{reason}: {text}");
             }
@@ -79,8 +79,8 @@ impl DeliveryError {
     }
 }
 
-/// Delivers a file. It is there as a whole or not at all; after an error it may be there all the same, when only the answer
-/// got lost, and a second delivery replaces it.
+/// Delivers a file atomically. After an error the file may still have arrived, if only the response was lost; a second delivery
+/// replaces it.
 ///
 /// # Errors
 /// When it did not arrive.

@@ -10,7 +10,7 @@ use super::text::{self, Style};
 use super::{RowWriter, WriteError};
 use crate::table::{Table, Value};
 
-/// Without it, spreadsheets take UTF-8 for the code page of the machine.
+/// Without it, spreadsheets read UTF-8 as the system code page.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 pub(super) struct CsvWriter {

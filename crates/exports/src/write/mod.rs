@@ -27,7 +27,7 @@ impl Format {
     /// All of them.
     pub const ALL: [Format; 4] = [Format::Csv, Format::CsvSpreadsheet, Format::Xlsx, Format::Parquet];
 
-    /// Its word in requests.
+    /// The format's name in requests.
     pub fn as_str(self) -> &'static str {
         match self {
             Format::Csv => "csv",
@@ -37,12 +37,12 @@ impl Format {
         }
     }
 
-    /// The format with this word.
+    /// The format with this name.
     pub fn parse(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.as_str() == word)
     }
 
-    /// What file names end with, without the point.
+    /// The file extension, without the dot.
     pub fn extension(self) -> &'static str {
         match self {
             Format::Csv | Format::CsvSpreadsheet => "csv",
@@ -61,10 +61,10 @@ impl Format {
     }
 }
 
-/// Why a file could not be written. Rows count from 1, the head not counted.
+/// Why a file could not be written. Rows count from 1, excluding the header.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
-    /// The disk refused.
+    /// An I/O operation failed.
     #[error("could not write {}", path.display())]
     Io {
         /// Which file.
@@ -73,7 +73,7 @@ pub enum WriteError {
         #[source]
         source: std::io::Error,
     },
-    /// A row is not one of this table.
+    /// A row has the wrong number of values.
     #[error("row {row} has {found} values, the table has {expected} columns")]
     Width {
         /// Which row.
@@ -83,7 +83,7 @@ pub enum WriteError {
         /// The columns.
         expected: usize,
     },
-    /// A value cannot stand in its column.
+    /// A value is invalid for its column.
     #[error("row {row}, column {column}: {reason}")]
     Value {
         /// Which row.
@@ -93,10 +93,10 @@ pub enum WriteError {
         /// What is wrong.
         reason: String,
     },
-    /// The library that writes workbooks refused.
+    /// An error of the XLSX library.
     #[error("could not write the workbook")]
     Xlsx(#[from] rust_xlsxwriter::XlsxError),
-    /// The library that writes Parquet refused.
+    /// An error of the Parquet library.
     #[error("could not write the Parquet file")]
     Parquet(#[from] ::parquet::errors::ParquetError),
 }
@@ -104,7 +104,7 @@ pub enum WriteError {
 /// A file that was written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Written {
-    /// Its rows, without the head.
+    /// The number of rows, excluding the header.
     pub row_count: u64,
     /// Its size.
     pub byte_count: u64,

@@ -41,7 +41,7 @@ struct ColumnBuffer {
 }
 
 enum Values {
-    /// One text behind the other, and where each ends.
+    /// The concatenated strings and their end offsets.
     Texts {
         text: BytesMut,
         ends: Vec<usize>,
@@ -81,7 +81,7 @@ impl ParquetWriter {
     }
 }
 
-/// A column in the schema's language.
+/// A column in Parquet's schema syntax.
 fn field(column: &Column) -> String {
     let name = column.name_with_unit();
     match column.kind() {
@@ -93,7 +93,7 @@ fn field(column: &Column) -> String {
     }
 }
 
-/// What 18 digits can say.
+/// The largest 18-digit number.
 const DECIMAL_MAX: u64 = 999_999_999_999_999_999;
 
 impl ColumnBuffer {
@@ -106,7 +106,7 @@ impl ColumnBuffer {
         Self { present: Vec::new(), values }
     }
 
-    /// Takes a value, and returns its bytes.
+    /// Buffers a value and returns its size in bytes.
     fn push(&mut self, value: &Value) -> Result<usize, String> {
         match (&mut self.values, value) {
             (_, Value::Missing | Value::Share { of: 0, .. }) => {
@@ -136,7 +136,7 @@ impl ColumnBuffer {
         Ok(10)
     }
 
-    /// Writes the column of a group, and forgets it.
+    /// Writes this column of a row group and clears the buffer.
     fn write(&mut self, mut writer: SerializedColumnWriter<'_>) -> Result<(), WriteError> {
         match &mut self.values {
             Values::Integers(integers) => {
@@ -158,7 +158,7 @@ impl ColumnBuffer {
     }
 }
 
-/// Writes texts a batch at a time, as parts of the one text they were gathered in.
+/// Writes strings in batches, as slices of their shared buffer.
 fn write_texts<T: DataType<T = ByteArray>>(
     writer: &mut ColumnWriterImpl<'_, T>,
     text: &Bytes,

@@ -5,7 +5,7 @@ use jiff::tz::TimeZone;
 
 use crate::table::{Kind, Value};
 
-/// For which reader a text is.
+/// The kind of reader that values are formatted for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Style {
     /// A program: points, times with their offset, durations in milliseconds, shares as fractions.
@@ -75,12 +75,12 @@ pub(super) fn append(
     Ok(())
 }
 
-/// A time that exists.
+/// Converts Unix milliseconds to a timestamp, if in range.
 pub(super) fn instant(unix_ms: i64) -> Result<Timestamp, String> {
     Timestamp::from_millisecond(unix_ms).map_err(|_| format!("{unix_ms} ms is no time"))
 }
 
-/// Appends a number of units of its last place.
+/// Appends `units / 10^places` as a decimal.
 pub(super) fn decimal(out: &mut String, units: i64, places: usize, point: char) {
     let digits = format!("{:0>width$}", units.unsigned_abs(), width = places + 1);
     let (whole, part) = digits.split_at(digits.len() - places);
@@ -134,7 +134,7 @@ mod tests {
         check(Value::Share { part: 5, of: 5 }, Kind::Share, "1.000000", "100,0000%");
         check(Value::Share { part: 0, of: 0 }, Kind::Share, "", "");
         check(Value::Missing, Kind::Text, "", "");
-        // The hour that Berlin has twice, before and after the clocks go back.
+        // Berlin's repeated hour, before and after the clocks go back.
         check(
             Value::Time(1_792_888_200_000),
             Kind::Time,

@@ -9,7 +9,7 @@ use super::text::{formula_like, instant};
 use super::{RowWriter, WriteError};
 use crate::table::{Column, Kind, Table, Value};
 
-/// Rows of a page, head included: a limit of the format.
+/// Rows per worksheet, header included: a limit of the format.
 const PAGE_ROW_COUNT_MAX: u32 = 1_048_576;
 /// Characters of a cell, counted as the format does, in UTF-16: a limit of the format.
 const CELL_LENGTH_MAX: usize = 32_767;
@@ -17,7 +17,7 @@ const CELL_LENGTH_MAX: usize = 32_767;
 const NUMBER_MAX: u64 = 999_999_999_999_999;
 /// Days from the first of January 1900, which a spreadsheet calls day 1, to the first of January 1970.
 const EPOCH_DAY: i64 = 25_569;
-/// The first of March 1900. Before it spreadsheets disagree: some know a 29th of February 1900.
+/// 1 March 1900. Spreadsheets disagree on earlier dates: some count a 29 February 1900.
 const FIRST_SURE_DAY: i64 = 61;
 const DAY_MS: i64 = 86_400_000;
 
@@ -27,7 +27,7 @@ pub(super) struct XlsxWriter {
     table: Table,
     looks: Vec<Format>,
     head: Format,
-    /// Makes a cell text for ever: also after a person has edited it.
+    /// Keeps a cell as text even after a user edits it.
     quoted: Format,
     page_count: usize,
     /// Of the current sheet; also the place of the next row.
@@ -38,7 +38,7 @@ pub(super) struct XlsxWriter {
 impl XlsxWriter {
     pub(super) fn new(path: &Path, file: File, table: &Table) -> Result<Self, WriteError> {
         let mut book = Workbook::new();
-        // A workbook says when it was made. The same rows are to give the same bytes, so it always says the same.
+        // The creation time is fixed, so that the same rows give the same bytes.
         let made = DocProperties::new().set_creation_datetime(&ExcelDateTime::from_ymd(2000, 1, 1)?);
         book.set_properties(&made);
         if let Some(dir) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) {
@@ -59,7 +59,7 @@ impl XlsxWriter {
         Ok(writer)
     }
 
-    /// Every page has the head, and a name with its number from the second one on.
+    /// Starts a worksheet with the header row. Sheet names are numbered from the second one on.
     fn begin_page(&mut self) -> Result<(), WriteError> {
         self.page_count += 1;
         let name = match self.page_count {
@@ -78,7 +78,7 @@ impl XlsxWriter {
     }
 }
 
-/// How the numbers of a column look.
+/// The number format of a column.
 fn look(column: &Column) -> Format {
     let look = match column.kind() {
         Kind::Text | Kind::Whole => "General".to_owned(),

@@ -1,4 +1,4 @@
-//! Delivery by mail, to a mail server and to a double that refuses.
+//! Delivery by mail, to a real SMTP server and to a mock that rejects commands.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
@@ -61,7 +61,7 @@ async fn a_mail_server_gets_the_file_over_tls_and_a_stranger_none() {
     }
     assert!(mail.contains("Subject: Anrufe im =?utf-8?"), "{mail}");
 
-    // An address that is not there cannot be there later; a certificate of an unknown authority may be a wrong setting.
+    // An unknown address is a permanent failure; an untrusted certificate may be a wrong setting.
     let refused = send(&known, "nobody@example.com", &parcel).await.unwrap_err().failure();
     assert!(!refused.passing && refused.reason.contains("no such mailbox"), "{refused:?}");
     let strange = MailServer { root_certificate: None, ..known.clone() };
@@ -70,7 +70,7 @@ async fn a_mail_server_gets_the_file_over_tls_and_a_stranger_none() {
     assert_eq!(fs::read_dir(dir.path().join("mails")).unwrap().count(), 1);
 }
 
-/// Answers the first command that begins with `command` with `answer`, and all others as a server that agrees.
+/// Replies `answer` to the first command that begins with `command`, and accepts all others.
 fn refusing(command: &'static str, answer: &'static str) -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();

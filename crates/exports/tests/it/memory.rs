@@ -8,13 +8,13 @@ use trunkline_exports::{Column, Format, Kind, Table, TableFile, Value};
 
 const MIB: u64 = 1024 * 1024;
 
-/// More rows than a page of a workbook holds. `./dev test` writes a fifth of them where the bound is far below that.
+/// More rows than a worksheet holds. `./dev test` writes a fifth of them where the bound is far below that.
 fn row_count(format: Format) -> i64 {
     let long = std::env::var("TRUNKLINE_LONG").is_ok_and(|it| it == "1");
     if long || format == Format::Parquet { 1_050_000 } else { 210_000 }
 }
 
-/// Writes generated rows, and returns the most memory that was in use at a time.
+/// Writes generated rows and returns the peak memory use.
 fn peak(format: Format) -> u64 {
     let row_count = row_count(format);
     let dir = tempfile::tempdir().unwrap();
@@ -24,7 +24,7 @@ fn peak(format: Format) -> u64 {
         let table = Table { name: "contacts", columns, time_zone: TimeZone::UTC };
         let mut file = TableFile::create(&path, format, table).unwrap();
         for number in 0..row_count {
-            // Unlike each other, as ids are: nothing is stored once for many rows.
+            // Distinct, like real ids, so that deduplication saves nothing.
             let id = format!("ctc_{:016x}", number.wrapping_mul(0x9e37_79b9_7f4a_7c15_u64.cast_signed()));
             file.write(&[Value::Text(id), Value::Duration(number % 90_000)]).unwrap();
         }

@@ -5,7 +5,7 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-/// A running server. It ends with its standard input, also when the test is killed.
+/// A running server. It exits when its stdin closes, even if the test is killed.
 pub struct Peer {
     process: Child,
     pub port: u16,
@@ -18,7 +18,7 @@ impl Peer {
             .expect("crates/exports/tests/peers/ready prints TRUNKLINE_PEERS");
         let peers = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates/exports/tests/peers");
         let script = peers.join(format!("{name}.py"));
-        // Servers complain of each client that leaves them; that helps only when they do not start.
+        // Servers log every client disconnect; the output is useful only when they fail to start.
         let log = dir.join(format!("{name}.log"));
         let mut process = Command::new(python)
             .arg(script)

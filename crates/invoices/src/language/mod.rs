@@ -23,8 +23,7 @@ pub enum Language {
 /// Does not break, so that a number stays whole.
 const SPACE: char = '\u{a0}';
 
-/// A noun as it stands behind a number: `[one, few, many, part]`, by the plural rules of Unicode's CLDR. `part` stands behind a
-/// fraction.
+/// The forms of a noun after a number: `[one, few, many, part]`, by the Unicode CLDR plural rules. `part` follows a fraction.
 pub(crate) type Forms = [&'static str; 4];
 
 /// The fixed words of a document.
@@ -34,7 +33,7 @@ pub(crate) struct Translations {
     pub credit_note: &'static str,
     pub preview: &'static str,
     pub not_issued: &'static str,
-    /// Because a paper that looks like an invoice can make its writer owe the VAT on it.
+    /// Needed because a document that looks like an invoice can make its issuer liable for the VAT.
     pub no_invoice: &'static str,
     pub number: &'static str,
     pub issued_on: &'static str,
@@ -149,7 +148,7 @@ impl Language {
         format!(" {}{end}", date.year())
     }
 
-    /// With the marks of the language: `48,312.7`, `48.312,7`, `48 312,7`.
+    /// With the language's separators: `48,312.7`, `48.312,7`, `48 312,7`.
     #[must_use]
     pub fn number(self, number: Decimal, places_min: u8) -> String {
         let (thousands, point) = match self {
@@ -179,7 +178,7 @@ impl Language {
         self.price(amount.in_units(currency.places()), currency)
     }
 
-    /// A price may be finer than money: `€0.5625`.
+    /// A price may have more decimal places than the currency: `€0.5625`.
     #[must_use]
     pub fn price(self, price: Decimal, currency: Currency) -> String {
         let number = self.number(price, currency.places());
@@ -230,7 +229,7 @@ impl Language {
         }
     }
 
-    /// How much a line charges, as people count it: seconds that are priced by the hour are hours.
+    /// A line's quantity for display: seconds that are priced by the hour are shown as hours.
     pub(crate) fn quantity(self, line: &Line) -> String {
         let seconds = if line.unit == Unit::Second { line.quantity.as_whole() } else { None };
         let sign = if line.quantity.negative() { "-" } else { "" };
@@ -263,7 +262,7 @@ impl Language {
                 }
                 Unit::Piece | Unit::LumpSum => self.number(line.quantity, 0),
                 Unit::Day | Unit::Month | Unit::Call | Unit::Message => {
-                    // May be parted, for a narrow column.
+                    // May wrap in a narrow column.
                     format!(
                         "{} {}",
                         self.number(line.quantity, 0),

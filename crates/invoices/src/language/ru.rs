@@ -61,7 +61,7 @@ pub(super) const WORDS: Translations = Translations {
     ],
 };
 
-/// Without a day.
+/// Month names as used without a day.
 pub(super) const MONTHS: [&str; 12] = [
     "январь",
     "февраль",

@@ -1,4 +1,4 @@
-//! What is charged, what it sums up to, how to pay, and what the words mean.
+//! The body of the PDF: lines, totals, payment details and definitions.
 
 use super::composer::{
     Cell, Column, Composer, HAIR, INK, LEFT, LINE_SIZE, RIGHT, plain, quiet, strong, together,
@@ -43,7 +43,7 @@ impl Composer<'_> {
         heads
     }
 
-    /// The heads of the columns, again on a new page.
+    /// Draws the column headers, which repeat on each page.
     pub(super) fn table_head(&mut self) {
         for (column, text) in self.heads() {
             self.repeated(column, self.sheet.at.y + 9.0, text, quiet(8.0));
@@ -278,7 +278,7 @@ impl Composer<'_> {
         }
     }
 
-    /// At the foot of every page: the seller as the law wants it named, and which page it is.
+    /// Draws each page's footer: the seller's legally required details and the page number.
     pub(super) fn feet(&mut self) {
         let seller = &self.document.seller;
         let address = &seller.address;
@@ -313,7 +313,7 @@ impl Composer<'_> {
     }
 }
 
-/// A word, and what there is to say about it.
+/// Two columns: a label and its text.
 fn notes(width: f32) -> [Column; 2] {
     [Column::left(LEFT, 104.0), Column::left(LEFT + 114.0, width - 114.0)]
 }

@@ -12,7 +12,7 @@ pub(super) const RIGHT: f32 = WIDTH - 56.7;
 /// The top margin of the second and later pages.
 const TOP: f32 = 84.0;
 pub(super) const BOTTOM: f32 = 762.0;
-/// Room for the sum at the end of a page.
+/// Room for the carried-forward subtotal at the bottom of a page.
 const CARRIED: f32 = 22.0;
 /// A block higher than this may be split across pages.
 const WHOLE: f32 = 130.0;
@@ -37,7 +37,7 @@ pub(super) const fn quiet(size: f32) -> Style {
     Style { weight: Weight::Regular, size, colour: QUIET }
 }
 
-/// From line to line.
+/// The line spacing.
 fn leading(style: Style) -> f32 {
     (style.size * 1.4).round()
 }
@@ -61,7 +61,7 @@ impl Column {
         Self { x, width, side: Side::Left }
     }
 
-    /// That ends at `right`.
+    /// A column that ends at `right`.
     pub(super) const fn right(right: f32, width: f32) -> Self {
         Self { x: right - width, width, side: Side::Right }
     }
@@ -77,7 +77,7 @@ pub(super) struct Composer<'a> {
     pub language: Language,
     pub words: &'static Translations,
     pub sheet: Sheet,
-    /// A letter that no font has, and the text with it.
+    /// A character that no font has, and the text that contains it.
     pub lacking: Option<(char, String)>,
     /// The sum of the lines so far, while the table of lines is open.
     pub carried: Option<Amount>,
@@ -107,7 +107,7 @@ impl<'a> Composer<'a> {
         }
     }
 
-    /// The text in lines that fit the width, with their style.
+    /// Wraps the text into styled lines that fit the width.
     pub(super) fn wrap(&mut self, text: &str, style: Style, width: f32) -> Vec<TextLine> {
         let text = printable(text);
         if let Some(letter) = self.faces.lacks(&text) {
@@ -128,7 +128,7 @@ impl<'a> Composer<'a> {
         self.sheet.draw(shape);
     }
 
-    /// The same for a text that is repeated, or told by the structure already.
+    /// Draws a line that is repeated, or already conveyed by the document structure.
     pub(super) fn repeated(&mut self, column: Column, y: f32, text: &str, style: Style) {
         let shape = self.set(column, y, text, style);
         self.sheet.decorate(shape);
@@ -172,8 +172,7 @@ impl<'a> Composer<'a> {
         self.sheet.at.y += 5.0;
     }
 
-    /// A row of a table: cells side by side, each with its lines. The first may be parted by the end of a page, when it is very
-    /// high.
+    /// Draws a table row. A very tall first cell may be split across pages.
     pub(super) fn row(&mut self, cells: &[Cell]) {
         let whole = together(cells);
         self.need(whole);
@@ -193,14 +192,14 @@ impl<'a> Composer<'a> {
         self.sheet.at = end;
     }
 
-    /// Two cells: what something is called, and what it is.
+    /// Draws two cells: a label and its value.
     pub(super) fn pair(&mut self, columns: [Column; 2], label: (&str, Style), value: (&str, Style)) {
         let label = self.wrap(label.0, label.1, columns[0].width);
         let value = self.wrap(value.0, value.1, columns[1].width);
         self.row(&[(Role::RowHead, columns[0], label), (Role::Cell, columns[1], value)]);
     }
 
-    /// Turns the page when this many points don't fit any more.
+    /// Moves to the next page if `height` points no longer fit.
     pub(super) fn need(&mut self, height: f32) {
         let bottom = if self.carried.is_some() { BOTTOM - CARRIED } else { BOTTOM };
         if self.sheet.at.y + height <= bottom {
@@ -232,7 +231,7 @@ impl<'a> Composer<'a> {
         self.top = self.sheet.at.y;
     }
 
-    /// The number, or that there is none.
+    /// The document number, or a note that it has none.
     pub(super) fn number(&self) -> String {
         match self.document.kind {
             Kind::Preview => self.words.not_issued.to_owned(),
@@ -253,7 +252,7 @@ impl<'a> Composer<'a> {
     }
 }
 
-/// How much of a row must stay together.
+/// The height of a row that must stay on one page.
 pub(super) fn together(cells: &[Cell]) -> f32 {
     cells.iter().map(|(.., lines)| height(lines)).fold(0.0, f32::max).min(WHOLE)
 }

@@ -14,7 +14,7 @@ static BUILT_IN: [&[u8]; 4] = [
     include_bytes!("../../fonts/NotoSans-SemiBold.ttf"),
 ];
 
-/// From this size on, digits are set as their shapes want it; below, all are equally wide and stand in columns.
+/// From this size on, digits are proportional; below it they are tabular.
 const DISPLAY_SIZE: f32 = 14.0;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,7 +35,7 @@ pub(super) struct Style {
 struct Typeface<'a> {
     shapes: rustybuzz::Face<'a>,
     pdf: Font,
-    /// How to shape a script, with digits in columns or not. To find it out takes longer than to shape a line.
+    /// Cached shape plans by script and use of tabular digits. Building a plan takes longer than shaping a line.
     plans: RefCell<Vec<(Script, bool, ShapePlan)>>,
 }
 
@@ -65,7 +65,7 @@ pub(super) struct Run {
 }
 
 impl<'a> FontSet<'a> {
-    /// `None` when one of `others` is no font.
+    /// `None` when one of `others` is not a valid font.
     pub(super) fn new(others: &[&'a [u8]]) -> Option<Self> {
         BUILT_IN.into_iter().chain(others.iter().copied()).map(Typeface::new).collect::<Option<_>>().map(Self)
     }
@@ -104,7 +104,7 @@ impl<'a> FontSet<'a> {
             .collect()
     }
 
-    /// Breaks text into lines that are at most `width` points wide. A word without room of its own is broken anywhere.
+    /// Breaks text into lines at most `width` points wide. A word wider than a line is broken anywhere.
     pub(super) fn lines(&self, text: &str, style: Style, width: f32) -> Vec<String> {
         text.split('\n').flat_map(|paragraph| self.break_up(paragraph, style, width)).collect()
     }
@@ -153,7 +153,7 @@ impl<'a> FontSet<'a> {
     }
 }
 
-/// Where a line may end: behind a space, a hyphen, a dash or a slash, and at the end. Not within `80 %`, `6 seconds` or `-5`.
+/// Line break opportunities: after a space, a hyphen, a dash or a slash, and at the end. Not within `80 %`, `6 seconds` or `-5`.
 fn chances(text: &str) -> impl Iterator<Item = usize> {
     let behind = text.char_indices().filter(|(_, c)| matches!(c, ' ' | '-' | '–' | '—' | '/'));
     let apart = behind.filter(|(at, c)| {

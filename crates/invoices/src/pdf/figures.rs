@@ -1,4 +1,4 @@
-//! The two pictures of an invoice: how the month went, and a code for banking apps.
+//! The two figures of an invoice: the chart of daily charges and the payment QR code.
 
 use qrcode::{Color, EcLevel, QrCode};
 
@@ -7,7 +7,7 @@ use super::sheet::{Role, Shape};
 use crate::text::clean_line;
 use crate::{Document, Kind};
 
-/// The side of the code, without the empty frame that scanners need.
+/// The side length of the QR code, without its quiet zone.
 const CODE: f32 = 74.0;
 
 impl Composer<'_> {
@@ -60,7 +60,7 @@ impl Composer<'_> {
         let at = |squares: usize| squares as f32 * CODE / code.width() as f32;
         let mut boxes = Vec::new();
         for (row, colours) in code.to_colors().chunks(code.width()).enumerate() {
-            // Neighbours are one box, so that no hairline parts them.
+            // Adjacent modules are merged into one box, so that no hairline shows between them.
             let mut column = 0;
             for run in colours.chunk_by(|a, b| a == b) {
                 if run[0] == Color::Dark {

@@ -28,7 +28,7 @@ pub struct Settings<'a> {
     pub fonts: &'a [&'a [u8]],
 }
 
-/// Why there is no PDF.
+/// Why the PDF could not be written.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PdfError {
     /// One of the fonts in the settings can't be read.
@@ -39,10 +39,10 @@ pub enum PdfError {
     Letter {
         /// The letter.
         letter: char,
-        /// Where it stands.
+        /// The text that contains it.
         text: String,
     },
-    /// The library that writes the file refused it.
+    /// An error of the PDF library.
     #[error("could not write the PDF: {0}")]
     Written(String),
 }
@@ -50,7 +50,7 @@ pub enum PdfError {
 /// The document as a PDF.
 ///
 /// # Errors
-/// When a letter has no shape in any font.
+/// When no font has a glyph for some character.
 pub fn write(document: Checked<'_>, settings: Settings<'_>) -> Result<Vec<u8>, PdfError> {
     let faces = FontSet::new(settings.fonts).ok_or(PdfError::Font)?;
     let sheet = Composer::new(&document, settings.language, &faces).compose()?;

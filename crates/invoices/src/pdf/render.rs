@@ -1,4 +1,4 @@
-//! Turns pages in the making into the bytes of a PDF.
+//! Renders laid-out pages to PDF bytes.
 
 use std::num::NonZeroU16;
 
@@ -77,7 +77,7 @@ pub(super) fn render(
     pdf.set_outline(outline(sheet));
     pdf.set_tag_tree(tree(sheet, &identifiers, words.tag));
 
-    // Amounts finer than two places cannot be expressed in EN 16931. Such a document is for people alone.
+    // EN 16931 cannot express amounts with more than two decimal places. Such a PDF has no embedded XML.
     let xml = cii::write(document).ok();
     let hybrid = xml.is_some();
     if let Some(xml) = xml {

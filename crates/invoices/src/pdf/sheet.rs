@@ -1,4 +1,4 @@
-//! Pages in the making: what stands where, and what it means to a program that reads it aloud.
+//! Page layout: positioned shapes, and the structure tree for screen readers.
 
 use super::face::Style;
 
@@ -22,7 +22,7 @@ pub(super) struct Mark {
     pub leaf: Option<usize>,
 }
 
-/// What a part of the document is.
+/// The role of an element in the structure tree.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Role {
     Section,
@@ -33,7 +33,7 @@ pub(super) enum Role {
     ColumnHead,
     RowHead,
     Cell,
-    /// With words that say the same, and where it is.
+    /// A figure with its alt text and bounding box.
     Figure(String, [f32; 4]),
 }
 
@@ -75,7 +75,7 @@ impl Sheet {
         Self { pages: vec![Vec::new()], elements: vec![root], leaf_count: 0, open: vec![0], at }
     }
 
-    /// Draws something that has no meaning of its own.
+    /// Draws a decoration, outside the structure tree.
     pub(super) fn decorate(&mut self, shape: Shape) {
         self.pages[self.at.page].push(Mark { shape, leaf: None });
     }
@@ -103,7 +103,7 @@ impl Sheet {
         debug_assert!(!self.open.is_empty(), "more elements were closed than opened");
     }
 
-    /// Goes on at the top of the next page, which another column may have begun already. Says whether it is new.
+    /// Moves to the top of the next page, which another column may have started already. Returns whether the page is new.
     pub(super) fn turn(&mut self, top: f32) -> bool {
         self.at = Place { page: self.at.page + 1, y: top };
         let new = self.at.page == self.pages.len();

@@ -1,4 +1,4 @@
-//! Looks at the pages before they are written: nothing may leave its place, whatever people type.
+//! Checks the layout before rendering: no text may overflow, whatever the input.
 
 use super::composer::{Composer, LEFT, RIGHT};
 use super::face::FontSet;

@@ -1,4 +1,4 @@
-//! Documents from a seed: everything that a document can say, in every mixture.
+//! Seeded random documents that combine every field.
 
 use jiff::civil::date;
 use trunkline_invoices::{
@@ -28,7 +28,7 @@ pub fn abroad() -> Document {
     let mut document = sample::invoice();
     "Ταξίδια Αιγαίου Α.Ε.".clone_into(&mut document.buyer.name);
     let address = &mut document.buyer.address;
-    // The accents of the street stand apart from their letters, as macOS stores them.
+    // The street's accents are decomposed, as macOS stores them.
     "12 Nguye\u{302}\u{303}n Hue\u{323}\u{302}".clone_into(&mut address.street);
     "Thành phố Hồ Chí Minh".clone_into(&mut address.city);
     "VN".clone_into(&mut address.country);

@@ -1,4 +1,4 @@
-//! The file of items behind the sample: as many as its lines say, and together as much.
+//! The sample's item file, whose counts and sums match its lines.
 
 use jiff::ToSpan;
 use jiff::tz::{TimeZone, offset};
@@ -66,7 +66,7 @@ fn items(document: &Document, line: &Line) -> Vec<Item> {
     shares.into_iter().enumerate().map(item).collect()
 }
 
-/// Parts `total` into so many whole numbers, none below one, of which neighbours differ.
+/// Splits `total` into `count` integers of at least 1, with adjacent ones different.
 fn shares(total: i64, count: i64) -> Vec<i64> {
     let mut shares: Vec<i64> =
         (0..count).map(|index| total / count + i64::from(index < total % count)).collect();

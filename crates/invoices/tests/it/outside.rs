@@ -1,4 +1,4 @@
-//! Programs by others, which judge what this crate writes. `tests/validators/ready` installs them.
+//! Third-party validators of this crate's output. `tests/validators/ready` installs them.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,4 +1,4 @@
-//! The printed document, read back by a program that others wrote.
+//! The PDF, read back by a third-party program.
 
 use trunkline_invoices::pdf::{PdfError, Settings, write};
 use trunkline_invoices::ubl::{self, Profile};

@@ -1,4 +1,4 @@
-//! What this crate writes keeps EN 16931, as a validator by others judges it, and a mistake in it is noticed.
+//! A third-party validator accepts this crate's output as EN 16931, and detects injected mistakes.
 
 use std::fmt::Write;
 
@@ -24,7 +24,7 @@ fn a_thousand_invoices_and_credit_notes_keep_every_rule_and_schema() {
 #[test]
 #[ignore = "needs the invoice validators"]
 fn a_mistake_in_an_invoice_is_noticed() {
-    // A line with this text, the first behind a line with that one, is taken out or raised by one unit.
+    // Each mistake removes a line, or raises it by one unit: the first line with one text after a line with the other.
     let mistakes = [
         ("BR-01", "<Invoice", "<cbc:CustomizationID", false),
         ("BR-02", "<cbc:CustomizationID", "<cbc:ID>", false),
