@@ -21,23 +21,24 @@ use crate::raft::{ANSWER_TIME_MAX, Consensus, PeerPoller, majority_of};
 
 /// The pause between two comparisons.
 const ROUND: Duration = Duration::from_secs(1);
-/// The pause while everything waits for one.
+/// The pause between comparisons while the replica is blocked on one.
 const ROUND_SOON: Duration = Duration::from_millis(100);
-/// How long the rest is waited for then, once a majority has answered: a voter that says nothing must not hold up a start.
+/// How long such a comparison waits for the remaining voters once a majority has answered: an unresponsive voter must not delay
+/// a start.
 const GRACE: Duration = Duration::from_millis(50);
 /// How long a replica that has just started waits for the clocks of a majority. Then it may stand for election anyway: voters of an
 /// older version report no clock, and without a majority no leader is elected.
 const UNHEARD_AFTER: Duration = Duration::from_secs(2);
-/// The longest a sleeper goes without looking at the time again.
+/// The longest that a sleep lasts before it rechecks the time.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
 
-/// Why nothing may be stamped.
+/// Why no command may be timestamped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ClockError {
-    /// It has just started.
+    /// The replica has just started and has not compared its clock yet.
     #[error("this clock is not compared with the other voters' yet")]
     NotCompared,
-    /// The other voters' clocks say so.
+    /// The clock is too far ahead of the other voters' clocks.
     #[error("this clock is {} ahead of the other voters'", seconds(*by))]
     Off {
         /// By how much.
@@ -88,7 +89,7 @@ impl Trust {
     /// Whether this replica may lead.
     ///
     /// # Errors
-    /// Why not.
+    /// The reason why it must not lead.
     pub fn permits(self) -> Result<(), ClockError> {
         match self {
             Self::Alone | Self::Unheard | Self::Agrees { .. } => Ok(()),
@@ -98,13 +99,13 @@ impl Trust {
         }
     }
 
-    /// Whether everything waits for the next comparison.
+    /// Whether the replica is blocked until the next comparison.
     fn waits(self) -> bool {
         matches!(self, Self::Waits | Self::Jumped { .. })
     }
 }
 
-/// This replica's clock. Cheap to clone; clones are the same.
+/// This replica's clock. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct Clocks(Arc<Shared>);
 
@@ -114,7 +115,7 @@ struct Shared {
     /// The clock that stamps commands. It never goes back, so it is replaced after a wrong reading.
     told: watch::Sender<Clock>,
     trust: watch::Sender<Trust>,
-    /// A comparison is wanted now.
+    /// Requests an immediate comparison.
     wanted: Notify,
 }
 
@@ -122,7 +123,7 @@ struct Shared {
 pub type ClockFactory = Arc<dyn Fn() -> Clock + Send + Sync>;
 
 impl Clocks {
-    /// `clock` is what is stamped by until a comparison says otherwise; it may be `skew_max` ahead of the other voters'.
+    /// `clock` timestamps commands until a comparison replaces it. It may be up to `skew_max` ahead of the other voters' clocks.
     pub fn new(clock: Clock, afresh: ClockFactory, skew_max: Millis) -> Self {
         let (told, _) = watch::channel(clock);
         let (trust, _) = watch::channel(Trust::Waits);
@@ -134,7 +135,7 @@ impl Clocks {
         (self.0.afresh)().now()
     }
 
-    /// The time, for what is no command: it may be wrong while [`Clocks::trust`] does not permit to lead.
+    /// The time for uses other than commands. It may be wrong while [`Clocks::trust`] forbids leading.
     pub fn now(&self) -> Timestamp {
         self.0.told.borrow().now()
     }
@@ -159,12 +160,12 @@ impl Clocks {
         jumped(at, millis(since.elapsed()), now, self.0.skew_max)
     }
 
-    /// Gives no reading before `at`, the state machine's time, from now on. Returns by how much the clock was moved.
+    /// Ensures that no later reading is before `at`, the state machine's time. Returns how far the clock was moved.
     pub fn not_before(&self, at: Timestamp) -> Millis {
         let moved = self.0.told.borrow().not_before(at);
         if moved > Millis::ZERO {
             self.0.trust.send_if_modified(|trust| {
-                // The machine's time is as good as a comparison: to stamp it again changes nothing.
+                // The state machine's time counts as a comparison: stamping it again changes nothing.
                 if let Trust::Agrees { .. } = trust {
                     *trust = Trust::Agrees { at, since: Instant::now() };
                 }
@@ -196,7 +197,7 @@ impl Clocks {
         self.0.trust.subscribe()
     }
 
-    /// Takes a comparison into account; returns what was known before it.
+    /// Applies the result of a comparison; returns the previous trust.
     fn compared(&self, compared: &Compared, began: &RoundStart) -> Trust {
         let before = self.trust();
         // A clock that was found ahead is trusted again only well within the bound, so that a clock at the bound does not flap.
@@ -207,7 +208,7 @@ impl Clocks {
         let trust = match judge(&compared.offsets, compared.voter_count, skew_max) {
             _ if compared.voter_count == 1 => Trust::Alone,
             Some(Verdict::Off { by }) => Trust::Off { by },
-            // The machine's time was taken over meanwhile, which is newer.
+            // The state machine's time was adopted during the round, and is more recent.
             Some(Verdict::Agrees) if matches!(before, Trust::Agrees { since, .. } if since > began.at) => {
                 before
             }
@@ -250,8 +251,8 @@ struct RoundStart {
     waited: Duration,
 }
 
-/// Compares this clock with the other voters' for as long as the replica runs, and says how it is: the replica stands for
-/// election and leads only while it agrees.
+/// Compares this clock with the other voters' for as long as the replica runs, and reports its health. The replica stands for
+/// election and leads only while its clock agrees.
 pub async fn keep(config: &Config, consensus: &Consensus, component: &Component) -> std::convert::Infallible {
     let clocks = consensus.clocks();
     let mut asker = PeerPoller::new(consensus);
@@ -279,7 +280,7 @@ pub async fn keep(config: &Config, consensus: &Consensus, component: &Component)
     }
 }
 
-/// Says what changed, and how this clock is.
+/// Logs a change of trust and reports the clock's health.
 fn say(before: Trust, now: Trust, ahead: Option<Millis>, skew_max: Millis, component: &Component) {
     match (before, now) {
         (Trust::Off { .. }, Trust::Off { .. }) => {}

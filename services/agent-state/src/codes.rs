@@ -11,12 +11,12 @@ use trunkline_agent_state_rules::{Slot, State};
 use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{AgentId, CompanyId, OfferId, Timestamp};
 
-/// The codes of the companies that list some. Cheap to clone; clones are the same.
+/// The wrap-up codes of the companies that list some. Cheap to clone; clones share their state.
 #[derive(Clone, Default)]
 pub struct Codes(Arc<RwLock<BTreeMap<CompanyId, BTreeSet<String>>>>);
 
 impl Codes {
-    /// Takes what the directory says now.
+    /// Replaces the codes with those of the current directory.
     pub fn learn(&self, directory: &Directory, at: Timestamp) {
         let listed = directory.companies(at).filter(|company| !company.wrap_up_codes.is_empty());
         let codes = listed.map(|company| {
@@ -26,8 +26,8 @@ impl Codes {
         *self.0.write() = codes.collect();
     }
 
-    /// Forgets them when this voter leads no more. It would refuse codes that are listed later, instead of naming the
-    /// leader.
+    /// Clears the codes when this voter stops leading. Otherwise it would refuse codes that are listed later, instead of
+    /// redirecting to the leader.
     pub fn forget(&self) {
         self.0.write().clear();
     }

@@ -12,36 +12,36 @@ use trunkline_runtime::grpc::address_error;
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// The name of the Raft cluster; replicas of another name are strangers.
+    /// The name of the Raft cluster; replicas with a different name are rejected.
     pub cluster: String,
     /// Where the other replicas and clients reach this one, as `host:port`; its listener's address when empty.
     pub advertise: String,
     /// Every voter that forms the cluster, this one included, in the same order everywhere. Empty for one voter alone.
     pub peers: Vec<String>,
-    /// The site this voter runs at, for those who ask whether the voters outlive the loss of any one site. Empty to say nothing.
+    /// The site this voter runs at, used to check that the voters survive the loss of any one site. May be empty.
     pub site: String,
-    /// How often a leader says that it is there, in ms.
+    /// The leader's heartbeat interval, in ms.
     pub heartbeat_ms: u64,
-    /// How long a voter hears no heartbeat before it misses its leader, in ms.
+    /// How long a voter goes without a heartbeat before it considers the leader lost, in ms.
     pub election_ms: u64,
-    /// How much longer one may wait before it stands for election, in ms: chance, drawn each time.
+    /// The maximum random delay added before a voter stands for election, in ms; drawn each time.
     pub election_window_ms: u64,
     /// Entries between snapshots.
     pub snapshot_every: u64,
-    /// Entries kept behind a snapshot.
+    /// Entries that the log retains after a snapshot covers them.
     pub log_keep: u64,
-    /// A segment of the write-ahead log ends behind this many bytes.
+    /// The size at which a segment of the write-ahead log is rotated, in bytes.
     pub wal_segment_bytes: u64,
-    /// After so many records of one cell the leader begins a new epoch of its lane in the agents log: so far back, about, the
-    /// next leader has to look for what was published last.
+    /// After this many records in one cell, the leader begins a new epoch of its lane in the agents log. This roughly bounds how
+    /// far back the next leader must scan for the last published record.
     pub lane_epoch_every: u64,
     /// How long a command may wait for a quorum, in ms.
     pub propose_timeout_ms: u64,
-    /// How far this replica's clock may be ahead of the other voters', in ms; further ahead it does not lead. At least what
-    /// a question may take, at most the longest lease.
+    /// How far this replica's clock may be ahead of the other voters', in ms; beyond that it does not lead. At least the timeout
+    /// of a clock request, at most the longest lease.
     pub clock_skew_ms_max: u64,
-    /// The newest rules this voter takes part in, as a feature level: below the newest it knows, the group stays where a
-    /// program of the version before can still follow. What holds already holds.
+    /// The highest feature level that this voter agrees to. A value below the newest supported level keeps the group compatible
+    /// with the previous version. It does not lower a level already in force.
     pub feature_level_max: u32,
 }
 
@@ -110,7 +110,7 @@ impl Config {
         self.peers.iter().filter(|peer| **peer != self.advertise)
     }
 
-    /// The place of this replica among the voters.
+    /// The position of this replica in the list of voters.
     pub fn rank(&self) -> usize {
         self.peers.iter().position(|peer| *peer == self.advertise).unwrap_or_default()
     }

@@ -18,29 +18,29 @@ use trunkline_proto::directory::v1::{ChannelRule, NotReadyReason};
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
 use trunkline_runtime::lease::tell_holder;
 
-/// The longest reason taken, in bytes.
+/// Maximum length of a reason, in bytes.
 const REASON_LEN_MAX: usize = 200;
-/// The longest resource name and address taken, in bytes.
+/// Maximum length of a resource name or address, in bytes.
 const NAME_LEN_MAX: usize = 128;
-/// The longest code of a wrap-up taken, in bytes.
+/// Maximum length of a wrap-up code, in bytes.
 const CODE_LEN_MAX: usize = 64;
-/// The longest note taken, in bytes.
+/// Maximum length of a note, in bytes.
 const NOTE_LEN_MAX: usize = 4_000;
-/// The longest SIP URI taken, in bytes.
+/// Maximum length of a SIP URI, in bytes.
 const URI_LEN_MAX: usize = 1024;
-/// The longest time span taken, in ms: a year.
+/// Maximum time span, in ms: a year.
 const SPAN_MAX: i64 = 366 * 24 * 3600 * 1000;
 
-/// A request or a logged command that is not one.
+/// An invalid request or logged command.
 #[derive(Debug, thiserror::Error)]
 pub enum DoorError {
-    /// The bytes are no batch of commands.
+    /// The bytes do not decode as a batch of commands.
     #[error("bytes are no batch of commands")]
     Undecodable(#[from] prost::DecodeError),
     /// A command without an action, or with one this program does not know.
     #[error("command has no action that is known here")]
     NoAction,
-    /// An id is not one.
+    /// An id is malformed.
     #[error("{field}: {source}")]
     Id {
         /// Where.
@@ -80,7 +80,7 @@ pub fn commands(batch: &[u8]) -> Result<Vec<Command>, DoorError> {
     api::LoggedBatch::decode(batch)?.commands.into_iter().map(command).collect()
 }
 
-/// One command. The leader calls it before proposing, every replica before applying.
+/// Validates and converts one command. The leader calls it before proposing, every replica before applying.
 ///
 /// # Errors
 /// When a field is missing, malformed or out of bounds.
@@ -334,7 +334,7 @@ fn wish(it: api::ReservationWish) -> Result<Wish, DoorError> {
     })
 }
 
-/// Which of a client's words a command is. A count means nothing outside its session.
+/// A command's position in its client's sequence. A sequence number is meaningless without its session.
 fn said(session_id: &str, sequence: u64) -> Result<CommandSequence, DoorError> {
     let session_id = if_said(session_id, "session_id")?;
     if sequence > 0 && session_id.is_none() {
@@ -343,7 +343,7 @@ fn said(session_id: &str, sequence: u64) -> Result<CommandSequence, DoorError> {
     Ok(CommandSequence { session_id, sequence })
 }
 
-/// The ids that a question names, each once.
+/// The ids that a query names, deduplicated.
 ///
 /// # Errors
 /// When one of them is invalid.

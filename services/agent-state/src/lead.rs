@@ -25,8 +25,8 @@ use crate::roster::{DeviceOwners, define_roster, has_call, let_finish, roster};
 const PAUSE: Duration = Duration::from_millis(500);
 /// How long the agents log may take to open before this voter is ready without it.
 const OPENS_WITHIN: Duration = Duration::from_secs(5);
-/// After so many pauses the leader logs which voters keep the feature level down. A group that has just started is complete before
-/// then.
+/// After this many pauses the leader logs which voters hold the feature level back. A group that has just started is complete
+/// before then.
 const PATIENCE: u32 = 20;
 
 /// One term in which this replica leads.
@@ -43,7 +43,7 @@ pub struct Leading {
     pub mint: IdGenerator,
     /// The health of the leader's duties.
     pub health: Component,
-    /// Where this replica answers.
+    /// This replica's address.
     pub address: String,
     /// See [`crate::Config::lane_epoch_every`].
     pub lane_epoch_every: u64,
@@ -74,7 +74,7 @@ impl Leading {
         self.consensus.propose(Party::Own, &self.command_id(), self.logged(action)?).await
     }
 
-    /// Has a command of the leader's own taken along in the next entry, or soon in one of its own.
+    /// Adds one of the leader's own commands to the next entry, or soon to an entry of its own.
     ///
     /// # Errors
     /// When this replica's clock is wrong.
@@ -100,8 +100,8 @@ impl Leading {
         }
     }
 
-    /// Makes the newest rules hold once every voter takes part in them: one whose program does not know them would stop at the
-    /// command, and so would the group if that were a majority.
+    /// Raises the feature level once every voter supports it. A voter running an older version would stop at the command, and so
+    /// would the group if such voters were a majority.
     async fn raise_feature_level(&self) {
         let wanted = self.consensus.feature_level_max();
         let mut asker = PeerPoller::new(&self.consensus);
@@ -150,7 +150,8 @@ impl Leading {
         }
     }
 
-    /// Raft keeps what the log does not take, so this voter answers its clients all the same.
+    /// Publishes the outbox. Raft retains the facts that the log does not accept, so this voter still serves its clients when
+    /// publishing fails.
     async fn publish(&self) {
         self.health.not_ready("opens the agents log");
         loop {
@@ -159,7 +160,7 @@ impl Leading {
             tracing::error!(error = error_chain(&error), "could not publish agent facts");
             if let OutboxError::Older { .. } = error {
                 self.health.not_ready(said);
-                // Each attempt raises the index; one of the next would pass for up to date.
+                // No retry: each attempt raises the Raft index, so a later one would wrongly appear up to date.
                 return std::future::pending().await;
             }
             self.health.ready_with(said);
@@ -180,8 +181,8 @@ impl Leading {
         outbox.run(self, self.consensus.machine().applied()).await
     }
 
-    /// An epoch for the lane: it opens one once. That of a committed entry is higher than any leader had before, this one
-    /// included, also after a restart within one term.
+    /// A new epoch for the lane; each is used once. The index of a committed entry is higher than any epoch that a leader has
+    /// used, this one included, even after a restart within one term.
     ///
     /// # Errors
     /// When the entry is not committed.
@@ -191,7 +192,7 @@ impl Leading {
         Ok(Epoch(index))
     }
 
-    /// Keeps the machine's roster as the directory has it, now and when a later revision takes effect.
+    /// Keeps the machine's roster in sync with the directory, now and when a later revision takes effect.
     async fn follow_directory(&self) {
         while let Err(error) = self.follow().await {
             tracing::error!(%error, "could not follow the directory");
@@ -243,11 +244,11 @@ impl Leading {
         }
     }
 
-    /// Proposes the roster if the machine has another, and moves phones to the agents they belong to now. Says whether the
-    /// machine has all of it, and which agents the roster has only until their call is over.
+    /// Proposes the roster if it differs from the machine's, and moves phones to their current agents. Returns whether the
+    /// machine has the complete roster, and which agents stay in it only until their call ends.
     ///
-    /// While a voter does not know all that the directory says, the roster is what the level in force can carry: a voter that
-    /// holds the level back, or is down for a day, must not keep new agents out.
+    /// While a voter does not support everything in the directory, the roster is reduced to the feature level in force: a voter
+    /// that holds the level back, or is down for a day, must not keep new agents out.
     async fn define(
         &self,
         directory: &Directory,
@@ -255,7 +256,7 @@ impl Leading {
         now: Timestamp,
     ) -> (bool, BTreeSet<AgentId>) {
         let mut wanted = roster(directory, now, self.log.cell_count());
-        // Asked for before the view is held: both take the machine's lock.
+        // Read before the view is taken: both take the machine's lock.
         let level = self.consensus.feature_level();
         let (carried, finishing, known) = {
             let view = self.consensus.machine().view();
@@ -297,7 +298,7 @@ impl Leading {
     }
 }
 
-/// The voters that do not take part in rules of a level, each with why.
+/// The voters that do not support a feature level, each with the reason.
 fn behind(voters: &[String], told: &[(String, PeerReport)], level: u32) -> Vec<String> {
     let why = |voter: &String| match told.iter().find(|(address, _)| address == voter) {
         Some((_, told)) if told.feature_level >= level => None,

@@ -5,8 +5,8 @@
 //! then on no record of an older leader counts, so the leader continues after that index. One record holds the facts of
 //! one Raft index in one cell, and is there whole or not at all.
 //!
-//! A leader that stays begins a new epoch in a cell after a number of records, so that the next leader finds a fence
-//! nearby, however old the log is.
+//! A long-lived leader begins a new epoch in a cell after a number of records, so that the next leader finds a fence nearby,
+//! however old the log is.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -55,10 +55,10 @@ pub enum OutboxError {
         cell: Cell,
         /// The last index in the log.
         published: u64,
-        /// The index that was committed last.
+        /// The last committed index.
         now: u64,
     },
-    /// A fact in the lane is not named as ours are.
+    /// A fact in the lane has an id that agent-state did not generate.
     #[error("{event_id} in the agents log is not named by a raft index")]
     Stranger {
         /// Its id.
@@ -66,7 +66,7 @@ pub enum OutboxError {
     },
 }
 
-/// One leader's hold on the lane in every cell.
+/// One leader's writer for the lane in every cell.
 pub struct Outbox {
     log: SharedLog,
     cells: BTreeMap<Cell, Published>,
@@ -76,7 +76,7 @@ struct Published {
     writer: FactWriter<AgentFact>,
     /// The highest Raft index in this cell.
     through: u64,
-    /// Where the last record under this epoch stands; `None` before the first.
+    /// The position of the last record in this epoch; `None` before the first.
     last: Option<Position>,
 }
 
@@ -93,7 +93,7 @@ impl Outbox {
                 Some(stored) => index_in(cell, &stored)?,
                 None => 0,
             };
-            // What this group decides from here on would be taken for decisions that were published before, and be dropped.
+            // This group's next decisions would be mistaken for ones already published, and be dropped.
             if through >= epoch.0 {
                 return Err(OutboxError::Older { cell, published: through, now: epoch.0 });
             }
@@ -105,7 +105,7 @@ impl Outbox {
     /// Begins a new epoch in the cells where this one has lasted for `every` records.
     ///
     /// # Errors
-    /// As of [`Outbox::open`].
+    /// See [`Outbox::open`].
     async fn renew(&mut self, leading: &Leading, every: u64) -> Result<(), OutboxError> {
         let due = |it: &&mut Published| it.writer.appended_count() >= every;
         if !self.cells.values_mut().any(|it| due(&it)) {
@@ -122,7 +122,7 @@ impl Outbox {
         Ok(())
     }
 
-    /// Publishes what is and what comes, until something fails.
+    /// Publishes current and future facts until an error occurs.
     ///
     /// # Errors
     /// The failure. The lane must be opened again, with a new epoch.
@@ -155,7 +155,7 @@ impl Outbox {
             }
             tokio::select! {
                 changed = applied.changed() => if changed.is_err() { return Ok(()) },
-                // An entry that was not committed took along what it says is published.
+                // The entry that carried the published index may not have been committed: propose it again.
                 () = tokio::time::sleep(TELL_AGAIN) => if holds_published(leading, behind) {
                     leading.take_along(advance(leading, behind))?;
                 },
@@ -210,7 +210,7 @@ impl Outbox {
     }
 }
 
-/// Waits until all are durable; gives where each stands, in their order.
+/// Waits until all appends are durable; returns their positions, in order.
 async fn all(
     tickets: impl IntoIterator<Item = (Cell, AppendTicket)>,
 ) -> Result<Vec<(Cell, Position)>, LogError> {
@@ -225,7 +225,7 @@ fn fenced(cell: Cell, epoch: Epoch, at: Position) -> Fenced<'static> {
     Fenced { log: AGENTS, cell, lane: LANE, epoch, at }
 }
 
-/// The Raft index that a record is of.
+/// The Raft index of a record's facts.
 fn index_in(cell: Cell, stored: &Stored) -> Result<u64, OutboxError> {
     let undecodable = |reason| LogError::Undecodable { log: AGENTS, cell, position: stored.position, reason };
     let outcome = AgentFact::decode_outcome(&stored.record.payload);
@@ -252,7 +252,7 @@ fn holds_published(leading: &Leading, behind: u64) -> bool {
     view.machine.state().outbox.keys().next().is_some_and(|first| first.index <= behind)
 }
 
-/// The next facts, up to whole Raft indexes.
+/// The next batch of facts; never splits a Raft index.
 fn take(leading: &Leading, behind: u64) -> Vec<(OutboxKey, OutboxFact)> {
     let view = leading.consensus.machine().view();
     let from = OutboxKey { index: behind + 1, ordinal: 0 };

@@ -22,7 +22,7 @@ pub fn roster(directory: &Directory, at: Timestamp, cell_count: u32) -> Roster {
             match Channels::new(agent.channels.iter().cloned()) {
                 Ok(_) if agent.channels.is_empty() => {}
                 Ok(served) => drop(channels.insert(agent.agent_id.clone(), served)),
-                // The directory takes none that cannot be: this one has other bounds, and the agent serves calls meanwhile.
+                // The directory rejects invalid rules, so this version's bounds must differ. The agent serves calls meanwhile.
                 Err(error) => tracing::error!(agent_id = %agent.agent_id, %error, "channels cannot be"),
             }
         } else {
@@ -58,8 +58,8 @@ pub fn let_finish(roster: &mut Roster, state: &State) -> BTreeSet<AgentId> {
     finishing.into_iter().map(|agent| agent.agent_id.clone()).collect()
 }
 
-/// Whether an agent is held for a call, or has wrap-up that ends by itself. Work that only the agent ends would keep the session of
-/// an agent who has left.
+/// Whether an agent is reserved for a call, or has a wrap-up with a deadline. Work that only the agent can end would keep the
+/// session of a departed agent open.
 pub fn has_call(agent: &Agent) -> bool {
     let call = |slot: &Slot| slot.channel() == Channel::Voice;
     agent.slots.iter().any(|slot| call(slot) && (slot.held().is_some() || slot.deadline().is_some()))
@@ -168,7 +168,7 @@ impl DeviceOwners {
         ])
     }
 
-    /// Agent-state knows of the last move.
+    /// Marks the last move as applied by agent-state.
     pub fn told(&mut self) {
         self.moves.pop();
     }

@@ -51,7 +51,7 @@ impl Origin {
 }
 
 impl Service {
-    /// Puts a request through Raft and waits for what applying it answered.
+    /// Proposes a request through Raft and waits for the state machine's reply.
     async fn ask(&self, name: &'static str, from: Origin, action: Logged) -> Result<CommandResult, Status> {
         let Origin { party, traceparent } = from;
         let proposed_at_ms = self.consensus.stamp().map_err(|error| unanswered(&error))?.0;
@@ -152,7 +152,8 @@ pub(crate) fn unanswered(error: &ProposeError) -> Status {
     }
 }
 
-/// A command without anything to compute: its request goes in, its arm of [`CommandResult`] comes out.
+/// Handles a command that needs no extra logic: proposes the request, and converts its variant of [`CommandResult`] to the
+/// response.
 macro_rules! command {
     ($self:ident, $request:ident, $action:ident, $name:literal, $done:pat => $response:expr) => {{
         let from = Origin::of(&$request);

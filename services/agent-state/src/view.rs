@@ -22,7 +22,7 @@ pub fn agents_of(only: &BTreeSet<AgentId>, state: &State) -> Vec<api::AgentView>
     known.map(|agent_id| agent_view(agent_id, state)).collect()
 }
 
-/// One agent. Of one that is in the roster alone nothing was ever heard.
+/// The view of one agent. An agent that is only in the roster has no state yet.
 pub fn agent_view(agent_id: &AgentId, state: &State) -> api::AgentView {
     let view = state.agents.get(agent_id).map(seen).unwrap_or_else(|| api::AgentView {
         agent_id: agent_id.to_string(),

@@ -21,12 +21,12 @@ use crate::raft::{Changes, Consensus, Leader, ProposeError};
 use crate::service::unanswered;
 use crate::view::{agent_view, agents_of};
 
-/// After so long without a change an empty message says that the stream is alive.
+/// After this long without a change, an empty message is sent as a keep-alive.
 const ALIVE_AFTER: Duration = Duration::from_secs(5);
-/// Agents in one message. A whole cluster comes in several, of which the first alone says that it is whole.
+/// Maximum number of agents in one message. A full snapshot may take several messages; only the first is flagged as whole.
 const AGENT_COUNT_MAX: usize = 1_000;
 
-/// One who watches.
+/// A watching client.
 struct Watcher {
     consensus: Consensus,
     shutdown: Shutdown,
@@ -43,7 +43,7 @@ struct Watcher {
     waiting: VecDeque<api::WatchAgentsResponse>,
 }
 
-/// The messages for one who watches.
+/// The message stream for a watching client.
 ///
 /// # Errors
 /// When an id is invalid, or this replica does not lead and stale reads are not allowed.
@@ -121,7 +121,7 @@ impl Watcher {
     /// Whether this replica's state may be stale. A leader that no majority answers does not know whether it still is one.
     ///
     /// # Errors
-    /// When it does not lead and that is not good enough.
+    /// When this replica does not lead and stale reads are not allowed.
     fn stale(&self) -> Result<bool, Status> {
         let standing = self.consensus.standing();
         match standing.leader {
@@ -134,11 +134,11 @@ impl Watcher {
         }
     }
 
-    /// Puts into `waiting` what is new; `false` when nothing is.
+    /// Queues the changes in `waiting`; returns `false` if there are none.
     fn look(&mut self, stale: bool) -> bool {
         let view = self.consensus.machine().view();
         let raft_index = view.last_applied.map_or(0, |log_id| log_id.index);
-        // A replica that is behind what the caller has seen would take it back in time.
+        // A replica that lags behind the client's last index must not send it an older state.
         if raft_index < self.after_index || self.told == Some(raft_index) {
             return false;
         }
@@ -165,12 +165,13 @@ impl Watcher {
     }
 }
 
-/// Of which time a state is, in ms, and of which rules.
+/// A state's time, in ms, and its feature level.
 fn date(state: &State) -> (i64, u32) {
     (state.now.0, state.feature_level)
 }
 
-/// Messages of a size that fits. Only the last has the index: a client that is cut off before it resumes from where it was.
+/// Splits an update into messages of bounded size. Only the last has the index, so a client that is cut off earlier resumes from
+/// its previous index.
 fn parts(
     agents: Vec<api::AgentView>,
     raft_index: u64,

@@ -1,4 +1,4 @@
-//! Answers operators about the voters: their status, changes of the members, and of the leader.
+//! The admin service: the voters' status, membership changes and leadership transfer.
 
 use std::future::Future;
 
@@ -33,7 +33,7 @@ impl Admin {
         Err(status_of(RejectionKind::FailedPrecondition, "OTHER_CLUSTER", message))
     }
 
-    /// A member as it says that it is.
+    /// A member's self-reported status.
     async fn look_at(&self, member: Member) -> api::RaftMemberView {
         let Member { node_id, address, voting } = member;
         let wall = || self.0.clocks.wall();

@@ -17,7 +17,7 @@ const WAIT_MAX: Duration = Duration::from_millis(25);
 
 type Append = AppendEntriesRequest<TypeConfig>;
 
-/// The same requests, but for those that a later one makes needless within [`WAIT_MAX`].
+/// Passes the requests on, except those that a later one supersedes within [`WAIT_MAX`].
 pub fn taken_along(requests: impl Stream<Item = Append> + Send + 'static) -> BoxStream<'static, Append> {
     let begun = (requests.fuse().boxed(), None);
     let next = async |(mut requests, told): (BoxStream<'static, Append>, Option<LogId>)| {
@@ -25,7 +25,7 @@ pub fn taken_along(requests: impl Stream<Item = Append> + Send + 'static) -> Box
         while request.entries.is_empty() && request.leader_commit > told {
             match tokio::time::timeout(WAIT_MAX, requests.next()).await {
                 Ok(Some(later)) => request = later,
-                // No more come, or none soon.
+                // The stream has ended, or the wait timed out.
                 Ok(None) | Err(_) => break,
             }
         }
@@ -47,7 +47,7 @@ mod tests {
         LogId::new(LeaderId { term: 1, node_id: 1 }, index)
     }
 
-    /// With the entry of that index or none, and with how far is committed.
+    /// A request with an optional entry at this index, and a commit index.
     fn request(entry: Option<u64>, committed: Option<u64>) -> Append {
         let entries = entry.map(|index| Entry { log_id: log_id(index), payload: EntryPayload::Blank });
         Append {

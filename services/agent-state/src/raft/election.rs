@@ -24,9 +24,9 @@ use super::Consensus;
 use super::identify::{PeerPoller, PeerReport};
 use crate::config::Config;
 
-/// How often one that leads, or must not stand, looks at itself.
+/// Polling interval while this replica leads or must not stand for election.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
-/// At least how long an election is waited for before the next: two round trips with a write to a slow disk.
+/// The minimum wait for an election's result before the next election: two round trips with a write to a slow disk.
 const OUTCOME_TIME_MIN: Duration = Duration::from_millis(150);
 
 /// When this replica last heard from a leader or granted a vote. Cheap to clone; clones share their state.
@@ -34,12 +34,12 @@ const OUTCOME_TIME_MIN: Duration = Duration::from_millis(150);
 pub struct LastHeartbeat(Arc<Mutex<Instant>>);
 
 impl LastHeartbeat {
-    /// One that begins now.
+    /// Starts counting from now.
     pub fn new() -> Self {
         Self(Arc::new(Mutex::new(Instant::now())))
     }
 
-    /// It was just now.
+    /// Records a heartbeat now.
     pub fn beat(&self) {
         *self.0.lock() = Instant::now();
     }
@@ -48,21 +48,21 @@ impl LastHeartbeat {
         *self.0.lock()
     }
 
-    /// How long ago it was.
+    /// The time since the last heartbeat.
     pub fn silent(&self) -> Duration {
         self.last().elapsed()
     }
 }
 
-/// How long who waits.
+/// Heartbeat and election timing.
 #[derive(Debug, Clone, Copy)]
 pub struct Timing {
     /// A leader that is silent for this long counts as missing. This is also its lease: until then, no voter votes for another
     /// candidate.
     pub silent_max: Duration,
-    /// How often a leader says that it is there.
+    /// The leader's heartbeat interval.
     beat_every: Duration,
-    /// How much longer one waits before it stands, at most: chance, drawn each time.
+    /// The maximum random delay before standing for election; drawn each time.
     window: Duration,
 }
 
@@ -76,7 +76,7 @@ impl Timing {
         }
     }
 
-    /// Some part of the window.
+    /// A random delay within the window.
     fn chance(&self) -> Duration {
         // The standard library's hash keys differ from one call to the next; nothing better is needed.
         let drawn = RandomState::new().hash_one(0u8) % 1_000;
@@ -85,19 +85,19 @@ impl Timing {
 }
 
 impl Consensus {
-    /// Stands for election whenever it should, for as long as the replica runs. One whose clock is wrong does not stand, and
-    /// as the leader it goes silent: it is followed until the others miss it, like one that has died.
+    /// Runs elections and heartbeats for as long as the replica runs. A replica whose clock is wrong does not stand for
+    /// election. If it leads, it stops its heartbeats, and the others time out as if it had died.
     pub async fn campaign(&self) -> Infallible {
         tokio::select! {
-            // Whether it may say anything is found out first.
+            // `stand` runs first, because it decides whether heartbeats may be sent.
             biased;
             never = self.stand() => never,
             never = self.beat() => never,
         }
     }
 
-    /// Says that this replica leads, while it does and may. openraft would do so itself, and give up on each message after
-    /// the time between two of them: too soon for a busy machine of two cores.
+    /// Sends heartbeats while this replica leads and is allowed to. openraft's own heartbeats time out after one heartbeat
+    /// interval, which is too short for a busy two-core machine.
     async fn beat(&self) -> Infallible {
         let mut beats = tokio::time::interval(self.timing.beat_every);
         beats.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -106,7 +106,7 @@ impl Consensus {
             let leads = self.raft.metrics().borrow_watched().state == ServerState::Leader;
             if leads && self.speaks.load(Ordering::Relaxed) && self.raft.trigger().heartbeat().await.is_err()
             {
-                // It has stopped, which others notice.
+                // Raft has stopped; other tasks detect that.
                 return std::future::pending().await;
             }
         }
@@ -143,7 +143,7 @@ impl Consensus {
             if self.wanted(&mut asker).await && self.clocks.trust().permits().is_ok() {
                 tracing::info!(silent_ms = self.pulse.silent().as_millis(), "stands for election");
                 if self.raft.trigger().elect(false).await.is_err() {
-                    // It has stopped, which others notice.
+                    // Raft has stopped; other tasks detect that.
                     return std::future::pending().await;
                 }
             }
@@ -181,7 +181,8 @@ impl Consensus {
         self.pulse.silent() > 2 * self.timing.silent_max
     }
 
-    /// For how long this replica has heard of no leader. One that leads hears itself, unless it has gone silent.
+    /// The time since this replica last heard from a leader. A leader counts its own heartbeats, unless it has stopped sending
+    /// them.
     pub(super) fn silent(&self) -> Duration {
         match self.raft.metrics().borrow_watched().state {
             ServerState::Leader if self.speaks.load(Ordering::Relaxed) => Duration::ZERO,

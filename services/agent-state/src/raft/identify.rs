@@ -17,8 +17,8 @@ use super::members::Member;
 use super::network::{self, Reachability};
 use crate::clocks::Clocks;
 
-/// How long an answer is waited for. Half of it is how wrong an offset can be; below the shortest election time-out, so
-/// that a voter that says nothing holds up no election.
+/// The reply timeout. Half of it bounds the error of a clock offset. It is below the shortest election timeout, so that an
+/// unresponsive voter delays no election.
 pub const ANSWER_TIME_MAX: Duration = Duration::from_millis(400);
 
 /// A replica's role in its term.
@@ -30,7 +30,7 @@ pub enum Role {
     Candidate,
     /// It leads.
     Leader,
-    /// It is given the log and has no vote.
+    /// It receives the log and has no vote.
     Learner,
 }
 
@@ -48,7 +48,7 @@ pub struct Identity {
 /// A peer's Raft status and clock offset.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PeerReport {
-    /// How far its clock is ahead of the one it was asked by; negative when it is behind.
+    /// How far its clock is ahead of the requester's; negative when it is behind.
     pub offset: Millis,
     /// Its term.
     pub term: u64,
@@ -66,13 +66,14 @@ pub struct PeerReport {
     pub state_hash: String,
     /// The members of the cluster as far as it knows, by id.
     pub members: Vec<Member>,
-    /// The highest level of rules it takes part in.
+    /// The highest feature level that it agrees to.
     pub feature_level: u32,
     /// The site it runs at; empty if none is configured.
     pub site: String,
 }
 
-/// Asks who answers at an address, at most for `time_max`. `wall` reads the clock its own is compared with.
+/// Identifies the replica at an address, within `time_max`. `wall` reads the local clock, to which the replica's clock is
+/// compared.
 ///
 /// # Errors
 /// When no replica answers in time, or the one that answers belongs to another cluster.
@@ -127,7 +128,7 @@ fn member(it: api::RaftMember) -> Member {
     Member { node_id: it.node_id, address: it.address, voting: it.voting }
 }
 
-/// Whether so many have answered that, with this replica, they are a majority of it and the others.
+/// A predicate: whether the voters that answered, together with this replica, are a majority.
 pub fn majority_of(others: &[String]) -> impl Fn(&[(String, PeerReport)]) -> bool + use<> {
     let voter_count = others.len() + 1;
     move |told| (told.len() + 1) * 2 > voter_count
@@ -142,7 +143,7 @@ pub struct PeerPoller {
 }
 
 impl PeerPoller {
-    /// Asks for this replica.
+    /// A poller on behalf of this replica.
     pub fn new(consensus: &Consensus) -> Self {
         Self {
             cluster: consensus.cluster.clone(),

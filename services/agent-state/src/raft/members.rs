@@ -17,22 +17,23 @@ use super::network::cause;
 use super::{Consensus, Leader};
 use crate::clocks::ClockError;
 
-/// Voters a cluster may have.
+/// Maximum number of voters.
 pub const VOTER_COUNT_MAX: usize = 7;
-/// A learner that lacks at most so many entries becomes a voter: the rest takes it less time than a heartbeat.
+/// A learner that lacks at most this many entries becomes a voter: it receives the rest in less than a heartbeat.
 const BEHIND_COUNT_MAX: u64 = 256;
-/// How long one request waits for a learner to catch up, or for its turn. Shorter than what a client waits for one attempt.
+/// How long one request waits for a learner to catch up, or for the membership lock. Shorter than a client's timeout for one
+/// attempt.
 const PATIENCE: Duration = Duration::from_secs(1);
 /// How long a change may take to be committed.
 const CHANGE_TIME_MAX: Duration = Duration::from_secs(3);
 
-/// Why the members are as they were, or are being changed still: to ask again finds out.
+/// Why a membership change failed or has not finished; a retry shows which.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChangeError {
-    /// Another replica leads, at this address, or none that is known.
+    /// Another replica leads, or no leader is known.
     #[error("{}", if leader.is_empty() { "no quorum: this replica knows of no leader" } else { "this replica does not lead" })]
     NotLeader {
-        /// Where the leader answers; empty when there is none.
+        /// The leader's address; empty if there is none.
         leader: String,
     },
     /// This replica must not lead.
@@ -49,7 +50,7 @@ pub enum ChangeError {
         /// Why not.
         cause: String,
     },
-    /// The replica has a history of its own.
+    /// The replica has belonged to a cluster before.
     #[error(
         "replica {node_id} at {address} belonged to a cluster before; start it with an empty data directory to add it"
     )]
@@ -59,7 +60,7 @@ pub enum ChangeError {
         /// Where.
         address: String,
     },
-    /// The program that runs there is too old.
+    /// The replica runs a version that is too old.
     #[error(
         "replica {node_id} at {address} knows the rules up to level {known}, and those of level {held} hold; run a newer version there"
     )]
@@ -68,21 +69,21 @@ pub enum ChangeError {
         node_id: u64,
         /// Where.
         address: String,
-        /// The highest level it knows.
+        /// The highest feature level that it supports.
         known: u32,
-        /// The level that holds.
+        /// The feature level in force.
         held: u32,
     },
-    /// It has a vote already.
+    /// The replica is already a voter.
     #[error("{0} votes; remove it first, and add it with an empty data directory")]
     Votes(u64),
     /// No member has this id.
     #[error("no member of the cluster has the node id {0}")]
     Unknown(u64),
-    /// Without it there would be none.
+    /// The replica is the last voter.
     #[error("{0} is the only voter; add another one before it is removed")]
     Last(u64),
-    /// There are enough.
+    /// The cluster has the maximum number of voters.
     #[error("the cluster has {0} voters already, which is the most there may be")]
     Full(usize),
     /// The resulting voters would have no quorum.
@@ -109,13 +110,13 @@ pub enum ChangeError {
 pub struct Member {
     /// The replica.
     pub node_id: u64,
-    /// Where it answers.
+    /// The member's address.
     pub address: String,
     /// Whether it votes.
     pub voting: bool,
 }
 
-/// How far a replica is that is being added.
+/// The progress of a replica that is being added.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Added {
     /// The replica.
@@ -143,8 +144,8 @@ impl Consensus {
         membership.nodes().map(member).collect()
     }
 
-    /// Makes the replica that answers at an address a voter, in the place of `replaced` if that is given. Waits a while for
-    /// it to catch up as a learner; to ask again goes on from there.
+    /// Makes the replica at an address a voter, replacing `replaced` if given. Waits a limited time for it to catch up as a
+    /// learner; a retry continues from there.
     ///
     /// # Errors
     /// See [`ChangeError`].
@@ -154,7 +155,7 @@ impl Consensus {
         let (node_id, mut voters) = (newcomer.node_id, self.voters());
         let replaced = match replaced.filter(|id| *id != node_id) {
             Some(id) if voters.contains(&id) => Some(id),
-            // It took its place before.
+            // A retry: the replacement has already happened.
             Some(_) if voters.contains(&node_id) => None,
             Some(id) => return Err(ChangeError::Unknown(id)),
             None => None,
@@ -186,8 +187,8 @@ impl Consensus {
         Ok(Added { node_id, voting: true, behind_count, voter_count })
     }
 
-    /// Makes the replica that answers at an address a learner, which stays one until it is [added](Consensus::add). Waits a while
-    /// for it to catch up. Gives its id, and how many entries it lacks.
+    /// Makes the replica at an address a learner, which it stays until it is [added](Consensus::add). Waits a limited time for
+    /// it to catch up. Returns its id and how many entries it lacks.
     ///
     /// # Errors
     /// See [`ChangeError`].
@@ -226,7 +227,7 @@ impl Consensus {
                 tracing::info!(node_id, address, "adds a learner");
                 self.change(ChangeMembers::AddNodes(learner)).await
             }
-            // It answers there now, which was asked of it.
+            // The member has just identified itself at a new address.
             Some(known) if known.address != address => {
                 let moved = BTreeMap::from([(node_id, BasicNode::new(address))]);
                 tracing::info!(node_id, from = known.address, to = address, "a member has moved");
@@ -236,7 +237,7 @@ impl Consensus {
         }
     }
 
-    /// Takes a member out. Gives whether it was one, and how many voters there are.
+    /// Removes a member. Returns whether it was one, and the number of voters.
     ///
     /// # Errors
     /// See [`ChangeError`].
@@ -264,8 +265,8 @@ impl Consensus {
         Ok((true, voter_count))
     }
 
-    /// What a new leader does first: it ends a change that the last one began, and makes the membership say where this
-    /// replica answers now.
+    /// A new leader's first task: completes a membership change that its predecessor began, and updates its own address in the
+    /// membership.
     ///
     /// # Errors
     /// See [`ChangeError`].
@@ -282,7 +283,7 @@ impl Consensus {
         Ok(())
     }
 
-    /// Takes the turn to change the members, as the leader and with nothing left half done.
+    /// Takes the membership lock. Requires that this replica leads and that no change is half done.
     pub(super) async fn begin_change(&self) -> Result<MutexGuard<'_, ()>, ChangeError> {
         self.ensure_leads()?;
         let turn = tokio::time::timeout(PATIENCE, self.changing.lock()).await;
@@ -295,7 +296,7 @@ impl Consensus {
         Ok(turn)
     }
 
-    /// Whether the last change is between the two sets of voters, both of which decide until it ends.
+    /// Whether the membership is in joint consensus: both sets of voters decide until the change ends.
     fn half_changed(&self) -> bool {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -322,14 +323,14 @@ impl Consensus {
         }
     }
 
-    /// Commits a change, through the joint set of voters where there is one.
+    /// Commits a change, through joint consensus where needed.
     async fn change(&self, change: ChangeMembers<u64, BasicNode>) -> Result<(), ChangeError> {
         let raft = self.raft.clone();
         // A separate task, so that a cancelled request cannot leave the change half done.
         let changed = tokio::spawn(async move { raft.change_membership(change, false).await });
         match tokio::time::timeout(CHANGE_TIME_MAX, changed).await {
             Ok(Ok(Ok(_))) => Ok(()),
-            // It was given up by another leader, or was taken on by it: to ask there finds out.
+            // Another leader has either dropped or adopted the change; a retry there shows which.
             Ok(Ok(Err(RaftError::APIError(
                 ClientWriteError::ForwardToLeader(forward) | ClientWriteError::LogEntryDiscarded(forward),
             )))) => {
@@ -366,7 +367,7 @@ impl Consensus {
         end(metrics.last_log_index).saturating_sub(end(has.map(|log_id| log_id.index)))
     }
 
-    /// Waits a while until a learner has nearly all of the log; gives how many entries it lacks.
+    /// Waits a limited time for a learner to have nearly all of the log; returns how many entries it lacks.
     async fn catch_up(&self, node_id: u64) -> u64 {
         let (mut changes, until) = (self.watch(), Instant::now() + PATIENCE);
         loop {

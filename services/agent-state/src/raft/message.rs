@@ -7,16 +7,17 @@ use serde::{Deserialize, Serialize};
 use crate::store::codec::{self, CodecError, Input, Wire};
 use crate::store::raft_types::{Entry, SnapshotMeta, TypeConfig, Vote, to_json};
 
-/// The form of messages. Replicas of two versions speak to each other, so it has nothing to do with that of what is stored.
+/// The version of the message format. Replicas of different versions exchange messages, so it is independent of the storage
+/// format.
 const FORM: u8 = 1;
 
-/// A part of a snapshot. openraft 0.10 leaves the parts to its users; these are those of 0.9, so that replicas on both
-/// understand each other.
+/// A chunk of a snapshot. openraft 0.10 leaves chunking to its users; this is the format of 0.9, so that replicas on both
+/// versions interoperate.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Chunk {
     /// The leader's.
     pub vote: Vote,
-    /// What the snapshot is of.
+    /// The snapshot's metadata.
     pub meta: SnapshotMeta,
     /// Where in the state's bytes it begins.
     pub offset: u64,

@@ -56,7 +56,7 @@ const HEARTBEAT_TIME_MAX_MS: u64 = 500;
 /// Why a replica does not run.
 #[derive(Debug, thiserror::Error)]
 pub enum ConsensusError {
-    /// The timers do not fit each other.
+    /// The timer settings are inconsistent.
     #[error("raft configuration is wrong")]
     Config(#[from] openraft::ConfigError),
     /// It stopped, or could not start.
@@ -75,7 +75,7 @@ pub enum Leader {
         /// The term.
         term: u64,
     },
-    /// Another one, which answers at this address.
+    /// Another replica, at this address.
     Other {
         /// The address, as in the membership.
         address: String,
@@ -87,7 +87,7 @@ pub enum Leader {
 }
 
 impl Leader {
-    /// Where it answers, when it is another replica.
+    /// The leader's address, if it is another replica.
     pub fn elsewhere(self) -> Option<String> {
         match self {
             Self::Other { address } => Some(address),
@@ -115,7 +115,7 @@ pub struct ReplicaStatus {
     pub deserted: bool,
 }
 
-/// As much of a [`ReplicaStatus`] as is acted upon when it changes.
+/// The parts of a [`ReplicaStatus`] whose changes require action.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StatusSummary {
     runs: bool,
@@ -123,11 +123,11 @@ pub struct StatusSummary {
     role: ServerState,
     leader_id: Option<u64>,
     deserted: bool,
-    /// Whether it has applied what is in its log, but for so many entries.
+    /// Whether it has applied its log, up to the allowed lag.
     current: bool,
 }
 
-/// One running replica. Cheap to clone; clones are the same.
+/// One running replica. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct Consensus {
     raft: Raft,
@@ -142,7 +142,7 @@ pub struct Consensus {
     quorum: Quorum,
     pulse: LastHeartbeat,
     timing: Timing,
-    /// Whether it says that it is there, as the leader.
+    /// Whether it sends heartbeats while it leads.
     speaks: Arc<AtomicBool>,
     /// Held while an entry with commands is under way, and while the leadership is transferred.
     turn: WriteTurn,
@@ -166,10 +166,10 @@ impl Consensus {
     pub async fn start(config: &Config, store: Store, clocks: Clocks) -> Result<Self, ConsensusError> {
         let raft_config = openraft::Config {
             cluster_name: config.cluster.clone(),
-            // No more than how long a heartbeat may take: they are sent by `election`.
+            // Only the heartbeat timeout: `election` sends the heartbeats.
             heartbeat_interval: (config.election_ms - 2).clamp(1, HEARTBEAT_TIME_MAX_MS),
             election_timeout_min: config.election_ms - 1,
-            // The lease: so long after it heard of a leader a voter gives no vote.
+            // The leader lease: a voter grants no vote for this long after it last heard from a leader.
             election_timeout_max: config.election_ms,
             install_snapshot_timeout: 10_000,
             snapshot_max_chunk_size: 1 << 20,
@@ -181,7 +181,7 @@ impl Consensus {
             enable_heartbeat: false,
             // What is in the log goes to the followers at once, while it is being made durable here.
             broadcast_submitted_on_append: Some(true),
-            // As often as in 0.9: a voter that comes back is not kept waiting.
+            // The same back-off as in openraft 0.9, so that a returning voter is not kept waiting.
             backoff: "200ms 200ms 200ms".to_owned(),
             ..openraft::Config::default()
         };
@@ -244,17 +244,17 @@ impl Consensus {
             (view.last_applied.map_or(0, |log_id| log_id.index), state)
         };
         let Some(state) = state else { return (index, String::new()) };
-        // A walk over the whole state, and nothing may wait for it.
+        // Hashing walks the whole state and must not block other tasks.
         let hash = tokio::task::spawn_blocking(move || state.hash().to_string()).await;
         (index, hash.unwrap_or_default())
     }
 
-    /// Which rules hold in the applied state.
+    /// The feature level of the applied state.
     pub fn feature_level(&self) -> u32 {
         self.machine.view().machine.state().feature_level
     }
 
-    /// The newest rules this replica takes part in.
+    /// The highest feature level that this replica agrees to.
     pub fn feature_level_max(&self) -> u32 {
         self.feature_level_max
     }
@@ -276,7 +276,7 @@ impl Consensus {
         })
     }
 
-    /// Where the other voters answer; `None` while this replica belongs to no cluster.
+    /// The addresses of the other voters; `None` while this replica belongs to no cluster.
     pub fn others(&self) -> Option<Vec<String>> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -287,12 +287,12 @@ impl Consensus {
         Some(others.filter_map(|id| membership.get_node(&id)).map(|node| node.addr.clone()).collect())
     }
 
-    /// The service the other replicas speak to, whose calls end once it is closing.
+    /// The gRPC service for the other replicas. Its calls end when `closing` begins.
     pub fn server(&self, closing: &Shutdown) -> Server {
         Server { consensus: self.clone(), closing: closing.clone() }
     }
 
-    /// The service operators speak to.
+    /// The gRPC service for operators.
     pub fn admin(&self) -> Admin {
         Admin(self.clone())
     }
@@ -331,7 +331,8 @@ impl Consensus {
     /// When this replica does not lead or no quorum confirms that it does.
     pub async fn linearizable(&self) -> Result<(), ProposeError> {
         use openraft::error::{LinearizableReadError, RaftError};
-        // The question to the others would make them follow on, also a leader that hears none of their answers.
+        // Check first: the quorum request acts as a heartbeat, and would keep the others following even a leader that receives
+        // none of their replies.
         self.stamp()?;
         if self.quorum.silent(&self.raft.metrics().borrow_watched()) {
             return Err(ProposeError::NoQuorum);
@@ -349,8 +350,9 @@ impl Consensus {
         }
     }
 
-    /// Waits until a leader that died, and was back before it was missed, has applied what it had in its log. It goes on in its old term, and
-    /// openraft then reads as of the last entry that it wrote down as committed. Later ones may have been answered.
+    /// Waits until a leader that restarted before the others timed out has applied the log that it found. It continues in its
+    /// old term, and openraft then reads as of the last entry that it recorded as committed, although later entries may have
+    /// been acknowledged.
     async fn regained(&self) -> Result<(), ProposeError> {
         let Some(found) = self.found else { return Ok(()) };
         let resumed = self.raft.metrics().borrow_watched().current_term == found.leader_id.term;
@@ -362,7 +364,7 @@ impl Consensus {
         applied.map(drop).map_err(|_| ProposeError::NoQuorum)
     }
 
-    /// Where this replica stands now.
+    /// This replica's current Raft status.
     pub fn standing(&self) -> ReplicaStatus {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -395,7 +397,7 @@ impl Consensus {
         }
     }
 
-    /// Where this replica stands now, at a glance; it is current when no more than `lag_max` entries are to be applied.
+    /// A summary of this replica's status; it is current when at most `lag_max` entries remain to be applied.
     pub fn glance(&self, lag_max: u64) -> StatusSummary {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -454,11 +456,11 @@ impl Consensus {
     }
 }
 
-/// Tells when something about a replica has changed.
+/// Notifies of changes in a replica's status.
 pub struct Changes(MetricsReceiver);
 
 impl Changes {
-    /// Resolves at the next change, and says whether there can be another. Cancel-safe.
+    /// Resolves at the next change, and returns whether there can be another. Cancel-safe.
     pub async fn changed(&mut self) -> bool {
         self.0.changed().await.is_ok()
     }

@@ -95,7 +95,7 @@ pub fn client(address: &str) -> RaftServiceClient<Channel> {
 }
 
 impl Peer {
-    /// The answer's payload, if it came in time and from the replica it was asked of.
+    /// The reply's payload, if it came in time and from the intended replica.
     fn answer<T>(
         &self,
         waits: InFlightRequest,
@@ -112,7 +112,7 @@ impl Peer {
         answered.map_err(|status| RPCError::Unreachable(Unreachable::new(&status)))
     }
 
-    /// What a payload says. A replica that has stopped permanently counts as one that does not answer.
+    /// Decodes a payload. A replica that has stopped permanently counts as unreachable.
     fn result<T: DeserializeOwned>(&self, payload: &[u8]) -> Result<T, RPCError<TypeConfig>> {
         let result: Result<T, serde_json::Value> =
             serde_json::from_slice(payload).map_err(|error| RPCError::Network(NetworkError::new(&error)))?;
@@ -274,7 +274,7 @@ impl Reachability {
 }
 
 impl InFlightRequest {
-    /// The voter answered, or could not.
+    /// Records the request's success or failure.
     pub fn over(mut self, failed: Option<&Status>) {
         self.over = true;
         self.reach.note(&self.address, failed.map(cause).as_deref());
@@ -291,7 +291,7 @@ impl Drop for InFlightRequest {
 
 /// The reachability of the voter at one address.
 struct Voter {
-    /// When it answered last; when it was asked first, if it never did.
+    /// When it last answered; when it was first contacted, if it never did.
     since: Instant,
     answered: bool,
     /// Whether its silence was logged.
@@ -334,7 +334,7 @@ impl Voter {
     }
 }
 
-/// Why a question failed, without the layers in between: `tcp connect error: Connection refused (os error 111)`.
+/// The root cause of a failed request: `tcp connect error: Connection refused (os error 111)`.
 pub fn cause(status: &Status) -> String {
     let mut deepest: Option<&dyn std::error::Error> = std::error::Error::source(status);
     while let Some(source) = deepest.and_then(std::error::Error::source) {

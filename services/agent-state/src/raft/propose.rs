@@ -22,22 +22,22 @@ use crate::store::raft_types::{Applied, Proposed, Raft, TypeConfig};
 /// Upper and lower bound on the length of the proposal queue. When it is full, a command is rejected; see [`FairQueue`].
 const WAITING_COUNT_MAX: usize = 4096;
 const WAITING_COUNT_MIN: usize = 256;
-/// Between these, as many as are decided in this time: half of what an attempt of a client may take. After a longer wait the
-/// client would time out before the reply.
+/// Within these bounds, the queue holds as many commands as are committed in this time: half of a client's timeout for one
+/// attempt. After a longer wait the client would time out before the reply.
 const WAIT_MAX: Duration = Duration::from_secs(1);
-/// Commands in one entry.
+/// Maximum number of commands in one entry.
 const BATCH_COUNT_MAX: usize = 256;
-/// Bytes in one entry, about.
+/// Approximate maximum size of one entry, in bytes.
 const BATCH_BYTES_MAX: usize = 1 << 20;
 
-/// Why there is no reply. But for [`ProposeError::TimedOut`] and [`ProposeError::Stopped`] nothing was taken; after these
-/// the command may or may not take effect: the same command id finds out.
+/// Why there is no reply. After [`ProposeError::TimedOut`] and [`ProposeError::Stopped`] the command may or may not take effect;
+/// a retry with the same command id shows which. After any other error it was not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ProposeError {
-    /// Another replica leads, at this address, or none that is known.
+    /// Another replica leads, or no leader is known.
     #[error("{}", if leader.is_empty() { "no quorum: this replica knows of no leader" } else { "this replica does not lead" })]
     NotLeader {
-        /// Where the leader answers; empty when there is none.
+        /// The leader's address; empty if there is none.
         leader: String,
     },
     /// This replica leads, and no majority answers it.
@@ -60,7 +60,7 @@ pub enum ProposeError {
     Stopped(String),
 }
 
-/// How often it is looked whether a majority answers while an entry is under way.
+/// How often the quorum is checked while an entry is in flight.
 const QUORUM_LOOK_EVERY: Duration = Duration::from_millis(50);
 /// How often a leader without a lease tries again.
 const LEASE_LOOK_EVERY: Duration = Duration::from_millis(2);
@@ -68,12 +68,12 @@ const LEASE_LOOK_EVERY: Duration = Duration::from_millis(2);
 type Written = openraft::raft::ClientWriteResponse<TypeConfig>;
 type Refused = ClientWriteError<TypeConfig>;
 
-/// How long a rider waits for an entry to be taken along in.
+/// How long a deferred command waits for an entry to join.
 const RIDE_WAIT_MAX: Duration = Duration::from_millis(50);
 
 struct Waiting {
     command: api::LoggedCommand,
-    /// `None` for a rider.
+    /// `None` for a deferred command.
     reply: Option<oneshot::Sender<Result<(u64, Reply), ProposeError>>>,
 }
 
@@ -95,7 +95,7 @@ impl DeferredCommand {
         self.command.lock()
     }
 
-    /// Takes it, when it has waited for long enough.
+    /// Takes the deferred command once it has waited long enough.
     async fn waited(&self) -> api::LoggedCommand {
         loop {
             if self.seat().is_none() {
@@ -110,7 +110,7 @@ impl DeferredCommand {
     }
 }
 
-/// Takes commands. Cheap to clone; clones share the lines.
+/// Accepts commands for proposal. Cheap to clone; clones share the queue.
 #[derive(Clone)]
 pub struct Proposer {
     room: Arc<QueueGuard>,
@@ -142,12 +142,12 @@ impl ProposalQueue {
         }
     }
 
-    /// How many wait.
+    /// The number of queued commands.
     fn count(&self) -> usize {
         self.lines().0.count()
     }
 
-    /// So many were decided in this time, and so many had to wait for the next batch.
+    /// Records that `count` commands were committed in `took`, and that `left_count` had to wait for the next batch.
     fn decided(&self, count: usize, took: Duration, left_count: usize) {
         let (lines, pace) = &mut *self.lines();
         pace.decided(count, took, left_count);
@@ -185,7 +185,7 @@ impl Drop for QueueGuard {
 pub type WriteTurn = Arc<Mutex<()>>;
 
 impl Proposer {
-    /// Opens the room in front of a replica. It closes when the last clone is gone.
+    /// Starts a replica's proposal queue. It closes when the last clone is dropped.
     pub fn start(raft: Raft, quorum: Quorum, turn: WriteTurn, time_max: Duration) -> Self {
         let lines = parking_lot::Mutex::new((FairQueue::new(WAITING_COUNT_MAX), Pace::default()));
         let room = Arc::new(ProposalQueue { lines, came: Notify::new(), closed: AtomicBool::new(false) });
@@ -220,7 +220,7 @@ impl Proposer {
 async fn run(writer: Writer, turn: WriteTurn, room: Arc<ProposalQueue>, rider: Arc<DeferredCommand>) {
     let mut first = None;
     loop {
-        // Before the batch is made: what comes while others have their turn belongs to it.
+        // Lock before building the batch, so that commands that arrive during the wait join it.
         let mine = turn.lock().await;
         let mut batch: Vec<Waiting> = first.take().into_iter().collect();
         let mut size = Size::default();
@@ -255,7 +255,7 @@ struct Size {
 }
 
 impl Size {
-    /// Adds a command if there is room for it. The first always has.
+    /// Adds a command if it fits. The first always fits.
     fn add(&mut self, command: &api::LoggedCommand) -> bool {
         let bytes = self.bytes + command.encoded_len();
         let wishes = self.wishes
@@ -319,7 +319,7 @@ impl Writer {
                 let leader = forward.leader_node.map(|node| node.addr).unwrap_or_default();
                 Err(ProposeError::NotLeader { leader })
             }
-            // Another leader may have it, or not.
+            // Another leader may or may not have the entry.
             Err(RaftError::APIError(ClientWriteError::LogEntryDiscarded(_))) => Err(ProposeError::TimedOut),
             Err(RaftError::APIError(
                 error
@@ -329,8 +329,8 @@ impl Writer {
         }
     }
 
-    /// Writes an entry. openraft 0.10 takes none while no majority has answered its leader within the lease, which is also
-    /// so in the first moments of a leader; that is waited for, and nothing was taken meanwhile.
+    /// Writes an entry. openraft 0.10 refuses writes unless a majority has answered the leader within its lease, which includes
+    /// a leader's first moments. This function waits for that; a refused write has no effect.
     async fn write_leased(&self, entry: Proposed) -> Result<Written, RaftError<TypeConfig, Refused>> {
         loop {
             match self.raft.client_write(entry.clone()).await {
@@ -344,7 +344,7 @@ impl Writer {
         }
     }
 
-    /// Resolves when an entry that is under way need not be waited for any more.
+    /// Resolves when the wait for an entry in flight should be abandoned: the quorum is lost or the time is up.
     async fn in_vain(&self) {
         let mut metrics = self.raft.metrics();
         let silent = async {
@@ -356,7 +356,7 @@ impl Writer {
             }
             std::future::pending().await
         };
-        // Silent or not, the time has an end.
+        // The timeout applies whether or not the quorum is lost.
         let _ = tokio::time::timeout(self.time_max, silent).await;
     }
 }

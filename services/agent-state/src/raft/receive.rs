@@ -19,18 +19,18 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use super::message::Chunk;
 use crate::store::raft_types::{Raft, SnapshotMeta, TypeConfig, Vote};
 
-/// How long the disk is waited for. A leader that has heard nothing by then sends the snapshot again.
+/// How long to wait for the vote to become durable. A leader that has no reply by then sends the snapshot again.
 const VOTE_TIME_MAX: Duration = Duration::from_secs(2);
 
 /// Receives a snapshot in chunks. Cheap to clone; clones share their state.
 #[derive(Clone, Default)]
 pub struct Receiver {
     begun: Arc<parking_lot::Mutex<Option<Partial>>>,
-    /// Held while one is being installed.
+    /// Held while a snapshot is being installed.
     installing: Arc<Mutex<()>>,
 }
 
-/// The parts that came.
+/// The chunks received so far.
 struct Partial {
     vote: Vote,
     meta: SnapshotMeta,
@@ -41,10 +41,10 @@ struct Partial {
 pub type Answer = Result<SnapshotResponse<TypeConfig>, RaftError<TypeConfig>>;
 
 impl Receiver {
-    /// Takes a part; the answer to the last comes when the snapshot is in place.
+    /// Accepts a chunk; the reply to the last one is sent once the snapshot is installed.
     ///
     /// # Errors
-    /// When it does not follow on the parts before; the sender begins again.
+    /// When the chunk does not continue the previous ones; the sender starts again.
     pub async fn take(&self, raft: &Raft, chunk: Chunk) -> Result<Answer, Status> {
         let own = match raft.with_raft_state(|state| *state.vote_ref()).await {
             Ok(vote) => vote,
@@ -63,7 +63,7 @@ impl Receiver {
             return Err(Status::unavailable("this replica does not follow the sender yet"));
         }
         let (raft, turn) = (raft.clone(), self.installing.clone().lock_owned().await);
-        // A task of its own: the sender may go, and the turn must last until the snapshot is in place.
+        // A separate task: the sender may disconnect, and the lock must be held until the snapshot is installed.
         let installed = tokio::spawn(async move {
             let installed = raft.install_full_snapshot(vote, meta.with(state)).await;
             drop(turn);
@@ -73,7 +73,7 @@ impl Receiver {
         Ok(installed.map_err(RaftError::from))
     }
 
-    /// Adds a part; gives the whole with the last.
+    /// Adds a chunk; returns the whole snapshot with the last one.
     fn add(&self, chunk: Chunk) -> Result<Option<(Vote, SnapshotMeta, Vec<u8>)>, Status> {
         let mut begun = self.begun.lock();
         let Chunk { vote, meta, offset, data, done } = chunk;

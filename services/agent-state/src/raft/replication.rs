@@ -16,7 +16,7 @@ use trunkline_proto::agent_state::v1::raft_service_client::RaftServiceClient;
 pub struct ReplicationStream {
     client: RaftServiceClient<Channel>,
     call: Option<Call>,
-    /// Whether the follower is of a version that takes each request in a call of its own.
+    /// Whether the follower runs a version that needs a unary call for each request.
     apart: bool,
 }
 
@@ -31,10 +31,10 @@ impl ReplicationStream {
         Self { client, call: None, apart: false }
     }
 
-    /// What the follower answers within `time_max`. Cancel-safe: the call ends with a request that is given up.
+    /// Sends a request and waits up to `time_max` for the reply. Cancel-safe: abandoning a request closes the stream.
     ///
     /// # Errors
-    /// What it answers instead; DEADLINE_EXCEEDED when that takes too long.
+    /// The follower's error status; DEADLINE_EXCEEDED on timeout.
     pub async fn ask(
         &mut self,
         request: api::AppendStreamRequest,
@@ -51,7 +51,7 @@ impl ReplicationStream {
     ) -> Result<api::AppendStreamResponse, Status> {
         if self.apart {
             let answered = self.ask_apart(request, time_max).await;
-            // It may be of another version when it comes back.
+            // The follower may run a different version when it comes back.
             self.apart = answered.is_ok();
             return answered;
         }
@@ -70,7 +70,7 @@ impl ReplicationStream {
         Ok(answer)
     }
 
-    /// Makes a call, with its first request.
+    /// Opens the stream with its first request.
     async fn begin(
         &mut self,
         request: api::AppendStreamRequest,
@@ -123,12 +123,12 @@ mod tests {
 
     use super::*;
 
-    /// Answers with what it was asked: at once, or never when that is `never`.
+    /// Echoes each request at once; never answers the request `never`.
     #[derive(Clone, Default)]
     struct Echo {
-        /// Whether it is of the version that knows no call that lasts.
+        /// Whether it acts as a version without the streaming call.
         old: bool,
-        /// How many of the calls that last there were, and how many of the others.
+        /// The number of streaming calls and of unary calls.
         calls: Arc<(AtomicUsize, AtomicUsize)>,
     }
 
@@ -207,7 +207,7 @@ mod tests {
     }
 
     async fn ask(line: &mut ReplicationStream, text: &str) -> Result<String, Code> {
-        // No more than a request that is never answered has to wait.
+        // Keep the timeout short for a request that is never answered.
         let time_max = Duration::from_millis(if text == "never" { 20 } else { 20_000 });
         let request = api::AppendStreamRequest { payload: text.to_owned().into(), ..Default::default() };
         let answer = line.ask(request, time_max).await.map_err(|status| status.code())?;

@@ -13,10 +13,10 @@ use super::network::MESSAGE_BYTES_MAX;
 use super::{Consensus, Member, message};
 use crate::store::raft_types::to_json;
 
-/// Answers for one replica.
+/// The Raft gRPC service of one replica.
 pub struct Server {
     pub(super) consensus: Consensus,
-    /// Ends the calls that last.
+    /// Ends the streaming calls.
     pub(super) closing: Shutdown,
 }
 
@@ -42,7 +42,7 @@ fn meant_for(consensus: &Consensus, cluster: &str, target: u64) -> Result<(), St
     Err(status_of(RejectionKind::FailedPrecondition, "OTHER_REPLICA", message))
 }
 
-/// The library's answer to its request.
+/// openraft's reply to an append request.
 async fn append(consensus: &Consensus, payload: &[u8]) -> Result<Vec<u8>, Status> {
     let rpc = message::read_append(payload).map_err(|error| malformed(&error))?;
     let answer = consensus.raft.append_entries(rpc).await;
@@ -60,7 +60,7 @@ struct Appends {
 }
 
 impl Appends {
-    /// The answer to the next; `None` when no more come.
+    /// The reply to the next request; `None` at the end of the stream.
     async fn next(&mut self) -> Result<Option<api::AppendStreamResponse>, Status> {
         let request = tokio::select! {
             biased;

@@ -28,11 +28,11 @@ use super::members::ChangeError;
 use super::{Consensus, Leader, network};
 use crate::store::raft_types::Vote;
 
-/// How long all of it may take: shorter than an election, which it is to be better than.
+/// Time limit of a whole transfer: shorter than the election that it replaces.
 const HAND_OVER_TIME_MAX: Duration = Duration::from_secs(1);
-/// How long it may take with finding out who could lead, before this replica stops.
+/// Time limit of a transfer before this replica stops, including the search for a successor.
 const LEAVE_TIME_MAX: Duration = Duration::from_millis(1_500);
-/// How long the voter that is asked may take to answer: it waits for its disk.
+/// Time limit for the successor's reply; it waits for its disk.
 const TAKE_OVER_TIME_MAX: Duration = Duration::from_millis(500);
 
 /// The result of a leadership transfer.
@@ -40,9 +40,9 @@ const TAKE_OVER_TIME_MAX: Duration = Duration::from_millis(500);
 pub struct HandedOver {
     /// The replica.
     pub node_id: u64,
-    /// Where it answers.
+    /// The new leader's address.
     pub address: String,
-    /// Whether it led before.
+    /// Whether it was already the leader.
     pub led_before: bool,
     /// How long no replica accepted commands.
     pub paused: Duration,
@@ -78,7 +78,7 @@ impl Consensus {
     /// Makes another voter the leader: the given one, or whichever is best placed.
     ///
     /// # Errors
-    /// See [`ChangeError`]. Then this replica leads on, or did not lead.
+    /// See [`ChangeError`]. This replica then still leads, or was not the leader.
     pub async fn hand_over(&self, to: Option<u64>) -> Result<HandedOver, ChangeError> {
         let _changing = self.begin_change().await?;
         if to == Some(self.node_id) {
@@ -98,7 +98,7 @@ impl Consensus {
     /// second, whatever the result.
     ///
     /// # Errors
-    /// See [`ChangeError`]: the others will elect.
+    /// See [`ChangeError`]. The other voters then hold an election.
     pub async fn leave(&self) -> Result<(), ChangeError> {
         self.leaving.store(true, Ordering::Relaxed);
         if !matches!(self.standing().leader, Leader::Me { .. }) {
@@ -147,7 +147,7 @@ impl Consensus {
         Err(ChangeError::NoSuccessor(refusals.join("; ")))
     }
 
-    /// The other voters that answer, and where, those first that have most of the log; or the one that is wanted.
+    /// The other voters that respond, with their addresses, the most up-to-date log first; or only the requested one.
     async fn successors(&self, to: Option<u64>) -> Result<Vec<(u64, String)>, ChangeError> {
         let voters = self.voters();
         if let Some(unknown) = to.filter(|id| !voters.contains(id)) {
@@ -198,7 +198,7 @@ impl Consensus {
         }
     }
 
-    /// Stands for election at once, because the leader asked for it in this term and at this end of its log.
+    /// Stands for election at once, at the request of the leader with this term and last log index.
     ///
     /// # Errors
     /// See [`TakeOverError`].
@@ -236,7 +236,7 @@ impl Consensus {
         metrics.state == ServerState::Leader && metrics.current_term == term
     }
 
-    /// Waits until something is so; says whether it became so in time.
+    /// Waits until a condition holds; returns whether it did in time.
     async fn wait_for(&self, until: Instant, so: impl Fn(PeerView<'_>) -> bool + Sync) -> bool {
         let mut metrics = self.raft.metrics();
         let became = metrics.wait_until(|metrics| so(PeerView { own: self.node_id, metrics }));

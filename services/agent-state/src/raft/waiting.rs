@@ -1,21 +1,20 @@
 //! The commands that wait for the next entry, and their order.
 //!
-//! Each client connection has its own line. An entry takes commands from the lines in turns. When there is no room
-//! left, the youngest command of the longest line must leave, so that a flood from one client harms only that client.
-//! Within a line the order is that of the first request, also after a refusal: a command that is repeated often enough
-//! succeeds.
+//! Each client connection has its own queue, and an entry takes commands from the queues round-robin. When there is no room
+//! left, the youngest command of the longest queue is evicted, so that a flood from one client harms only that client. A queue
+//! is ordered by each command's first attempt, even after a refusal, so a command that is retried often enough succeeds.
 
 use std::collections::{BTreeMap, HashMap};
 use std::net::SocketAddr;
 use std::time::Duration;
 
-/// How many refused commands keep their place, for each that may wait.
+/// How many refused commands keep their position, per slot of the queue.
 const REMEMBERED_PER_PLACE: usize = 4;
 
-/// The client class in whose line a command waits.
+/// The client in whose queue a command waits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Party {
-    /// This replica itself, or who came by no connection.
+    /// This replica itself, or a request without a connection.
     Own,
     /// The client at the other end of this connection.
     Peer(SocketAddr),
@@ -33,7 +32,7 @@ pub struct FairQueue<T> {
 }
 
 impl<T> FairQueue<T> {
-    /// Lines in which so many may wait altogether.
+    /// Creates queues with a total capacity of `count_max`.
     pub fn new(count_max: usize) -> Self {
         let places = Places {
             next: 0,
@@ -47,7 +46,7 @@ impl<T> FairQueue<T> {
     /// Admits a command. Returns the one that is evicted for lack of room, if any: it may be the new one.
     pub fn join(&mut self, party: Party, command_id: &str, waiting: T) -> Option<T> {
         let place = self.places.of(command_id);
-        // A command that is asked again while it waits has one place for each time it was asked.
+        // A command that is retried while it waits has one position for each attempt.
         let line = self.lines.entry(party).or_default();
         let mut at = place;
         while line.contains_key(&at) {
@@ -58,7 +57,7 @@ impl<T> FairQueue<T> {
         if self.count <= self.count_max {
             return None;
         }
-        // Among equally long lines, that of the new command loses.
+        // Among equally long queues, evict from that of the new command.
         let longest = self.lines.iter().max_by_key(|(whose, line)| (line.len(), **whose == party));
         let longest = longest.map(|(whose, _)| *whose)?;
         self.take(longest, |line| line.pop_last())
@@ -69,7 +68,7 @@ impl<T> FairQueue<T> {
         self.count_max = count_max;
     }
 
-    /// How many wait.
+    /// The number of queued commands.
     pub fn count(&self) -> usize {
         self.count
     }
@@ -79,7 +78,7 @@ impl<T> FairQueue<T> {
         self.lines.get(&self.turn()?)?.first_key_value().map(|(_, waiting)| waiting)
     }
 
-    /// Takes who has its turn.
+    /// Removes the next command in round-robin order.
     pub fn leave(&mut self) -> Option<T> {
         let turn = self.turn()?;
         self.served = Some(turn);
@@ -115,10 +114,10 @@ pub struct Pace {
 }
 
 impl Pace {
-    /// What is left of the pace after a batch that was slower.
+    /// The decay factor of the pace after a slower batch.
     const KEPT: f64 = 0.97;
 
-    /// So many were decided in this time, and so many had to wait for the next batch.
+    /// Records that `count` commands were committed in `took`, and that `left_count` had to wait for the next batch.
     pub fn decided(&mut self, count: usize, took: Duration, left_count: usize) {
         if left_count == 0 {
             return;
@@ -127,22 +126,22 @@ impl Pace {
         self.per_s = now.max(self.per_s * Self::KEPT);
     }
 
-    /// How long it takes until so many are decided; nothing while nothing is known.
+    /// The estimated time to commit `count` commands; zero while there is no measurement.
     pub fn time_for(&self, count: usize) -> Duration {
         if self.per_s > 0.0 { Duration::from_secs_f64(count as f64 / self.per_s) } else { Duration::ZERO }
     }
 
-    /// How many are decided in this time; any number while nothing is known.
+    /// The estimated number of commands committed in `time`; unlimited while there is no measurement.
     pub fn count_in(&self, time: Duration) -> usize {
         if self.per_s > 0.0 { (self.per_s * time.as_secs_f64()) as usize } else { usize::MAX }
     }
 }
 
-/// When each command was asked for first, as far as is remembered.
+/// The order of each remembered command's first attempt.
 #[derive(Debug)]
 struct Places {
     next: u64,
-    /// Of a command: its place, and when it was asked for last.
+    /// For each command, its position and its latest attempt.
     known: HashMap<String, (u64, u64)>,
     /// Ordered by their last request: the least recently used is forgotten first.
     ages: BTreeMap<u64, String>,
@@ -151,7 +150,7 @@ struct Places {
 
 impl Places {
     fn of(&mut self, command_id: &str) -> u64 {
-        // Room between two, for a command that was asked for more than once.
+        // Leaves a gap between positions for the retries of a command.
         self.next += 1 << 16;
         let now = self.next;
         let place = match self.known.get_mut(command_id) {
@@ -219,7 +218,7 @@ mod tests {
         assert_eq!(lines.join(peer(1), "f3", "f3"), Some("f3"));
         assert_eq!(lines.leave(), Some("f1"));
         assert_eq!(lines.join(peer(1), "f4", "f4"), None);
-        // It asked before the fourth did.
+        // Its first attempt was before that of the fourth.
         assert_eq!(lines.join(peer(1), "f3", "f3"), Some("f4"));
         assert_eq!(all(&mut lines), ["f2", "f3"]);
     }
@@ -237,7 +236,7 @@ mod tests {
     #[test]
     fn a_pace_that_falls_is_believed_bit_by_bit_and_one_that_rises_at_once() {
         let mut pace = Pace::default();
-        // Lone commands, however long each takes, are no reason to refuse the crowd that comes after them.
+        // Single commands, however slow, must not cause a later burst to be refused.
         (0..200).for_each(|_| pace.decided(1, Duration::from_millis(10), 0));
         assert_eq!((pace.time_for(100), pace.count_in(Duration::from_secs(1))), (Duration::ZERO, usize::MAX));
         pace.decided(100, Duration::from_millis(100), 1);

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use parking_lot::{Condvar, Mutex, MutexGuard};
 
-/// How far the database may lag behind. A replica that is started again applies what was committed in so long a time once
-/// more, which takes a small part of it.
+/// How far the database may lag behind. A restarted replica reapplies the entries committed in this interval, which takes a
+/// small fraction of it.
 const KEEP_EVERY: Duration = Duration::from_secs(1);
 
 /// The handle that wakes the thread. Dropping it stops and joins the thread.
@@ -33,10 +33,10 @@ struct WakeupState {
 }
 
 impl Checkpointer {
-    /// Calls `keep` some time after something became due, and never twice at once; no more once it gives `false`.
+    /// Calls `keep` some time after a checkpoint became due, never concurrently; stops once it returns `false`.
     ///
     /// # Errors
-    /// When the system refuses the thread.
+    /// When the thread cannot be spawned.
     pub fn start(mut keep: impl FnMut() -> bool + Send + 'static) -> std::io::Result<Self> {
         let bell = Arc::new(Wakeup::default());
         let heard = bell.clone();
@@ -45,7 +45,7 @@ impl Checkpointer {
         Ok(Self { bell, thread: Some(thread) })
     }
 
-    /// Something is to be kept.
+    /// Marks a checkpoint as due.
     pub fn due(&self) {
         let mut rung = self.bell.rung();
         if !rung.due {
@@ -59,7 +59,7 @@ impl Drop for Checkpointer {
     fn drop(&mut self) {
         self.bell.rung().stopped = true;
         self.bell.changed.notify_one();
-        // A thread that panicked has said so.
+        // A panic in the thread has already been printed.
         let _ = self.thread.take().map(JoinHandle::join);
     }
 }
@@ -69,8 +69,7 @@ impl Wakeup {
         self.state.lock()
     }
 
-    /// Waits until something is due and a while has passed; says whether there is something. What is due when it is stopped
-    /// comes at once.
+    /// Waits until a checkpoint is due and the delay has passed; returns whether one is due. A stop skips the delay.
     fn wait(&self) -> bool {
         let idle = |rung: &mut WakeupState| !rung.due && !rung.stopped;
         let mut rung = self.rung();
@@ -99,7 +98,7 @@ mod tests {
             keeper.due();
         }
         drop(keeper);
-        // Once for all of them, unless the machine stood still in the middle.
+        // One call for all of them, unless the test machine stalled in between.
         assert!((1..1_000).contains(&kept.load(Ordering::Relaxed)));
         drop(Checkpointer::start(|| unreachable!("nothing was due")).unwrap());
     }

@@ -22,28 +22,28 @@ use trunkline_proto::convert::WireFact;
 /// The version written. A change of any table below raises it, and older bytes stay readable.
 pub const VERSION: u8 = 6;
 
-/// Bytes that are not what they should be.
+/// Why bytes cannot be decoded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CodecError {
-    /// They end too early.
+    /// The input ends too early.
     #[error("value ends too early")]
     Short,
-    /// They go on behind the value.
+    /// There are trailing bytes after the value.
     #[error("{0} bytes behind the value")]
     Long(usize),
     /// They were written by a newer program.
     #[error("version {0} is not known")]
     Version(u8),
-    /// They are of a state that goes by newer rules.
+    /// The state has a feature level that this version does not support.
     #[error("the rules of feature level {0} are not known")]
     FeatureLevel(u32),
-    /// A value that cannot be.
+    /// An invalid value.
     #[error("bad {0}")]
     Bad(&'static str),
 }
 
 impl CodecError {
-    /// Whether the bytes are sound, and beyond this program: nothing is damaged, and nothing may be set aside.
+    /// Whether the bytes are intact but from a newer version. They are not damaged and must not be quarantined.
     pub fn newer(&self) -> bool {
         matches!(self, Self::Version(VERSION..) | Self::FeatureLevel(_))
     }
@@ -79,23 +79,23 @@ pub struct Input<'a> {
 }
 
 impl Input<'_> {
-    /// A value that came with a version; its default in bytes that are older.
+    /// Decodes a field that was added in `version`; returns its default for older bytes.
     ///
     /// # Errors
-    /// When the bytes are not older and hold none.
+    /// When the bytes should hold the field and do not.
     pub fn since<T: Wire + Default>(&mut self, version: u8) -> Result<T, CodecError> {
         if self.version < version { Ok(T::default()) } else { T::get(self) }
     }
 }
 
-/// A type with a place in the tables.
+/// A type that has an encoding.
 pub trait Wire: Sized {
     /// Appends the value.
     fn put(&self, out: &mut Vec<u8>);
     /// Takes the value from the front.
     ///
     /// # Errors
-    /// When there is none.
+    /// When the input does not begin with a valid value.
     fn get(input: &mut Input<'_>) -> Result<Self, CodecError>;
 }
 
@@ -158,7 +158,7 @@ pub fn put_bytes(bytes: &[u8], out: &mut Vec<u8>) {
 /// Takes bytes with their length.
 ///
 /// # Errors
-/// When there are fewer.
+/// When the input is too short.
 pub fn get_bytes<'a>(input: &mut &'a [u8]) -> Result<&'a [u8], CodecError> {
     let (len, rest) = input.split_first_chunk().ok_or(CodecError::Short)?;
     *input = rest;
@@ -255,7 +255,7 @@ impl<T: Wire + Ord> Wire for BTreeSet<T> {
     }
 }
 
-/// Its rules. An invalid combination fails to decode.
+/// Encoded as its rules. An invalid combination fails to decode.
 impl Wire for Channels {
     fn put(&self, out: &mut Vec<u8>) {
         self.rules().cloned().collect::<Vec<ChannelRule>>().put(out);
@@ -265,7 +265,7 @@ impl Wire for Channels {
     }
 }
 
-/// A fact that waits is kept as it will stand in the agents log.
+/// An unpublished fact is stored in the format of the agents log.
 impl Wire for OutboxFact {
     fn put(&self, out: &mut Vec<u8>) {
         let key = OutboxKey { index: 0, ordinal: 0 };
@@ -424,7 +424,7 @@ impl Wire for WrapUp {
     }
 }
 
-/// `Name { fields; version: fields that came with it }`.
+/// `Name { fields; version: fields added in that version }`.
 macro_rules! records {
     ($($name:ident { $($field:ident),* $(; $version:literal: $($later:ident),*)* })*) => {$(
         impl Wire for $name {
@@ -443,7 +443,7 @@ macro_rules! records {
     )*};
 }
 
-/// `Name { number Arm { fields; version: fields that came with it } }`.
+/// `Name { number Arm { fields; version: fields added in that version } }`.
 macro_rules! choices {
     ($($name:ident { $(
         $number:literal $arm:ident { $($field:ident),* $(; $version:literal: $($later:ident),*)* }

@@ -10,10 +10,10 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// A disk, shared by all who write on it.
+/// A disk, shared by all its writers.
 pub type SharedDisk = Arc<dyn Disk>;
 
-/// Directories and names. Nothing here is durable before [`Disk::sync_dir`], except what a file's own sync says of its bytes.
+/// Directory operations. None is durable before [`Disk::sync_dir`]; a file's own sync covers only its bytes.
 pub trait Disk: Send + Sync {
     /// Makes one directory. It may be there already.
     ///
@@ -30,7 +30,7 @@ pub trait Disk: Send + Sync {
     /// # Errors
     /// When the disk refuses.
     fn list(&self, dir: &Path) -> io::Result<Vec<PathBuf>>;
-    /// Whether there is something of that name.
+    /// Whether the path exists.
     ///
     /// # Errors
     /// When the disk refuses.
@@ -40,22 +40,22 @@ pub trait Disk: Send + Sync {
     /// # Errors
     /// When it is not there or the disk refuses.
     fn read(&self, path: &Path) -> io::Result<Vec<u8>>;
-    /// An empty file of that name; what was in it is gone.
+    /// Creates an empty file, truncating an existing one.
     ///
     /// # Errors
     /// When the disk refuses.
     fn create(&self, path: &Path) -> io::Result<Box<dyn DiskFile>>;
-    /// A file that is there, to be written on.
+    /// Opens an existing file for writing.
     ///
     /// # Errors
     /// When it is not there or the disk refuses.
     fn open(&self, path: &Path) -> io::Result<Box<dyn DiskFile>>;
-    /// Gives a file another name, within one step.
+    /// Renames a file atomically.
     ///
     /// # Errors
     /// When it is not there or the disk refuses.
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
-    /// Takes a file's name away.
+    /// Unlinks a file.
     ///
     /// # Errors
     /// When it is not there or the disk refuses.
@@ -67,9 +67,9 @@ pub trait DiskFile: Send {
     /// Writes all bytes at an offset; the file grows when it must.
     ///
     /// # Errors
-    /// When the disk refuses; a part of them may be written then.
+    /// On an I/O error; some of the bytes may have been written.
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<()>;
-    /// Cuts the file off, or lengthens it with zeros.
+    /// Truncates the file, or extends it with zeros.
     ///
     /// # Errors
     /// When the disk refuses.
@@ -81,10 +81,10 @@ pub trait DiskFile: Send {
     fn sync(&mut self) -> io::Result<()>;
 }
 
-/// Makes a directory and what is missing above it, each durable in the one above.
+/// Creates a directory and its missing parents, syncing each one's parent.
 ///
 /// # Errors
-/// When the disk refuses.
+/// On an I/O error.
 pub fn make_durably(disk: &dyn Disk, dir: &Path) -> io::Result<()> {
     let above = match dir.parent() {
         Some(above) if above.as_os_str().is_empty() => Path::new("."),
@@ -146,7 +146,7 @@ impl DiskFile for RealFile {
         self.0.set_len(len)
     }
     fn sync(&mut self) -> io::Result<()> {
-        // The length is synced with the bytes, since they cannot be read back without it; times need not be.
+        // `sync_data` also syncs the length, which is needed to read the bytes back; timestamps need not be synced.
         self.0.sync_data()
     }
 }

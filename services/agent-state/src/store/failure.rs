@@ -10,7 +10,7 @@ use tokio::sync::watch;
 
 use super::StoreError;
 
-/// Keeps the first failure. Cheap to clone; clones are the same.
+/// Holds the first failure. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct Failure(Arc<watch::Sender<Option<Arc<StoreError>>>>);
 
@@ -21,7 +21,7 @@ impl Default for Failure {
 }
 
 impl Failure {
-    /// Keeps an error, unless there was one before.
+    /// Stores an error, unless one is already stored.
     pub fn note(&self, error: StoreError) {
         self.0.send_if_modified(|first| {
             let fresh = first.is_none();

@@ -1,5 +1,5 @@
-//! The feed: which agents changed at which Raft index, as far as there is room. With it a watching client receives
-//! changes instead of the whole state.
+//! A bounded feed of which agents changed at which Raft index, so that a watching client receives changes instead of the whole
+//! state.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -11,18 +11,18 @@ const CHANGE_COUNT_MAX: usize = 4_096;
 /// The latest changes, in order.
 #[derive(Debug, Default)]
 pub struct Feed {
-    /// Everything behind this index is here.
+    /// The feed has every change after this index.
     since: u64,
     changes: VecDeque<(u64, AgentId)>,
 }
 
 impl Feed {
-    /// A feed that knows of nothing up to and including an index.
+    /// An empty feed that begins after `index`.
     pub fn beginning_at(index: u64) -> Self {
         Self { since: index, changes: VecDeque::new() }
     }
 
-    /// Agents changed at an index, which is not below any before.
+    /// Records that agents changed at `index`. Indexes must not decrease.
     pub fn note(&mut self, index: u64, agents: impl IntoIterator<Item = AgentId>) {
         self.changes.extend(agents.into_iter().map(|agent_id| (index, agent_id)));
         while self.changes.len() > CHANGE_COUNT_MAX {
@@ -32,7 +32,7 @@ impl Feed {
         }
     }
 
-    /// Everything is another: of the roster or by a snapshot.
+    /// Clears the feed after a new roster or a snapshot, which may change every agent.
     pub fn forget(&mut self, index: u64) {
         *self = Self::beginning_at(index);
     }

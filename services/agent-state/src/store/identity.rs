@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 use super::disk::Disk;
 use super::{StoreError, io_error};
 
-/// An id as it stands on the disk.
+/// An id as stored on disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Identity {
     /// With its checksum.
     Checked(u64),
-    /// As older programs wrote it, before they made the log: it says nothing about one.
+    /// The format of older versions, which wrote the id before creating the log, so it does not prove that a log existed.
     Bare(u64),
 }
 
@@ -29,7 +29,7 @@ fn line(id: u64) -> String {
 /// The id kept in `dir`; `None` when there is none yet.
 ///
 /// # Errors
-/// When the file cannot be read, or what is in it is no id: another one must not be served in its place.
+/// When the file cannot be read or holds no valid id. The replica must not run under a different id.
 pub fn read(disk: &dyn Disk, dir: &Path) -> Result<Option<Identity>, StoreError> {
     let path = path(dir);
     if !disk.exists(&path).map_err(io_error("look for", &path))? {
@@ -49,10 +49,10 @@ pub fn read(disk: &dyn Disk, dir: &Path) -> Result<Option<Identity>, StoreError>
     found().map(Some).ok_or_else(|| StoreError::NotANodeId { path })
 }
 
-/// Keeps an id, durable when this returns.
+/// Writes the id durably.
 ///
 /// # Errors
-/// When the disk refuses.
+/// On an I/O error.
 pub fn write(disk: &dyn Disk, dir: &Path, id: u64) -> Result<(), StoreError> {
     let path = path(dir);
     let partial = dir.join("node_id.partial");

@@ -49,8 +49,8 @@ impl RaftLogStorage<TypeConfig> for Wal {
         Ok(self.memory().head.committed)
     }
 
-    /// Returns once the entries can be read, so that they go to the followers while they are being made durable here;
-    /// `callback` is told when they are.
+    /// Returns once the entries are readable, so that they are replicated while they become durable here; `callback` is called
+    /// when they are durable.
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<TypeConfig>) -> Result<(), io::Error>
     where
         I: IntoIterator<Item = Entry> + OptionalSend,

@@ -31,7 +31,7 @@ use crate::store::raft_types::{
     StoredMembership, TypeConfig,
 };
 
-/// The applied state. Cheap to clone; clones are the same.
+/// The applied state. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct MachineStore(Arc<Owned>);
 
@@ -44,7 +44,7 @@ struct Owned {
 struct Shared {
     view: Mutex<View>,
     db: Mutex<StateDb>,
-    /// Of the database on disk, in bytes, when it was last looked at.
+    /// The size of the database on disk, in bytes, as last measured.
     state_bytes: AtomicU64,
     /// How long the last snapshot took to be written, in ms; zero before the first.
     snapshot_ms: AtomicU64,
@@ -103,7 +103,7 @@ impl MachineStore {
         Ok(Self(Arc::new(Owned { shared, keeper })))
     }
 
-    /// The state now. Held for a moment only: nothing is applied meanwhile.
+    /// Locks the current state. Hold it briefly: it blocks the application of entries.
     pub fn view(&self) -> MutexGuard<'_, View> {
         self.0.shared.view()
     }
@@ -185,8 +185,8 @@ impl Shared {
             let meta = Meta { last_applied: view.last_applied, membership: view.membership.clone() };
             (rows::changes(view.machine.state(), &unkept), meta)
         };
-        // This replica's disk may have entries later than the majority, and a state that knows more than the log is taken for
-        // one whose log was lost. A log that failed ends the replica, and says why itself.
+        // Wait for the log first: this replica's disk may lag behind the majority, and a state that is ahead of the log looks
+        // like a lost log. A failed log ends the replica and reports its own error.
         if self.log.wait(self.log.taken()) { db.write(changes, &meta) } else { Ok(()) }
     }
 }
@@ -222,7 +222,7 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
                 match entry.payload {
                     EntryPayload::Blank => {}
                     EntryPayload::Normal(Proposed(batch)) => {
-                        // An entry this program cannot read must stop it: to pass over it would make replicas differ.
+                        // An unreadable entry must stop this replica: skipping it would make the replicas diverge.
                         let commands = convert::commands(&batch)
                             .map_err(|source| self.fail(StoreError::Entry { index: log_id.index, source }))?;
                         for command in commands {
@@ -247,7 +247,7 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
             index
         };
         self.0.applied.send_replace(index);
-        // A majority has the entries on disk, so they stay, whatever happens here.
+        // A majority has the entries on disk, so they survive any failure here.
         for (responder, answer) in answers {
             responder.send(answer);
         }

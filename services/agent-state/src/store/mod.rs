@@ -41,7 +41,7 @@ use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
 /// Why a replica cannot use its disk.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
-    /// The operating system refused.
+    /// An I/O error.
     #[error("could not {action} {}", path.display())]
     Io {
         /// The operation that failed.
@@ -55,7 +55,7 @@ pub enum StoreError {
     /// The log cannot be used.
     #[error(transparent)]
     Wal(#[from] WalError),
-    /// The node's identity is not one, or is gone while its log is not.
+    /// The node id is invalid, or is missing although the log exists.
     #[error("{} does not hold a node id", path.display())]
     NotANodeId {
         /// Which file.
@@ -67,7 +67,7 @@ pub enum StoreError {
         /// Where the log was.
         path: PathBuf,
     },
-    /// The state database is not what was written.
+    /// The state database is corrupt.
     #[error("state database {} is damaged: {reason}", path.display())]
     StateDamaged {
         /// Where.
@@ -75,7 +75,7 @@ pub enum StoreError {
         /// The mismatch.
         reason: String,
     },
-    /// The state database failed by itself.
+    /// The state database reported an internal error.
     #[error("could not use state database {}", path.display())]
     State {
         /// Where.
@@ -84,12 +84,12 @@ pub enum StoreError {
         #[source]
         source: sled::Error,
     },
-    /// A newer program wrote it: this one must not run on it, nor set it aside.
+    /// A newer version wrote the data: this one must neither run on it nor quarantine it.
     #[error("{} was written by a newer version of this program; start that one", path.display())]
     Newer {
         /// What.
         path: PathBuf,
-        /// What is not known here.
+        /// What this version cannot decode.
         #[source]
         source: codec::CodecError,
     },
@@ -102,16 +102,16 @@ pub enum StoreError {
         #[source]
         source: crate::convert::DoorError,
     },
-    /// A snapshot is not one.
+    /// A snapshot cannot be decoded.
     #[error("could not read a snapshot")]
     Snapshot(#[from] codec::CodecError),
-    /// A snapshot arrived as other bytes than were sent.
+    /// A snapshot was corrupted in transit.
     #[error("snapshot {snapshot_id} was changed on its way")]
     SnapshotChanged {
         /// Which.
         snapshot_id: String,
     },
-    /// The log was purged, and what it held before is nowhere.
+    /// The log was purged, and neither the state nor a snapshot covers the purged entries.
     #[error(
         "the log begins behind index {purged}, and neither the state nor a snapshot reaches it; replace this replica"
     )]
@@ -119,7 +119,7 @@ pub enum StoreError {
         /// The last index purged.
         purged: u64,
     },
-    /// The state knows more than the log and the snapshots: acknowledged entries are gone.
+    /// The state is ahead of the log and the snapshots: acknowledged entries are lost.
     #[error(
         "the state was applied up to index {applied}, the log ends at {last}: entries are lost; replace this replica"
     )]
@@ -148,10 +148,10 @@ pub struct Store {
 }
 
 impl Store {
-    /// Opens what is in `dir`, made when it is not there. `minted` becomes the node's id when it has none yet.
+    /// Opens the store in `dir`, creating it if needed. `minted` becomes the node's id if it has none yet.
     ///
-    /// The applied state comes from the database if that is whole and newest, else from the newest snapshot; a damaged
-    /// one is set aside. openraft then applies what the log holds behind it.
+    /// The applied state comes from the database if that is intact and newest, else from the newest snapshot; a damaged one is
+    /// quarantined. openraft then applies the later log entries.
     ///
     /// # Errors
     /// When something that cannot be rebuilt is damaged or lost.
@@ -159,10 +159,10 @@ impl Store {
         Self::open_on(Arc::new(RealDisk), dir, wal_segment_bytes, minted)
     }
 
-    /// As [`Store::open`], with everything but the state database on a disk of the caller's.
+    /// As [`Store::open`], with everything but the state database on the given disk.
     ///
     /// # Errors
-    /// As of [`Store::open`].
+    /// See [`Store::open`].
     pub fn open_on(
         disk: SharedDisk,
         dir: &Path,
@@ -200,7 +200,7 @@ impl Store {
                 let meta = Meta { last_applied: meta.last_log_id, membership: meta.last_membership };
                 match found {
                     Some(_) => db.replace(&state, &meta)?,
-                    // The keeper fills an empty database once, when the log behind the snapshot is applied.
+                    // The checkpointer fills an empty database once, after the log entries that follow the snapshot are applied.
                     None => unkept = rows::everything(&state),
                 }
                 (meta, state)
@@ -210,7 +210,7 @@ impl Store {
         if meta.last_applied < purged {
             return Err(StoreError::StateLost { purged: purged.map_or(0, |it| it.index) });
         }
-        // Not when the database alone reaches back to where the log begins.
+        // Do not recreate the database if it is the only copy of the purged entries' state.
         let spare = snapshot_at >= purged;
         if spare && db.size_on_disk() > StateDb::bytes_max(snapshot::encode_state(&state).len()) {
             tracing::warn!(
@@ -230,7 +230,7 @@ impl Store {
         let log = wal.progress().clone();
         let machine = MachineStore::new(view, db, disk, snapshots, dir.to_owned(), log, failure.clone())?;
         if snapshot_at < purged {
-            // The snapshot that allowed the purge is gone; the state is whole, so there is one again before a follower needs it.
+            // The snapshot that allowed the purge is gone. The state is intact, so write a new one before a follower needs it.
             machine.write_snapshot()?;
         }
         Ok(Self { node_id, wal, machine, failure })
@@ -239,7 +239,7 @@ impl Store {
 
 /// What must outlast any crash: this replica's identity, its vote and its log.
 ///
-/// The directories and the log are durable before the id is, so that an id says there was a log.
+/// The directories and the log are durable before the id is, so an id proves that a log existed.
 pub fn promises(
     disk: &SharedDisk,
     dir: &Path,
@@ -269,7 +269,7 @@ pub fn promises(
     Ok((node_id, wal))
 }
 
-/// Moves something damaged out of the way, under a name of its own.
+/// Moves a damaged file or directory to quarantine, under a unique name.
 fn set_aside(disk: &dyn Disk, path: &Path, dir: &Path, what: &str) -> Result<(), StoreError> {
     for number in 1..u32::MAX {
         let target = dir.join(format!("quarantine-{what}-{number}"));
@@ -314,8 +314,8 @@ mod tests {
         assert!(names.into_iter().all(|name| !name.starts_with("quarantine")));
     }
 
-    /// What a newer program knows may be nowhere else; to set it aside as damaged would be to lose it, and to go by older
-    /// rules from there would be to part from the others.
+    /// A newer version's data may exist nowhere else. Quarantining it as damaged would lose it, and continuing under older rules
+    /// would diverge from the other replicas.
     #[test]
     fn a_snapshot_of_a_newer_program_stops_this_one_and_stays_where_it_is() {
         let bytes = snapshot::encode_state(&newer_rules());

@@ -51,7 +51,7 @@ pub struct SnapshotMeta {
     pub snapshot_id: String,
 }
 
-/// A snapshot's state as bytes, and the id that goes with them.
+/// A snapshot's encoded state and its id.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SnapshotData {
     /// See [`crate::store::snapshot::id`].
@@ -61,7 +61,7 @@ pub struct SnapshotData {
 }
 
 impl SnapshotMeta {
-    /// As openraft has it, with the state.
+    /// Combines the metadata with the state into openraft's snapshot.
     pub fn with(self, state: Vec<u8>) -> Snapshot {
         let Self { last_log_id, last_membership, snapshot_id } = self;
         let meta = BareSnapshotMeta { last_log_id, last_membership };
@@ -90,7 +90,7 @@ impl std::fmt::Display for Proposed {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Applied(pub Vec<Reply>);
 
-/// openraft asks for serde; the answers never leave the process.
+/// openraft requires serde; the replies never leave the process.
 impl Serialize for Applied {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         codec::encode(&self.0).serialize(serializer)

@@ -51,7 +51,7 @@ impl Wire for Head {
     }
 }
 
-/// All of a state, as if it had changed.
+/// Marks every key of a state as dirty.
 pub fn everything(state: &State) -> DirtyKeys {
     DirtyKeys {
         roster: true,

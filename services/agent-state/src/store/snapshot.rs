@@ -16,7 +16,7 @@ use super::{StoreError, io_error, rows};
 use crate::store::raft_types::{LogId, SnapshotMeta, to_json};
 
 const MAGIC: &[u8; 8] = b"TKSNAP\x01\n";
-/// How often the names are listed again because one vanished; each time another writer finished a whole snapshot meanwhile.
+/// How often to list the directory again after a file vanished; each time, another writer has finished a snapshot meanwhile.
 const LOOKS_MAX: u32 = 100;
 
 /// The state as bytes, for a snapshot on disk or on the wire.
@@ -46,7 +46,7 @@ impl Wire for Bytes {
     }
 }
 
-/// What a snapshot is called among replicas: what it is of, and the checksum of the state's bytes.
+/// A snapshot's id among replicas: its last log id and the checksum of the state's bytes.
 ///
 /// The id goes over the wire with the bytes, so that what arrives is compared with what was sent.
 pub fn id(last_log_id: Option<LogId>, state: &[u8]) -> String {
@@ -55,7 +55,7 @@ pub fn id(last_log_id: Option<LogId>, state: &[u8]) -> String {
     format!("{term}-{node_id}-{index}-{:08x}", crc32c::crc32c(state))
 }
 
-/// Whether the bytes are those the meta was made for. Older programs put no checksum into the id, and are believed.
+/// Whether the bytes match the checksum in the metadata. Ids from older versions have no checksum and are accepted.
 pub fn fits(meta: &SnapshotMeta, state: &[u8]) -> bool {
     meta.snapshot_id.split('-').count() < 4 || meta.snapshot_id == id(meta.last_log_id, state)
 }
@@ -88,8 +88,8 @@ pub fn write(disk: &dyn Disk, dir: &Path, meta: &SnapshotMeta, state: &[u8]) -> 
     Ok(())
 }
 
-/// The newest snapshot, as meta and state bytes. A damaged one goes to quarantine, and the one before it counts; one of a
-/// newer program stays where it is, for what it holds may be nowhere else.
+/// The newest snapshot, as metadata and state bytes. A damaged one is quarantined and the previous one is used. One from a newer
+/// version stays in place, because its data may exist nowhere else.
 ///
 /// # Errors
 /// When the directory cannot be read or a damaged file cannot be moved; [`StoreError::Newer`].
@@ -103,7 +103,7 @@ pub fn newest(
         looks += 1;
         for path in paths(disk, dir, "snapshot")?.into_iter().rev() {
             let bytes = match disk.read(&path) {
-                // A newer one is there since the names were listed, and has removed this one.
+                // A newer snapshot has replaced this one since the directory was listed.
                 Err(error) if error.kind() == io::ErrorKind::NotFound && looks < LOOKS_MAX => continue 'look,
                 read => read.map_err(io_error("read", &path))?,
             };
@@ -117,11 +117,11 @@ pub fn newest(
     }
 }
 
-/// Bytes that are not what was written.
+/// The error value for corrupt bytes.
 const DAMAGED: Option<codec::CodecError> = None;
 
 /// # Errors
-/// When the bytes are damaged; with what is wrong with the state, when they are what was written and cannot be read.
+/// `None` when the bytes are corrupt; the codec error when they are intact but cannot be decoded.
 fn parse(bytes: &[u8]) -> Result<(SnapshotMeta, Vec<u8>), Option<codec::CodecError>> {
     let body = bytes.strip_prefix(MAGIC).ok_or(DAMAGED)?;
     let (crc, mut body) = body.split_at_checked(4).ok_or(DAMAGED)?;
@@ -134,9 +134,9 @@ fn parse(bytes: &[u8]) -> Result<(SnapshotMeta, Vec<u8>), Option<codec::CodecErr
     Ok((meta, body.to_vec()))
 }
 
-/// Removes what a crash left half-written, and makes the names that are there durable: the process before may have ended between
-/// giving a name and syncing it, and the log must not be purged on the word of a snapshot that can vanish. Call it before any write:
-/// one snapshot may be written while another is read.
+/// Removes files that a crash left half-written, and syncs the directory: the previous process may have ended between a rename
+/// and its sync, and the log must not be purged on the basis of a snapshot that can vanish. Call it before any write: one
+/// snapshot may be written while another is read.
 ///
 /// # Errors
 /// When a file cannot be removed or the directory cannot be synced.

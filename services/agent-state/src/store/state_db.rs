@@ -17,13 +17,14 @@ use super::{StoreError, io_error};
 use crate::store::raft_types::{LogId, StoredMembership, to_json};
 
 const META: &[u8] = b"meta";
-/// What the database may take on disk for any state, in bytes.
+/// The disk space that the database may use regardless of the state's size, in bytes.
 const BYTES_FLOOR: u64 = 32 << 20;
-/// And how many bytes for each of the state.
+/// The disk space that it may use per byte of state.
 const AMPLIFICATION_MAX: u64 = 16;
 
-/// An empty database gets more rows than this one by one. sled copies a page again and again while it fills, and frees the copies
-/// of a batch only after its end. They leave holes in the heap, which cost a rebuilt replica 30 MiB until its next start.
+/// An empty database receives more rows than this one by one instead of in a batch. sled copies a page repeatedly while it
+/// fills, and frees a batch's copies only after its end. They leave holes in the heap, which cost a rebuilt replica 30 MiB until
+/// its next start.
 const FIRST_BATCH_LEN_MAX: usize = 256;
 
 /// How long to wait for a lock that another process holds.
@@ -51,8 +52,8 @@ impl StateDb {
     /// Opens the database and reads everything in it. `None` for the state when there is nothing in it yet.
     ///
     /// # Errors
-    /// [`StoreError::StateDamaged`] when it is not what was written: the caller sets it aside. Others when the disk is
-    /// full or fails, or another process has it open, or a newer program wrote it: no reasons to set it aside.
+    /// [`StoreError::StateDamaged`] when the database is corrupt; the caller quarantines it. Other errors when the disk is full
+    /// or fails, another process has it open, or a newer version wrote it; these are no reason to quarantine it.
     pub fn open(dir: &Path) -> Result<(Self, Option<(Meta, State)>), StoreError> {
         let damaged = |reason: String| StoreError::StateDamaged { path: dir.to_owned(), reason };
         // Opening runs sled's own recovery, which has been seen to panic on damaged files.
@@ -85,14 +86,14 @@ impl StateDb {
         self.db.size_on_disk().unwrap_or_default()
     }
 
-    /// How large it may be for a state of so many bytes. sled keeps several generations of a page, and its first segments
+    /// The maximum size on disk for a state of `state_bytes`. sled keeps several generations of a page, and its first segments
     /// cost the same for any state.
     pub fn bytes_max(state_bytes: usize) -> u64 {
         BYTES_FLOOR + AMPLIFICATION_MAX * state_bytes as u64
     }
 
-    /// The same rows in a database made again: sled gives nothing back to the file system by itself. A crash in between leaves
-    /// none, or one without rows, and the state is rebuilt from the snapshot and the log.
+    /// Recreates the database with the same rows, because sled never returns space to the file system. A crash in between leaves
+    /// no database or an empty one, and the state is rebuilt from the snapshot and the log.
     ///
     /// # Errors
     /// When the old one cannot be removed or the new one not be written.
@@ -167,7 +168,7 @@ impl StateDb {
                     }
                 }
                 None if before.is_some() => batch.remove(key),
-                // Made and gone between two batches.
+                // The row was created and removed between two batches.
                 None => {}
             }
         }
@@ -184,7 +185,7 @@ impl StateDb {
     /// Replaces everything, in one batch.
     ///
     /// # Errors
-    /// As of [`StateDb::write`].
+    /// See [`StateDb::write`].
     pub fn replace(&mut self, state: &State, meta: &Meta) -> Result<(), StoreError> {
         let fresh: BTreeMap<_, _> = rows::rows(state).into_iter().collect();
         let mut changes = Vec::new();
@@ -200,7 +201,7 @@ impl StateDb {
     }
 }
 
-/// Why sound or unsound rows are no state.
+/// Why the rows cannot be loaded as a state.
 enum Unloaded {
     Damaged(String),
     Newer(CodecError),
@@ -238,9 +239,9 @@ fn locked(error: &io::Error) -> bool {
     text.contains("could not acquire lock") || text.contains("WouldBlock")
 }
 
-/// The operating system's refusal behind an error of sled's; `None` when sled itself found fault with what it read.
+/// The operating system's error behind a sled error; `None` if sled itself rejected the data that it read.
 ///
-/// sled copies its errors and then keeps of the operating system's only how it prints: `Os { code: 28, … }`.
+/// sled clones its errors and keeps only the debug text of the operating system's error: `Os { code: 28, … }`.
 fn refusal(action: &'static str, path: &Path, error: &sled::Error) -> Option<StoreError> {
     let sled::Error::Io(error) = error else { return None };
     let text = error.to_string();

@@ -65,7 +65,7 @@ fn write(store: &Store, records: Vec<Record>) {
     durable.recv().unwrap().unwrap();
 }
 
-/// Of all files below, in bytes.
+/// The total size of all files under `dir`, in bytes.
 fn bytes(dir: &Path) -> u64 {
     let mut sum = 0;
     for entry in fs::read_dir(dir).unwrap().map(Result::unwrap) {
@@ -93,12 +93,12 @@ async fn however_many_entries_take_no_more_disk_than_what_is_kept_of_them() {
         if next % 2_000 == 0 {
             machine.build_snapshot().await.unwrap();
             write(&store, vec![Record::Purge(log_id(next - KEPT - 1))]);
-            // A record of its own, so that the segments the purge gave up are gone when it is durable.
+            // One more record, so that the purged segments are deleted by the time it is durable.
             write(&store, vec![Record::Committed(Some(log_id(next - 1)))]);
         }
         largest = largest.max(bytes(&dir.path().join("wal")));
     }
-    // Kept are 3,000 entries at most, and around them a segment begun and one not yet given up.
+    // At most 3,000 entries are retained, plus the active segment and one not yet deleted.
     let bound = written / count * 3_000 * 5 / 4 + 2 * SEGMENT;
     let live = snapshot::encode_state(machine.view().machine.state()).len();
     let (state, state_bound) = (machine.state_bytes(), StateDb::bytes_max(live));
@@ -123,7 +123,7 @@ fn codec_len(entry: &Entry) -> usize {
     trunkline_agent_state::store::codec::encode(entry).len()
 }
 
-/// sled gives its lock back from a thread of its own, some time after the last handle is gone.
+/// sled releases its lock from a background thread, some time after the last handle is dropped.
 fn once_unlocked(dir: &Path) -> sled::Db {
     let deadline = std::time::Instant::now() + std::time::Duration::from_secs(20);
     loop {
@@ -192,7 +192,7 @@ async fn a_snapshot_changed_on_its_way_is_not_installed() {
     assert_eq!(receiver.view().machine.state_hash(), sender.view().machine.state_hash());
 }
 
-/// A replica that missed an upgrade must not go by older rules from the leader's state on: it ends, and says why.
+/// A replica that missed an upgrade must not apply older rules to the leader's state: it stops and reports why.
 #[tokio::test]
 async fn a_snapshot_of_newer_rules_is_not_installed() {
     let dir = tempfile::tempdir().unwrap();
@@ -209,7 +209,7 @@ async fn a_snapshot_of_newer_rules_is_not_installed() {
     assert_eq!(fs::read_dir(dir.path().join("snapshots")).unwrap().count(), 0);
 }
 
-/// A disk on which a newer snapshot is written right behind the first look at the names.
+/// A disk on which a newer snapshot is written right after the first directory listing.
 struct RacingDisk {
     looked: AtomicBool,
     meta: SnapshotMeta,

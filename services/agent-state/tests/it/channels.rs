@@ -127,7 +127,7 @@ async fn what_cannot_be_is_refused_with_its_place_and_changes_nothing() {
         of(client.go_not_ready(pause(text(5), -1)).await.map(drop)),
         invalid("duration_ms is not between 0 and a year")
     );
-    // Five megabytes are not even read: the server says how many bytes it takes.
+    // Five megabytes are not even read: the server reports its size limit.
     let (code, _, message) = of(client.go_not_ready(pause(text(5_000_000), 0)).await.map(drop));
     assert!(matches!(code, Code::OutOfRange | Code::ResourceExhausted), "{code:?}: {message}");
     assert!(message.contains("5000"), "says how much came and how much may: {message}");

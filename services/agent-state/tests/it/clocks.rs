@@ -11,7 +11,7 @@ use trunkline_runtime::grpc::reason_of;
 const HOUR: i64 = 3_600_000;
 const TTL: i64 = 300_000;
 
-/// Renews a lease; gives the time of the machine.
+/// Renews a lease; returns the state machine's time.
 async fn machine_time(group: &Group, epoch: u64) -> i64 {
     let renew = api::RenewLeaseRequest {
         command_id: String::new(),
@@ -23,7 +23,7 @@ async fn machine_time(group: &Group, epoch: u64) -> i64 {
     group.client.renew_lease(renew).await.unwrap().expires_at_ms - TTL
 }
 
-/// Waits until a replica is not ready because of its clock; gives what it says.
+/// Waits until a replica is not ready because of its clock; returns the reason.
 async fn clock_trouble(replica: &Replica) -> String {
     until("trouble with the clock", async || {
         let reasons = replica.health.reasons();
@@ -88,7 +88,7 @@ async fn a_voter_that_starts_an_hour_ahead_does_not_lead_whatever_it_was_before(
     let leader = group.leader().await;
     group.stop_all().await;
 
-    // openraft goes on in the old term where it led before: it must not be believed.
+    // openraft resumes leading in its old term; that leadership must not be trusted.
     for place in 0..3 {
         group.restart(place, if place == leader { 2_000 + HOUR } else { 2_000 });
     }

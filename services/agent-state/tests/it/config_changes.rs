@@ -110,7 +110,7 @@ async fn phones_follow_their_sip_users_and_an_agent_with_a_new_one_can_still_be_
     let (one, two) = ("sip:a@127.0.0.1", "sip:b@127.0.0.1");
     comes(&replica, "agt_anna", one).await;
     comes(&replica, "agt_ben", two).await;
-    // They change places.
+    // The two agents swap SIP users.
     apply(&log, 2, vec![agent("anna", "1002"), agent("ben", "1001")]).await;
     shows(&replica, &[("agt_anna", Ready, two), ("agt_ben", Ready, one)]).await;
     // No phone has registered as 1009 yet, and Anna talks.

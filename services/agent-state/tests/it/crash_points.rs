@@ -64,7 +64,7 @@ fn the_same_seed_gives_the_same_history() {
     assert!(run() == run());
 }
 
-/// A disk that lies is found out, and soon; else a true one proves nothing.
+/// The tests must quickly detect a disk that ignores syncs; otherwise passing on an honest disk proves nothing.
 #[track_caller]
 fn found_out(word: SyncHonesty, since: LyingSince, by: &str) {
     let (mut tried, mut found) = (0, Vec::new());
@@ -123,13 +123,14 @@ fn newest_frames(image: &Image) -> (PathBuf, Vec<usize>) {
     (name, begins)
 }
 
-/// Every bit of the last record, which only the seal behind it tells from a torn tail; and that it is the seal that does.
+/// Flips every bit of the last record, which only the following seal distinguishes from a torn tail, and checks that the seal
+/// causes the refusal.
 #[test]
 fn a_flipped_bit_in_the_last_group_is_refused_because_of_its_seal() {
     let mut history = History::new(1);
     history.run(0).unwrap();
     history.append_well().unwrap();
-    // Behind a rotation the newest segment begins with its checkpoint, and nothing else is in it.
+    // After a rotation the newest segment holds only its checkpoint.
     while newest_frames(&history.rest()).1.len() < 5 {
         history.append_well().unwrap();
     }
@@ -151,7 +152,7 @@ fn a_flipped_bit_in_the_last_group_is_refused_because_of_its_seal() {
     assert!(served.contains("acknowledged records are lost"), "{served}");
 }
 
-/// A majority may have on disk what this replica has not: it is applied, and the state on disk waits for the log.
+/// A majority may have an entry on disk before this replica does: the entry is applied, and the state on disk waits for the log.
 #[test]
 fn the_state_on_disk_waits_for_the_log() {
     let root = tempfile::tempdir().unwrap();
@@ -169,7 +170,7 @@ fn the_state_on_disk_waits_for_the_log() {
     disk.release();
     drop(store);
     disk.revive();
-    // One that knew the entry would be taken for one whose log was lost.
+    // A stored state that included the entry would look like a lost log.
     let store = Store::open_on(disk.shared(), root.path(), 1 << 20, 7).unwrap();
     assert_eq!(store.machine.view().last_applied, None);
 }

@@ -26,7 +26,7 @@ fn number(name: &str) -> usize {
     std::env::var(name).unwrap().parse().unwrap()
 }
 
-/// Tells of a break until `done`, and that every time was acknowledged; gives the last reason.
+/// Sends not-ready commands until `done`, checking that each is acknowledged; returns the last reason.
 async fn keep_busy(group: &Group, from: usize, done: impl Fn() -> bool) -> String {
     for count in from..from + 20_000 {
         let reason = format!("{count:0>190}");
@@ -43,7 +43,7 @@ async fn keep_busy(group: &Group, from: usize, done: impl Fn() -> bool) -> Strin
     panic!("20,000 commands did not do it");
 }
 
-/// What a voter says that could not go on.
+/// The error of a voter that had to stop.
 async fn last_words(group: &mut Group, place: usize) -> String {
     let replica = group.replicas[place].take().unwrap();
     let error = replica.task.await.unwrap().unwrap_err();
@@ -56,7 +56,7 @@ async fn reason_kept(group: &Group) -> String {
     agents.into_iter().find(|it| it.agent_id == "agt_anna").unwrap().reason
 }
 
-/// Not a case of its own: what is done where one disk is small.
+/// Not a test by itself: the child process for a group with one small disk.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs as the child of another test"]
 async fn the_child_fills_the_disk_of_one() {
@@ -77,7 +77,7 @@ async fn the_child_fills_the_disk_of_one() {
     assert!(said.ends_with("No space left on device (os error 28)"), "{said}");
     assert_eq!(reason_kept(&group).await, busy, "what was acknowledged is kept");
 
-    // Without room it does not start, and takes nothing for damage.
+    // On a full disk the replica does not start, and mistakes nothing for damage.
     fill(&ballast, 0);
     group.restart(place, 1_000);
     let said = last_words(&mut group, place).await;
@@ -95,7 +95,7 @@ async fn the_child_fills_the_disk_of_one() {
     println!("{DONE}");
 }
 
-/// Not a case of its own: a write-ahead log where the disk is small.
+/// Not a test by itself: the child process for a write-ahead log on a small disk.
 #[test]
 #[ignore = "runs as the child of another test"]
 fn the_child_fills_the_disk_of_a_log() {
@@ -116,7 +116,7 @@ fn the_child_fills_the_disk_of_a_log() {
     };
     let acknowledged = (0..20_000).take_while(|index| durable(*index).is_ok()).count() as u64;
     assert!(wal.failure().seen().is_some());
-    // Room alone changes nothing: what the failed write left behind is not known before the next start.
+    // Freeing space is not enough: what the failed write left on disk is unknown until the next start.
     fs::remove_file(&ballast).unwrap();
     assert!(durable(acknowledged + 1).is_err());
     drop(wal);
@@ -181,7 +181,7 @@ fn a_voter_whose_disk_is_full_says_so_and_ends_and_catches_up_when_there_is_room
     }
 }
 
-/// The group forgives one voter that lies, so the log is tried by itself too.
+/// The group masks one voter's false acknowledgement, so the log is also tested alone.
 #[test]
 #[ignore = "needs a mount namespace"]
 fn what_a_full_disk_did_not_take_is_not_acknowledged_by_the_log() {

@@ -18,7 +18,7 @@ use trunkline_runtime::grpc::reason_of;
 
 const ANNA: &str = "agt_anna";
 
-/// A directory that says more than the first version knew: a list of reasons, and a queue with a mode.
+/// A directory with features that the first version lacks: a list of reasons, and a queue with a mode.
 async fn define_directory(log: &SharedLog) {
     let lunch = NotReadyReason { reason: "lunch".to_owned(), limit_ms: Millis::ZERO };
     let facts = [
@@ -57,7 +57,7 @@ async fn one_voter_of_an_older_program_holds_back_what_it_does_not_know_and_noth
         (listed.feature_level == FEATURE_LEVEL).then_some(())
     })
     .await;
-    // And with them the rest of what the directory says.
+    // The rest of the directory takes effect with the new level.
     until("the list of reasons", async || {
         let status = client.go_not_ready(pause("any word")).await.err()?;
         (reason_of(&status) == Some("UNKNOWN_REASON")).then_some(())

@@ -25,8 +25,8 @@ async fn epochs(log: &SharedLog) -> Vec<u64> {
     }
 }
 
-/// A leader that stays begins a new epoch after so many records, and the next one goes on from the last of them: no fact is
-/// missing and none is there twice.
+/// A long-lived leader begins a new epoch after a number of records, and the next leader continues from the last one: no fact is
+/// missing or duplicated.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_stays_renews_its_epoch_and_the_next_one_goes_on_behind_it() {
     let dir = tempfile::tempdir().unwrap();
@@ -43,7 +43,7 @@ async fn a_leader_that_stays_renews_its_epoch_and_the_next_one_goes_on_behind_it
         };
         group.client.go_not_ready(away).await.unwrap();
     }
-    // A session, and thirty changes of mind, which is also an unsteady one's.
+    // A session and thirty presence changes, enough to count as flapping.
     let before = facts_when(&group.log, 1, 31).await;
     let renewed = epochs(&group.log).await;
     assert!(renewed.len() >= 5 && renewed.is_sorted(), "{renewed:?}");

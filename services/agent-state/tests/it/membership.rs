@@ -52,7 +52,7 @@ impl Operator<'_> {
         self.0.follow(attempt).await
     }
 
-    /// What a replica says of the members, by its place.
+    /// The members as reported by the replica at `place`.
     async fn members(&self, group: &Group, place: usize) -> api::GetRaftStatusResponse {
         let mut voter = RaftAdminServiceClient::new(channel(&group.peers[place]));
         voter.get_raft_status(api::GetRaftStatusRequest::default()).await.unwrap().into_inner()
@@ -115,7 +115,7 @@ impl Load {
         Self { granted, task }
     }
 
-    /// Ends it; gives what was granted, and the longest time without a grant.
+    /// Stops the load; returns the granted leases and the longest time without a grant.
     async fn end(self) -> (Vec<String>, Duration) {
         assert!(!self.task.is_finished(), "a command was refused");
         self.task.abort();
@@ -177,7 +177,7 @@ async fn voters_are_added_removed_and_replaced_under_load_and_nothing_acknowledg
     }
     group.stop(1).await;
 
-    // One loses its disk: where it was, another replica answers, which takes its place.
+    // One replica loses its disk. A new replica at the same address replaces it.
     let lost = group.identity(2).await.node_id;
     group.stop(2).await;
     std::fs::remove_dir_all(group.data(2)).unwrap();
@@ -283,7 +283,7 @@ async fn no_voter_is_removed_whom_the_rest_cannot_do_without() {
     assert_eq!((code, reason.as_str()), (Code::FailedPrecondition, "NO_SUCCESSOR"));
     assert_eq!(message, format!("no other voter can lead now: {} does not answer", ids[dead]));
     assert_eq!(refused(operator.transfer(12).await).1, "UNKNOWN_MEMBER");
-    // Nothing was changed by any of that, and the dead one is not needed.
+    // None of that changed the membership, and the dead voter is not needed.
     for (node_id, voter_count) in [(ids[dead], 2), (ids[alive], 1)] {
         let removed = operator.remove(node_id).await.unwrap();
         assert_eq!(removed, api::RemoveVoterResponse { removed: true, voter_count });
@@ -291,7 +291,7 @@ async fn no_voter_is_removed_whom_the_rest_cannot_do_without() {
     let (_, reason, message) = refused(operator.remove(ids[leads]).await);
     assert_eq!(reason, "LAST_VOTER");
     assert_eq!(message, format!("{} is the only voter; add another one before it is removed", ids[leads]));
-    // A replica with a history is not taken in again.
+    // A replica that has belonged to a cluster is not admitted again.
     let (_, reason, message) = refused(operator.add(&group.peers[alive], 0).await);
     assert_eq!(reason, "OTHER_CLUSTER", "{message}");
     group.stop(alive).await;
@@ -351,7 +351,7 @@ async fn a_learner_follows_the_log_without_a_vote_until_it_is_added_as_a_voter()
         assert_eq!(status.leader_node_id, group.identity(leads).await.node_id);
     }
 
-    // Both voters are needed: the learner is none of the majority.
+    // Both voters are needed: the learner does not count towards the majority.
     group.stop(other).await;
     until("no quorum", async || timed(&group, leads).await.0.filter(|reason| reason == "NO_QUORUM")).await;
     let status = operator.members(&group, fourth).await;
@@ -399,7 +399,7 @@ async fn whoever_has_no_quorum_says_so_at_once_and_shows_what_it_knew_when_that_
     })
     .await;
 
-    // A dashboard goes on, and says what it shows.
+    // A dashboard keeps working, and its view is marked as stale.
     let mut voter = AgentStateServiceClient::new(channel(&group.peers[leads]));
     let (code, reason, _) = refused(voter.list_agents(api::ListAgentsRequest::default()).await);
     assert_eq!((code, reason.as_str()), (Code::Unavailable, "NO_QUORUM"));
@@ -411,7 +411,7 @@ async fn whoever_has_no_quorum_says_so_at_once_and_shows_what_it_knew_when_that_
     assert_eq!((shown.stale, shown.agents.len(), shown.known_at_ms), (true, 2, 1_000));
     assert!(shown.raft_index > 0);
 
-    // Back with one more: a quorum. A follower shows what it knows, and names who leads.
+    // One more replica restores the quorum. A follower serves its own state and names the leader.
     group.restart(others[0], 1_000);
     let again = group.leader().await;
     let follows = if again == leads { others[0] } else { leads };

@@ -16,7 +16,8 @@ async fn watch(address: &str, stale_ok: bool) -> Streaming<api::WatchAgentsRespo
     AgentStateServiceClient::new(channel(address)).watch_agents(request).await.unwrap().into_inner()
 }
 
-/// Two of five are left, and one of them led. A read that must be certain has the leader ask its follower whether it leads.
+/// Two of five voters are left, and one of them was the leader. A linearizable read makes the leader ask its follower to confirm
+/// its leadership.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_minority_says_so_though_somebody_asks_its_leader_all_the_time() {
     let dir = tempfile::tempdir().unwrap();
@@ -35,7 +36,7 @@ async fn a_minority_says_so_though_somebody_asks_its_leader_all_the_time() {
         answers.iter().all(|it| it.as_ref().is_err_and(|it| reason_of(it) == NO_QUORUM)).then_some(())
     })
     .await;
-    // What is known is told, and that it is old.
+    // The known state is served, marked as stale.
     for place in [leader, others[0]] {
         let mut client = AgentStateServiceClient::new(channel(&group.peers[place]));
         let listed = client
@@ -45,7 +46,7 @@ async fn a_minority_says_so_though_somebody_asks_its_leader_all_the_time() {
             .into_inner();
         assert!(listed.stale);
     }
-    // A board that must not be old ends; one that may be says so, also one that is opened now.
+    // A watch that forbids stale reads ends. One that allows them is marked as stale, even if it is opened now.
     let [certain, old] = &mut boards;
     let ended = until("end of the stream", async || certain.message().await.err()).await;
     assert_eq!(reason_of(&ended), NO_QUORUM);

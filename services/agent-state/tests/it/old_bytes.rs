@@ -10,15 +10,15 @@ use trunkline_agent_state_rules::{Action, Activity, Command, FEATURE_LEVEL, Mach
 struct Version {
     wal: &'static str,
     state: &'static str,
-    /// The rules that held at the end.
+    /// The feature level at the end.
     feature_level: u32,
-    /// What its agents did then, by name.
+    /// The agents' activities at the end, ordered by name.
     does: &'static [Activity],
 }
 
 use Activity::{NotReady, Reserved, SignedOut, Talking, WrapUp};
 
-/// The first one.
+/// The first version.
 const FIRST: Version = Version {
     wal: include_str!("golden/first.wal.txt"),
     state: include_str!("golden/first.state.txt"),
@@ -26,7 +26,7 @@ const FIRST: Version = Version {
     does: &[WrapUp, Talking, NotReady, Talking, Reserved, NotReady, SignedOut],
 };
 
-/// The last one that did not know of holds: agents serve several contacts at once.
+/// The last version without the hold state; its agents serve several contacts at once.
 const CHANNELS: Version = Version {
     wal: include_str!("golden/channels.wal.txt"),
     state: include_str!("golden/channels.state.txt"),

@@ -14,7 +14,7 @@ use trunkline_runtime::grpc::reason_of;
 
 const ANNA: &str = "agt_anna";
 
-/// As [`roster`], with a reason that has a limit, and a queue whose wrap-up is asked for, coded and can be extended.
+/// As [`roster`], with a reason that has a limit, and a queue whose wrap-up is on request, needs a code and can be extended.
 fn rich_roster() -> api::DefineRosterRequest {
     let mut roster = roster(1);
     roster.queues[0] = api::RosterQueue {

@@ -1,4 +1,4 @@
-//! A leader that died and is back before the others miss it.
+//! A leader that restarts before the others time out.
 use crate::common;
 
 use std::sync::{Arc, mpsc};
@@ -15,8 +15,8 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::health::Health;
 
-/// It goes on in its old term, and its log does not say that the last entry was answered. Here it cannot apply that entry for a
-/// while, and must not answer a read until it has.
+/// The leader continues in its old term, and its log does not show that the last entry was acknowledged. Here it cannot apply
+/// that entry for a while, and must not answer a read until it has.
 #[tokio::test(flavor = "multi_thread", worker_threads = 6)]
 async fn a_leader_back_in_its_old_term_shows_what_was_answered_last() {
     let dir = tempfile::tempdir().unwrap();
@@ -29,7 +29,7 @@ async fn a_leader_back_in_its_old_term_shows_what_was_answered_last() {
         group.stop(place).await;
     }
 
-    // From now on the others miss no leader as long as the test takes.
+    // From now on no election timeout fires during the test.
     group.config.election_ms = 60_000;
     let config = group.config.clone();
     let data = group.data(leader).join("agent-state");
@@ -53,7 +53,7 @@ async fn a_leader_back_in_its_old_term_shows_what_was_answered_last() {
     until("what its log says", async || (consensus.machine().view().last_applied >= noted).then_some(()))
         .await;
 
-    // As long as the state is looked at, nothing is applied.
+    // Holding the view blocks the application of entries.
     let (machine, (release, released), (tell, held)) =
         (consensus.machine().clone(), mpsc::channel::<()>(), oneshot::channel());
     let looking = tokio::task::spawn_blocking(move || {
@@ -63,7 +63,7 @@ async fn a_leader_back_in_its_old_term_shows_what_was_answered_last() {
         drop(view);
     });
     held.await.unwrap();
-    // The read is there before any follower is.
+    // The read arrives before any follower is up.
     let (reader, (tell, asked)) = (consensus.clone(), oneshot::channel());
     let mut read = tokio::spawn(async move {
         let mut read = Box::pin(reader.linearizable());

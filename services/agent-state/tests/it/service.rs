@@ -99,7 +99,7 @@ async fn facts_that_were_not_published_before_a_crash_are_published_after_it() {
     one_contact(&replica).await;
     assert_eq!(facts_when(&log, 1, STORY.len()).await, STORY);
     replica.stop().await;
-    // A crash right behind the disk: the entry is durable, and neither applied nor published.
+    // A crash right after the disk write: the entry is durable, but neither applied nor published.
     {
         let store = Store::open(&dir.path().join("agent-state"), 1 << 20, 1).unwrap();
         let mut log_id = store.wal.memory().last_log_id().unwrap();
@@ -141,7 +141,7 @@ async fn without_state_database_and_snapshots_the_log_gives_the_same_state() {
         (view.machine.state_hash(), view.last_applied)
     };
     let (hash, applied) = hash_of();
-    // From the log alone: what the entries come to at the same index.
+    // Rebuilds the state at the same index from the log alone.
     std::fs::remove_dir_all(data.join("state")).unwrap();
     std::fs::remove_dir_all(data.join("snapshots")).unwrap();
     let store = Store::open(&data, 1 << 20, 1).unwrap();

@@ -60,7 +60,7 @@ fn write(wal: &Wal, record: Record) {
     let (told, durable) = mpsc::channel();
     wal.write(vec![record], true, Box::new(move |result| told.send(result).unwrap())).unwrap();
     durable.recv().unwrap().unwrap();
-    // Whatever the writer does behind the acknowledgement, to segments, it has done when it answers again.
+    // The writer has finished any segment work that follows an acknowledgement by the time it answers again.
     let (told, done) = mpsc::channel();
     wal.write(Vec::new(), false, Box::new(move |result| told.send(result).unwrap())).unwrap();
     done.recv().unwrap().unwrap();
@@ -69,7 +69,7 @@ fn write(wal: &Wal, record: Record) {
 /// Names and bytes, by name.
 type Files = Vec<(String, Vec<u8>)>;
 
-/// Where the log is; on no real disk.
+/// The log's path; it is not on a real disk.
 const LOG: &str = "/wal";
 
 fn files_with_room(disk: &SimDisk) -> Files {
@@ -77,7 +77,7 @@ fn files_with_room(disk: &SimDisk) -> Files {
     disk.list(LOG.as_ref()).unwrap().iter().map(|path| (name(path), disk.read(path).unwrap())).collect()
 }
 
-/// The records alone: behind those of the newest there is room for the next.
+/// The files' records only, without the space preallocated in the newest segment.
 fn files(disk: &SimDisk) -> Files {
     let mut files = files_with_room(disk);
     for (name, bytes) in &mut files {
@@ -210,7 +210,7 @@ fn a_missing_segment_is_refused_and_purged_ones_are_deleted() {
         left.remove(missing);
         match reopened(&left) {
             Err(WalError::Damaged { .. }) => {}
-            // All it held was purged: it might have been deleted by us.
+            // All of the segment's entries were purged, so the log itself might have deleted it.
             Ok(found) => assert!(missing == 0 && found == *memory, "without {}", files[missing].0),
             Err(other) => panic!("{other}"),
         }

@@ -58,7 +58,7 @@ async fn three_replicas_elect_replicate_survive_their_leader_and_agree() {
     group.agree().await;
     group.stop_all().await;
 
-    // What each has on its disk comes to the same state, as far as it goes.
+    // Each replica's data on disk replays to the same state, as far as it reaches.
     let mut states = Vec::new();
     for place in 0..3 {
         let store = Store::open(&group.data(place).join("agent-state"), 1 << 20, 1).unwrap();

@@ -11,7 +11,7 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::grpc::channel;
 
-/// A board that is kept by a stream.
+/// A client's view, maintained from a stream.
 #[derive(Default)]
 struct Board {
     agents: BTreeMap<String, api::AgentActivity>,
@@ -89,7 +89,7 @@ async fn a_board_hears_everything_once_then_changes_and_goes_on_behind_what_it_s
     board.until(&mut stream, "agt_ben", NotReady).await;
     assert_eq!((board.whole_count, board.agents["agt_anna"]), (first, Ready));
 
-    // A follower says who leads, unless a moment late is good enough; it never tells what is older than what was seen.
+    // A follower redirects to the leader unless stale reads are allowed, and never sends a state older than the client has seen.
     let follower = (0..3).find(|place| *place != leader).unwrap();
     let refused = Board::open(&group.peers[follower], board.index, false).await.unwrap_err();
     assert_eq!(refused.code(), Code::FailedPrecondition);
@@ -124,7 +124,7 @@ async fn a_desktop_hears_of_its_own_agent_alone() {
     group.client.sign_in(sign_in("agt_anna")).await.unwrap();
     desktop.until(&mut stream, "agt_anna", NotReady).await;
 
-    // Nor of what others did while it was cut off.
+    // Nor does it receive other agents' changes from while it was cut off.
     drop(stream);
     group.client.go_ready(go_ready("agt_ben")).await.unwrap();
     group.client.go_ready(go_ready("agt_anna")).await.unwrap();

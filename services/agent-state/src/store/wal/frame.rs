@@ -25,13 +25,13 @@ pub enum Record {
     Vote(Vote),
     /// An entry, at the index after the last one.
     Entry(Entry),
-    /// Entries from this index on are forgotten: another leader has others.
+    /// Discards the entries from this index on, which conflict with another leader's.
     Truncate(u64),
-    /// Entries up to this one are in a snapshot and are forgotten.
+    /// Discards the entries up to this one, which a snapshot covers.
     Purge(LogId),
     /// Entries up to this one are committed.
     Committed(Option<LogId>),
-    /// The first record of a segment: what all segments before it come to, so that they may be deleted.
+    /// The first record of a segment: summarises all earlier segments, so that they may be deleted.
     Checkpoint(Checkpoint),
 }
 
@@ -40,7 +40,7 @@ pub enum Record {
 pub struct Checkpoint {
     /// This replica's vote.
     pub vote: Option<Vote>,
-    /// The last entry forgotten.
+    /// The last purged entry.
     pub purged: Option<LogId>,
     /// The last entry known to be committed.
     pub committed: Option<LogId>,
@@ -98,7 +98,7 @@ impl Wire for Record {
     }
 }
 
-/// Where frames stand.
+/// The location of a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Place {
     /// The segment's number.
@@ -107,7 +107,7 @@ pub struct Place {
     pub offset: u64,
 }
 
-/// Appends the frame of a payload that will stand at `place`.
+/// Appends the frame for a payload that will be written at `place`.
 pub fn append(out: &mut Vec<u8>, payload: &[u8], synced: u64, place: Place) {
     let length = (payload.len() as u32).to_le_bytes();
     let synced = synced.to_le_bytes();
@@ -125,17 +125,17 @@ fn checksum(length: [u8; 4], synced: [u8; 8], payload: &[u8], place: Place) -> u
     crc32c::crc32c_append(crc, payload)
 }
 
-/// A frame that stands where it should and is whole.
+/// A complete frame at its expected location.
 pub struct Frame<'a> {
     /// How much of the segment was durable when it was written.
     pub synced: u64,
     /// What it holds.
     pub payload: &'a [u8],
-    /// Of the whole, in bytes.
+    /// The length of the whole frame, in bytes.
     pub len: usize,
 }
 
-/// The frame at the beginning of `bytes`, which stand at `place`; `None` when there is no whole one.
+/// The frame at the beginning of `bytes`, which were read at `place`; `None` if there is no complete one.
 pub fn read(bytes: &[u8], place: Place) -> Option<Frame<'_>> {
     let (head, rest) = bytes.split_at_checked(HEADER_LEN)?;
     let length: [u8; 4] = head[..4].try_into().ok()?;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::frame::{Checkpoint, Record};
 use crate::store::raft_types::{Entry, LogId};
 
-/// The log as readers see it. Entries are without holes, from behind the last purged one on.
+/// The log as readers see it. Entries are contiguous, beginning after the last purged one.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Memory {
     /// Everything but the entries.
@@ -25,10 +25,10 @@ impl Memory {
         self.entries.last_key_value().map(|(_, entry)| entry.log_id).or(self.head.purged)
     }
 
-    /// Takes a record into account.
+    /// Applies a record.
     ///
     /// # Errors
-    /// When it does not follow: an entry that leaves a hole, a vote or a purge that goes back.
+    /// When the record is out of sequence: an entry that leaves a hole, or a vote or purge that goes back.
     pub fn apply(&mut self, record: Record) -> Result<(), String> {
         match record {
             Record::Vote(vote) => {
@@ -44,8 +44,8 @@ impl Memory {
                 if index > self.head.next_index && !pristine {
                     return Err(format!("entry {index} where {} had to come", self.head.next_index));
                 }
-                // An entry in the place of another one replaces it and what followed it. openraft's suite even writes
-                // in the place of a purged one; openraft itself never does, and recovery would refuse it as a hole.
+                // An entry at an existing index replaces that entry and all later ones. openraft's test suite even writes at a
+                // purged index; openraft itself never does, and recovery would refuse it as a hole.
                 self.entries.split_off(&index);
                 self.head.next_index = index + 1;
                 self.entries.insert(index, entry);

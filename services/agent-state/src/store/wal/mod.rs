@@ -42,7 +42,7 @@ const QUARANTINE_MARK: &str = "QUARANTINED";
 /// Why the log cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum WalError {
-    /// The operating system refused.
+    /// An I/O error.
     #[error("could not {action} {}", path.display())]
     Io {
         /// The operation that failed.
@@ -53,7 +53,7 @@ pub enum WalError {
         #[source]
         source: std::io::Error,
     },
-    /// Stored bytes are not what was written.
+    /// The stored bytes are corrupt.
     #[error("write-ahead log is damaged in {} at byte {offset}: {reason}; quarantined", path.display())]
     Damaged {
         /// The file.
@@ -63,7 +63,7 @@ pub enum WalError {
         /// The mismatch.
         reason: String,
     },
-    /// It was found damaged before, and the mark has not been removed.
+    /// The log was found damaged earlier, and the quarantine marker has not been removed.
     #[error("write-ahead log is quarantined, see {}: {reason}", path.display())]
     Quarantined {
         /// The mark.
@@ -97,11 +97,11 @@ pub fn begun(disk: &dyn Disk, dir: &Path) -> Result<bool, WalError> {
     Ok(paths.iter().any(|path| path.extension().is_some_and(|extension| extension == "wal")))
 }
 
-/// The log, open. Cheap to clone; clones are the same.
+/// The open log. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct Wal {
     memory: Arc<Mutex<Memory>>,
-    /// How far is known to be committed, when that is not written yet.
+    /// The commit index record that is not written yet.
     committed: Arc<Mutex<Option<Record>>>,
     jobs: mpsc::Sender<Job>,
     progress: Progress,
@@ -126,18 +126,18 @@ impl Drop for WriterThread {
 }
 
 impl Wal {
-    /// Opens the log in `dir`, made when it is not there. A segment ends when it is longer than `segment_bytes`.
+    /// Opens the log in `dir`, creating it if needed. A segment is rotated when it exceeds `segment_bytes`.
     ///
     /// # Errors
-    /// As of [`recover`], and when the writer cannot be started.
+    /// See [`recover`]; also when the writer cannot be started.
     pub fn open(dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
         Self::open_on(Arc::new(RealDisk), dir, segment_bytes)
     }
 
-    /// As [`Wal::open`], on a disk of the caller's. What it has read is durable when this returns.
+    /// As [`Wal::open`], on the given disk. The recovered data is durable when this returns.
     ///
     /// # Errors
-    /// As of [`Wal::open`].
+    /// See [`Wal::open`].
     pub fn open_on(disk: SharedDisk, dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
         make_durably(&*disk, dir).map_err(io_error("make", dir))?;
         let recovered = recover(&*disk, dir)?;
@@ -163,7 +163,7 @@ impl Wal {
         &self.failure
     }
 
-    /// How much of what was taken is durable.
+    /// How many of the accepted writes are durable.
     pub fn progress(&self) -> &Progress {
         &self.progress
     }
@@ -173,10 +173,10 @@ impl Wal {
         self.memory.lock()
     }
 
-    /// Notes how far is committed: a hint for the next start, which is written along with whatever is written next.
+    /// Records the commit index as a hint for the next start. It is written together with the next write.
     ///
     /// # Errors
-    /// As of [`Wal::write`].
+    /// See [`Wal::write`].
     pub fn note_committed(&self, committed: Option<LogId>) -> Result<(), String> {
         let mut memory = self.memory();
         memory.apply(Record::Committed(committed))?;
@@ -188,15 +188,15 @@ impl Wal {
         self.committed.lock()
     }
 
-    /// Writes records; readers see them at once, and `done` is told when they are durable. Order is kept.
+    /// Writes records in order. Readers see them at once, and `done` is called when they are durable.
     ///
     /// # Errors
-    /// When a record does not follow; then none of them was taken.
+    /// When a record is out of sequence; then none of them is written.
     pub fn write(&self, records: Vec<Record>, sync: bool, done: WriteCallback) -> Result<(), String> {
         let mut memory = self.memory();
         let mut next = None;
         for record in &records {
-            // Only the head is needed to judge; entries are cloned into the shared log once.
+            // Validation needs only the head; entries are cloned into the shared log once.
             let head = next.get_or_insert_with(|| Memory::from_checkpoint(memory.head.clone()));
             head.apply(record.clone())?;
         }
@@ -205,7 +205,7 @@ impl Wal {
         }
         let committed = self.unwritten().take_if(|_| !records.is_empty());
         let records = committed.into_iter().chain(records).collect();
-        // Counted while the log is held: in the order in which they are written.
+        // Counted under the log's lock, so that the numbers follow the write order.
         let done = if sync { self.progress.count(done) } else { done };
         let _ = self.jobs.send(Job::Write { records, sync, done });
         Ok(())

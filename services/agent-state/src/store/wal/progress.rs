@@ -8,7 +8,7 @@ use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use super::writer::WriteCallback;
 
-/// Counts writes. Cheap to clone; clones are the same.
+/// Counts writes. Cheap to clone; clones share their state.
 #[derive(Clone, Default)]
 pub struct Progress(Arc<Counts>);
 
@@ -21,13 +21,13 @@ struct Counts {
 
 #[derive(Default)]
 struct Durable {
-    /// Everything up to this write is.
+    /// All writes up to this one are durable.
     through: u64,
-    /// Whether a write was lost: nothing behind it will ever be.
+    /// Whether a write was lost; no later write will become durable.
     lost: bool,
 }
 
-/// A write that was taken. Dropped untold, it is lost.
+/// An accepted write. It counts as lost if dropped without a result.
 struct Counted {
     progress: Progress,
     number: u64,
@@ -35,7 +35,7 @@ struct Counted {
 }
 
 impl Progress {
-    /// Counts a write, which is durable once the result is told that it is.
+    /// Counts a write. It is durable once the returned callback is called with success.
     pub(super) fn count(&self, done: WriteCallback) -> WriteCallback {
         let number = self.0.taken.fetch_add(1, Ordering::AcqRel) + 1;
         let counted = Counted { progress: self.clone(), number, told: false };
@@ -45,12 +45,12 @@ impl Progress {
         })
     }
 
-    /// How many writes were taken so far.
+    /// How many writes have been accepted.
     pub fn taken(&self) -> u64 {
         self.0.taken.load(Ordering::Acquire)
     }
 
-    /// Blocks until so many writes are durable; says whether they are, or never will be.
+    /// Blocks until the first `taken` writes are durable. Returns `false` if they never will be.
     pub fn wait(&self, taken: u64) -> bool {
         let mut durable = self.durable();
         while durable.through < taken && !durable.lost {
@@ -68,7 +68,7 @@ impl Counted {
     fn tell(mut self, durable: bool) {
         if durable {
             self.told = true;
-            // In the order in which they were taken: there is one writer.
+            // Writes complete in order, because there is one writer.
             self.progress.durable().through = self.number;
             self.progress.0.changed.notify_all();
         }

@@ -12,11 +12,11 @@ use crate::store::disk::Disk;
 pub struct Recovered {
     /// The log.
     pub memory: Memory,
-    /// The segments, oldest first, each with the index behind its last entry.
+    /// The segments, oldest first, each with the index after its last entry.
     pub segments: Vec<(u64, u64)>,
-    /// The length of the newest, all of it durable now.
+    /// The length of the newest segment, all of it durable now.
     pub len: u64,
-    /// The end of the newest: what the process before may have read back from memory without it being on the disk.
+    /// The tail of the newest segment, which may be in the page cache only and not on disk.
     pub unsure: Vec<u8>,
     /// Bytes cut off the newest segment because they were never acknowledged.
     pub torn: u64,
@@ -25,8 +25,8 @@ pub struct Recovered {
 /// Reads the log in `dir`. The newest segment's torn tail is cut off, durably.
 ///
 /// # Errors
-/// When a file cannot be read, or holds what was not written there: then the directory is marked as quarantined, and
-/// refused until a person has removed the mark.
+/// When a file cannot be read or is corrupt. Corruption marks the directory as quarantined, and it is refused until an operator
+/// removes the marker.
 pub fn recover(disk: &dyn Disk, dir: &Path) -> Result<Option<Recovered>, WalError> {
     let mark = dir.join(QUARANTINE_MARK);
     if disk.exists(&mark).map_err(io_error("look for", &mark))? {
@@ -95,7 +95,7 @@ pub fn recover(disk: &dyn Disk, dir: &Path) -> Result<Option<Recovered>, WalErro
     Ok(Some(Recovered { memory, segments, len, unsure, torn }))
 }
 
-/// Whether a whole record behind the bad place says that the bad place was durable once.
+/// Whether an intact record after the bad offset shows that this offset was once durable.
 fn durable_behind(bytes: &[u8], segment: u64, bad: usize) -> bool {
     (bad + 1..bytes.len()).any(|offset| {
         let place = Place { segment, offset: offset as u64 };
@@ -107,7 +107,7 @@ fn segment_numbers(disk: &dyn Disk, dir: &Path) -> Result<Vec<u64>, WalError> {
     let mut numbers = Vec::new();
     for path in disk.list(dir).map_err(io_error("list", dir))? {
         if path.extension().is_some_and(|extension| extension == "partial") {
-            // A segment whose making was cut short; nothing was ever written behind it.
+            // A segment whose creation was interrupted; no record was ever written to it.
             disk.remove(&path).map_err(io_error("remove", &path))?;
             continue;
         }

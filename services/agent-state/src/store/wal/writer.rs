@@ -14,10 +14,10 @@ use crate::store::codec;
 use crate::store::disk::{Disk, DiskFile, SharedDisk};
 use crate::store::failure::Failure;
 
-/// Bytes written before one sync, about; what waits beyond is the next group.
+/// Approximate maximum of bytes per sync; the rest forms the next group.
 const GROUP_BYTES_MAX: usize = 4 << 20;
-/// Zeros kept after the last record, at most: a sync of bytes that the file has room for need not write its length down too, and is
-/// done sooner. A segment has them only while it is written.
+/// Maximum number of zero bytes preallocated after the last record. A sync within the file's length need not update that length,
+/// and is faster. Only the active segment has them.
 const ROOM_MAX: u64 = 1 << 20;
 const ROOM_MIN: u64 = 4 << 10;
 
@@ -47,23 +47,23 @@ pub struct Writer {
     file: Box<dyn DiskFile>,
     number: u64,
     len: u64,
-    /// The length of the file: records, and zeros behind them.
+    /// The length of the file: the records and the preallocated zeros.
     room: u64,
     synced: u64,
     /// Whether a record was written that waits for the next sync. A seal need not be durable and does not count.
     dirty: bool,
-    /// What the log comes to; its entries are not kept here.
+    /// The log's state, without its entries.
     head: Memory,
-    /// Segments, oldest first, with the index behind their last entry; the last is the newest.
+    /// Segments, oldest first, each with the index after its last entry.
     segments: Vec<(u64, u64)>,
     /// The first failure, as callers get it. After it nothing is written: a failed sync leaves the disk in an unknown state.
     failed: Option<String>,
-    /// Where it is kept.
+    /// Holds the first failure.
     failure: Failure,
 }
 
 impl Writer {
-    /// A writer behind what was recovered, or of a new log. What was recovered is durable when this returns.
+    /// A writer that continues the recovered log, or begins a new one. The recovered data is durable when this returns.
     pub fn open(
         disk: SharedDisk,
         dir: &Path,
@@ -96,8 +96,8 @@ impl Writer {
         let (number, _) = recovered.segments.last().copied().unwrap_or((1, 0));
         let path = segment_path(&dir, number);
         let mut file = disk.open(&path).map_err(io_error("open", &path))?;
-        // What was read back may be in the page cache only, and there as clean: a sync that failed once says nothing
-        // more. So it is written again before it is synced. Its name too may be no further than the cache.
+        // The recovered tail may be in the page cache only, and marked clean there: after a failed sync, later syncs report no
+        // error. So it is rewritten before it is synced. The file's directory entry may also be unsynced.
         let since = recovered.len - recovered.unsure.len() as u64;
         file.write_at(&recovered.unsure, since).map_err(io_error("write", &path))?;
         file.sync().map_err(io_error("sync", &path))?;
@@ -121,7 +121,7 @@ impl Writer {
         Ok(writer)
     }
 
-    /// Writes until told to stop.
+    /// Processes jobs until it is stopped.
     pub fn run(mut self, jobs: &Receiver<Job>) {
         let mut stopped = false;
         while !stopped {
@@ -178,8 +178,8 @@ impl Writer {
             None => self.write(bytes, sync).map_err(|error| self.fail(error)),
         };
         bytes.clear();
-        // Before any acknowledgement, so that what was acknowledged cannot pass for a torn tail. The group is durable whether or not
-        // this fits on the disk.
+        // Seal before any acknowledgement, so that acknowledged data cannot be mistaken for a torn tail. The group is durable
+        // whether or not the seal fits on the disk.
         let sealed = if written == Ok(true) { self.seal() } else { Ok(()) };
         let told = written.as_ref().map(|_| ()).map_err(Clone::clone);
         for done in waiting.drain(..) {
@@ -200,7 +200,7 @@ impl Writer {
         reason
     }
 
-    /// Whether it was made durable now.
+    /// Writes the bytes; returns whether it synced them.
     fn write(&mut self, bytes: &[u8], sync: bool) -> Result<bool, WalError> {
         if !bytes.is_empty() {
             self.put(bytes)?;
@@ -226,7 +226,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Leaves nothing after the last record, and makes that durable.
+    /// Truncates the file after the last record, durably.
     fn finish_file(&mut self) -> Result<(), WalError> {
         let path = segment_path(&self.dir, self.number);
         self.file.set_len(self.len).map_err(io_error("cut", &path))?;
@@ -242,7 +242,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Says behind a durable group that it is.
+    /// Appends the seal that marks the preceding group as durable.
     fn seal(&mut self) -> Result<(), WalError> {
         let (mut bytes, place) = (Vec::new(), Place { segment: self.number, offset: self.len });
         let known = codec::encode(&Record::Committed(self.head.head.committed));
@@ -264,7 +264,7 @@ impl Writer {
         while !self.dirty && self.segments.len() > 1 && self.segments[0].1 <= kept_from {
             let path = segment_path(&self.dir, self.segments[0].0);
             self.disk.remove(&path).map_err(io_error("remove", &path))?;
-            // One after the other: a crash must not leave a hole between those that are left.
+            // Sync after each deletion: a crash must not leave a hole between the remaining segments.
             sync_dir(&*self.disk, &self.dir)?;
             self.segments.remove(0);
         }
@@ -272,7 +272,7 @@ impl Writer {
     }
 }
 
-/// A segment with its checkpoint, durable under its name before anything is written behind it.
+/// Creates a segment with its checkpoint. File and name are durable before any record follows.
 fn begin_segment(
     disk: &dyn Disk,
     dir: &Path,

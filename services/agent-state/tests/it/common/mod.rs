@@ -76,13 +76,13 @@ impl Replica {
         self
     }
 
-    /// Waits until the newest rules hold: their commands are refused before.
+    /// Waits until the newest feature level is in force; its commands are refused until then.
     pub async fn newest_rules(self) -> Self {
         self.rules(FEATURE_LEVEL).await;
         self
     }
 
-    /// Waits until the rules of a level hold.
+    /// Waits until a feature level is in force.
     pub async fn rules(&self, level: u32) {
         until("the newer rules", async || {
             let listed = self
@@ -107,9 +107,9 @@ pub struct Group {
     pub dir: PathBuf,
     pub log: SharedLog,
     pub peers: Vec<String>,
-    /// The newest rules each takes part in.
+    /// The highest feature level of each replica.
     pub levels: Vec<u32>,
-    /// What is the same for all.
+    /// The configuration common to all replicas.
     pub config: Config,
     pub replicas: Vec<Option<Replica>>,
     pub client: AgentStateClient,
@@ -121,17 +121,17 @@ impl Group {
         Self::start_of(3, dir, at).await
     }
 
-    /// As [`Group::start`], of any number.
+    /// As [`Group::start`], with `count` replicas.
     pub async fn start_of(count: usize, dir: &Path, at: i64) -> Self {
         Self::start_at(dir, at, &vec![FEATURE_LEVEL; count]).await
     }
 
-    /// As [`Group::start`], of as many as there are levels, each of which takes part in rules up to its own.
+    /// As [`Group::start`], with one replica for each of `levels`, limited to that feature level.
     pub async fn start_at(dir: &Path, at: i64, levels: &[u32]) -> Self {
         Self::start_as(dir, at, levels, Config::default()).await
     }
 
-    /// As [`Group::start_at`], and not as configured otherwise.
+    /// As [`Group::start_at`], with a custom configuration.
     pub async fn start_as(dir: &Path, at: i64, levels: &[u32], config: Config) -> Self {
         let count = levels.len();
         let log = open_log(&dir.join("log"));
@@ -148,12 +148,12 @@ impl Group {
         group
     }
 
-    /// Starts one more, which belongs to no cluster yet; gives its place.
+    /// Starts another replica, which belongs to no cluster yet; returns its position in the group.
     pub fn start_another(&mut self, at: i64) -> usize {
         self.start_another_at(at, FEATURE_LEVEL)
     }
 
-    /// The same, which takes part in rules up to a level.
+    /// As `start_another`, limited to a feature level.
     pub fn start_another_at(&mut self, at: i64, level: u32) -> usize {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         self.peers.push(listener.local_addr().unwrap().to_string());
@@ -165,7 +165,7 @@ impl Group {
     }
 
     fn client(peers: &[String]) -> AgentStateClient {
-        // Another client's ids are other ids.
+        // Each client needs distinct ids.
         AgentStateClient::new(peers, IdGenerator::seeded(4 + peers.len() as u64))
             .with_time_max(Duration::from_secs(30))
     }
@@ -178,13 +178,13 @@ impl Group {
         self.replicas[place] = Some(Replica::start_on(listener, &data, self.log.clone(), config, at));
     }
 
-    /// Starts one again where it was, with its clock at `at`.
+    /// Restarts a replica in place, with its clock at `at`.
     pub fn restart(&mut self, place: usize, at: i64) {
         let listener = TcpListener::bind(&self.peers[place]).unwrap();
         self.begin(place, listener, at);
     }
 
-    /// The data directory of one.
+    /// The data directory of a replica.
     pub fn data(&self, place: usize) -> PathBuf {
         self.dir.join(format!("replica-{place}"))
     }
@@ -197,14 +197,14 @@ impl Group {
         self.replicas[place].take().unwrap().stop().await;
     }
 
-    /// Stops all that run.
+    /// Stops all running replicas.
     pub async fn stop_all(&mut self) {
         for replica in self.replicas.iter_mut().filter_map(Option::take) {
             replica.stop().await;
         }
     }
 
-    /// Waits until all that run are ready.
+    /// Waits until all running replicas are ready.
     pub async fn ready(&mut self) {
         for replica in &mut self.replicas {
             if let Some(running) = replica.take() {
@@ -213,7 +213,7 @@ impl Group {
         }
     }
 
-    /// The place of the one that answers a command.
+    /// The position of the replica that accepts commands.
     pub async fn leader(&self) -> usize {
         until("a leader", async || {
             for place in 0..self.replicas.len() {
@@ -235,7 +235,7 @@ impl Group {
         .await
     }
 
-    /// Waits until all that run were seen at one index; their states must be equal there.
+    /// Waits until all running replicas are at the same index, and checks that their states are equal.
     pub async fn agree(&self) {
         let running = self.peers.iter().zip(&self.replicas).filter(|(_, replica)| replica.is_some());
         let running: Vec<_> = running.map(|(peer, _)| peer).collect();
@@ -252,7 +252,7 @@ impl Group {
         assert!(states.iter().all(|state| *state == states[0]), "replicas differ: {states:?}");
     }
 
-    /// Gives one alone a command that changes nothing.
+    /// Sends a no-op command to one replica only.
     pub async fn ask(&self, place: usize) -> Result<(), Status> {
         let request = api::GoReadyRequest { command_id: "cmd_nothing".to_owned(), ..go_ready("agt_nobody") };
         match AgentStateServiceClient::new(channel(&self.peers[place])).go_ready(request).await {
@@ -262,7 +262,7 @@ impl Group {
     }
 }
 
-/// Asks again until there is an answer.
+/// Polls until `ask` returns a value.
 pub async fn until<T>(what: &str, mut ask: impl AsyncFnMut() -> Option<T>) -> T {
     let asked = async {
         loop {

@@ -14,7 +14,7 @@ use trunkline_proto::agent_state::v1::logged_command::Action;
 
 const AGENTS: [&str; 3] = ["agt_anna", "agt_ben", "agt_cem"];
 
-/// A payload of commands with these numbers.
+/// A payload with one command for each of these numbers.
 pub fn batch(numbers: Range<u64>, rng: &mut Rng) -> Vec<u8> {
     let commands = numbers.map(|number| command(number, rng)).collect();
     api::LoggedBatch { commands }.encode_to_vec()

@@ -11,7 +11,7 @@ use trunkline_agent_state::store::raft_types::LogId;
 
 use super::simulated_disk::Image;
 
-/// A file, whatever it is called.
+/// A file, independent of its name.
 pub type Inode = usize;
 
 /// A recorded disk operation.
@@ -42,7 +42,7 @@ pub enum Op {
     Sync {
         inode: Inode,
     },
-    /// It failed: what was written since the last one stays readable, and will never be on the disk.
+    /// A failed sync: data written since the previous one stays readable, and will never reach the disk.
     SyncFailed {
         inode: Inode,
     },
@@ -53,24 +53,24 @@ pub enum Op {
 /// A progress marker between disk operations, such as an acknowledgement.
 #[derive(Debug, Clone, Copy)]
 pub enum Mark {
-    /// So many records were handed over.
+    /// This many records were submitted.
     Issued(usize),
-    /// So many were acknowledged.
+    /// This many records were acknowledged.
     Acknowledged(usize),
-    /// A snapshot of this was.
+    /// A snapshot at this log id was saved.
     Saved(LogId),
-    /// The state knows everything up to this.
+    /// The state is applied up to this log id.
     Applied(LogId),
 }
 
 /// An injected disk fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
-    /// The process ends: nothing it does from here on happens.
+    /// The process is killed: none of its later operations take effect.
     Kill,
     /// The next sync of a file fails.
     SyncFails,
-    /// There is no room: of the next write so many bytes fit, and nothing later does.
+    /// The disk is full: this many bytes of the next write fit, and nothing after that.
     Full(usize),
 }
 
@@ -80,15 +80,15 @@ struct Now {
     names: BTreeMap<PathBuf, Inode>,
     files: Vec<Vec<u8>>,
     journal: Vec<Op>,
-    /// A fault, and how many steps before it still go well.
+    /// A pending fault, and how many steps succeed before it.
     armed: Option<(u64, Fault)>,
-    /// The one that has come.
+    /// The fault that has occurred.
     struck: Option<Fault>,
     held: bool,
     blocked: usize,
 }
 
-/// Cheap to clone; clones are the same.
+/// Cheap to clone; clones share their state.
 #[derive(Clone, Default)]
 pub struct SimDisk(Arc<(Mutex<Now>, Condvar)>);
 
@@ -108,7 +108,7 @@ impl SimDisk {
         disk
     }
 
-    /// A disk that goes on where another process left it.
+    /// A disk in the state that a previous process left.
     pub fn found(
         dirs: BTreeSet<PathBuf>,
         names: BTreeMap<PathBuf, Inode>,
@@ -142,7 +142,7 @@ impl SimDisk {
         self.now().journal.push(Op::Mark(mark));
     }
 
-    /// What was done since the last call.
+    /// The operations since the last call.
     pub fn take_journal(&self) -> Vec<Op> {
         std::mem::take(&mut self.now().journal)
     }
@@ -155,7 +155,7 @@ impl SimDisk {
         self.now().struck
     }
 
-    /// Nothing goes wrong any more: a new process, room, a disk that works.
+    /// Clears the fault, as with a new process, free space and a working disk.
     pub fn revive(&self) -> Option<Fault> {
         let mut now = self.now();
         now.armed = None;
@@ -180,7 +180,7 @@ impl SimDisk {
         self.0.1.notify_all();
     }
 
-    /// Where every change begins. `Err` when nothing happens.
+    /// Called at the start of every change. `Err` means that the change has no effect.
     fn step(&self, sync: bool, write: bool) -> io::Result<(MutexGuard<'_, Now>, Option<Fault>)> {
         let mut now = self.now();
         while now.held {

@@ -27,9 +27,9 @@ pub struct Tally {
     pub ops: u64,
     /// Images of a disk after a crash that were opened.
     pub points: u64,
-    /// Of them, those of a second crash right behind a restart.
+    /// Those of a second crash right after a restart.
     pub twice: u64,
-    /// Of them, those of which the whole store was opened and the state compared.
+    /// Those for which the whole store was opened and the state compared.
     pub whole: u64,
     /// Faults that struck: processes killed, syncs failed, disks full, power cut.
     pub faults: u64,
@@ -39,13 +39,13 @@ pub struct Tally {
     pub refused: u64,
 }
 
-/// Since when a disk lies.
+/// From when the disk ignores syncs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LyingSince {
     Birth,
-    /// The replica is made; its directories, its first segment and its id are where they should be.
+    /// After the replica is created, so its directories, first segment and id are durable.
     Opened,
-    /// Only while a process opens what the one before left, and in what it does first.
+    /// Only while a restarted process opens its data, and during its first operation.
     Restart,
 }
 
@@ -61,7 +61,7 @@ pub struct History {
     runtime: Runtime,
     /// The last entry applied.
     applied: Option<LogId>,
-    /// What the newest snapshot is of that may be relied on.
+    /// The log id of the newest reliable snapshot.
     snapshot: Option<LogId>,
     word: SyncHonesty,
     since: LyingSince,
@@ -71,12 +71,12 @@ pub struct History {
 }
 
 impl History {
-    /// A replica without anything.
+    /// An empty replica.
     pub fn new(seed: u64) -> Self {
         Self::lied_to(seed, SyncHonesty::Kept, LyingSince::Birth)
     }
 
-    /// As [`History::new`], on a disk that does not keep its word.
+    /// As [`History::new`], on a disk that ignores some syncs.
     pub fn lied_to(seed: u64, word: SyncHonesty, since: LyingSince) -> Self {
         let root = TempDir::new().unwrap();
         let disk = SimDisk::of(root.path(), &Image::default());
@@ -107,7 +107,7 @@ impl History {
         }
     }
 
-    /// Does so many steps; after each, every crash point in it is tried.
+    /// Runs `steps` steps; after each, tries every crash point in it.
     pub fn run(&mut self, steps: u64) -> Result<(), String> {
         if self.since == LyingSince::Birth {
             self.platter.lie(self.word);
@@ -146,7 +146,7 @@ impl History {
                 return Err("a fault was not told of".to_owned());
             }
             (Some(Fault::SyncFails | Fault::Full(_)), Some(error)) => {
-                // A replica ends with these words, and until then takes nothing more into its log.
+                // A replica stops with this error, and accepts no more writes until then.
                 let words = error_chain(&*error);
                 let known = words.starts_with("could not ") && words.contains("(os error ");
                 let acknowledged = words.contains("/wal") && self.write(vec![Record::Vote(self.next_vote())]);
@@ -167,7 +167,7 @@ impl History {
         self.store.as_ref().unwrap()
     }
 
-    /// Hands records over; the receiver hears whether they were acknowledged.
+    /// Submits records; the receiver gets whether they were acknowledged.
     fn issue(&mut self, records: Vec<Record>, sync: bool) -> mpsc::Receiver<bool> {
         let count = self.oracle.issue(&records);
         self.disk.mark(Mark::Issued(count));
@@ -184,7 +184,7 @@ impl History {
         heard
     }
 
-    /// Waits until the writer has nothing left to do, a new segment and the end of old ones included.
+    /// Waits until the writer is idle, including segment rotation and deletion.
     fn settle(&mut self) -> bool {
         self.issue(Vec::new(), false).recv().unwrap()
     }
@@ -227,7 +227,7 @@ impl History {
         (next..next + count).map(|index| Record::Entry(self.entry(index))).collect()
     }
 
-    /// Appends once more, and nothing goes wrong.
+    /// Appends once more, without faults.
     pub fn append_well(&mut self) -> Result<(), String> {
         self.disk.revive();
         self.append();
@@ -239,7 +239,7 @@ impl History {
         self.write(records);
     }
 
-    /// One group is under way while others come, which then are one group.
+    /// Appends arrive while one group is in flight, and form the next group.
     fn append_together(&mut self) {
         self.disk.hold();
         let records = self.entries();
@@ -257,7 +257,7 @@ impl History {
         self.settle();
     }
 
-    /// Another leader has other entries.
+    /// Truncates entries that conflict with another leader's.
     fn truncate(&mut self) {
         let kept = self.applied.map_or(0, |it| it.index + 1);
         let next = self.oracle.memory().head.next_index;
@@ -314,7 +314,7 @@ impl History {
         self.write(vec![Record::Purge(log_id)]);
     }
 
-    /// A leader this replica is far behind of sends its snapshot.
+    /// Installs a snapshot from a leader that is far ahead.
     fn install(&mut self) {
         let (now, next) = (self.vote_now(), self.oracle.memory().head.next_index);
         if !self.write(vec![Record::Vote(Vote::new_committed(now.leader_id.term + 1, 3))]) {
@@ -343,7 +343,7 @@ impl History {
         }
     }
 
-    /// The process ends, well or badly, and the next one begins with what the kernel has.
+    /// The process ends, cleanly or not, and the next one starts from the page cache.
     fn reopen(&mut self) -> Result<(), String> {
         self.store = None;
         loop {
@@ -364,7 +364,7 @@ impl History {
         }
     }
 
-    /// Takes over what a new process has found.
+    /// Adopts the store that a new process has opened.
     fn begin(&mut self, store: Store) -> Result<(), String> {
         let memory = store.wal.memory().clone();
         self.oracle.found(&memory)?;
@@ -383,13 +383,13 @@ impl History {
             (self.snapshot, self.oracle.snapshot) = (Some(applied), Some(applied));
             self.write(vec![Record::Purge(applied)]);
         }
-        // Two entries of one term and index are the same entry: what was lost must not come again as another.
+        // Entries with the same term and index must be identical, so a lost entry must not be rewritten in the same term.
         self.write(vec![Record::Vote(self.next_vote())]);
         let failed = self.store().failure.seen().is_some() || self.disk.struck().is_some();
         if failed { self.reopen() } else { self.examine() }
     }
 
-    /// Power fails, and this is what was found when it came back.
+    /// Cuts the power and restarts from what is on the disk.
     fn power_cut(&mut self) -> Result<(), String> {
         self.examine()?;
         self.disk.revive();
@@ -406,13 +406,13 @@ impl History {
         }
         self.oracle.sealed = false;
         if self.rng.percent(50) {
-            // The state database is as old as can be.
+            // Worst case: the state database is lost entirely.
             let _ = std::fs::remove_dir_all(place(self.root.path()).join("state"));
         }
         self.reopen()
     }
 
-    /// Crashes the disk behind every single thing that was done since the last time.
+    /// Simulates a crash after each disk operation since the last call.
     pub fn examine(&mut self) -> Result<(), String> {
         if matches!(self.disk.struck(), Some(Fault::Full(_))) {
             self.oracle.sealed = false;
@@ -466,13 +466,13 @@ impl History {
         Ok(())
     }
 
-    /// The disk at rest: everything is there.
+    /// The image of the idle disk, with all data durable.
     pub fn rest(&mut self) -> Image {
         self.platter.crash(UnsyncedSurvival::ALL, &mut self.rng)
     }
 }
 
-/// Every file is as likely, and the end of one, where the newest stands, as likely as the rest.
+/// Picks files uniformly. A file's tail, with the newest data, is as likely as the rest.
 fn any_byte(image: &Image, rng: &mut Rng) -> Option<(PathBuf, usize)> {
     let files: Vec<_> = image.files.iter().filter(|(_, bytes)| !bytes.is_empty()).collect();
     if files.is_empty() {

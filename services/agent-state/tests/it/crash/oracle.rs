@@ -17,9 +17,9 @@ use trunkline_runtime::error_chain;
 use super::disk::{Mark, SimDisk};
 use super::simulated_disk::{Image, SimulatedDisk, UnsyncedSurvival};
 
-/// The id a replica would get that has none.
+/// The id that a replica without one would get.
 pub const STRANGER: u64 = 99;
-/// Where an image is looked at; it is on no real disk.
+/// The path at which images are opened; it is not on a real disk.
 const ROOT: &str = "/image";
 
 /// The directory of a replica.
@@ -31,15 +31,15 @@ pub fn place(root: &Path) -> PathBuf {
 #[derive(Clone)]
 pub struct Oracle {
     records: Vec<Record>,
-    /// What the log comes to after each of them, and before the first.
+    /// The log's content before the first record and after each one.
     memories: Vec<Arc<Memory>>,
-    /// How many may be there.
+    /// How many records may be present.
     issued: usize,
-    /// How many must be.
+    /// How many records must be present.
     acknowledged: usize,
     /// The replica's node id, once it has one.
     pub node_id: Option<u64>,
-    /// What the newest snapshot is of that was acknowledged.
+    /// The log id of the newest acknowledged snapshot.
     pub snapshot: Option<LogId>,
     /// The last entry applied.
     pub applied: Option<LogId>,
@@ -64,7 +64,7 @@ impl Oracle {
         }
     }
 
-    /// Takes note of records before they are handed over; gives how many there are now.
+    /// Registers records before they are submitted; returns the new total.
     pub fn issue(&mut self, records: &[Record]) -> usize {
         for record in records {
             let mut memory = self.memory().clone();
@@ -89,7 +89,7 @@ impl Oracle {
         self.memories.last().unwrap()
     }
 
-    /// A process has opened the log and found this: from now on all of it must be there.
+    /// Checks the log that a process has opened; from now on all of it must be present.
     pub fn found(&mut self, memory: &Memory) -> Result<(), String> {
         let count = self.log_fits(memory)?;
         self.records.truncate(count);
@@ -98,7 +98,7 @@ impl Oracle {
         Ok(())
     }
 
-    /// How many records the log comes to.
+    /// The number of records that the log's content corresponds to.
     fn log_fits(&self, memory: &Memory) -> Result<usize, String> {
         let fits = |count: &usize| *self.memories[*count] == *memory;
         if let Some(count) = (self.acknowledged..=self.issued).rev().find(fits) {
@@ -123,7 +123,7 @@ impl Oracle {
         }
     }
 
-    /// Looks at what a snapshot and the log come to together. Of a damaged one is asked only that it is not served.
+    /// Checks the snapshot together with the log. A damaged snapshot only must not be served.
     fn snapshot_fits(&self, disk: &SimDisk, memory: &Memory, damaged: bool) -> Result<(), String> {
         let dir = place(ROOT.as_ref());
         let snapshots = dir.join("snapshots");
@@ -200,7 +200,7 @@ impl Oracle {
         Ok(())
     }
 
-    /// Whether a snapshot of this may hold these bytes.
+    /// Whether these bytes are a valid snapshot at this log id.
     fn known(&self, at: Option<LogId>, bytes: &[u8]) -> bool {
         at.and_then(|log_id| self.states.get(&log_id)).is_some_and(|known| **known == bytes)
     }
@@ -214,7 +214,7 @@ impl Oracle {
         Err(format!("the state at {:?} is not that of {at:?}", view.last_applied))
     }
 
-    /// One bit of what is on the disk is not what was written. Whether that was refused.
+    /// Flips one bit on the disk. Returns whether the store refused it.
     pub fn check_flip(&self, image: &Image, file: &Path, byte: usize, bit: u8) -> Result<bool, String> {
         let mut image = image.clone();
         image.files.get_mut(file).unwrap()[byte] ^= 1 << bit;
@@ -235,7 +235,7 @@ impl Oracle {
         let memory = wal.memory().clone();
         drop(wal);
         self.log_fits(&memory)?;
-        // One that waits to be removed, behind a newer one, is not looked at.
+        // An older snapshot that awaits removal is never read.
         let snapshot = |name: &&PathBuf| name.extension().is_some_and(|extension| extension == "snapshot");
         let damaged = image.files.keys().rfind(snapshot).is_some_and(|newest| newest == file);
         self.snapshot_fits(&disk, &memory, damaged)?;

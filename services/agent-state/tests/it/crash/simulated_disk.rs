@@ -22,7 +22,7 @@ pub struct Image {
     pub files: BTreeMap<PathBuf, Vec<u8>>,
 }
 
-/// Whether the disk keeps its word. A disk that does not is a planted bug.
+/// Whether the disk honours syncs. A disk that does not is a planted bug.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SyncHonesty {
     Kept,
@@ -63,14 +63,14 @@ struct File {
     pending: Vec<Change>,
 }
 
-/// How much of what was not synced is there.
+/// How much unsynced data survives a crash.
 #[derive(Debug, Clone, Copy)]
 pub struct UnsyncedSurvival {
-    /// Of a hundred names.
+    /// Percentage of directory entries.
     pub names: u64,
-    /// Of a hundred writes.
+    /// Percentage of writes.
     pub writes: u64,
-    /// Of a hundred writes that are there, how many only in part.
+    /// Percentage of the surviving writes that are torn.
     pub torn: u64,
 }
 
@@ -113,7 +113,7 @@ impl SimulatedDisk {
         Self { root: root.to_owned(), word: SyncHonesty::Kept, dirs, files }
     }
 
-    /// From now on this is what its syncs are worth.
+    /// Sets which syncs the disk honours from now on.
     pub fn lie(&mut self, word: SyncHonesty) {
         self.word = word;
     }
@@ -146,11 +146,11 @@ impl SimulatedDisk {
                 }
             }
             Op::SyncFailed { inode } => {
-                // Lengths are the journal's, and a journal that fails stops its file system: not what is tried here.
+                // File lengths belong to the journal, and a journal failure stops the file system, which is not tested here.
                 self.file(*inode).pending.retain(|change| matches!(change, Change::SetLen(_)));
             }
             Op::SyncDir(path) if self.word != SyncHonesty::NamesNotSynced => {
-                // The one above the root is not ours.
+                // The parent of the root is not simulated.
                 if let Some(dir) = self.dirs.get_mut(path) {
                     for naming in std::mem::take(&mut dir.pending) {
                         naming.apply(&mut dir.durable);
@@ -275,7 +275,7 @@ impl File {
     }
 }
 
-/// Writes a part of it.
+/// Applies only a part of a write.
 fn tear(file: &mut Vec<u8>, offset: u64, bytes: &[u8], rng: &mut Rng) {
     let len = bytes.len() as u64;
     let put = |file: &mut Vec<u8>, since: u64, until: u64| {
