@@ -4,8 +4,8 @@ use serde::Deserialize;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::config::within;
 
-/// How long a lease lasts without renewal, unless said otherwise. A standby owns within 3 s after the owner was last heard
-/// of: two for this, and one to ask, to fence the log and to read what is left of it.
+/// The default time to live of a lease. A standby takes over within 3 s of the owner's last renewal: 2 s for the lease, and 1 s
+/// to acquire it, fence the log and read the rest.
 const LEASE_TTL_DEFAULT: Millis = Millis(2_000);
 
 /// Section `routing`.

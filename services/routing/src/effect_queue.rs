@@ -11,8 +11,8 @@ use crate::effects::Effects;
 /// An effect that runs once everything before it is durable.
 type DeferredEffect = Box<dyn FnOnce(&mut Effects) + Send>;
 
-/// How long an append may be under way before offers wait for it too: so much of what telephones rang for could be missing in the log
-/// when an owner dies.
+/// How long an append may be in flight before offers wait for it too. This bounds the ringing offers that can be missing from
+/// the log when an owner dies.
 const BEHIND_MAX: Duration = Duration::from_millis(100);
 
 enum Step {
@@ -39,7 +39,7 @@ impl EffectQueue {
         self.steps.push_back(Step::Do(Box::new(deed)));
     }
 
-    /// The same for an effect that depends on no append: it waits only for the effects before it.
+    /// Queues an effect that depends on no append: it waits only for the effects before it.
     pub(crate) fn put_free(
         &mut self,
         effects: &mut Effects,
@@ -48,7 +48,7 @@ impl EffectQueue {
         if self.deed_count == 0 { deed(effects) } else { self.put(deed) }
     }
 
-    /// The same for an effect that need not wait for the log, as long as the log keeps up.
+    /// Queues an effect that need not wait for the log, as long as the log keeps up.
     pub(crate) fn put_ahead(
         &mut self,
         effects: &mut Effects,
@@ -75,7 +75,7 @@ impl EffectQueue {
     /// Resolves when the oldest append is durable; never when there is none. Cancel-safe.
     ///
     /// # Errors
-    /// When it is not, and may never be.
+    /// When the append failed and may never become durable.
     pub(crate) async fn durable(&mut self) -> Result<(), LogError> {
         let Some(Step::Durable(ticket, _)) = self.steps.front_mut() else {
             return std::future::pending().await;

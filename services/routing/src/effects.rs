@@ -27,12 +27,12 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::telemetry::{Span, inject};
 use trunkline_runtime::tls::Identity;
 
-/// Between two tries of the same question.
+/// The pause between two attempts of a request.
 const AGAIN_AFTER: Duration = Duration::from_millis(100);
 /// How long one try of a media command may take.
 const MEDIA_TRY_MAX: Duration = Duration::from_secs(1);
 
-/// The questions of one tenure; they end with it, and none is put once its lease is over.
+/// The requests of one tenure. They end with it, and none is sent after its lease has ended.
 pub(crate) struct Effects {
     cell: Cell,
     epoch: Epoch,
@@ -68,8 +68,8 @@ impl Effects {
         self.under_way.spawn(async move {
             tokio::select! {
                 biased;
-                // Polled before the request: a process that was stopped wakes up here, in the middle of a retry perhaps, when
-                // another process owns the partition.
+                // Polled before the request: a suspended process may resume here, possibly during a retry, when another process
+                // already owns the partition.
                 () = tenure.over() => {}
                 () = question => {}
             }
@@ -140,7 +140,7 @@ impl Effects {
         });
     }
 
-    /// Tells the media node that the offer is over, once.
+    /// Sends the cancellation of an offer to the media node, without retries.
     pub(crate) fn cancel(&mut self, command: OfferCommand, traceparent: String) {
         let message = media::CancelOfferRequest {
             offer_id: command.offer_id.to_string(),
@@ -156,7 +156,7 @@ impl Effects {
         });
     }
 
-    /// Tells the media node that the contact leaves its queue, once; the router tells it again.
+    /// Tells the media node that the contact leaves its queue, without retries; the router repeats the command itself.
     pub(crate) fn turn_away(&mut self, command: TurnAwayCommand, traceparent: String) {
         let WayOut { reason, to } = &command.way_out;
         // An end and an overflow into another queue are sent as usual.
@@ -217,7 +217,7 @@ impl Effects {
     }
 }
 
-/// Whether a media node has not decided: the same question may be asked again.
+/// Whether the media node gave no definite answer, so that the request may be retried.
 fn unanswered(status: &Status) -> bool {
     matches!(status.code(), Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled | Code::Unknown)
 }

@@ -33,7 +33,7 @@ pub use crate::recovered::RecoveredRouter;
 use crate::service::{OwnerHandle, RoutingApi};
 use crate::standby::WarmStandby;
 
-/// Why routing ended otherwise than asked.
+/// Why routing ended without being asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum RoutingError {
     /// gRPC cannot be served.
@@ -43,8 +43,8 @@ pub enum RoutingError {
 
 /// Runs routing until shutdown: answers on `listener`, owns every cell whose lease it gets, stands by for the others.
 ///
-/// Ready once every cell is either owned here and its logs were read to where they ended when its owner began, or owned by
-/// another node and folded here to where its logs ended when this process began to stand by.
+/// Ready once every cell has caught up: either it is owned here and its logs were read to their end as of the take-over, or it
+/// is owned by another node and its logs were folded here to their end as of the start of the standby.
 ///
 /// # Errors
 /// When gRPC cannot be served.
@@ -69,7 +69,7 @@ pub async fn run(
             let idle = |idle| readiness.idle(cell, idle);
             let stand_by = || WarmStandby::begin(&platform, cell);
             hold(&platform, &seat, &group, idle, stand_by, |grant, warm| {
-                // The router is part of it.
+                // Boxed because the future contains the router.
                 Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &desk))
             })
             .await;

@@ -25,7 +25,7 @@ use crate::watch::QueuePublisher;
 
 /// Answers of agent-state and media that may wait for the owner.
 const ANSWERS_MAX: usize = 1024;
-/// Appends and effects that may wait for the disk; until there is room, the owner takes nothing in.
+/// Limit on appends and effects that wait for the disk; at the limit the owner accepts no input.
 const LINE_MAX: usize = 2048;
 
 /// The lease and the lane of a cell's one writer.
@@ -33,7 +33,7 @@ pub(crate) fn lane_of(cell: Cell) -> String {
     format!("routing/{cell}")
 }
 
-/// Owns the partition under `grant` until a log fails; dropped where it stands when the lease is lost.
+/// Owns the partition under `grant` until a log fails. The future is dropped when the lease is lost.
 ///
 /// # Errors
 /// When a log cannot be read or appended to, or a newer owner has begun.
@@ -131,7 +131,7 @@ struct Owner<'a> {
     traces: Traces,
     effects: Effects,
     outgoing: Outgoing,
-    /// When an outcome that is held goes out by itself; `None` while there is none.
+    /// When the held outcome is flushed; `None` while there is none.
     held_until: Option<Instant>,
     line: EffectQueue,
     waiting: Waiting,
@@ -151,7 +151,7 @@ impl Owner<'_> {
         Ok(())
     }
 
-    /// Takes everything the router says, and puts into line what goes out now.
+    /// Drains the router's outputs and queues those that are not held back.
     async fn carry_out(&mut self) -> Result<(), LogError> {
         while let Some(mut output) = self.router.poll() {
             if let Output::Append(outcome) = &mut output {
@@ -163,7 +163,7 @@ impl Owner<'_> {
         self.send_out().await
     }
 
-    /// Puts into line what goes out now.
+    /// Queues the outputs that are not held back.
     async fn send_out(&mut self) -> Result<(), LogError> {
         while let Some(output) = self.outgoing.poll() {
             match output {
@@ -218,7 +218,7 @@ impl Owner<'_> {
     }
 }
 
-/// This owner's part in how many wait: of the process it is the sum over the cells owned.
+/// This owner's contribution to the count of waiting contacts; the process's count is the sum over its cells.
 struct Waiting {
     gauge: Gauge,
     shown: i64,
@@ -233,7 +233,7 @@ impl Waiting {
 }
 
 impl Drop for Waiting {
-    /// They are the next owner's, who may be in another process.
+    /// The contacts now belong to the next owner, which may be in another process.
     fn drop(&mut self) {
         self.gauge.add(-self.shown);
     }

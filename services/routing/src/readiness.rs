@@ -8,8 +8,8 @@ use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::owner::IdleReason;
 
-/// The readiness of all cells: a cell that is not ready speaks for all, else one that stands by. Cheap to clone; clones
-/// are the same.
+/// The readiness of all cells. A cell that is not ready determines the result; failing that, one that stands by. Cheap to clone;
+/// clones share their state.
 #[derive(Clone)]
 pub(crate) struct Readiness(Arc<Shared>);
 
@@ -19,9 +19,9 @@ struct Shared {
 }
 
 enum State {
-    /// It does not serve, and could not; why not.
+    /// The cell is not served here and could not be; holds the reason.
     NotReady(String),
-    /// It does not serve, and could at any moment; why it does not.
+    /// The cell is not served here but could be at any moment; holds the reason.
     StandsBy(String),
     Owned,
 }
@@ -34,12 +34,12 @@ impl Readiness {
         Self(Arc::new(Shared { component, cells }))
     }
 
-    /// The cell is owned here and decided on.
+    /// The cell is owned here and its router makes decisions.
     pub(crate) fn owned(&self, cell: Cell) {
         self.say(cell, State::Owned);
     }
 
-    /// The cell is not owned here, or not yet decided on.
+    /// The cell is not owned here, or its router makes no decisions yet.
     pub(crate) fn not_ready(&self, cell: Cell, reason: String) {
         self.say(cell, State::NotReady(reason));
     }

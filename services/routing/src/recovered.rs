@@ -19,20 +19,20 @@ pub struct RecoveredRouter {
 saved_records!(RecoveredRouter { router, contexts });
 
 impl RecoveredRouter {
-    /// Takes a record of routing's own log into account.
+    /// Folds a record of routing's own log.
     pub(crate) fn own(&mut self, now: Timestamp, outcome: Outcome<RoutingFact>) {
         outcome.facts.iter().for_each(|fact| self.contexts.fold(fact));
         self.router.handle(now, Input::Own(outcome));
     }
 
-    /// Takes a record of the directory log or of the agents log into account.
+    /// Folds a record of the directory log or the agents log.
     pub(crate) fn other(&mut self, now: Timestamp, source: Source) {
         if let Some(input) = input_of(source) {
             self.router.handle(now, input);
         }
     }
 
-    /// The last record of the contacts log that an owner consumed, as the own log says.
+    /// The last record of the contacts log that an owner consumed, according to routing's own log.
     pub(crate) fn consumed(&self, cell: Cell) -> Option<Position> {
         self.router.position(LogName::Contacts, cell)
     }
@@ -72,7 +72,7 @@ impl Fold for RecoveredRouter {
     }
 }
 
-/// What to hand to the router, or `None` for a log it does not read so.
+/// The router input for a record; `None` for a log that is not one of its input logs.
 pub(crate) fn input_of(source: Source) -> Option<Input> {
     match source {
         Source::Directory(_, it) => Some(Input::Directory { position: it.position, outcome: it.outcome }),

@@ -21,9 +21,9 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use crate::watch::Watched;
 use crate::{views, watch};
 
-/// Questions that may wait for an owner; the next is refused.
+/// Maximum number of requests that wait for an owner; further ones are refused.
 const ASKS_MAX: usize = 64;
-/// How long a question waits for an owner that is busy.
+/// How long a request waits for a busy owner.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 
 /// A query from a client.
@@ -40,7 +40,7 @@ pub(crate) enum QueueQuery {
 
 /// A request that the owner must run itself, because it changes state.
 pub(crate) enum QueueCommand {
-    /// To be carried out; answered once that is durable.
+    /// A supervisor command; answered once it is durable.
     Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
     /// Subscribes to changes.
     Watch(oneshot::Sender<Watched>),
@@ -65,7 +65,7 @@ impl QueueQuery {
 pub(crate) struct OwnerHandle(Arc<Mutex<Option<mpsc::Sender<QueueQuery>>>>);
 
 impl OwnerHandle {
-    /// Opens it, until the receiver is dropped. What is asked is in the receiver.
+    /// Opens the channel until the returned receiver of requests is dropped.
     pub(crate) fn open(&self) -> mpsc::Receiver<QueueQuery> {
         let (sender, receiver) = mpsc::channel(ASKS_MAX);
         *self.0.lock() = Some(sender);
@@ -126,7 +126,7 @@ impl RoutingApi {
         Self(desks)
     }
 
-    /// Has an order carried out by the owner of the partition it is about.
+    /// Sends a supervisor command to the owner of the partition that it concerns.
     async fn order(&self, what: SupervisorAction, author: String, reason: String) -> Result<u32, Status> {
         let order = SupervisorCommand { what, author, reason };
         let (mut refused, mut away) = (None, None);
@@ -134,7 +134,7 @@ impl RoutingApi {
             let order = order.clone();
             match desk.ask(|reply| QueueQuery::Order(order, reply)).await {
                 Ok(Ok(count)) => return Ok(count),
-                // It may be a matter for another partition.
+                // The command may concern another partition.
                 Ok(Err(why @ (OrderRefused::NotWaiting(_) | OrderRefused::NotOwned))) => {
                     refused = Some(order_refused(&why))
                 }
@@ -289,7 +289,7 @@ impl RoutingService for RoutingApi {
             match desk.ask(|reply| QueueQuery::Explain(asked, reply)).await {
                 Ok(Some(explained)) => return Ok(Response::new(explained)),
                 Ok(None) => {}
-                // It may wait in a partition that is another's.
+                // The contact may wait in a partition that another process owns.
                 Err(status) => refused = Some(status),
             }
         }

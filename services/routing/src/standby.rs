@@ -42,11 +42,11 @@ pub(crate) struct WarmStandby {
 pub(crate) struct TakenOver {
     pub router: Router,
     pub traces: Traces,
-    /// What no owner has consumed yet, as far as it was kept.
+    /// The buffered records that no owner has consumed yet.
     pub backlog: VecDeque<Input>,
-    /// What comes next.
+    /// The readers for further records.
     pub feeds: Feeds,
-    /// Where the contacts log ended when its fence held.
+    /// The end of the contacts log when the new owner's fence became durable.
     pub contacts_end: Option<Position>,
 }
 
@@ -66,7 +66,7 @@ pub(crate) struct Feeds {
 }
 
 impl WarmStandby {
-    /// Opens the logs, behind a snapshot if there is one, and folds them to where they end now.
+    /// Opens the logs, from a snapshot if there is one, and folds them to their current end.
     ///
     /// # Errors
     /// When one cannot be read.
@@ -74,7 +74,7 @@ impl WarmStandby {
         Self::keeping(platform, cell, BACKLOG_MAX).await
     }
 
-    /// As [`WarmStandby::begin`], keeping at most so many records of the contacts log.
+    /// As [`WarmStandby::begin`], with a limit on the buffered records of the contacts log.
     pub(crate) async fn keeping(
         platform: &Platform,
         cell: Cell,
@@ -102,8 +102,8 @@ impl WarmStandby {
         Ok(warm)
     }
 
-    /// Makes of it what the owner begins with whose fence stands at `fence`: everything before the fence was folded, and
-    /// the other logs to where they ended when it was durable.
+    /// Turns the standby into the initial state of the owner whose fence record is at `fence`. Routing's log is folded up to the
+    /// fence, and the other logs to their end when the fence became durable.
     ///
     /// # Errors
     /// When a log cannot be read, or a newer owner has begun.
@@ -112,7 +112,7 @@ impl WarmStandby {
         writer: &FactWriter<RoutingFact>,
         fence: Position,
     ) -> Result<TakenOver, LogError> {
-        // From here on callers wait for what it reads.
+        // From here on, read latency delays waiting callers.
         self.pace(Pace::Prompt);
         let Self { clock, own, state, .. } = &mut self;
         own.catch_up(writer, fence, |record| state.own(clock, record)).await?;
@@ -133,19 +133,20 @@ impl WarmStandby {
         self.feeds.others.pace(pace);
     }
 
-    /// How many records of the contacts log are kept.
+    /// How many records of the contacts log are buffered.
     #[cfg(test)]
     pub(crate) fn backlog_len(&self) -> usize {
         self.state.backlog.len()
     }
 
-    /// What was folded.
+    /// The folded router.
     #[cfg(test)]
     pub(crate) fn router(&self) -> &Router {
         &self.state.known.router
     }
 
-    /// Reads all but the own log to where they end now, contacts as far as there is room; says where contacts end.
+    /// Reads all logs but routing's own to their current end, the contacts log only as far as the buffer allows. Returns the end
+    /// of the contacts log.
     async fn catch_up_feeds(&mut self) -> Result<Option<Position>, LogError> {
         let Self { clock, feeds, state, .. } = self;
         feeds.others.catch_up(|source| state.other(clock, source)).await?;
@@ -167,7 +168,7 @@ impl Standby for WarmStandby {
     async fn step(&mut self) -> Result<(), LogError> {
         let Self { clock, own, feeds, state, .. } = self;
         let room = state.room();
-        // Fair between them: none can keep the others waiting.
+        // Not biased, so that no log starves the others.
         tokio::select! {
             record = own.next() => state.own(clock, record?),
             source = feeds.others.next() => state.other(clock, source?),
@@ -212,7 +213,7 @@ impl Feeds {
     /// When one cannot be read.
     pub(crate) async fn next(&mut self) -> Result<Input, LogError> {
         loop {
-            // Fair between them: neither can keep the other waiting.
+            // Not biased, so that neither starves the other.
             tokio::select! {
                 delivered = self.contacts.next() => return Ok(contacts(delivered?)),
                 source = self.others.next() => if let Some(input) = input_of(source?) {

@@ -25,7 +25,7 @@ use crate::standby::{TakenOver, WarmStandby};
 
 const CELL: Cell = Cell(0);
 
-/// A contacts log, and an owner who reads it when told to.
+/// A contacts log, and an owner that reads it on demand.
 struct Scene {
     platform: Platform,
     contacts: FactWriter<ContactFact>,
@@ -59,7 +59,7 @@ impl Scene {
         Self { platform, contacts, told_count: 0, _data: data }
     }
 
-    /// So many contacts more come to the queue, one record each.
+    /// Queues `count` more contacts, one record each.
     async fn come(&mut self, count: u64) {
         for _ in 0..count {
             self.told_count += 1;
@@ -120,7 +120,7 @@ async fn steps(warm: &mut WarmStandby, count: usize) {
     }
 }
 
-/// The contacts that an owner who takes this over has to decide on, in order.
+/// The contacts that a new owner still has to decide on, in order.
 async fn left(taken: &mut TakenOver) -> Vec<String> {
     let mut inputs: Vec<Input> = taken.backlog.drain(..).collect();
     if let Some(end) = taken.contacts_end {
@@ -210,7 +210,7 @@ async fn a_standby_that_followed_knows_what_one_that_begins_now_knows() {
         scene.come(round).await;
         let mut owner = scene.own(round).await;
         owner.consume(scene.told_count - 1).await;
-        // Fewer than there are: it is somewhere in the middle when the next owner begins.
+        // Fewer steps than records, so that the standby is midway when the next owner begins.
         steps(&mut warm, usize::try_from(round).unwrap()).await;
     }
     let mut followed = scene.take_over(warm, 10).await.unwrap();

@@ -10,7 +10,7 @@ use trunkline_routing_rules::ReservationRequest;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 use trunkline_runtime::telemetry::{Span, Telemetry};
 
-/// The contexts of the stories under way, folded from routing's log.
+/// The trace contexts of live visits and offers, folded from routing's log.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Contexts {
     /// Of each visit, with the time that the contact's wait counts from.
@@ -46,8 +46,8 @@ impl Projection for Contexts {
     }
 }
 
-/// The stories under way, and the spans that this owner began. A span of an earlier owner is lost with it; the context is in
-/// its facts, so the story goes on under it.
+/// The live trace contexts, and the spans that this owner began. An earlier owner's spans are lost with it, but their contexts
+/// are in its facts, so the traces continue.
 pub(crate) struct Traces {
     telemetry: Telemetry,
     contexts: Contexts,
@@ -58,7 +58,7 @@ pub(crate) struct Traces {
 }
 
 impl Traces {
-    /// Takes up what an earlier owner began.
+    /// Continues the traces that an earlier owner began.
     pub(crate) fn going_on(telemetry: &Telemetry, contexts: Contexts) -> Self {
         Self {
             telemetry: telemetry.clone(),
@@ -69,7 +69,7 @@ impl Traces {
         }
     }
 
-    /// Begins or ends what a fact stands for, writes its context into the fact, and counts it.
+    /// Begins or ends the span for a fact, writes its context into the fact, and counts the fact.
     pub(crate) fn mark(&mut self, recorded: &mut Recorded<RoutingFact>) {
         let (at, given) = (recorded.meta.occurred_at, &mut recorded.meta.traceparent);
         match &recorded.fact {
@@ -149,7 +149,7 @@ impl Traces {
         self.visit(contact_id, "")
     }
 
-    /// Forgets turns whose reservation requests came to nothing: a grant for a caller who had gone.
+    /// Drops the turn of a reservation request that led to no offer, such as a grant for a caller who has left.
     pub(crate) fn forget_turn(&mut self, offer_id: &OfferId) {
         self.turns.remove(offer_id);
     }

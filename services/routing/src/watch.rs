@@ -26,9 +26,9 @@ use crate::views;
 const COLLECTED_FOR: Duration = Duration::from_millis(250);
 /// How long a board is kept after its last watcher left: a client that was cut off comes back and gets what it missed.
 const KEPT_FOR: Duration = Duration::from_secs(60);
-/// After so long without a change an empty message says that the stream is alive.
+/// After this long without a change, an empty message is sent as a keep-alive.
 const ALIVE_AFTER: Duration = Duration::from_secs(5);
-/// Queues in one message.
+/// Maximum number of queues in one message.
 const QUEUE_COUNT_MAX: usize = 1_000;
 
 /// The queues of one cell, as its owner last saw them.
@@ -39,9 +39,9 @@ struct Board {
 
 #[derive(Default)]
 struct PublishedQueues {
-    /// Rises with each look that saw something new.
+    /// Incremented by each refresh that finds a change.
     version: u64,
-    /// When each changed last, and how it looks since; those that are gone keep their place.
+    /// Each queue's version of its last change, and its view. Removed queues stay as `None`.
     queues: BTreeMap<QueueId, (u64, Option<pb::QueueView>)>,
 }
 
@@ -52,7 +52,7 @@ impl Board {
 }
 
 impl PublishedQueues {
-    /// Looks at these queues; says whether one looks different.
+    /// Refreshes these queues; returns whether any changed.
     fn look(&mut self, router: &Router, changed: Option<BTreeSet<QueueId>>) -> bool {
         let version = self.version + 1;
         let known = || self.queues.keys().cloned();
@@ -75,7 +75,7 @@ pub(crate) struct QueuePublisher {
     /// The board and its latest version; `None` while there are no watchers.
     board: Option<(Arc<Board>, watch::Sender<u64>)>,
     looked_at: Instant,
-    /// When it looks again.
+    /// When the next refresh is due.
     due: Option<Instant>,
     /// When the last watcher left.
     alone_since: Option<Instant>,
@@ -107,7 +107,7 @@ impl QueuePublisher {
         }
     }
 
-    /// Resolves when it is time to look; never while there is nothing to see. Cancel-safe.
+    /// Resolves when a refresh is due; never while there are no changes. Cancel-safe.
     pub(crate) async fn due(&self) {
         match self.due {
             Some(at) => tokio::time::sleep_until(at).await,
@@ -138,25 +138,25 @@ impl QueuePublisher {
 pub(crate) struct Watched {
     board: Arc<Board>,
     versions: watch::Receiver<u64>,
-    /// The version that was heard last.
+    /// The last version that the watcher has seen.
     heard: Option<u64>,
 }
 
-/// One who watches.
+/// A watching client.
 struct Watcher {
     cells: Vec<Watched>,
     /// Only this company's queues; all when empty.
     company_id: String,
     /// Whether the next message is a full snapshot.
     whole: bool,
-    /// Messages of one look that are not sent yet.
+    /// Unsent messages of one update.
     waiting: VecDeque<pb::WatchQueuesResponse>,
 }
 
 /// The messages for one watcher, after a position from an earlier stream.
 ///
 /// # Errors
-/// When that is no position.
+/// When the position is malformed.
 pub(crate) fn stream(
     mut cells: Vec<Watched>,
     request: pb::WatchQueuesRequest,
@@ -182,7 +182,7 @@ pub(crate) fn stream(
     }))
 }
 
-/// Epoch and version of each cell, as `41-7.52-3`; none of nothing.
+/// Parses the epoch and version of each cell, as in `41-7.52-3`; an empty string has none.
 fn read(position: &str) -> Option<Vec<(u64, u64)>> {
     let one = |text: &str| {
         let (epoch, version) = text.split_once('-')?;
@@ -216,7 +216,7 @@ impl Watcher {
         }
     }
 
-    /// Puts into `waiting` what is new; `false` when nothing is.
+    /// Queues the changes in `waiting`; returns `false` if there are none.
     fn look(&mut self) -> bool {
         let (mut queues, mut gone) = (Vec::new(), Vec::new());
         for cell in &mut self.cells {
@@ -253,7 +253,8 @@ impl Watcher {
     }
 }
 
-/// Messages of a size that fits. Only the last has the position: a client that is cut off before it resumes from where it was.
+/// Splits an update into messages of bounded size. Only the last has the position, so a client that is cut off earlier resumes
+/// from its previous position.
 fn parts(
     queues: &[pb::QueueView],
     gone_queue_ids: Vec<String>,

@@ -14,9 +14,9 @@ use trunkline_model::vocabulary::*;
 use trunkline_proto::routing::v1::{ListQueuesRequest, QueueView};
 
 const WAITING_COUNT: usize = 2_000;
-/// As many as are listed of a queue.
+/// The number of contacts listed per queue.
 const SERVED_COUNT: usize = 100;
-/// What is left of three seconds when the lease of who died has run out.
+/// What remains of the three-second take-over target after the dead owner's lease has expired.
 const TAKE_OVER_MAX: Duration = Duration::from_secs(1);
 
 /// Contacts of five priorities that have waited for different times, and came in another order.
@@ -29,7 +29,7 @@ fn waits(nth: usize, now: Timestamp) -> Call {
     }
 }
 
-/// What waits, as the owner lists it; `None` when this process does not own the partition.
+/// The queue as the owner lists it; `None` if this process does not own the partition.
 async fn listed(process: &ServiceProcess) -> Option<QueueView> {
     let queues = process.client.clone().list_queues(ListQueuesRequest::default()).await.ok()?.into_inner();
     queues.queues.into_iter().find(|queue| queue.queue_id == "que_rest")
@@ -53,7 +53,7 @@ async fn two_thousand_who_wait_are_served_in_their_order_by_who_takes_over() {
             |fact| matches!(fact, RoutingFact::ContactQueued { contact_id, .. } if *contact_id == last),
         )
         .await;
-    // Beside busy neighbours the second may have taken over already.
+    // On a busy machine the second process may have taken over already.
     let (owner, before, next, next_name) = timely(async {
         loop {
             if let Some(before) = listed(&first).await {

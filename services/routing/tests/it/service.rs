@@ -142,7 +142,7 @@ async fn a_contact_that_its_node_does_not_know_costs_the_agent_nothing() {
 async fn what_agent_state_did_not_decide_is_asked_again_so_that_no_agent_is_held_for_nothing() {
     let mut floor = Floor::new().await;
     let process = floor.start("routing").await;
-    // The reservation is made, but its answer is lost; and the release finds no room at first.
+    // The reservation is made, but its reply is lost; and the first release is refused as overloaded.
     floor.agent_state.state().unheard.push(tonic::Status::internal("the answer broke off"));
     floor.agent_state.comes("anna").await;
     floor.queues("one").await;
@@ -204,7 +204,7 @@ async fn who_finds_the_queue_full_is_turned_away_by_its_node_and_a_new_owner_tel
     for name in ["one", "two", "three"] {
         floor.queues(name).await;
     }
-    // The first word is lost.
+    // The first request is lost.
     floor.media.state().deaf_count = 1;
     floor.queues("four").await;
     let facts = floor.facts_until(|fact| matches!(fact, RoutingFact::ContactTurnedAway { .. })).await;
@@ -333,7 +333,7 @@ async fn of_two_who_believe_they_own_a_partition_only_the_newer_counts() {
     floor.queues("one").await;
     let offer = floor.next_offer().await;
     assert_eq!(offer.routing_epoch, new);
-    // The stale owner wrote too, behind the other's fence.
+    // The stale owner wrote too, after the other's fence record.
     let mut raw = floor.log.read(LogName::Routing, Cell(0), ReadFrom::Start).await.unwrap();
     timely(async {
         let mut fenced = false;
@@ -403,7 +403,7 @@ async fn why_a_contact_waits_is_told_and_what_is_decided_about_it_is_a_fact_befo
     .await;
     assert_eq!(client.explain_contact(explain("one")).await.unwrap().into_inner().reason, "leaves");
 
-    // What makes no sense is refused with its reason.
+    // Invalid requests are refused with a reason.
     for (refused, expected) in [
         (client.explain_contact(explain("nine")).await.map(drop), (tonic::Code::NotFound, "NOT_WAITING")),
         (

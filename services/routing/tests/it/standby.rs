@@ -71,7 +71,7 @@ async fn a_standby_is_ready_with_a_remark_and_says_at_once_that_it_does_not_own(
     floor.hand.advance(Millis(10_000));
     remarks(&second.health, STANDS_BY).await;
 
-    // What is given back is taken at the next question, long before it would have lapsed.
+    // A released lease is acquired at the next attempt, long before it would have lapsed.
     first.stop().await;
     floor.hand.advance(Millis(10_000));
     timely(async {
@@ -128,7 +128,7 @@ async fn an_owner_that_stood_still_for_longer_than_its_lease_does_nothing_more_u
     timely(first.health.became_ready()).await;
     let second = floor.start_apart("second");
     remarks(&second.health, STANDS_BY).await;
-    // The owner is in the middle of telling a node that does not hear.
+    // The owner is retrying a request to an unresponsive node.
     floor.media.state().deaf_count = u32::MAX;
     floor.agent_state.comes("anna").await;
     floor.queues("one").await;
@@ -143,7 +143,7 @@ async fn an_owner_that_stood_still_for_longer_than_its_lease_does_nothing_more_u
     let frozen = first.freeze().await;
     let stopped_at = Instant::now();
     owned_by(&floor, "second").await;
-    // What it had sent before it stopped was heard long ago.
+    // The requests that it sent before it was suspended have long arrived.
     let told_count = floor.media.state().epochs.len();
     floor.media.state().deaf_count = 0;
     let again = floor.next_offer().await;
@@ -182,7 +182,7 @@ async fn an_owner_whose_clock_stood_still_has_no_effect_and_comes_back_as_a_stan
     remarks(&second.health, STANDS_BY).await;
     let old = floor.agent_state.state().owner.clone().unwrap().1;
 
-    // It believes in its lease for ever; for everybody else it has lapsed.
+    // The old owner still believes in its lease; for all other processes it has lapsed.
     floor.hand.advance(Millis(60_000));
     owned_by(&floor, "second").await;
     // Otherwise the old owner may read that the agent is taken before it asks for the agent itself.
@@ -216,7 +216,7 @@ async fn an_owner_whose_clock_stood_still_has_no_effect_and_comes_back_as_a_stan
     let next = floor.next_offer().await;
     assert_eq!((next.contact_id.as_str(), next.routing_epoch), ("ctc_two", new));
     second.stop().await;
-    // It looks again in a while, by its own clock, and no clock is ahead.
+    // The process retries after a delay by its own clock, and no clock is ahead.
     floor.hand.advance(Millis(10_000));
     hand.set(floor.hand.now());
     let last = floor.next_offer().await;

@@ -17,7 +17,7 @@ struct Board {
     queues: BTreeMap<String, api::QueueView>,
     position: String,
     whole_count: usize,
-    /// Of each message since the last whole one, which queues it told of.
+    /// The queues in each message since the last full snapshot.
     told: Vec<Vec<String>>,
 }
 
@@ -40,7 +40,7 @@ impl Board {
         self.position = message.position;
     }
 
-    /// Takes messages until so many wait in the queue of the floor.
+    /// Reads messages until the test queue has this many waiting contacts.
     async fn until(&mut self, stream: &mut Streaming<api::WatchQueuesResponse>, waiting_count: u32) {
         timely(async {
             while self.queues.get("que_aurora").is_none_or(|queue| queue.waiting_count != waiting_count) {
@@ -74,7 +74,7 @@ async fn a_board_hears_everything_once_then_changes_and_goes_on_behind_what_it_s
         (1, &["que_aurora".to_owned()][..])
     );
 
-    // The owner goes: the stream says so, and the next owner tells everything.
+    // The owner stops: the stream reports that, and the next owner sends a full snapshot.
     process.stop().await;
     let ended = timely(async {
         loop {

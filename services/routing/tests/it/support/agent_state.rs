@@ -25,7 +25,7 @@ pub struct Fake(Arc<Mutex<State>>);
 pub struct State {
     agents: ForeignLog<AgentFact>,
     clock: Clock,
-    /// Epochs and tokens are made of it.
+    /// The source of epochs and tokens.
     pub index: u64,
     /// The owner of `routing/0`, and since which index.
     pub owner: Option<(String, u64)>,
@@ -49,7 +49,7 @@ pub struct State {
     /// Offers rescinded.
     pub rescinded: Vec<String>,
     answers: BTreeMap<String, api::ReserveAgentsResponse>,
-    /// How each of the next commands about reservations is answered, its effect aside.
+    /// Errors returned for the next reservation commands, independently of their effect.
     pub unheard: Vec<Status>,
 }
 

@@ -15,7 +15,7 @@ use trunkline_runtime::shutdown::Shutdown;
 
 use super::{Floor, PATIENCE, listener, timely};
 
-/// One run of the service, as a process of its own would be: at the machine's time, with default settings.
+/// One run of the service, like a separate process: on the real clock, with default settings.
 pub struct ServiceProcess {
     pub health: Health,
     pub client: RoutingServiceClient<Channel>,
@@ -25,7 +25,7 @@ pub struct ServiceProcess {
     dead: oneshot::Receiver<()>,
 }
 
-/// A process that stands still while this lives.
+/// Keeps a process suspended until it is dropped.
 pub struct Frozen {
     /// Nothing is ever sent: the thread goes on when this is dropped.
     _thaw: blocking::Sender<()>,
@@ -48,7 +48,7 @@ impl Floor {
                 group.spawn("routing", async move { run.await.unwrap() });
                 let _ = killed.await;
             });
-            // Every task is dropped where it stands: nothing is given back.
+            // All tasks are dropped at once, so nothing is released.
             drop(runtime);
             let _ = died.send(());
         });
@@ -76,7 +76,7 @@ impl ServiceProcess {
         Frozen { _thaw }
     }
 
-    /// Ends the process as it should.
+    /// Shuts the process down gracefully.
     pub async fn stop(self) {
         let shutdown = self.shutdown.clone();
         let drained = self.runtime.spawn(async move { shutdown.drained(PATIENCE).await });

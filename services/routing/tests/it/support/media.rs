@@ -10,7 +10,7 @@ use trunkline_proto::common::v1::destination::Place;
 use trunkline_proto::media::v1 as media;
 use trunkline_proto::media::v1::media_service_server::MediaService;
 
-/// A media node that writes down what it is told.
+/// A media node that records its requests.
 #[derive(Clone)]
 pub struct FakeMedia {
     offers: mpsc::UnboundedSender<media::OfferContactRequest>,
@@ -21,7 +21,7 @@ pub struct FakeMedia {
 pub struct MediaState {
     /// Contacts that are not here.
     pub gone: BTreeSet<String>,
-    /// How many of the next offers meet a node that does not answer.
+    /// How many of the next offers get no answer.
     pub deaf_count: u32,
     /// Contacts sent to another queue, with visit and queue, each time it was asked.
     pub sent_on: Vec<(String, u32, String)>,
@@ -29,7 +29,7 @@ pub struct MediaState {
     pub turned_away: Vec<(String, u32, i32)>,
     /// Offers cancelled.
     pub cancelled: Vec<String>,
-    /// The routing epoch of every offer, heard or not.
+    /// The routing epoch of every offer, answered or not.
     pub epochs: Vec<u64>,
     /// `traceparent` of every offer taken.
     pub traces: Vec<String>,

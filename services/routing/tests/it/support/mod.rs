@@ -96,7 +96,7 @@ impl Floor {
         Self::telling(clock, hand).await
     }
 
-    /// The same at the time of the machine; its hand moves nothing.
+    /// As `new`, on the real clock; `hand` has no effect.
     pub async fn live() -> Self {
         Self::telling(Clock::system(), Clock::manual(NOW).1).await
     }
@@ -171,12 +171,12 @@ impl Floor {
         }
     }
 
-    /// What the directory says from now on.
+    /// Appends definitions to the directory log.
     pub async fn define(&mut self, facts: Vec<DirectoryFact>) {
         self.directory.tell(facts).await.unwrap();
     }
 
-    /// What media writes.
+    /// Appends facts to the contacts log, as media would.
     pub async fn tell(&mut self, facts: Vec<ContactFact>) {
         self.contacts.tell(facts).await.unwrap();
     }
@@ -187,12 +187,12 @@ impl Floor {
         self.tell(vec![fact]).await;
     }
 
-    /// The next offer the media node hears of.
+    /// The next offer that the media node receives.
     pub async fn next_offer(&mut self) -> OfferContactRequest {
         timely(self.offers.recv()).await.unwrap()
     }
 
-    /// Reads what counts of the routing log until `last` is among it.
+    /// Reads the routing log's non-void facts until one matches `last`.
     pub async fn facts_until(
         &self,
         last: impl Fn(&RoutingFact) -> bool,
@@ -231,7 +231,7 @@ pub async fn remarks(health: &Health, remark: &str) {
     assert!(waited.is_ok(), "not `{remark}`, but {:?} and {:?}", health.remarks(), health.reasons());
 }
 
-/// Waits until a process says that it is not ready, for a reason that begins so.
+/// Waits until a process reports not ready, with a reason that begins with `reason`.
 pub async fn is_unready(health: &Health, reason: &str) {
     let said = || health.reasons().iter().any(|(_, it)| it.starts_with(reason));
     let when = async {
