@@ -28,7 +28,7 @@ impl BillingConfig {
     /// Checks everything that can be checked before a socket opens.
     ///
     /// # Errors
-    /// One sentence that begins with the wrong setting.
+    /// A sentence that begins with the name of the invalid setting.
     pub fn check(&self) -> Result<(), String> {
         within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)?;
         self.read_fonts().map(drop)

@@ -11,17 +11,17 @@ use trunkline_model::facts::{AgentFact, Outcome};
 pub(crate) struct SharedEngagements(Arc<Mutex<Engagements>>);
 
 impl SharedEngagements {
-    /// The fold as it was kept.
+    /// Wraps a saved fold.
     pub fn new(engagements: Engagements) -> Self {
         Self(Arc::new(Mutex::new(engagements)))
     }
 
-    /// Takes a record into account; gives the work that it ended.
+    /// Applies a record; returns the work that it ended.
     pub fn fold(&self, outcome: &Outcome<AgentFact>) -> Vec<Work> {
         self.lock().fold(outcome)
     }
 
-    /// The fold, alone, for the time of one record or one answer. The view may be locked before it, never behind it.
+    /// Locks the fold for one record or one response. Lock order: the view may be locked before it, never after.
     pub fn lock(&self) -> MutexGuard<'_, Engagements> {
         self.0.lock()
     }

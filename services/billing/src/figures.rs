@@ -1,5 +1,5 @@
-//! Follows the figures that reporting publishes: credits and bonuses for service depend on them, and nothing else. So when they cannot
-//! be read, everything but these goes on.
+//! Follows the figures that reporting publishes. Only service credits and bonuses depend on them, so everything else continues
+//! when they cannot be read.
 
 use std::time::Duration;
 
@@ -16,9 +16,9 @@ use crate::ledger_log::Stopped;
 use crate::store::{Store, StoreError};
 use crate::view::SharedView;
 
-/// How long after a failure they are read again.
+/// The retry delay after a failed read.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
-/// So many publications go into the store in one step.
+/// Publications written to the store in one batch.
 const RECORD_COUNT: usize = 256;
 
 /// A reader of the reports log of a cell, for the store.
@@ -27,12 +27,12 @@ pub(crate) struct Figures {
     cell: Cell,
     view: SharedView,
     store: Store,
-    /// The reader, or when it is tried again.
+    /// The reader, or the time of the next attempt to open it.
     reader: Result<FactReader<ReportFact>, Instant>,
 }
 
 impl Figures {
-    /// Reads everything that was published since the store read it.
+    /// Reads all publications after the store's position.
     pub async fn open(log: &SharedLog, cell: Cell, view: &SharedView, store: &Store) -> Self {
         let (log, view, store) = (log.clone(), view.clone(), store.clone());
         let mut figures = Self { log, cell, view, store, reader: Err(Instant::now()) };
@@ -53,7 +53,7 @@ impl Figures {
         Instant::now() + AGAIN_AFTER
     }
 
-    /// The next publication, to be taken with [`Figures::take`]; waits for it. Cancel-safe.
+    /// Waits for the next publication, to be applied with [`Figures::take`]. Cancel-safe.
     pub async fn next(&mut self) -> Option<Delivered<ReportFact>> {
         match &mut self.reader {
             Ok(reader) => match reader.next().await {
@@ -68,7 +68,7 @@ impl Figures {
         None
     }
 
-    /// Takes a publication into account.
+    /// Applies a publication.
     pub async fn take(&mut self, published: Delivered<ReportFact>) {
         let mark = self.reader.as_ref().ok().and_then(mark_of);
         if let Err(error) = learn(self.cell, &self.view, &self.store, mark, vec![published]).await {
@@ -77,7 +77,7 @@ impl Figures {
     }
 }
 
-/// Reads everything that was published since the store read it.
+/// Reads all publications after the store's position.
 async fn read(
     log: &SharedLog,
     cell: Cell,

@@ -1,6 +1,7 @@
 //! Billing's part in the hosting of its store ([`StoreHost`]).
 //!
-//! The old store goes on answering and pricing during a rebuild. The logs are the truth: nothing is taken over from it.
+//! The old store keeps answering and pricing during a rebuild. The logs are the source of truth: nothing is copied from the old
+//! store.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -75,7 +76,7 @@ impl StoreService for HostedLedger {
         let store = self.store();
         let synced = store.run(|store| store.sync()).await;
         if synced.is_err() {
-            // The next checkpoint reports a failure of this.
+            // If this fails, the next checkpoint reports it.
             let _ = store.run(|store| store.reopen()).await;
         }
         synced
@@ -94,14 +95,14 @@ impl StoreService for HostedLedger {
         Ok(())
     }
 
-    /// The sessions of the owners end, and their next tenures go on from what the new store has.
+    /// Ends the owners' store sessions; their next tenures resume from the new store.
     async fn switch(&self, rebuilt: &Path) -> Result<(), StoreError> {
         let rebuilt = rebuilt.to_owned();
         self.store().run(move |store| store.replace_with(&rebuilt)).await
     }
 }
 
-/// Takes everything of a cell into a new store that its owner has decided. What ended since is for the owner to price.
+/// Folds everything that a cell's owner has decided into a new store. Work that ended since is left for the owner to price.
 async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store) -> Result<(), Stopped> {
     let log = &platform.log;
     let mut ledger = LedgerLog::open(log, cell, store, "ledger").await?;
@@ -131,7 +132,7 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
     Ok(())
 }
 
-/// Keeps the work that has no price.
+/// Stores the work that has no price.
 async fn wait(
     terms: &Terms,
     cell: Cell,

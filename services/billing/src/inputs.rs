@@ -14,9 +14,9 @@ use trunkline_runtime::host::sources::{Mark, Marks};
 use crate::engagements::SharedEngagements;
 use crate::store::OpenWork;
 
-/// Everything of the directory is in this partition.
+/// The whole directory log is in this partition.
 pub(crate) const DIRECTORY: Cell = Cell(0);
-/// So much work is priced in one record, and what the last of its causes ended besides.
+/// The batch size of work priced in one record. The last input record's work is included in full, even beyond this limit.
 pub(crate) const WORK_COUNT_MAX: usize = 128;
 
 /// A reader after a mark, or from the start without one.
@@ -36,7 +36,7 @@ pub(crate) fn mark_of<F: WireFact>(reader: &FactReader<F>) -> Option<Mark> {
     Some(Mark { position: reader.position()?, fence: reader.fence().clone() })
 }
 
-/// The readers of a cell, with the work that goes on in it.
+/// The input readers of a cell, with its work in progress.
 pub(crate) struct Inputs {
     cell: Cell,
     pub contacts: FactReader<ContactFact>,
@@ -73,7 +73,7 @@ impl Inputs {
         }
     }
 
-    /// The records that were taken into account.
+    /// The positions of the consumed records.
     pub fn consumed(&self, directory: &FactReader<DirectoryFact>) -> Vec<InputPosition> {
         let positions = [
             (ContactFact::LOG, self.cell, self.contacts.position()),
@@ -86,13 +86,13 @@ impl Inputs {
         positions.into_iter().filter_map(known).collect()
     }
 
-    /// Nothing waits for a price.
+    /// Sets the readers to [`Pace::Unhurried`]: pricing is not latency-sensitive.
     pub fn unhurried(&mut self) {
         self.contacts.pace(Pace::Unhurried);
         self.agents.pace(Pace::Unhurried);
     }
 
-    /// The work that a record of contacts ended, and what is there behind it by now.
+    /// The work ended by a contacts record and by the records already available after it.
     pub fn talked(&mut self, first: Delivered<ContactFact>) -> Result<Vec<Work>, LogError> {
         burst(&mut self.contacts, first, |outcome| {
             outcome.facts.iter().flat_map(|event| self.talks.fold(event)).collect()
@@ -104,14 +104,14 @@ impl Inputs {
         record.outcome.facts.iter().flat_map(|event| self.talks.fold(event)).collect()
     }
 
-    /// The work that a record of agents ended, and what is there behind it by now.
+    /// The work ended by an agents record and by the records already available after it.
     pub fn worked(&mut self, first: Delivered<AgentFact>) -> Result<Vec<Work>, LogError> {
         burst(&mut self.agents, first, |outcome| self.engagements.fold(outcome))
     }
 }
 
-/// The work that a record ended, and what is there behind it by now: what is priced at once costs one look at the directory
-/// and one record.
+/// The work ended by a record and by the records already available after it. A batch needs only one directory read and one
+/// output record.
 fn burst<F: WireFact>(
     reader: &mut FactReader<F>,
     first: Delivered<F>,

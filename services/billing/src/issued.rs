@@ -1,4 +1,4 @@
-//! What can be asked of the issuer, and what it decides from.
+//! The issuer's commands, and the inputs of its decisions.
 
 use tokio::sync::oneshot;
 use trunkline_billing_rules::{
@@ -9,37 +9,37 @@ use trunkline_model::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
 use crate::store::{CompanyDocuments, Settling, Store, StoreError};
 
-/// What can be asked of the issuer.
+/// A command to the issuer.
 #[derive(Debug, Clone)]
 pub(crate) enum IssuerCommand {
-    /// To issue the invoice of a month; maybe without the figures on which credits depend.
+    /// Issues the invoice of a month, optionally without the figures on which credits depend.
     Issue { month: Month, without_figures: bool },
-    /// To take an invoice back.
+    /// Cancels an invoice.
     Cancel { invoice_id: InvoiceId, reason: String },
-    /// To give a part of one back.
+    /// Credits part of an invoice.
     Credit { invoice_id: InvoiceId, credits: Vec<LineCredit>, reason: String, request_key: String },
-    /// To mark one as paid, or without a payment as unpaid.
+    /// Marks an invoice as paid, or as unpaid without a payment.
     MarkPaid { invoice_id: InvoiceId, payment: Option<Payment> },
-    /// To open a dispute.
+    /// Opens a dispute.
     Object(DisputeClaim),
-    /// To answer one.
+    /// Answers a dispute.
     Answer { dispute_id: DisputeId, credited_micros: i64, answer: String },
-    /// To take one back.
+    /// Withdraws a dispute.
     Withdraw { dispute_id: DisputeId },
-    /// To record costs that are passed on. Each has a reference.
+    /// Records passed-on costs. Each has a reference.
     Record(Vec<CostEntry>),
 }
 
-/// What came of an order. It is durable.
+/// The durable result of a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum IssuerResult {
     Document(InvoiceId),
     Dispute(DisputeId),
-    /// So many costs were new.
+    /// The number of new costs.
     Recorded(u32),
 }
 
-/// An order of a company, with the place for its answer. When the issuer ends before it answers, the place is dropped.
+/// A command for a company, with its reply channel. The channel is dropped if the issuer stops before it replies.
 pub(crate) struct IssuerRequest {
     pub company_id: CompanyId,
     pub order: IssuerCommand,
@@ -49,20 +49,20 @@ pub(crate) struct IssuerRequest {
 /// What a month is read for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
-    /// To look at it.
+    /// To display it.
     Show,
     /// To issue it.
     Issue,
 }
 
-/// Everything that the invoice of a month follows from. Only the work of that month is read, and of earlier months that changed since
-/// they were last added up.
+/// The inputs of a month's invoice. Only that month's work is read, plus that of earlier months that changed since they were
+/// last added up.
 pub(crate) struct InvoiceMonth {
     pub docs: CompanyDocuments,
     pub ledger: Ledger,
     unpriced: Unpriced,
     settled: Settled,
-    /// The place of the month itself: once it is issued, the next invoice compares with it.
+    /// The month's reserved entry in the cache of settled months: once it is issued, the next invoice compares with it.
     pub settling: Option<Settling>,
 }
 
@@ -112,7 +112,7 @@ impl InvoiceMonth {
     }
 }
 
-/// What the month of an invoice costs by now: as it was added up last, unless something came since.
+/// The current cost of an invoice's month: the cached result, unless facts arrived since.
 fn add_up(
     store: &Store,
     terms: &Terms,

@@ -1,12 +1,11 @@
 //! The issuer: it numbers invoices and credit notes, and keeps disputes.
 //!
-//! The numbers of a seller may have no gap, and companies of all cells have the same sellers. So one process issues all documents, one
-//! after the other, under a lease and a lane of their own in the first partition (docs/adr/0017-one-issuer.md). A number is decided with
-//! everything that stands on the document, in one record. A record that is not written took no number, and that of an issuer that was
-//! superseded is void.
+//! A seller's numbers must have no gaps, and companies of all cells share the sellers. So one process issues all documents
+//! sequentially, under a dedicated lease and lane in the first partition (docs/adr/0017-one-issuer.md). A number is assigned in
+//! the same record as the document's content. An unwritten record uses no number, and a superseded issuer's record is void.
 //!
-//! An order is answered once its record is durable and was read back. When that fails, the issuer begins again from the log, and
-//! the same order finds what was decided.
+//! A command is answered once its record is durable and has been read back. If that fails, the issuer restarts from the log, and
+//! a retry of the command returns the earlier decision.
 
 use tokio::sync::mpsc;
 use trunkline_billing_rules::{
@@ -33,9 +32,9 @@ use crate::view::SharedView;
 pub(crate) const LANE: &str = "billing/documents";
 /// Everything that was issued is in this partition, whatever the cell of its company.
 const PARTITION: Cell = Cell(0);
-/// So many orders may wait.
+/// The capacity of the command queue.
 const ORDER_COUNT_MAX: usize = 256;
-/// So many records of others pass before the store hears how far the log was read.
+/// The number of other writers' records after which the read position is saved to the store.
 const PASSED_COUNT_MAX: u32 = 4_096;
 
 /// Issues whenever no other process does, until shutdown begins. `address` is where this process answers.
@@ -59,7 +58,7 @@ pub(crate) async fn run(
     hold(platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| tenure(grant.epoch)).await;
 }
 
-/// Takes no more orders once it is dropped, however a tenure ends.
+/// Closes the command channel when dropped, however the tenure ends.
 struct Closing<'a>(&'a SharedView);
 
 impl Drop for Closing<'_> {
@@ -97,7 +96,7 @@ pub(crate) async fn own(
                 Some(asked) => issuer.take(asked).await?,
                 None => return Ok(()),
             },
-            // So that the next issuer begins here.
+            // Keeps reading, so that the next issuer starts from here.
             record = issuer.log.follow() => {
                 let mut records = vec![record?];
                 records.retain(|it| it.lane == LANE);
@@ -116,7 +115,7 @@ struct Issuer<'a> {
     view: &'a SharedView,
     store: &'a Store,
     writer: FactWriter<BillingFact>,
-    /// Behind the last record that was written here.
+    /// Positioned after the last record that this issuer wrote.
     log: LedgerLog,
 }
 
@@ -144,7 +143,7 @@ impl Issuer<'_> {
             }
             Err(refused) => Err(refused),
         };
-        // A caller that has gone asks again and finds it.
+        // A client that has gone retries and gets the same result.
         let _ = answer.send(settled);
         Ok(())
     }
@@ -166,7 +165,7 @@ impl Issuer<'_> {
     }
 
     fn record(&self, fact: BillingFact, now: Timestamp) -> Recorded<BillingFact> {
-        // The place in the stream: of a document its number, of a dispute whether it begins or ends.
+        // The sequence in the stream: a document's number, or for a dispute whether it opens or closes.
         let (sequence, of) = match &fact {
             BillingFact::InvoiceIssued { number, invoice_id, .. }
             | BillingFact::CreditNoteIssued { number, invoice_id, .. } => (*number, invoice_id.as_str()),
@@ -204,10 +203,10 @@ impl Issuer<'_> {
     }
 }
 
-/// What was decided, and for an invoice the place of its month among those that need not be added up again.
+/// The decision and, for an invoice, its month's reserved entry in the cache of settled months.
 type Decided = Result<(Decision<IssuerResult>, Option<Settling>), Refused>;
 
-/// What becomes of an order, by everything that is known. Blocks.
+/// Decides a command from everything that is known. Blocks.
 fn decide(
     mint: &IdGenerator,
     store: &Store,

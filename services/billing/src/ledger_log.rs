@@ -12,10 +12,10 @@ use trunkline_runtime::host::sources::Mark;
 use crate::inputs::{mark_of, reader};
 use crate::store::{ReadPosition, Store, StoreError, Waiting};
 
-/// So many facts go into the store in one step.
+/// Facts written to the store in one batch.
 const FACT_COUNT: usize = 4_096;
 
-/// Why billing cannot go on.
+/// Why billing cannot continue.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Stopped {
     /// A log cannot be read or written, or a newer owner has begun.
@@ -34,12 +34,12 @@ pub(crate) struct LedgerLog {
     store: Store,
     pub reader: FactReader<BillingFact>,
     proof: Option<(Option<Position>, EventId)>,
-    /// The last record of each input that an outcome took into account.
+    /// The last record of each input that an outcome consumed.
     consumed: BTreeMap<LogName, Position>,
 }
 
 impl LedgerLog {
-    /// Goes on where the store is. A store of other logs is emptied first.
+    /// Resumes from the store's position. A store built from other logs is emptied first.
     pub async fn open(
         log: &SharedLog,
         cell: Cell,
@@ -79,7 +79,7 @@ impl LedgerLog {
         }
     }
 
-    /// The records that count up to a position, which must be in the log. They are to be entered.
+    /// The non-void records up to a position, which must be in the log. The caller must enter them.
     pub async fn records_to(&mut self, end: Position) -> Result<Vec<Delivered<BillingFact>>, LogError> {
         let mut records = Vec::new();
         loop {
@@ -90,7 +90,7 @@ impl LedgerLog {
         }
     }
 
-    /// The next record that counts, which is to be entered; waits for it. Cancel-safe.
+    /// Waits for the next non-void record, which the caller must enter. Cancel-safe.
     pub async fn follow(&mut self) -> Result<Delivered<BillingFact>, LogError> {
         let before = self.reader.position();
         let next = self.reader.next().await?;
@@ -109,12 +109,12 @@ impl LedgerLog {
         }
     }
 
-    /// Up to here all work of an input was decided, by the outcomes that were read.
+    /// The position up to which the outcomes read so far have decided all work of an input.
     pub fn consumed(&self, log: LogName) -> Option<Position> {
         self.consumed.get(&log).copied()
     }
 
-    /// Takes records into the store, with work that has no price.
+    /// Writes records to the store, together with unpriced work.
     pub async fn enter(
         &mut self,
         records: Vec<Delivered<BillingFact>>,
@@ -126,7 +126,7 @@ impl LedgerLog {
     }
 }
 
-/// Whether a log is the one that a store has read: it goes on behind the mark, and has the same fact before it.
+/// Whether a log is the one that a store has read: it reaches the mark, and has the same fact before it.
 async fn same_log(log: &SharedLog, cell: Cell, known: &ReadPosition) -> Result<bool, LogError> {
     let Mark { position, .. } = &known.mark;
     if log.end(BillingFact::LOG, cell).await? < Some(*position) {
@@ -134,7 +134,7 @@ async fn same_log(log: &SharedLog, cell: Cell, known: &ReadPosition) -> Result<b
     }
     let Some((before, event_id)) = &known.proof else { return Ok(true) };
     if log.cut(BillingFact::LOG, cell).await?.is_some_and(|first| *before < Some(first)) {
-        // The beginning is gone, and with it the proof.
+        // The start of the log was deleted, so the fact cannot be compared.
         return Ok(true);
     }
     let from = before.map_or(ReadFrom::Start, ReadFrom::After);
@@ -145,7 +145,7 @@ async fn same_log(log: &SharedLog, cell: Cell, known: &ReadPosition) -> Result<b
         let first = outcome.ok().and_then(|it| it.facts.into_iter().next());
         match first {
             Some(first) if first.meta.event_id == *event_id => return Ok(true),
-            // Records of a superseded owner may stand between.
+            // Records of a superseded owner may lie in between.
             _ if stored.position < *position => {}
             _ => return Ok(false),
         }

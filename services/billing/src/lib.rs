@@ -1,7 +1,7 @@
 //! Billing: applies the contracts and keeps rated items, the ledger and the running invoices.
 //!
-//! Billing owns the lane `billing/<cell>` of the billing log in each cell, and the lane `billing/documents` for what it issues. Its
-//! state is the fold of that log and of its inputs. The past of it is on disk ([`store`]), and a restart goes on from there.
+//! Billing owns the lane `billing/<cell>` of the billing log in each cell, and the lane `billing/documents` for what it issues.
+//! Its state is the fold of that log and of its inputs. The history is on disk ([`store`]), and a restart resumes from there.
 
 mod config;
 mod engagements;
@@ -39,7 +39,7 @@ use crate::service::BillingApi;
 use crate::store::{Store, StoreError};
 use crate::view::SharedView;
 
-/// Why billing ended otherwise than asked.
+/// Why billing stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
 pub enum BillingError {
     /// A font of the settings cannot be read.
@@ -54,7 +54,7 @@ pub enum BillingError {
     /// The owner of a cell ended.
     #[error("could not price: {0}")]
     Offline(String),
-    /// A task that blocks ended by a panic.
+    /// A blocking task panicked.
     #[error("could not finish a blocking task")]
     Task(#[from] tokio::task::JoinError),
 }

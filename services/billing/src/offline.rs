@@ -1,4 +1,4 @@
-//! Billing of one cell without leases and without answers, to measure how fast it prices.
+//! Runs billing for one cell without leases or RPCs, to measure how fast it prices.
 
 use std::path::Path;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use crate::owner::own;
 use crate::store::Store;
 use crate::view::SharedView;
 
-/// What is in the ledger once everything is priced that has a price.
+/// The ledger's totals once all priceable work is priced.
 #[derive(Debug, Clone, Copy)]
 pub struct Priced {
     /// Items.
@@ -20,7 +20,7 @@ pub struct Priced {
     pub waiting_count: u64,
 }
 
-/// Prices everything in the logs of the first cell under an epoch that was never used, with the store at `path`; goes on where that is.
+/// Prices everything in the logs of the first cell under an unused epoch, resuming from the store at `path`.
 ///
 /// # Errors
 /// When the store or a log cannot be used.

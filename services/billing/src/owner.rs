@@ -1,11 +1,11 @@
 //! The owner of billing for one cell. It takes the lease, reads its own log into the store, and then prices each piece of work exactly
 //! once, when the facts of contacts and agents end it.
 //!
-//! The store says how far each log was read, and keeps the work that goes on. So a tenure begins where the last one stopped, and without
-//! a store at the beginning of the logs. The id of an item is a function of the work, so the ledger recognises work that was priced
-//! before. The price does not depend on which log was read first.
+//! The store holds each log's read position and the work in progress. A tenure therefore resumes where the last one stopped, or
+//! from the start of the logs if there is no store. Item ids are derived from the work, so the ledger recognises work that was
+//! priced before. The price does not depend on which log was read first.
 //!
-//! A contract may count from before it was known. Then the owner prices the work that was kept because it had no price.
+//! A contract may apply retroactively. The owner then prices the stored work that had no price.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -29,11 +29,11 @@ use crate::ledger_log::{LedgerLog, Stopped};
 use crate::store::{Store, StoreError};
 use crate::view::SharedView;
 
-/// How often the open work is saved: a process that was killed reads so much of the logs again.
+/// How often the open work is saved. A killed process rereads this much of the logs.
 const KEPT_EVERY: Duration = Duration::from_secs(10);
-/// So many decisions about suspended work may wait.
+/// The capacity of the queue of decisions about suspended work.
 const RELEASE_COUNT_MAX: usize = 64;
-/// So much work that waits for a price is looked at in one step.
+/// The batch size for rechecking unpriced work.
 const WAITING_COUNT: usize = 512;
 
 /// The lease and the lane of a cell's one writer.
@@ -41,8 +41,8 @@ pub(crate) fn lane_of(cell: Cell) -> String {
     format!("billing/{cell}")
 }
 
-/// Owns the billing of `cell` whenever no other process does, until shutdown begins. Whatever goes wrong ends the same way:
-/// the state is dropped, and the next round begins from the lease. `address` is where this process answers.
+/// Owns the billing of `cell` whenever no other process does, until shutdown begins. After any failure the state is dropped, and
+/// the next round starts by acquiring the lease. `address` is where this process answers.
 pub(crate) async fn run(
     platform: &Platform,
     cell: Cell,
@@ -59,7 +59,7 @@ pub(crate) async fn run(
         if let Err(Stopped::Store(error)) = &ended
             && !matches!(error, StoreError::Replaced)
         {
-            // redb must be reopened after a failure. The next attempt reports a failure of this.
+            // redb must be reopened after a failure. If reopening fails, the next attempt reports it.
             let _ = store.run(|store| store.reopen()).await;
         }
         ended
@@ -130,7 +130,7 @@ pub(crate) async fn own(
     loop {
         owner.look_back(&mut inputs).await?;
         let keep = tokio::time::sleep_until(kept_at + KEPT_EVERY);
-        // Fair between them: none can keep the others waiting.
+        // Unbiased, so that no branch starves the others.
         tokio::select! {
             delivered = inputs.contacts.next() => {
                 let work = inputs.talked(delivered?)?;
@@ -162,9 +162,9 @@ pub(crate) struct Owner<'a> {
     pub ledger: LedgerLog,
     pub directory: FactReader<DirectoryFact>,
     pub terms: Terms,
-    /// Up to here the directory was known when the work without a price was last looked at.
+    /// The directory position at which unpriced work was last checked.
     known: Option<Position>,
-    /// Companies whose contract came later than it counts from, with the time from which work may have a price now.
+    /// Companies with a retroactive contract, and the time from which their work may now have a price.
     looks_back: BTreeMap<CompanyId, Timestamp>,
 }
 
@@ -201,7 +201,7 @@ impl Owner<'_> {
         }
     }
 
-    /// Prices the work that had no price, and has one under a contract that came since.
+    /// Prices the unpriced work that a later contract now covers.
     async fn look_back(&mut self, inputs: &mut Inputs) -> Result<(), Stopped> {
         while let Some((company_id, from)) = self.looks_back.pop_first() {
             let mut place = (from, String::new());
@@ -222,7 +222,7 @@ impl Owner<'_> {
     /// Saves the open work when that is due.
     async fn keep_sometimes(&mut self, inputs: &mut Inputs, kept_at: &mut Instant) -> Result<(), Stopped> {
         if kept_at.elapsed() >= KEPT_EVERY {
-            // The next owner passes over contracts that were known when this was kept.
+            // The next owner skips contracts that were known at this save, so apply them first.
             self.look_back(inputs).await?;
             self.keep(inputs).await?;
             *kept_at = Instant::now();

@@ -20,11 +20,11 @@ struct StoredWork {
     sequences: BTreeMap<CompanyId, u64>,
 }
 
-/// Work with the facts that it comes to.
+/// Work with its rated facts.
 type Rated = (Work, Vec<BillingFact>);
 
-/// Work that has no price, or contradicts itself, for each company that would pay for it. `again` is the company for which all of it
-/// waited until now.
+/// Unpriced or contradictory work, for each company that would pay for it. `again` is the company under which all of it was
+/// stored as unpriced until now.
 pub(crate) fn waiting_of(
     terms: &Terms,
     cell: Cell,
@@ -60,8 +60,8 @@ impl Owner<'_> {
         self.append(inputs, work, None).await
     }
 
-    /// Writes the items of work that have a price and were not written before, and keeps the work that has none. `again` says for which
-    /// company it waited until now.
+    /// Writes the priced items that were not written before, and stores the unpriced work. `again` is the company under which it
+    /// was stored as unpriced until now.
     pub async fn append(
         &mut self,
         inputs: &mut Inputs,
@@ -110,7 +110,7 @@ impl Owner<'_> {
                 if known.items.contains_key(item_id) {
                     continue;
                 }
-                // The same work may be there twice.
+                // The batch may contain the same work twice.
                 known.items.insert(item_id.clone(), ItemStatus::Decided);
                 let sequence = known.sequences.entry(fact.company_id().clone()).or_default();
                 *sequence += 1;
@@ -120,7 +120,7 @@ impl Owner<'_> {
         items.into_iter().unzip()
     }
 
-    /// Writes facts of one decision, and takes them into the store once they are durable.
+    /// Writes the facts of one decision, and applies them to the store once they are durable.
     pub async fn write(
         &mut self,
         inputs: &mut Inputs,
@@ -173,7 +173,7 @@ impl Owner<'_> {
         let item_name = item_id.as_str().split_once('_').map_or("", |(_, name)| name);
         let event_id = EventId::from_name(&format!("{kind}-{item_name}"));
         let meta = Meta {
-            // An item whose name leaves no room for two letters more gets an id that is unique all the same.
+            // If the item's name leaves no room for two more letters, mint a unique id instead.
             event_id: event_id.unwrap_or_else(|_| self.platform.mint.event()),
             cell: self.cell,
             stream: fact.stream(),
@@ -187,7 +187,7 @@ impl Owner<'_> {
         (Recorded { meta, fact }, span)
     }
 
-    /// Whether what was just read behind the own append is still of this epoch.
+    /// Checks that the log, as read after this owner's append, is still in this epoch.
     fn check_still_owner(&self) -> Result<(), Stopped> {
         let lane = self.ledger.reader.fence().lane(self.writer.lane());
         let current = lane.map_or(Epoch(0), |it| it.epoch);

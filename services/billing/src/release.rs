@@ -1,4 +1,4 @@
-//! Decisions about suspended work. The owner of the cell writes them, because it numbers the facts of the company.
+//! Decisions about suspended work. The owner of the cell writes them, because it numbers the company's facts.
 
 use tokio::sync::oneshot;
 use trunkline_billing_rules::{Release, ReleaseRejection, release};
@@ -9,7 +9,7 @@ use crate::inputs::Inputs;
 use crate::ledger_log::Stopped;
 use crate::owner::Owner;
 
-/// What became of a piece of work.
+/// The result of releasing a piece of work.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Released {
     pub charged: bool,
@@ -18,14 +18,14 @@ pub(crate) struct Released {
 }
 
 impl Released {
-    /// What a fact says of it.
+    /// The result that a fact records.
     pub fn of(fact: &BillingFact) -> Option<Self> {
         let BillingFact::WorkReleased { charged, measured_ms, reason, .. } = fact else { return None };
         Some(Self { charged: *charged, measured_ms: *measured_ms, reason: reason.clone() })
     }
 }
 
-/// A decision with the place for its answer. When the owner ends before it answers, the place is dropped.
+/// A release request with its reply channel. The channel is dropped if the owner stops before it replies.
 pub(crate) struct Releasing {
     pub company_id: CompanyId,
     pub item_id: ItemId,
@@ -34,7 +34,7 @@ pub(crate) struct Releasing {
 }
 
 impl Owner<'_> {
-    /// Carries a decision out; finds the one that stands.
+    /// Carries out a release, or returns the earlier decision.
     pub async fn release(&mut self, inputs: &mut Inputs, asked: Releasing) -> Result<(), Stopped> {
         let Releasing { company_id, item_id, release: decision, answer } = asked;
         let (whose, item) = (company_id.clone(), item_id.clone());
@@ -53,7 +53,7 @@ impl Owner<'_> {
                 Ok(facts) => {
                     let released = facts.iter().find_map(Released::of).ok_or(ReleaseRejection::Unknown);
                     let facts = facts.into_iter().map(|fact| {
-                        // A part of a session may belong to another company, in whose stream it has a place of its own.
+                        // A part of a session may belong to another company, and then has a sequence in that company's stream.
                         let sequence = sequences.entry(fact.company_id().clone()).or_default();
                         *sequence += 1;
                         let kind = if Released::of(&fact).is_some() { "r" } else { "p" };
@@ -68,7 +68,7 @@ impl Owner<'_> {
         } else {
             Err(ReleaseRejection::Unknown)
         };
-        // A caller that has gone asks again and finds it.
+        // A client that has gone retries and gets the same result.
         let _ = answer.send(settled);
         Ok(())
     }

@@ -52,9 +52,9 @@ pub(crate) struct BillingApi {
     view: SharedView,
     clock: Clock,
     pages: Pages,
-    /// Where reporting answers; empty when that is not known.
+    /// The address of reporting; empty when unknown.
     reporting: String,
-    /// For files that are made to be sent.
+    /// The folder in which files are generated for sending.
     folder: PathBuf,
     /// The operator's fonts for scripts that the built-in ones of PDFs lack.
     fonts: Arc<[Vec<u8>]>,
@@ -73,18 +73,18 @@ impl BillingApi {
         }
     }
 
-    /// The same in a process: it has a folder of its own, and knows where the others answer.
+    /// Adds the process's context: its own folder and the other services' addresses.
     pub fn beside(self, platform: &Platform) -> Self {
         let folder = platform.data_dir.join("billing");
         Self { reporting: platform.endpoints.reporting.clone(), folder, ..self }
     }
 
-    /// The same, with further fonts for PDFs.
+    /// Adds fonts for PDFs.
     pub fn with_fonts(self, fonts: Vec<Vec<u8>>) -> Self {
         Self { fonts: fonts.into(), ..self }
     }
 
-    /// Answers from the store, on a thread that may block, by the terms that are known now.
+    /// Runs a store query on a blocking thread, with the current terms.
     async fn ask<T: Send + 'static>(
         &self,
         answer: impl FnOnce(&Store, &Terms) -> Result<Result<T, Status>, StoreError> + Send + 'static,
@@ -96,7 +96,7 @@ impl BillingApi {
         store.run(move |store| answer(store, &terms)).await.map_err(|error| unreadable(&error))?
     }
 
-    /// A month of a company, as far as it is in the past, with the work that goes on behind it.
+    /// The in-memory state needed to answer for a company's month, including its work in progress.
     fn present(&self, company_id: &CompanyId, month: &str) -> Result<Present, Status> {
         let view = self.view.lock();
         caught_up(&view)?;
@@ -124,7 +124,7 @@ struct Present {
 }
 
 impl Present {
-    /// What the ledger has of the month.
+    /// The month's stored ledger.
     fn past(&self, store: &Store, terms: &Terms) -> Result<Ledger, StoreError> {
         match terms.reach(&self.company_id, self.month) {
             Some(reach) => store.ledger(&self.company_id, self.month, reach),
@@ -136,7 +136,7 @@ impl Present {
 
 fn unreadable(error: &StoreError) -> Status {
     let reason = error_chain(error);
-    // While it is replaced or the process ends, that is expected.
+    // These errors are expected while the store is replaced or the process stops.
     if !matches!(error, StoreError::Closed | StoreError::Replaced) {
         tracing::warn!(reason, "the ledger cannot be read");
     }

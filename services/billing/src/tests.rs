@@ -150,7 +150,7 @@ impl World {
         self.agents.write(at + minutes * 60_000, [signed_out(&agent_id)]).await;
     }
 
-    /// An owner without a past: its store is empty.
+    /// An owner with an empty store.
     fn own(&self, epoch: u64) -> Owned {
         self.own_with(epoch, &self.store(&format!("of-{epoch}")))
     }
@@ -169,7 +169,7 @@ impl World {
         Owned { view, task }
     }
 
-    /// Every fact of the billing log that counts.
+    /// Every non-void fact of the billing log.
     async fn billed(&self) -> Vec<Recorded<BillingFact>> {
         let mut facts = Vec::new();
         let mut reader = FactReader::open(&self.platform.log, Cell(0), ReadFrom::Start).await.unwrap();
@@ -195,7 +195,7 @@ impl World {
     }
 }
 
-/// An owner at work.
+/// A running owner.
 struct Owned {
     view: SharedView,
     task: JoinHandle<Stopped>,
@@ -350,7 +350,7 @@ async fn an_owner_killed_at_any_moment_leaves_every_item_once() {
         for n in 0..3 {
             at += 60_000;
             world.call(round * 10 + n, at, UsageUnit::ALL[(n % 2) as usize]).await;
-            // Every round is cut somewhere else: while it folds, prices, or waits for the log.
+            // Each round is interrupted at a different point: while it folds, prices, or waits for the log.
             for _ in 0..(round * 7 + n * 3) % 23 {
                 tokio::task::yield_now().await;
             }

@@ -1,4 +1,4 @@
-//! What answers come from: the store, the terms, the agents' engagements, and the cells that have not caught up.
+//! The state that RPCs read: the store, the terms, the agents' engagements, and the cells that have not caught up.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,17 +14,17 @@ use crate::issued::IssuerRequest;
 use crate::release::Releasing;
 use crate::store::Store;
 
-/// What is in memory of the present, beside the store, which has the past.
+/// The current state in memory, together with the store, which holds the history.
 pub(crate) struct View {
     /// The ledger and all documents.
     pub store: Store,
-    /// As far as the owner who read the directory last.
+    /// The terms, from the owner that read the directory last.
     pub terms: Arc<Terms>,
     /// The agents' engagements in each cell.
     pub engagements: BTreeMap<Cell, SharedEngagements>,
-    /// Where the issuer takes orders, while it does.
+    /// Command channel of the issuer; `None` unless it runs in this process.
     pub orders: Option<mpsc::Sender<IssuerRequest>>,
-    /// Where the owner of each cell takes decisions about suspended work, while it does.
+    /// Channels for decisions about suspended work, one for each cell whose owner is running.
     pub releases: BTreeMap<Cell, mpsc::Sender<Releasing>>,
     /// Why a cell is not caught up; absent when it is.
     behind: BTreeMap<Cell, String>,
@@ -51,26 +51,26 @@ impl SharedView {
         Self(Arc::new(Mutex::new(view)))
     }
 
-    /// The view, alone, for a moment. The store is asked without it.
+    /// Locks the view. Hold it briefly, and release it before querying the store.
     pub fn lock(&self) -> MutexGuard<'_, View> {
         self.0.lock()
     }
 }
 
 impl View {
-    /// The work for a company that goes on at `now`, as a book of its own behind the ledger.
+    /// A company's work in progress at `now`, as a separate book that follows the ledger.
     pub fn going_on(&self, company_id: &CompanyId, now: Timestamp) -> Ledger {
         let engagements: Vec<_> = self.engagements.values().map(SharedEngagements::lock).collect();
         going_on(&self.terms, engagements.iter().map(|it| &**it), company_id, now)
     }
 
-    /// A cell is behind, and why.
+    /// Marks a cell as not caught up, with the reason.
     pub fn fell_behind(&mut self, cell: Cell, reason: impl Into<String>) {
         self.behind.insert(cell, reason.into());
         self.tell();
     }
 
-    /// A cell has everything that was there when its owner began.
+    /// Marks a cell as caught up: it has everything that existed when its owner started.
     pub fn caught_up(&mut self, cell: Cell) {
         self.behind.remove(&cell);
         self.tell();

@@ -26,7 +26,7 @@ use words::Translations;
 /// Why something cannot be printed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum PrintError {
-    /// It breaks a rule of invoices.
+    /// The document violates an invoice rule.
     #[error(transparent)]
     Refused(#[from] Refused),
     /// No such currency.
@@ -73,7 +73,7 @@ fn period(month: &str) -> Result<Period, PrintError> {
     Ok(Period { first, last: first.last_of_month() })
 }
 
-/// `None` when there is nothing to say.
+/// `None` for an empty text.
 fn said(text: &str) -> Option<String> {
     (!text.trim().is_empty()).then(|| text.to_owned())
 }
@@ -90,7 +90,7 @@ impl Print<'_> {
             matches!(it.kind, InvoiceLineKind::Credit | InvoiceLineKind::Bonus)
                 && it.corrected_month.is_empty()
         };
-        // EN 16931 wants at least one line (BR-16), also of a credit note that gives back only a bonus.
+        // EN 16931 requires at least one line (BR-16), even on a credit note that reverses only a bonus.
         let has_charges = !issued.lines.iter().all(for_service);
         for (line, explained) in issued.lines.iter().zip(explain(&issued.lines, self.currency, self.language))
         {

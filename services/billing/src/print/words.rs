@@ -1,4 +1,4 @@
-//! What stands on a document beside the contract's own words, by language.
+//! The fixed texts of a document, by language.
 
 use trunkline_invoices::Language;
 use trunkline_model::facts::Activity;
@@ -6,7 +6,7 @@ use trunkline_model::facts::Activity;
 /// A text with `{}` is a template for [`fill`].
 pub(super) struct Translations {
     language: Language,
-    /// The units of contracts with one price: the name in the line, as people call it, and its meaning.
+    /// The units of one-price contracts: the name in the line, the display name and the meaning.
     pub units: [(&'static str, &'static str, &'static str); 3],
     /// In the order of [`Activity::ALL`].
     activities: [&'static str; 10],

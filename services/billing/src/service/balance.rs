@@ -1,4 +1,4 @@
-//! Tells where the time of a month went.
+//! Answers requests for a month's balance of work time.
 
 use tonic::Status;
 use trunkline_billing_rules::work_balance;

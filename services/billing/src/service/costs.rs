@@ -20,7 +20,7 @@ const COST_COUNT_MAX: usize = 1_000;
 /// Costs in one answer, at most, and when no number is asked for.
 const PAGE_SIZE_MAX: usize = 10_000;
 const PAGE_SIZE: usize = 1_000;
-/// A cost counts at noon of its day: in every zone of a contract that is the same day.
+/// A cost is dated at noon of its day, which is the same day in every contract's zone.
 const NOON: Millis = Millis(12 * 3_600_000);
 
 pub(super) async fn record(
@@ -51,7 +51,7 @@ pub(super) async fn record(
     }
 }
 
-/// Places count from 1, as rows do.
+/// Costs are numbered from 1, like rows.
 fn malformed(place: usize, why: &str) -> Status {
     status_of(RejectionKind::InvalidArgument, "MALFORMED_COST", format!("cost {}: {why}", place + 1))
 }

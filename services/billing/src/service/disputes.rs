@@ -29,7 +29,7 @@ async fn find(
     dispute.map(shown).ok_or_else(|| refused(&Refused::UnknownDispute))
 }
 
-/// Has the issuer decide about a dispute, and shows it.
+/// Sends a dispute command to the issuer, and returns the dispute.
 async fn settle(
     bills: &BillingApi,
     company_id: &CompanyId,

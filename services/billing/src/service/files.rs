@@ -1,4 +1,4 @@
-//! Sends invoices as files: issued ones, and months as they stand, which say that they are not issued.
+//! Sends invoices as files: issued ones, and previews, which are marked as not issued.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ use super::workbook::Workbook;
 use super::{BillingApi, rows};
 use crate::print::{Print, explain};
 
-/// Stands for the id of what is not issued.
+/// The placeholder id of a preview.
 const PREVIEW: &str = "preview";
 /// The size of one part, in bytes.
 const PART_LEN: usize = 64 * 1024;
@@ -30,7 +30,7 @@ const PART_LEN: usize = 64 * 1024;
 /// What a file is made of.
 struct FileContent {
     kind: Kind,
-    /// Or why there is nothing to print: nothing says how the company is invoiced. Its items can be seen all the same.
+    /// The document, or why it cannot be printed: the company has no invoicing settings. Its items are still available.
     says: Result<IssuedDocument, Status>,
     currency: Option<Currency>,
     month: String,
@@ -72,7 +72,7 @@ pub(super) async fn download(
         let print = Print { kind: told.kind, issued: &says, currency, language };
         let document = print.document().map_err(|error| unprintable(&error.to_string()))?;
         let (format, profile, fonts) = (request.format(), says.invoicing.profile, bills.fonts.clone());
-        // Setting a long invoice takes its time.
+        // Typesetting a long invoice is slow.
         let written = tokio::task::spawn_blocking(move || {
             let fonts: Vec<&[u8]> = fonts.iter().map(Vec::as_slice).collect();
             write(&document, format, profile, pdf::Settings { language, fonts: &fonts })
@@ -161,8 +161,8 @@ impl FileContent {
     }
 }
 
-/// What would be pinned, without a number. Problems that keep it from being issued do not keep it from being looked at, when there is
-/// something to see.
+/// The draft as it would be issued, without a number. Problems that block issuing do not block a preview, if there is anything
+/// to show.
 fn as_issued(draft: Draft) -> Result<IssuedDocument, Status> {
     let (Some(seller), Some(invoicing)) = (draft.seller, draft.invoicing) else {
         let why = draft.problems.iter().find(|it| !matches!(it, Problem::NotOver { .. }));
@@ -275,7 +275,7 @@ impl BillingApi {
     }
 }
 
-/// The file in order. The first part says what it is.
+/// The file's parts in order. The first carries its metadata.
 fn parts(
     content: Vec<u8>,
     file_name: String,

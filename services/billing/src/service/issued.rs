@@ -1,4 +1,4 @@
-//! Issues invoices, and takes them back with credit notes.
+//! Issues invoices, and cancels or credits them with credit notes.
 
 use tokio::sync::oneshot;
 use tonic::Status;
@@ -27,7 +27,7 @@ const PAGE_SIZE_MAX: usize = 1_000;
 const PAGE_SIZE: usize = 100;
 
 impl BillingApi {
-    /// Has the issuer decide, once billing knows everything; answers when the decision is durable.
+    /// Sends a command to the issuer once billing has caught up; returns when the decision is durable.
     pub(super) async fn order(
         &self,
         company_id: &CompanyId,
@@ -47,7 +47,7 @@ impl BillingApi {
         answered.await.map_err(interrupted)?.map_err(|it| refused(&it))
     }
 
-    /// Has a document issued, and shows it.
+    /// Asks the issuer for a document, and returns it.
     async fn document(&self, company_id: &CompanyId, order: IssuerCommand) -> Result<Invoice, Status> {
         let done = self.order(company_id, order).await?;
         let docs = self.company_documents(company_id).await?;
@@ -208,7 +208,7 @@ pub(super) async fn preview(
         if view.terms.company_name(&company_id).is_none()
             && let Some(missing) = missing
         {
-            // The company may be among what was not read yet.
+            // The company may be defined in records that are not read yet.
             return Err(missing);
         }
         (month, missing)

@@ -21,7 +21,7 @@ use super::{BillingApi, bad_id, refused};
 
 /// Items in one answer, at most.
 const PAGE_SIZE_MAX: usize = 10_000;
-/// So long the next page comes from the same list as the one before.
+/// How long a list is cached for its next page.
 const LIST_KEPT: Duration = Duration::from_secs(60);
 
 /// The document whose terms and rules price the items of a month.
@@ -35,7 +35,7 @@ pub(super) enum ItemSource {
     Invoice(InvoiceId),
 }
 
-/// The list that was asked for last: a month is read once, and not for each of its pages.
+/// Caches the last requested list, so that a month is read once and not for each page.
 #[derive(Default)]
 pub(super) struct Pages(Mutex<Option<Listed>>);
 

@@ -1,4 +1,4 @@
-//! What a company brings and what its agents cost. Reporting has the agents' time.
+//! A company's revenue and agent cost. The agents' time comes from reporting.
 
 use tonic::{Code, Request, Status};
 use trunkline_billing_rules::{AgentTime, InvoiceError, MarginError, margin};
@@ -13,9 +13,9 @@ use super::issued::company;
 use super::{BillingApi, caught_up, refused};
 
 const QUARTER: Millis = Millis(900_000);
-/// So much time is asked for at once.
+/// The time range of one request to reporting.
 const SPAN: Millis = Millis(6 * 3_600_000);
-/// Of one answer, in bytes: six hours of ten thousand agents.
+/// The maximum response size, in bytes: six hours of ten thousand agents.
 const ANSWER_BYTES_MAX: usize = 128 * 1024 * 1024;
 
 pub(super) async fn get(bills: &BillingApi, request: GetMarginRequest) -> Result<GetMarginResponse, Status> {

@@ -7,7 +7,7 @@ use trunkline_proto::billing::v1::RatedItem;
 pub(super) const HEAD: &str =
     "item_id,line_id,contact_id,agent_id,ended_at,measured_ms,billed_ms,amount,currency,facts,line_name\r\n";
 
-/// One item. Only its line has a name that people chose.
+/// One item's row. Only the line's name is user-defined text.
 pub(super) fn row(it: &RatedItem, currency: &str, line_name: &str) -> String {
     let ended = jiff::Timestamp::from_millisecond(it.occurred_at_ms);
     let mut row = Row::default();
@@ -16,12 +16,13 @@ pub(super) fn row(it: &RatedItem, currency: &str, line_name: &str) -> String {
     row.plain(currency).plain(it.cause_event_ids.join(" ")).text(&as_text(line_name)).end()
 }
 
-/// With an apostrophe in front where a spreadsheet would compute it.
+/// Prefixes an apostrophe if a spreadsheet would evaluate the text as a formula.
 fn as_text(text: &str) -> String {
     if is_formula(text) { format!("'{text}") } else { text.to_owned() }
 }
 
-/// `numerator/denominator` micro-units in billionths of a whole unit, rounded half-up: a third of a cent has no end.
+/// `numerator/denominator` micro-units in billionths of a whole unit, rounded half-up, because a third of a cent has no finite
+/// decimal form.
 pub(super) fn billionths(exact: &str) -> Option<i128> {
     let (numerator, denominator) = exact.split_once('/')?;
     let micros = Exact::new(numerator.parse().ok()?, denominator.parse().ok()?)?;

@@ -1,4 +1,4 @@
-//! Lists suspended work, and has it released.
+//! Lists and releases suspended work.
 
 use tokio::sync::oneshot;
 use tonic::Status;
@@ -123,7 +123,7 @@ pub(super) async fn release(
     let unavailable = |message: &str| status_of(RejectionKind::Unavailable, "NOT_RELEASING", message);
     let owner = {
         let view = bills.view.lock();
-        // Of work that was released before, any owner knows.
+        // Any owner can answer for work that is already released.
         let cell = cell.or_else(|| view.releases.keys().next().copied());
         cell.and_then(|it| view.releases.get(&it).cloned())
     };

@@ -19,7 +19,7 @@ use super::rows;
 
 /// The size of one part, in bytes.
 const PART_LEN: usize = 64 * 1024;
-/// An exact amount has no end; a spreadsheet computes with so many places.
+/// Decimal places of amounts in the spreadsheet; an exact amount may have infinitely many.
 const PLACES: u8 = 9;
 
 const COLUMNS: [Column; 13] = [
@@ -41,7 +41,7 @@ const COLUMNS: [Column; 13] = [
 /// A workbook that is being written. Its rows go to the disk as they come.
 pub(super) struct Workbook {
     table: TableFile,
-    /// Open for reading, and without a name already: whatever happens, nothing is left of it.
+    /// Open for reading and already unlinked, so that no file is ever left behind.
     file: File,
     currency: String,
 }
@@ -95,7 +95,7 @@ impl Workbook {
         self.table.write(&row).map_err(failed)
     }
 
-    /// The whole file in parts. The first says what it is.
+    /// Sends the whole file in parts. The first carries its metadata.
     pub async fn send(
         self,
         file_name: String,
@@ -129,7 +129,7 @@ impl Workbook {
     }
 }
 
-/// The name of an agent; its id when it was never defined. Nothing when the item does not say whose it is.
+/// An agent's name, or its id if it was never defined. Empty when the item names no agent.
 fn agent(staff: &Staff, agent_id: &str, at_ms: i64) -> String {
     let named = AgentId::parse(agent_id).ok().and_then(|it| staff.name(&it, Timestamp(at_ms)));
     named.unwrap_or(agent_id).to_owned()

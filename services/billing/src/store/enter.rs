@@ -1,4 +1,4 @@
-//! Takes facts of the billing log and of the reports log into the store.
+//! Writes facts of the billing log and of the reports log to the store.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ pub(crate) struct ReadPosition {
     pub proof: Option<(Option<Position>, EventId)>,
 }
 
-/// What is in the whole ledger.
+/// The totals of the whole ledger.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Totals {
     /// The digest of all entries.
@@ -108,11 +108,11 @@ pub(super) fn mark_name(fold: &str, cell: Cell) -> String {
 }
 
 impl Store {
-    /// Takes records of a cell's billing log into the ledger, with work that has no price, and says how far `fold` has read. What was taken
-    /// before changes nothing.
+    /// Writes records of a cell's billing log to the ledger, with unpriced work and the read position of `fold`. Records that
+    /// were entered before change nothing.
     ///
     /// # Errors
-    /// When the database refuses; nothing is changed then.
+    /// When the database fails; nothing is changed then.
     pub fn enter(
         &self,
         fold: &str,
@@ -146,10 +146,10 @@ impl Store {
         })
     }
 
-    /// Keeps what reporting published, as far as credits can depend on it.
+    /// Stores the published figures that credits can depend on.
     ///
     /// # Errors
-    /// When the database refuses.
+    /// When the database fails.
     pub fn learn(
         &self,
         cell: Cell,
@@ -226,7 +226,7 @@ impl<'t> LedgerTransaction<'t> {
         })
     }
 
-    /// Takes a fact in as a [`Ledger`] would: here it asks one that has nothing else what the fact comes to.
+    /// Enters a fact as a [`Ledger`] would, by folding it into an empty one and storing the result.
     fn enter(&mut self, recorded: &Recorded<BillingFact>) -> Result<(), StoreError> {
         let mut alone = Ledger::default();
         alone.fold(recorded);

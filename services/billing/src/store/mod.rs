@@ -1,12 +1,12 @@
-//! The ledger on disk: everything that billing knows of the past, in one file. It is disposable: it is rebuilt from the logs when it
-//! is lost, damaged, or of another version or cluster.
+//! The ledger on disk: all of billing's history in one file. It is disposable: it is rebuilt from the logs when it is lost,
+//! damaged, or of another version or cluster.
 //!
 //! The store keeps **facts**, by company and time, and an answer folds those that it needs: a month of a company is a small
 //! [`Ledger`](trunkline_billing_rules::Ledger) for as long as the answer takes. So the rules see the same ledger as in a test, and
 //! memory does not grow with history (docs/adr/0021-ledger-on-disk.md).
 //!
-//! Every change is a transaction that also says how far the logs were read. It can be read at once, and is durable with the next
-//! [`StoreFile::sync`]; a process that was killed goes on from there.
+//! Every change is a transaction that also records the logs' read positions. It is visible at once, and durable with the next
+//! [`StoreFile::sync`]; a killed process resumes from there.
 
 mod documents;
 mod enter;
@@ -65,7 +65,7 @@ impl Store {
     /// Opens the store at `path`.
     pub fn open(path: &Path) -> Result<Self, StoreError> {
         let store = Self(StoreFile::open(path)?);
-        // A damaged file shows now, not in the middle of the work.
+        // Detect a damaged file now rather than in the middle of the work.
         store.totals()?;
         Ok(store)
     }
@@ -75,7 +75,7 @@ impl Store {
         Self(self.0.session())
     }
 
-    /// Runs `work` on a thread that may block. Damage or a panic asks for a rebuild.
+    /// Runs `work` on a blocking thread. Damage or a panic triggers a rebuild.
     pub async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Self) -> Result<T, StoreError> + Send + 'static,

@@ -1,4 +1,4 @@
-//! Open work: conversations, engagements and sessions that go on, with the places in the logs up to which they are known.
+//! Open work: conversations, engagements and sessions in progress, with the log positions that they reflect.
 
 use redb::ReadableTable;
 use trunkline_billing_rules::{Engagements, Talks};
@@ -24,7 +24,7 @@ impl Store {
     /// Saves the open work.
     ///
     /// # Errors
-    /// When the database refuses.
+    /// When the database fails.
     pub fn save_open_work(&self, cell: Cell, open_work: OpenWork) -> Result<(), StoreError> {
         let row = state_row(&((open_work.talks, open_work.engagements), open_work.marks.to_bytes()));
         self.write(|write| {

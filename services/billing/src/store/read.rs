@@ -14,10 +14,10 @@ use super::rows::{RowError, fact_of, state_of};
 use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, table_of};
 use super::{ReadPosition, Store, StoreError, bad_row, failed};
 
-/// How an item stands.
+/// The status of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ItemStatus {
-    /// It is priced, measured or released: nothing more comes of the work.
+    /// Priced, measured or released; this status is final.
     Decided,
     /// Its work could not be priced.
     Unrated,
@@ -44,7 +44,7 @@ impl Store {
         ledger.reach(company_id.as_str(), known.sequence);
         let (from, to) = (reach.0.0, reach.1.0);
         for kind in KINDS {
-            // Measured work is found by its beginning, and counts when it went on later.
+            // Measured work is indexed by its start, and may extend into the range from before it.
             let from = if kind == EntryKind::Measured { from.saturating_sub(known.longest) } else { from };
             let entries = read.open_table(table_of(kind)).map_err(failed("read"))?;
             for row in
@@ -64,7 +64,7 @@ impl Store {
         Ok(ledger)
     }
 
-    /// How those of these items stand that are known.
+    /// The status of each known item among these.
     ///
     /// # Errors
     /// When the store cannot be read.
@@ -135,7 +135,7 @@ impl Store {
         Ok(None)
     }
 
-    /// The last place in the stream of each of these companies.
+    /// The last sequence in the stream of each of these companies.
     ///
     /// # Errors
     /// When the store cannot be read.
@@ -153,7 +153,7 @@ impl Store {
         Ok(found)
     }
 
-    /// What is in the whole ledger.
+    /// The totals of the whole ledger.
     ///
     /// # Errors
     /// When the store cannot be read.
@@ -161,7 +161,7 @@ impl Store {
         totals_of(&self.reading()?.open_table(META).map_err(failed("read"))?)
     }
 
-    /// The digest of the whole ledger, as of [`Ledger::state_hash`].
+    /// The digest of the whole ledger, as [`Ledger::state_hash`] computes it.
     ///
     /// # Errors
     /// When the store cannot be read.

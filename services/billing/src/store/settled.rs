@@ -1,7 +1,7 @@
-//! What invoiced months cost by now. A month that did not change since it was added up need not be added up again for the next invoice.
+//! A cache of the current cost of invoiced months, so that the next invoice need not recompute a month that has not changed.
 //!
-//! A month is settled in two steps, so that a fact that comes in between is not missed: first its place is taken, then the work is read
-//! and added up, and the result counts if no fact of its time has removed the place meanwhile.
+//! A month is settled in two steps, so that a concurrent fact is not missed. First a placeholder is written, then the work is
+//! read and added up. The result is stored only if no fact in the month's range has removed the placeholder meanwhile.
 
 use redb::{ReadableTable, WriteTransaction};
 use trunkline_model::facts::InvoiceLine;
@@ -27,7 +27,7 @@ pub(crate) struct Settling {
 }
 
 impl Store {
-    /// The lines of a settled month, if it was added up under the same definitions and nothing came since.
+    /// The lines of a settled month, if it was added up under the same definitions and no fact has affected it since.
     ///
     /// # Errors
     /// When the store cannot be read.
@@ -46,7 +46,7 @@ impl Store {
         Ok(lines.filter(|_| known == definitions.to_string()))
     }
 
-    /// Takes the place of a month whose lines follow from facts within `reach`. Read them after this.
+    /// Writes the placeholder for a month whose lines depend on facts within `reach`. Read those facts afterwards.
     ///
     /// # Errors
     /// When the database refuses.
@@ -78,7 +78,7 @@ impl Store {
         })
     }
 
-    /// Keeps the lines of a month, unless something came since its place was taken.
+    /// Stores the lines of a month, unless a fact has removed its placeholder.
     ///
     /// # Errors
     /// When the database refuses.
@@ -112,7 +112,7 @@ fn put(
     Ok(())
 }
 
-/// Something of the time from `from` to `to` came: months that follow from it are added up again.
+/// Invalidates the settled months that depend on the time from `from` to `to`.
 pub(super) fn unsettle(
     write: &WriteTransaction,
     known: &CompanyState,

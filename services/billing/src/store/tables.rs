@@ -7,12 +7,12 @@ use trunkline_runtime::store::Schema;
 
 /// The digest of all entries, and how many there are.
 pub const TOTALS_KEY: &str = "totals";
-/// How many months were settled: names them apart.
+/// A counter that gives each settling a unique number.
 pub const SETTLINGS_KEY: &str = "settlings";
 
 /// How far each fold has read its logs.
 pub const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
-/// The work that goes on, by log and cell.
+/// The work in progress, by log and cell.
 pub const OPEN_WORK: TableDefinition<&str, &[u8]> = TableDefinition::new("hand");
 /// Number, last fact of its stream, longest work and end of the last settled month, in milliseconds.
 pub const COMPANIES: TableDefinition<&str, (u32, u64, i64, i64)> = TableDefinition::new("companies");
@@ -29,18 +29,18 @@ pub const ITEMS: TableDefinition<&str, (u8, u32, i64)> = TableDefinition::new("i
 
 /// Work that is suspended, by its end.
 pub const SUSPENDED: BytesTable = TableDefinition::new("suspended");
-/// Work that the contract of its company does not charge, by its end. Another contract may look back and price it.
+/// Work that its company's contract does not charge, by its end. A retroactive contract may still price it.
 pub const UNCHARGED: BytesTable = TableDefinition::new("uncharged");
 /// The count and time of both, by company, month and unit; without a unit when a contract makes it free.
 pub const UNPRICED: TableDefinition<(u32, &str, &str), (u64, i64)> = TableDefinition::new("unpriced");
 
 /// Published figures on which credits depend, by company and month.
 pub const FIGURES: TableDefinition<(u32, &str), &[u8]> = TableDefinition::new("figures");
-/// Issued documents and disputes, by company, position in the log and place in the record.
+/// Issued documents and disputes, by company, log position and index in the record.
 pub const DOCUMENTS: TableDefinition<(u32, u64, u32), &[u8]> = TableDefinition::new("documents");
 /// The last number of each seller.
 pub const SERIES: TableDefinition<&str, u64> = TableDefinition::new("series");
-/// What invoiced months cost by now, by company and month.
+/// The current cost of invoiced months, by company and month.
 pub const SETTLED: TableDefinition<(u32, &str), &[u8]> = TableDefinition::new("settled");
 
 /// The table of a kind of entry.

@@ -20,7 +20,7 @@ fn company(n: u8) -> CompanyId {
     id(&format!("cmp_{}", n % 3))
 }
 
-/// One fact of each kind about a few items, so that they meet.
+/// One fact of each kind, about so few items that they collide.
 fn fact(kind: u8, n: u8, hours: i64) -> (i64, BillingFact) {
     let at = MARCH + hours * HOUR;
     let (item_id, company_id) = (id(&format!("itm_{n}")), company(n));
@@ -144,7 +144,7 @@ fn a_month_that_changed_is_not_settled_any_more() {
     enter(2, 10);
     assert!(!settled("2026-03") && settled("2026-04"), "late work of March");
 
-    // What comes while a month is added up counts.
+    // A fact that arrives while a month is added up is not missed.
     let settling = store.begin_settling(&company_id, "2026-03", months["2026-03"], &definitions).unwrap();
     enter(3, 20);
     store.settle(&settling, Vec::new()).unwrap();

@@ -1,5 +1,5 @@
-//! Work without a price: suspended until its cause is mended, or not charged by its contract. Both can get a price later, when a contract
-//! looks back, so the whole work is kept.
+//! Unpriced work: suspended until its cause is fixed, or not charged by its contract. A retroactive contract can price either
+//! later, so the work is stored in full.
 
 use redb::{ReadableTable, Table, WriteTransaction};
 use trunkline_billing_rules::{Count, EntryKind, Month, Unpriced, UnpricedPart, Work};
@@ -11,7 +11,7 @@ use super::rows::{state_of, state_row};
 use super::tables::{COMPANIES, ITEMS, Key, SUSPENDED, UNCHARGED, UNPRICED, number_of};
 use super::{Store, StoreError, bad_row, failed};
 
-/// A piece of work for a company, as far as it has no price.
+/// The unpriced part of a piece of work, for one company.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Waiting {
     /// The cell whose owner prices it.
@@ -20,11 +20,11 @@ pub(crate) struct Waiting {
     pub company_id: CompanyId,
     /// The work.
     pub work: Work,
-    /// What it adds to the time without a price. Nothing more when it has one by now.
+    /// Its contribution to the unpriced time; empty once it has a price.
     pub parts: Vec<UnpricedPart>,
 }
 
-/// A place in the list of a company's work: behind what ended then, and had this item.
+/// A cursor in a company's list of work: after the work with this end time and item.
 pub(crate) type Place = (Timestamp, String);
 
 type Row = (Cell, Work, Vec<UnpricedPart>);
@@ -50,7 +50,7 @@ impl<'t> UnpricedTables<'t> {
         })
     }
 
-    /// Puts work in its place, or takes it out when it waits no longer.
+    /// Stores unpriced work, or removes it once it no longer waits for a price.
     pub fn put(
         &mut self,
         companies: &mut Companies<'t>,
@@ -73,7 +73,7 @@ impl<'t> UnpricedTables<'t> {
         self.count(number, &it.parts, Count::merge)
     }
 
-    /// Takes work out.
+    /// Removes work.
     pub fn remove(&mut self, key: (u32, i64, &str)) -> Result<(), StoreError> {
         let mut parts = Vec::new();
         for entry_table in [&mut self.suspended, &mut self.uncharged] {
@@ -144,7 +144,7 @@ impl Store {
         Ok(unpriced)
     }
 
-    /// So much of the work without a price of a company that ended from `after` on: the suspended one alone, or `all` of it.
+    /// A page of a company's unpriced work, starting at `after`: only suspended work, or `all` of it.
     ///
     /// # Errors
     /// When the store cannot be read.
@@ -187,7 +187,8 @@ impl Store {
         let items = read.open_table(ITEMS).map_err(failed("read"))?;
         let unrated = items.get(item_id.as_str()).map_err(failed("read"))?.map(|it| it.value());
         drop(read);
-        // Contradictory work has a place by its item. Other work is looked for: there is little of it, and it is rarely asked for.
+        // Contradictory work is indexed by its item. Other work needs a scan, but there is little of it and it is rarely
+        // requested.
         let mut after = match unrated {
             Some((_, _, at)) => (Timestamp(at), String::new()),
             None => (Timestamp(i64::MIN), String::new()),
@@ -204,7 +205,7 @@ impl Store {
 }
 
 impl Waiting {
-    /// Its place in the list of its company.
+    /// Its cursor in its company's list.
     pub fn place(&self) -> Place {
         (self.work.ended_at, self.work.item_id.to_string())
     }

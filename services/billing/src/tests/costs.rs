@@ -13,7 +13,7 @@ use super::*;
 use crate::issuer;
 
 impl World {
-    /// A company that pays for calls and for what its carrier charges. Its agents have no names for clients.
+    /// A company that pays for calls and for its carrier's charges. Agent names are hidden from clients.
     async fn define_carrier(&mut self) -> CompanyId {
         let carrier =
             Price { passed_basis_points: 10_500, ..Price::new("carrier", Measure::Passed, euros("0")) };
@@ -102,7 +102,7 @@ async fn a_cost_is_charged_once_however_often_its_file_is_recorded_and_stands_in
         let answer = bills.record_costs(Request::new(request)).await.map(tonic::Response::into_inner);
         answer.map(|it| (it.recorded_count, it.known_count))
     };
-    // Two equal costs of one file are two; the same file again brings nothing.
+    // Two equal costs in one file count as two; recording the file again adds nothing.
     let formula = "=HYPERLINK(\"http://evil.example\")";
     let file =
         [cost(formula, "EUR", 0), cost("Minutes", "USD", 913_700_000), cost("Minutes", "USD", 913_700_000)];

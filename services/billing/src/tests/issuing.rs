@@ -1,4 +1,4 @@
-//! Issuing over a log: no gap in the numbers and nothing twice, however issuers end or fight.
+//! Issuing over a log: no gaps in the numbers and no duplicates, however issuers stop or compete.
 
 use trunkline_billing_rules::Month;
 use trunkline_model::facts::{BankAccount, Company, Invoicing, LegalParty, Operator, Seller};
@@ -64,8 +64,8 @@ impl World {
         Issuing { bills: BillingApi::new(owned.view.clone(), self.platform.clock.clone()), owned, issuer }
     }
 
-    /// Checks that the numbers of the seller are 1, 2, 3 … in the log, and that no month stands on two invoices; returns the
-    /// documents by number.
+    /// Checks that the seller's numbers are 1, 2, 3 … in the log, and that no month is on two invoices; returns the documents by
+    /// number.
     async fn check_numbers(&self) -> Vec<String> {
         let mut written = Vec::new();
         let mut standing: BTreeMap<(CompanyId, String), String> = BTreeMap::new();
@@ -154,7 +154,7 @@ async fn an_issuer_killed_at_any_moment_leaves_no_gap_and_nothing_twice() {
                     answered.extend(issuing.cancel(&invoice).await);
                 }
             };
-            // Every round is cut somewhere else: while the issuer reads, decides, or waits for the log.
+            // Each round is interrupted at a different point: while the issuer reads, decides, or waits for the log.
             let cut = async {
                 for _ in 0..round * 5 {
                     tokio::task::yield_now().await;

@@ -58,7 +58,7 @@ impl World {
     }
 }
 
-/// Asks until the lines are as they should be.
+/// Polls until the lines are as expected.
 pub(super) async fn lines_when(
     bills: &BillingApi,
     company_id: &CompanyId,

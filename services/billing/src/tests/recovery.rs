@@ -10,14 +10,14 @@ use crate::hosting::{self, HostedLedger};
 use crate::store::StoreError;
 
 impl World {
-    /// The file of a store as a process leaves it that is killed now: without what was not durable.
+    /// A copy of the store as a process killed now would leave it: without the non-durable changes.
     fn killed(&self, store: &Store, name: &str) -> Store {
         let path: PathBuf = self.platform.data_dir.join(format!("{name}.redb"));
         std::fs::copy(store.path(), &path).unwrap();
         Store::open(&path).unwrap()
     }
 
-    /// What an owner knows that has read everything from the beginning.
+    /// The state hash of an owner that has read all logs from the start.
     async fn hash_from_the_beginning(&self, epoch: u64, item_count: usize) -> String {
         let owned = self.own(epoch);
         owned.until_items(item_count).await;
@@ -39,7 +39,7 @@ async fn work_that_goes_on_over_a_restart_is_measured_from_its_beginning() {
     world.contacts.write(100_000, [call.connected()]).await;
     owned.until_items(1).await;
     owned.kill().await;
-    // The next owner begins with what was kept at the start of the last one.
+    // The next owner starts from the state saved at the start of the last one.
     let again = world.own_with(2, &store);
     again.until_items(1).await;
     again.kill().await;
@@ -71,7 +71,7 @@ async fn an_owner_killed_at_any_moment_goes_on_from_its_store_and_leaves_every_i
             if (round + n) % 4 == 0 {
                 store.sync().unwrap();
             }
-            // Every round is cut somewhere else: while it folds, prices, or waits for the log or the store.
+            // Each round is interrupted at a different point: while it folds, prices, or waits for the log or the store.
             for _ in 0..(round * 7 + n * 3) % 23 {
                 tokio::task::yield_now().await;
             }
