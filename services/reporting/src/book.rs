@@ -1,5 +1,5 @@
-//! The book: what reporting has in memory. It has the folds of everything that goes on, the position reached in each partition, and
-//! the places of the facts of these contacts. What is over is in the store.
+//! The book: reporting's in-memory state. It holds the folds of everything in progress, the position reached in each partition,
+//! and the log positions of these contacts' facts. Finished contacts are in the store.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,16 +27,16 @@ use crate::store::{
 /// A partition of a log.
 pub type Partition = (LogName, Cell);
 
-/// A contact that ended leaves memory when all logs are so much behind it: until then they speak of it.
+/// An ended contact is evicted once all logs are this far past its end. Until then they may still have facts about it.
 const CLOSED_AFTER: Millis = Millis::from_secs(30);
-/// Contacts leave memory together, each time after so much time of the logs: the last chunk of each company and day is written
-/// again.
+/// Contacts are evicted in batches at this interval of event time, because each eviction rewrites the last chunk of each company
+/// and day.
 const CLOSED_EVERY: Millis = Millis::from_secs(60);
-/// Work for a contact that never came is forgotten after so much time of the logs.
+/// Work for a contact that never appeared is dropped after this much event time.
 const ORPHANED_AFTER: Millis = Millis::from_secs(3_600);
-/// Contacts that one checkpoint takes out of memory, at most: the book is locked meanwhile.
+/// The most contacts that one checkpoint evicts; the book is locked meanwhile.
 const CLOSED_COUNT_MAX: usize = 2_000;
-/// Quarter-hours of agents in memory, at most, before a fold that catches up waits for a checkpoint. Years of them are read in
+/// The most agent quarter-hours in memory before a fold that is catching up waits for a checkpoint. Years of them are read in
 /// seconds, and each needs almost a kilobyte.
 const QUARTER_COUNT_MAX: usize = 10_000;
 
@@ -58,7 +58,7 @@ pub struct Watermark {
 pub struct ReportState {
     /// The projections.
     pub reporting: Reporting,
-    /// The contacts at agents' desks.
+    /// For each contact in memory: its records, each with the preceding non-void record of its partition.
     pub desks: Desks,
     /// Every definition. It is folded from the start of its log each time, because that log is short.
     pub directory: Directory,
@@ -69,13 +69,15 @@ pub struct ReportState {
     pub stories: BTreeMap<ContactId, Story>,
     /// Contacts that ended, by the time of their end.
     ended: BTreeSet<(Timestamp, ContactId)>,
-    /// Contacts that a checkpoint takes out of memory. As soon as the store has it they count there, although they are still here.
+    /// Contacts that a checkpoint is evicting. Once it is stored they are counted from the store, although they are still in
+    /// memory.
     closing: BTreeSet<ContactId>,
-    /// Contacts that came back into memory. They count here, although the store has them too until the next checkpoint.
+    /// Contacts reloaded into memory. They are counted from memory, although the store also has them until the next checkpoint.
     recalled: BTreeMap<ContactId, Recalled>,
-    /// Contacts that the store did not have when a fact asked for them. Only a checkpoint can bring them there, and it ends this list.
+    /// A negative cache of contacts that the store did not have. Only a checkpoint can add them to the store, so it clears this
+    /// set.
     strangers: BTreeSet<ContactId>,
-    /// Those that a checkpoint takes out of the store.
+    /// Recalled contacts that a checkpoint is removing from the store's closed contacts.
     reopening: BTreeMap<ContactId, Recalled>,
     /// Partitions that have not reached the end that they had at the start.
     behind: BTreeSet<Partition>,
@@ -87,7 +89,7 @@ pub struct ReportState {
     writing_audio: AudioQuarters,
     /// The number of the last checkpoint.
     checkpoint_number: u64,
-    /// Whether the last checkpoint took as many contacts out of memory as one can, so that the next one has work at once.
+    /// Whether the last checkpoint hit the eviction limit, so that the next one has work at once.
     pub crowded: bool,
     /// Whether the last checkpoint could not be stored.
     refused: bool,
@@ -95,7 +97,7 @@ pub struct ReportState {
     store: Option<Store>,
 }
 
-/// Names what a checkpoint must write.
+/// The keys of everything that the next checkpoint must write.
 #[derive(Debug, Default)]
 struct Changed {
     contacts: BTreeSet<ContactId>,
@@ -105,9 +107,9 @@ struct Changed {
 
 /// A log whose facts reporting folds, or only indexes.
 pub trait Folded: WireFact {
-    /// Whether the fact may concern a contact that left memory, so that it has to come back.
+    /// Whether the fact may concern an evicted contact, which must then be reloaded.
     const RECALLS: bool = false;
-    /// Takes one fact into account.
+    /// Applies one fact.
     fn fold(book: &mut ReportState, event: &Recorded<Self>);
 }
 
@@ -165,7 +167,7 @@ impl Folded for BillingFact {
 }
 
 impl ReportState {
-    /// A book whose past is in `store`.
+    /// A book whose history is in `store`.
     pub fn new(store: Option<Store>) -> Self {
         Self { store, ..Self::default() }
     }
@@ -175,9 +177,9 @@ impl ReportState {
         self.watermarks.values().map(|mark| mark.position.0 + 1).sum()
     }
 
-    /// Takes a record into account. `fence` is what its reader knows behind it.
+    /// Applies a record. `fence` is the reader's fencing state after it.
     ///
-    /// A record at or below the watermark was taken before and changes nothing.
+    /// A record at or below the watermark is a duplicate and changes nothing.
     pub fn take<F: Folded>(&mut self, cell: Cell, delivered: &Delivered<F>, fence: &FenceState) {
         let partition = (F::LOG, cell);
         let watermark = self.watermarks.get(&partition);
@@ -189,7 +191,7 @@ impl ReportState {
         let mut fact_count = watermark.map_or(0, |it| it.fact_count);
         for event in &delivered.outcome.facts {
             let contact_id = event.fact.contact();
-            // The first fact of a stream is about nothing that was there before.
+            // The first fact of a stream cannot concern an evicted contact.
             if let Some(contact_id) = contact_id.filter(|_| F::RECALLS && event.meta.sequence > 1) {
                 self.recall(contact_id);
             }
@@ -208,7 +210,7 @@ impl ReportState {
         self.changed.partitions.insert(partition);
     }
 
-    /// Brings a contact back that left memory.
+    /// Reloads an evicted contact.
     fn recall(&mut self, contact_id: &ContactId) {
         let Reporting { contacts, agents, .. } = &self.reporting;
         if contacts.get(contact_id).is_some() || agents.handlings.of_contact(contact_id).is_some() {
@@ -236,17 +238,17 @@ impl ReportState {
         }
     }
 
-    /// These partitions have yet to reach the end that they have now.
+    /// Marks these partitions as not caught up yet.
     pub fn follow(&mut self, partitions: impl IntoIterator<Item = Partition>) {
         self.behind = partitions.into_iter().collect();
     }
 
-    /// A partition has reached that end, or cannot be read now.
+    /// Marks a partition as caught up, or as unreadable for now.
     pub fn caught_up(&mut self, partition: Partition) {
         self.behind.remove(&partition);
     }
 
-    /// Takes over what another book knows of the directory, whose log is otherwise folded from the start.
+    /// Takes over another book's directory state, which would otherwise be folded from the start of its log.
     pub fn take_definitions(&mut self, other: &mut ReportState) {
         self.directory = std::mem::take(&mut other.directory);
         self.agent_numbers = std::mem::take(&mut other.agent_numbers);
@@ -255,13 +257,13 @@ impl ReportState {
         self.watermarks.extend(marks.map(|(partition, mark)| (*partition, mark.clone())));
     }
 
-    /// What companies read in place of agents; `None` when the operator shows them the names.
+    /// The numbers that companies see instead of agents' names; `None` when the operator shows the names.
     pub fn agent_numbers(&self, now: Timestamp) -> Option<&AgentNumbers> {
         let unnamed = self.directory.operator(now).is_some_and(|it| it.agents_unnamed);
         unnamed.then_some(&self.agent_numbers)
     }
 
-    /// Up to when the logs have spoken of contacts. A log that has no more to say holds nothing up.
+    /// The event time that the logs with facts about contacts have reached. A log that has caught up does not hold it back.
     fn heard_to(&self) -> Timestamp {
         let newest_at = self.reporting.contacts.newest_at().unwrap_or_default();
         let at = |it: &Partition| self.watermarks.get(it).and_then(|mark| mark.newest_at);
@@ -269,7 +271,7 @@ impl ReportState {
         behind.map(|it| at(it).unwrap_or(Timestamp(i64::MIN))).fold(newest_at, Timestamp::min)
     }
 
-    /// Puts a stored contact back that belongs into memory.
+    /// Restores a stored contact that belongs in memory.
     pub fn restore(&mut self, contact_id: &ContactId, folder: StoredContact) {
         if let Some(record) = folder.record {
             self.ended.extend(record.end.map(|end| (end.at, contact_id.clone())));
@@ -279,12 +281,12 @@ impl ReportState {
         self.stories.insert(contact_id.clone(), folder.story);
     }
 
-    /// Goes on behind the last checkpoint of the store.
+    /// Continues the numbering after the store's last checkpoint.
     pub fn restore_checkpoint_number(&mut self, number: u64) {
         self.checkpoint_number = number;
     }
 
-    /// Puts a stored watermark back.
+    /// Restores a stored watermark.
     pub fn restore_mark(&mut self, partition: Partition, mark: Watermark) {
         match partition.0 {
             LogName::Contacts => self.reporting.contacts.restore_newest_at(mark.newest_at),
@@ -294,7 +296,7 @@ impl ReportState {
         self.watermarks.insert(partition, mark);
     }
 
-    /// What each company keeps of its contacts. A removed company keeps its last limits.
+    /// Each company's retention limits. A removed company keeps its last limits.
     pub fn kept(&self, now: Timestamp) -> Vec<(CompanyId, RetentionDays)> {
         let since = |days: u32| (days > 0).then(|| day_of(now) - i32::try_from(days).unwrap_or(i32::MAX));
         let kept = |company: &Company| {
@@ -320,7 +322,7 @@ impl ReportState {
         self.reporting.agents.handlings.of_contact(contact_id).unwrap_or(&NONE)
     }
 
-    /// Whether its past is in a store of an earlier version.
+    /// Whether its store is of an earlier version.
     pub fn outdated(&self) -> bool {
         self.store.as_ref().is_some_and(|store| store.file.outdated())
     }
@@ -334,7 +336,7 @@ impl ReportState {
         }
     }
 
-    /// The contacts that leave memory now.
+    /// The contacts to evict now.
     fn over(&self) -> BTreeSet<ContactId> {
         let heard_to = self.heard_to();
         let over = self.ended.iter().take_while(|(ended_at, _)| *ended_at + CLOSED_AFTER <= heard_to);
@@ -413,13 +415,13 @@ impl ReportState {
         self.audio.iter().chain(self.writing_audio.iter().filter(move |_| !stored))
     }
 
-    /// Whether a checkpoint should take booked time out of memory before there is more of it. While the store refuses, memory has to
-    /// hold it.
+    /// Whether a checkpoint should flush booked time before more is added. While the store cannot be written, memory has to hold
+    /// it.
     pub fn is_full(&self) -> bool {
         self.store.is_some() && !self.refused && self.reporting.agents.quarters().len() >= QUARTER_COUNT_MAX
     }
 
-    /// Work that was over an hour ago for contacts that never came: another process reports them.
+    /// Work that ended an hour ago for contacts that never appeared here: another process reports them.
     fn orphans(&self) -> Vec<(ContactId, StoredContact)> {
         let Reporting { contacts, agents, .. } = &self.reporting;
         let newest_at = agents.newest_at().unwrap_or_default();
@@ -445,7 +447,7 @@ impl ReportState {
         Ok((past, self.reporting.contacts.records().filter(here)))
     }
 
-    /// The store has a checkpoint: what is over leaves memory.
+    /// Handles a stored checkpoint: evicts the finished contacts.
     pub fn stored(&mut self, checkpoint: &Checkpoint, applied: &Applied) {
         self.refused = false;
         self.closing.clear();
@@ -455,7 +457,7 @@ impl ReportState {
         self.writing_audio.clear();
         for ((contact_id, folder), digest) in checkpoint.closed.iter().zip(&applied.closed) {
             if self.changed.contacts.contains(contact_id) {
-                // There was more to say while it was written: it counts here, and no longer there.
+                // A new fact arrived during the write, so count the contact from memory instead of the store.
                 match self.store.as_ref().map(|it| it.closed(contact_id)).transpose() {
                     Ok(found) => {
                         self.recalled.extend(found.flatten().map(|it| (contact_id.clone(), it)));
@@ -485,7 +487,7 @@ impl ReportState {
         }
     }
 
-    /// A checkpoint was not stored: everything in it is to be stored still.
+    /// Handles a failed checkpoint: marks all its content as changed again.
     pub fn not_stored(&mut self, checkpoint: Checkpoint) {
         self.refused = true;
         self.closing.clear();
@@ -495,7 +497,7 @@ impl ReportState {
             self.audio.entry(key).or_default().merge(&totals);
         }
         let Checkpoint { open, closed, recalled, sheets, quarters, marks, .. } = checkpoint;
-        // One that is recalled now was read behind the last checkpoint that was stored.
+        // A contact that is recalled now was read after the last stored checkpoint.
         self.recalled.extend(recalled);
         self.changed.contacts.extend(open.into_iter().map(|(contact_id, _)| contact_id));
         self.changed.contacts.extend(closed.into_iter().map(|(contact_id, _)| contact_id));

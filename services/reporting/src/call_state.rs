@@ -18,7 +18,7 @@ pub struct CallState {
 }
 
 impl CallState {
-    /// Takes the contact's next fact into account.
+    /// Applies the contact's next fact.
     pub fn fold(&mut self, fact: &ContactFact) {
         match fact {
             ContactFact::RecordingStarted { .. } | ContactFact::RecordingResumed { .. } => {

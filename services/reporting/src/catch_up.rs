@@ -1,4 +1,4 @@
-//! How far the folds of a book are on their way to the end that the logs had at the start.
+//! Tracks the folds' progress towards the ends that the logs had at startup.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,11 +12,11 @@ use trunkline_runtime::health::Component;
 
 use crate::book::Partition;
 
-/// How far a partition may be ahead of the others while reporting catches up. What one log says of a contact then comes soon after
-/// what another one says, and the contact leaves memory soon.
+/// How far a partition may be ahead of the others while reporting catches up. A contact's facts from different logs then arrive
+/// close together, so it can be evicted soon.
 const AHEAD_MAX: Millis = Millis::from_secs(60);
 
-/// Which partitions have yet to reach the end they had at the start. Cheap to clone; clones are the same.
+/// The partitions that have yet to reach the end they had at startup. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct CatchUp(Arc<Shared>);
 
@@ -29,11 +29,11 @@ struct Shared {
 }
 
 struct CatchUpProgress {
-    /// Each with the time it has come to.
+    /// Each with the event time that it has reached.
     partitions: BTreeMap<Partition, Timestamp>,
     /// Those that cannot be read now.
     stopped: BTreeSet<Partition>,
-    /// Where each began, where it is, and where it will have caught up.
+    /// The start, current and target position of each partition.
     ways: BTreeMap<Partition, [u64; 3]>,
     began: Instant,
     fact_count: u64,
@@ -62,7 +62,7 @@ impl CatchUp {
         Self::begun(component, partitions, false)
     }
 
-    /// The same while the process is ready without them.
+    /// As `new`, but the process is ready without waiting for the partitions.
     pub fn beside(component: Component, partitions: impl IntoIterator<Item = Partition>) -> Self {
         Self::begun(component, partitions, true)
     }
@@ -84,7 +84,7 @@ impl CatchUp {
         self.0.behind.lock()
     }
 
-    /// How far it is, while some partition is behind.
+    /// A description of the progress, while any partition is behind.
     pub fn progress(&self) -> Option<String> {
         let behind = self.behind();
         (!behind.partitions.is_empty()).then(|| behind.phrase())
@@ -106,13 +106,14 @@ impl CatchUp {
         }
     }
 
-    /// A partition is read behind `from` and has caught up at `to`.
+    /// Registers a partition that is read after `from` and has caught up at `to`.
     pub fn sets_out(&self, partition: Partition, from: Option<Position>, to: Position) {
         let from = from.map_or(0, |it| it.0);
         self.behind().ways.insert(partition, [from, from, to.0.max(from)]);
     }
 
-    /// A partition has come to this place and time, after so many more facts. Waits while others are far behind it.
+    /// Records a partition's new position and time, and the number of facts read since. Waits while other partitions lag far
+    /// behind.
     pub async fn advanced(&self, partition: Partition, position: Position, at: Timestamp, fact_count: usize) {
         {
             let mut behind = self.behind();
@@ -139,7 +140,7 @@ impl CatchUp {
         self.until(near).await;
     }
 
-    /// A partition has reached the end that it had.
+    /// Marks a partition as having reached its target.
     pub fn caught_up(&self, partition: Partition) {
         let mut behind = self.behind();
         let was_behind = behind.partitions.remove(&partition).is_some();
@@ -153,7 +154,7 @@ impl CatchUp {
         self.0.moved.notify_waiters();
     }
 
-    /// A partition cannot be read now. The others go on, and the process is not ready until it has caught up after all.
+    /// Marks a partition as unreadable. The others continue, and the process is not ready until this one has caught up too.
     pub fn stopped(&self, partition: Partition, error: &LogError) {
         let mut behind = self.behind();
         behind.partitions.remove(&partition);

@@ -42,7 +42,7 @@ impl ReportingConfig {
     /// Checks everything that can be checked before a socket opens.
     ///
     /// # Errors
-    /// One sentence that begins with the wrong setting.
+    /// A sentence that begins with the name of the invalid setting.
     pub fn check(&self) -> Result<(), String> {
         within("checkpoint_every_ms", self.checkpoint_every_ms, 50..=60_000)?;
         within("copy_every_count", self.copy_every_count, 1..=1_000_000_000)?;

@@ -14,7 +14,7 @@ use crate::book::{Folded, Partition};
 use crate::catch_up::CatchUp;
 use crate::follow::{SharedBook, Traced, follow};
 
-/// Tasks that fold into one book. They go on when this is dropped, until the process ends.
+/// Tasks that fold into one book. Dropping this detaches them; they run until the process ends.
 pub(crate) struct Folds {
     stop: Shutdown,
     /// Closed when the last one has ended.
@@ -32,7 +32,7 @@ struct Spawner<'a> {
 }
 
 impl Folds {
-    /// Folds every partition from where the book is.
+    /// Folds every partition from the book's watermarks on.
     pub(crate) fn begin(
         platform: &Platform,
         config: &ReportingConfig,
@@ -55,7 +55,7 @@ impl Folds {
         Self { stop, running }
     }
 
-    /// Ends them, each behind a whole record.
+    /// Stops the tasks, each at a record boundary.
     pub(crate) async fn stop(mut self) {
         self.stop.begin();
         while self.running.recv().await.is_some() {}
@@ -87,7 +87,7 @@ pub(crate) fn partitions(log: &SharedLog, config: &ReportingConfig) -> Vec<Parti
     let all = cells.flat_map(|cell| LogName::ALL.map(|log| (log, cell)));
     all.filter(|(log, cell)| match log {
         LogName::Directory => *cell == Cell(0),
-        // Timesheets are of all cells: whichever process is asked can answer.
+        // Timesheets cover all cells, so that any process can answer.
         LogName::Agents => true,
         LogName::Reports | LogName::Audit => false,
         _ => config.serves(*cell),

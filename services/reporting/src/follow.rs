@@ -40,7 +40,7 @@ impl SharedBook {
         Self(Arc::new(Shared { book: Mutex::new(book), ..Shared::default() }))
     }
 
-    /// The book, alone. A panic while it was held has stopped the process's group of tasks already.
+    /// Locks the book. A panic under the lock has already stopped the process's task group.
     pub fn lock(&self) -> MutexGuard<'_, ReportState> {
         self.0.book.lock()
     }
@@ -50,12 +50,12 @@ impl SharedBook {
         self.0.wanted.notified().await;
     }
 
-    /// A checkpoint was written, or could not be: folds go on.
+    /// Wakes the waiting folds after a checkpoint, successful or not.
     pub fn checkpoint_over(&self) {
         self.0.written.notify_waiters();
     }
 
-    /// Waits for a checkpoint when the book holds as much booked time as it should.
+    /// Waits for a checkpoint when the book has reached its limit of booked time.
     async fn room(&self) {
         let mut written = std::pin::pin!(self.0.written.notified());
         written.as_mut().enable();
@@ -127,7 +127,7 @@ async fn read<F: Folded + Traced>(
     }
     book.lock().caught_up(partition);
     catch_up.caught_up(partition);
-    // A figure of a tenth of a second ago is as good.
+    // Reports can tolerate a tenth of a second of lag.
     reader.pace(Pace::Unhurried);
     loop {
         let delivered = reader.next().await?;

@@ -1,4 +1,4 @@
-//! Writes a store of contacts that are over without reading logs, for measurements of a long history.
+//! Writes a store of finished contacts without reading logs, for benchmarks with a long history.
 
 use std::path::Path;
 

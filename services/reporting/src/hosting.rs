@@ -50,7 +50,7 @@ pub(crate) struct HostedReports {
     pub config: ReportingConfig,
     pub shutdown: Shutdown,
     pub component: Component,
-    /// Shared with all that answers. Its content is replaced together with the store.
+    /// Shared with all request handlers. Its content is replaced together with the store.
     pub book: SharedBook,
     pub active: Mutex<ActiveStore>,
 }
@@ -165,10 +165,10 @@ async fn blocking<T: Send + 'static>(
     tokio::task::spawn_blocking(work).await.unwrap_or(Err(StoreError::Panicked))
 }
 
-/// Writes what changed in a book since the last time. Folds that wait for it go on.
+/// Writes a checkpoint of the book's changes, and wakes the folds that wait for it.
 ///
 /// # Errors
-/// When the store cannot be written; nothing is forgotten.
+/// When the store cannot be written; the book keeps the changes.
 pub(crate) async fn store_now(store: &Store, book: &SharedBook) -> Result<(), StoreError> {
     let (store, changed) = (store.clone(), book.clone());
     let written = blocking(move || write_changes(&store, &changed)).await;
@@ -183,7 +183,7 @@ fn write_changes(store: &Store, book: &SharedBook) -> Result<(), StoreError> {
             Ok(applied) => book.lock().stored(&checkpoint, &applied),
             Err(error) => {
                 book.lock().not_stored(checkpoint);
-                // The next checkpoint reports a failure of this.
+                // If this fails, the next checkpoint reports it.
                 let _ = store.file.reopen();
                 return Err(error);
             }

@@ -1,7 +1,7 @@
 //! Reporting: interval cells, contact records, timesheets and live counts, folded from all logs.
 //!
-//! What goes on is in memory ([`book`]), and what is over on disk ([`mod@store`]). The store is disposable: deleting it costs only
-//! the time of a rebuild. Any number of processes may run reporting; one of them for each cell writes the reports log
+//! Live state is in memory ([`book`]), and history on disk ([`mod@store`]). The store is disposable: deleting it costs only the
+//! time of a rebuild. Any number of processes may run reporting; one of them for each cell writes the reports log
 //! ([`publisher`]).
 
 mod book;
@@ -46,22 +46,22 @@ use crate::publisher::Revisions;
 use crate::service::ReportingApi;
 use crate::store::{Store, StoreError};
 
-/// Why reporting ended otherwise than asked.
+/// Why reporting stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
 pub enum ReportingError {
     /// The store cannot be opened or written.
     #[error("could not keep the report store")]
     Store(#[from] StoreError),
-    /// A log cannot be asked for its end.
+    /// A log's end position cannot be read.
     #[error("could not look at a log")]
     Log(#[from] LogError),
-    /// Exports cannot be kept.
+    /// Exports cannot be stored.
     #[error("could not keep exports")]
     Exports(#[from] exports::ExportStoreError),
     /// gRPC cannot be served.
     #[error("could not serve reports")]
     Serve(#[from] ServeError),
-    /// A task that blocks ended by a panic.
+    /// A blocking task panicked.
     #[error("could not finish a blocking task")]
     Task(#[from] tokio::task::JoinError),
 }
@@ -132,8 +132,8 @@ pub async fn run(
     Ok(())
 }
 
-/// The book as stored, if the logs have all that it was folded from. Otherwise they are not the logs it was folded from,
-/// and it starts over.
+/// The stored book, if the logs contain everything that it was folded from. Otherwise they are different logs, and it starts
+/// over.
 async fn up_to_date(
     log: &SharedLog,
     store: Store,

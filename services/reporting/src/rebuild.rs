@@ -1,8 +1,8 @@
-//! Rebuilds a store while the one before it answers: one of an older version, or one in which something cannot be read.
+//! Rebuilds an outdated or damaged store while the old one keeps answering.
 //!
-//! The new store is a file of its own beside the old one. It is folded from the logs like any other, also over restarts. When it has
-//! caught up, it takes the old one's place. Stores of the same version are compared first. The logs are the truth: where the two
-//! differ, the difference is logged and the new store counts. A published figure that differs is published again, with its cause.
+//! The new store is a separate file beside the old one. It is folded from the logs like any other, also across restarts, and
+//! replaces the old one once it has caught up. Stores of the same version are compared first. The logs are the source of truth:
+//! differences are logged and the new store wins. A published figure that differs is published again, with its cause.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -23,9 +23,9 @@ use crate::{ReportingConfig, ReportingError, up_to_date};
 
 /// How often what was folded is stored.
 const STORE_EVERY: Duration = Duration::from_millis(500);
-/// Both stores go on while they are compared, so a difference counts when it is there so many times, a second apart.
+/// Both stores keep changing during the comparison, so a difference counts only if it is seen this many times, a second apart.
 const COMPARED_COUNT: usize = 5;
-/// Visits of the last hour are not compared: there is more to come about them.
+/// Visits of the last hour are not compared: they may still get new facts.
 const SETTLED_AFTER: Millis = Millis::from_secs(3_600);
 
 /// Builds a new store at `path` up to the end of the logs, and closes it. `old` answers meanwhile.

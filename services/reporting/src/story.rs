@@ -16,7 +16,7 @@ use crate::service::measured_leg;
 
 /// Records read for one story, at most; a longer story is cut at the end.
 pub const CHAPTER_COUNT_MAX: usize = 2_000;
-/// So many positions further on, a record is read by the same stream; others get a new stream.
+/// A record within this many positions is read from the same stream; a more distant one gets a new stream.
 const READ_ON_MAX: u64 = 200;
 
 /// A contact's history, from the logs.
@@ -44,7 +44,7 @@ pub async fn tell(
     chapters: impl IntoIterator<Item = (RecordRef, Option<Position>)>,
 ) -> Result<ContactStory, LogError> {
     let chapters: Vec<_> = chapters.into_iter().take(CHAPTER_COUNT_MAX).collect();
-    // To open a partition of a distant log takes longer than to read from it, so all are asked at once.
+    // Opening a partition of a remote log takes longer than reading from it, so all are opened concurrently.
     let partitions =
         chapters.chunk_by(|((name, cell, _), _), ((next, other, _), _)| (name, cell) == (next, other));
     let records = try_join_all(partitions.map(|it| read(log, it))).await?;
@@ -65,7 +65,7 @@ pub async fn tell(
 /// Reads what agents wrote about a contact, and nothing else.
 ///
 /// # Errors
-/// As of [`tell`].
+/// As [`tell`].
 pub async fn notes(log: &SharedLog, contact_id: &ContactId, story: Story) -> Result<ContactStory, LogError> {
     tell(log, contact_id, story.into_iter().filter(|((name, ..), _)| *name == LogName::Agents)).await
 }
@@ -90,7 +90,7 @@ impl ContactStory {
     }
 }
 
-/// Reads records of one partition, given in order, each with the one before it that counts.
+/// Reads records of one partition, given in order, each with the preceding non-void record.
 async fn read(
     log: &SharedLog,
     chapters: &[(RecordRef, Option<Position>)],

@@ -71,7 +71,7 @@ impl ExportsConfig {
     /// Checks everything that can be checked before a socket opens.
     ///
     /// # Errors
-    /// One sentence that begins with the wrong setting.
+    /// A sentence that begins with the name of the invalid setting.
     pub fn check(&self) -> Result<(), String> {
         within("running_count_max", self.running_count_max, 1..=16)?;
         within("kept_ms", self.kept_ms, 60_000..=366 * 24 * 3_600_000)?;

@@ -9,8 +9,7 @@
 //! | `source.rs`, `tables.rs` | where rows come from, and the columns of each table |
 //! | `targets.rs` | folders, buckets and mail server of the settings |
 //!
-//! Unlike the store of reports, schedules cannot be computed again from the logs: the directory `reporting/exports` belongs
-//! into a backup.
+//! Unlike the report store, schedules cannot be rebuilt from the logs, so the directory `reporting/exports` must be backed up.
 
 mod config;
 mod queue;
@@ -36,8 +35,8 @@ pub(crate) use source::{ReportSource, Source};
 pub(crate) use store::ExportStoreError;
 use targets::Targets;
 
-/// Takes up the exports that an earlier process left, and returns the service that answers for them. Files are written
-/// only while `caught_up` is ready: before that, reports lack what is still in the logs.
+/// Resumes the exports that an earlier process left, and returns their service. Files are written only while `caught_up` is
+/// ready: before that, reports are incomplete.
 pub(crate) async fn start(
     config: &ExportsConfig,
     source: Arc<dyn Source>,

@@ -1,6 +1,6 @@
-//! What is asked for, what is under way and what is due next.
+//! The queue of exports and schedules: requested, in progress and due next.
 //!
-//! Every change is on disk before it counts. The methods block for as long as the disk takes.
+//! Every change is persisted before it takes effect. The methods block on disk I/O.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -17,13 +17,13 @@ use trunkline_runtime::id_generator::IdGenerator;
 use super::record::{Delivery, Destination, ExportRecord, ExportRequest, Outcome, ScheduleRecord};
 use super::store::{ExportStore, ExportStoreError};
 
-/// Exports of one company that may wait.
+/// The most pending exports per company.
 const WAITING_COUNT_MAX: usize = 10;
-/// Exports of one company that are kept. Then the oldest goes.
+/// The most retained exports per company; beyond that the oldest is deleted.
 const KEPT_COUNT_MAX: usize = 500;
-/// Schedules of one company.
+/// The most schedules per company.
 const SCHEDULE_COUNT_MAX: usize = 50;
-/// Files that are on their way at the same time.
+/// The most concurrent deliveries.
 const DELIVERING_COUNT_MAX: usize = 4;
 
 /// What the settings allow.
@@ -34,7 +34,7 @@ pub(super) struct Limits {
     pub(super) kept_bytes: u64,
 }
 
-/// The rules' no, or the disk's.
+/// A rejection by the rules, or a disk error.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Refusal {
     #[error("{WAITING_COUNT_MAX} exports of the company wait already")]
@@ -65,9 +65,9 @@ pub(super) struct Progress {
 #[derive(Default)]
 pub(super) struct Due {
     pub(super) write: Vec<(ExportRecord, Arc<Progress>)>,
-    /// Each with the place of the delivery.
+    /// Each export with the index of its delivery.
     pub(super) deliver: Vec<(ExportRecord, usize)>,
-    /// When to look again, if nothing happens before.
+    /// When to check again, unless something changes earlier.
     pub(super) next_at: Option<Timestamp>,
 }
 
@@ -79,7 +79,7 @@ struct State {
     delivering: BTreeSet<(String, usize)>,
 }
 
-/// The state, and the directory that has it.
+/// The queue's state and the directory that stores it.
 pub(super) struct ExportQueue {
     store: ExportStore,
     limits: Limits,
@@ -109,7 +109,7 @@ impl ExportQueue {
         self.state.lock()
     }
 
-    /// Takes an order. A command that was heard before gets the export that it got then.
+    /// Creates an export. A repeated command returns the export that it created before.
     pub(super) fn create(&self, order: ExportRequest, command_id: &str) -> Result<ExportRecord, Refusal> {
         let mut state = self.state();
         let of_company = || state.exports.values().filter(|it| it.order.company_id == order.company_id);
@@ -253,7 +253,7 @@ impl ExportQueue {
         (self.store.file(export_id), self.store.partial(export_id))
     }
 
-    /// Deletes what has been kept long enough, asks for what schedules want, and says what to write and deliver now.
+    /// Deletes expired exports, creates those that schedules require, and returns what to write and deliver now.
     pub(super) fn due(&self) -> Result<Due, ExportStoreError> {
         let (now, mut state) = (self.clock.now().0, self.state());
         self.expire(&mut state, now)?;
@@ -290,7 +290,7 @@ impl ExportQueue {
         Ok(due)
     }
 
-    /// Deletes settled exports that are too old, too many or too large together. Those with deliveries to come stay.
+    /// Deletes settled exports that are too old, too many or too large together. Those with pending deliveries stay.
     fn expire(&self, state: &mut State, now: i64) -> Result<(), ExportStoreError> {
         let mut bytes: u64 = state.exports.values().map(ExportRecord::byte_count).sum();
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
@@ -310,8 +310,8 @@ impl ExportQueue {
         gone.iter().try_for_each(|export_id| self.forget(state, export_id))
     }
 
-    /// Asks for the exports of schedules that are due. One that was missed, because no process ran, comes late; the next one
-    /// waits until it is written.
+    /// Creates the exports of due schedules. A run that was missed because no process ran is made late; the next one waits until
+    /// it is written.
     fn ask_for_scheduled(&self, state: &mut State, now: i64) -> Result<(), ExportStoreError> {
         let busy: BTreeSet<String> = state
             .exports
@@ -324,7 +324,7 @@ impl ExportQueue {
         for mut schedule in due {
             let this = schedule.next_at_ms;
             for (number, (order, to)) in schedule.orders().into_iter().enumerate() {
-                // After a crash between this and what follows, the same are asked for again.
+                // After a crash between this and the next step, the same exports are requested again.
                 let command_id = format!("{}.{this}.{number}", schedule.schedule_id);
                 if !state.exports.values().any(|it| it.command_id == command_id) {
                     self.add(state, order, &command_id, Some(schedule.schedule_id.clone()), to)?;
@@ -337,7 +337,7 @@ impl ExportQueue {
         Ok(())
     }
 
-    /// Takes down how the writing of a file ended. `None`: the process ends, and the next one begins the file again.
+    /// Records the outcome of writing a file. `None` means that the process is stopping; the next one restarts the file.
     pub(super) fn written(
         &self,
         export_id: &str,
@@ -361,7 +361,7 @@ impl ExportQueue {
         Ok(())
     }
 
-    /// Takes down how an attempt at a delivery ended.
+    /// Records the outcome of a delivery attempt.
     pub(super) fn delivered(
         &self,
         export_id: &str,
@@ -379,7 +379,7 @@ impl ExportQueue {
     }
 }
 
-/// Sets the next time after `after`. At the end of time there is none.
+/// Sets the next due time after `after`. There is none beyond the range of time.
 fn advance(record: &mut ScheduleRecord, after: i64) {
     let next = record.schedule().ok().zip(jiff::Timestamp::from_millisecond(after).ok());
     match next.and_then(|(schedule, after)| schedule.next_after(after)) {

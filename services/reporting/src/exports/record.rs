@@ -32,7 +32,7 @@ impl ExportTable {
     }
 }
 
-/// What a file is to have. Checked when it was asked for.
+/// The requested content of a file, validated on creation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ExportRequest {
     pub(super) company_id: String,
@@ -40,7 +40,7 @@ pub(super) struct ExportRequest {
     /// As `Period::parse` reads it, never empty.
     pub(super) period: String,
     pub(super) time_zone: String,
-    /// A word of [`Format`].
+    /// The name of a [`Format`].
     pub(super) format: String,
     /// An encoded `ListContactsRequest` with the company and both times set; empty for all rows.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -61,7 +61,7 @@ impl ExportRequest {
     /// The days of its period.
     ///
     /// # Errors
-    /// When it is no period, or has too many.
+    /// When the period is invalid or has too many days.
     pub(super) fn days(&self) -> Result<Vec<StepSpan>, PeriodError> {
         Period::parse(&self.period, &self.time_zone, Timestamp(0))?.steps(Step::Day)
     }
@@ -79,7 +79,7 @@ impl ExportRequest {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ExportRecord {
     pub(super) export_id: String,
-    /// The request that asked for it.
+    /// The command that created it.
     #[serde(default)]
     pub(super) command_id: String,
     pub(super) order: ExportRequest,
@@ -106,7 +106,7 @@ pub(super) enum Outcome {
     Failed { reason: String },
 }
 
-/// One place that a file goes to.
+/// One destination of a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Delivery {
     pub(super) to: Destination,
@@ -132,7 +132,7 @@ impl ExportRecord {
         if let Outcome::Ready { byte_count, .. } = self.outcome { byte_count } else { 0 }
     }
 
-    /// Whether nothing more happens to it: it is written and delivered, or one of these failed permanently.
+    /// Whether it is final: written and delivered, or one of these failed permanently.
     pub(super) fn settled(&self) -> bool {
         match self.outcome {
             Outcome::None => false,
@@ -196,8 +196,8 @@ impl ScheduleRecord {
         Ok(Schedule { every, at, zone })
     }
 
-    /// The files that one due time asks for, each with where it goes. Parquet goes into folders and buckets by days, which
-    /// is how programs look for it there.
+    /// The files of one scheduled run, each with its destinations. Parquet goes into folders and buckets partitioned by day, as
+    /// query tools expect.
     pub(super) fn orders(&self) -> Vec<(ExportRequest, Vec<Destination>)> {
         let order = |period: &str| ExportRequest {
             company_id: self.company_id.clone(),

@@ -21,10 +21,10 @@ use super::source::Source;
 use super::tables;
 use super::targets::Targets;
 
-/// How often reports are asked whether they have caught up, and a disk that refused is tried again.
+/// The interval for checking whether reports have caught up, and for retrying after a disk error.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 
-/// Runs until shutdown. Files that are not whole by then are begun again at the next start.
+/// Runs until shutdown. Files that are incomplete by then are restarted at the next start.
 pub(super) async fn run(
     desk: Arc<ExportQueue>,
     source: Arc<dyn Source>,
@@ -56,7 +56,7 @@ pub(super) async fn run(
         }
         while writers.try_join_next().is_some() || couriers.try_join_next().is_some() {}
     }
-    // A delivery that is cut off is made again; recipients see its id twice.
+    // An interrupted delivery is repeated; recipients see its id twice.
     couriers.shutdown().await;
     under_way.iter().for_each(|it| it.cancelled.store(true, Ordering::Relaxed));
     while writers.join_next().await.is_some() {}
@@ -92,7 +92,7 @@ async fn write_one(
         let written = written
             .and_then(|it| rename_into_place(&partial, &path).map(|()| it).map_err(|it| it.to_string()));
         let _ = std::fs::remove_file(&partial);
-        // A process that ends may take the store away first.
+        // During shutdown, the store may be closed first.
         let complete = !progress.cancelled.load(Ordering::Relaxed) && !shutdown.is_begun();
         complete.then_some(written)
     });
@@ -123,7 +123,7 @@ async fn deliver_one(desk: Arc<ExportQueue>, targets: Arc<Targets>, record: Expo
     note(desk, move |desk| desk.delivered(&export_id, place, outcome)).await;
 }
 
-/// Takes something down. What the disk refuses is lost at a restart, and then done again.
+/// Records a change in the queue. A change that cannot be persisted is lost at a restart, and its work is repeated.
 async fn note(
     desk: Arc<ExportQueue>,
     what: impl FnOnce(&ExportQueue) -> Result<(), super::store::ExportStoreError> + Send + 'static,
@@ -135,7 +135,7 @@ async fn note(
     }
 }
 
-/// Writes the rows of an order, day by day.
+/// Writes the rows of an export, day by day.
 fn write(
     source: &dyn Source,
     order: &ExportRequest,
@@ -166,7 +166,7 @@ fn write(
     Ok(written)
 }
 
-/// Why a file could not be written, as its client may know it: without the place on our disk.
+/// The client-facing reason why a file could not be written, without local paths.
 fn in_words(error: &WriteError) -> String {
     match error {
         WriteError::Io { source, .. } => format!("the file could not be written: {source}"),

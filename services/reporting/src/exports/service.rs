@@ -33,7 +33,7 @@ const RECIPIENT_COUNT_MAX: usize = 20;
 const PART_BYTES: usize = 256 * 1024;
 const PART_COUNT_MAX: usize = 2;
 
-/// Answers from the desk.
+/// Answers from the export queue.
 pub struct ExportApi {
     desk: Arc<ExportQueue>,
     source: Arc<dyn Source>,
@@ -105,7 +105,7 @@ impl ExportApi {
         if named.is_empty() { self.source.time_zone() } else { named }
     }
 
-    /// Runs what may wait for the disk.
+    /// Runs an operation that may block on the disk.
     async fn ask<T: Send + 'static>(
         &self,
         what: impl FnOnce(&ExportQueue) -> Result<T, Refusal> + Send + 'static,
@@ -190,7 +190,7 @@ impl ExportService for ExportApi {
     ) -> Result<Response<Self::GetExportFileStream>, Status> {
         let GetExportFileRequest { company_id, export_id } = request.into_inner();
         let company_id = self.company(&company_id)?;
-        // Opened under the desk's eyes: what is deleted later is still read to its end.
+        // Open the file straight after the lookup: once open, it can be read to its end even if it is deleted.
         let (record, file) = self
             .ask(move |desk| {
                 let (record, path) = desk.file(&company_id, &export_id)?;

@@ -20,7 +20,7 @@ use crate::rows::StoredContact;
 use crate::service::{ReportingApi, record_answer};
 use crate::store::ContactFilter;
 
-/// Takes one row; breaks off when no further one is wanted.
+/// Receives one row; returns `Break` when no more are needed.
 pub(crate) type RowSink<'a, T> = &'a mut dyn FnMut(&T) -> ControlFlow<()>;
 
 /// Why rows cannot be read.
@@ -62,7 +62,7 @@ pub(crate) trait Source: Send + Sync + 'static {
         each: RowSink<'_, TimesheetLine>,
     ) -> Result<(), SourceError>;
 
-    /// The SLA terms as they stood at the end.
+    /// The SLA terms as of the end of the range.
     fn terms(
         &self,
         company_id: &CompanyId,
@@ -71,8 +71,8 @@ pub(crate) trait Source: Send + Sync + 'static {
     ) -> Result<(), SourceError>;
 }
 
-/// The reports of this process, without names of agents that the operator hides from companies. Small tables come as every client
-/// gets them, contacts from book and store.
+/// The reports of this process, without agent names that the operator hides from companies. Small tables come from the reporting
+/// API, contacts from book and store.
 pub(crate) struct ReportSource {
     reports: ReportingApi,
     book: SharedBook,
@@ -80,16 +80,16 @@ pub(crate) struct ReportSource {
     runtime: Handle,
 }
 
-/// So much time of intervals is asked for at once: they are limited in number.
+/// The time range of one request for intervals, whose number is limited.
 const INTERVALS_AT_ONCE: Millis = Millis::from_secs(3_600);
 
 impl ReportSource {
-    /// To be called on a runtime, which answers what it asks.
+    /// Must be called within a runtime, which then runs its requests.
     pub(crate) fn new(reports: ReportingApi, book: SharedBook, clock: Clock) -> Self {
         Self { reports, book, clock, runtime: Handle::current() }
     }
 
-    /// What stands for agents, when the operator hides their names.
+    /// The numbers that replace agents' names when the operator hides them.
     fn agent_numbers(&self) -> Option<AgentNumbers> {
         self.book.lock().agent_numbers(self.clock.now()).cloned()
     }
@@ -200,7 +200,7 @@ impl Source for ReportSource {
         lines.retain(|it| it.company_id == company_id.as_str());
         if let Some(numbers) = self.agent_numbers() {
             lines.iter_mut().for_each(|it| it.agent_id = numbers.cover(&it.agent_id));
-            // The order of the ids would say something about them.
+            // Sort again: the order of the real ids would leak information about them.
             lines.sort_by(|left, right| left.agent_id.cmp(&right.agent_id));
         }
         let _ = lines.iter().try_for_each(each);

@@ -9,10 +9,10 @@ use serde::de::DeserializeOwned;
 
 use super::record::{ExportRecord, ScheduleRecord};
 
-/// Why exports cannot be kept.
+/// Why exports cannot be stored.
 #[derive(Debug, thiserror::Error)]
 pub enum ExportStoreError {
-    /// The disk refused.
+    /// A disk operation failed.
     #[error("could not {action} {}", path.display())]
     Io {
         /// The operation that failed.
@@ -26,17 +26,17 @@ pub enum ExportStoreError {
     /// The settings changed after they were checked.
     #[error("{0}")]
     Settings(String),
-    /// A task that blocks ended by a panic.
+    /// A blocking task panicked.
     #[error("could not finish a blocking task")]
     Task(#[from] tokio::task::JoinError),
 }
 
-/// The directory. Every call blocks until the disk has what it was given.
+/// The exports directory. Every call blocks until its data is on disk.
 pub(super) struct ExportStore {
     dir: PathBuf,
 }
 
-/// What has a file of its own.
+/// An item that is stored in a file of its own.
 pub(super) trait StoredItem: Serialize + DeserializeOwned {
     /// The folder.
     const FOLDER: &'static str;
@@ -72,7 +72,7 @@ impl ExportStore {
         Ok(Self { dir: dir.to_owned() })
     }
 
-    /// Everything of a kind. A damaged file stays where it is, for a person, and is logged.
+    /// All items of a kind. A damaged file is logged and left in place for inspection.
     pub(super) fn all<T: StoredItem>(&self) -> Result<Vec<T>, ExportStoreError> {
         let folder = self.dir.join(T::FOLDER);
         let mut all = Vec::new();
@@ -92,14 +92,14 @@ impl ExportStore {
         Ok(all)
     }
 
-    /// Keeps one, in place of what has its id.
+    /// Stores an item, replacing any with the same id.
     pub(super) fn put<T: StoredItem>(&self, it: &T) -> Result<(), ExportStoreError> {
         let path = self.dir.join(T::FOLDER).join(format!("{}.json", it.id()));
         let write = || trunkline_runtime::files::write_atomically(&path, serde_json::to_vec_pretty(it)?);
         write().map_err(failed("write", &path))
     }
 
-    /// Forgets one. Whatever is gone already is gone.
+    /// Removes an item; a missing one is no error.
     pub(super) fn remove<T: StoredItem>(&self, id: &str) -> Result<(), ExportStoreError> {
         remove(&self.dir.join(T::FOLDER).join(format!("{id}.json")))
     }
@@ -109,7 +109,7 @@ impl ExportStore {
         self.dir.join("files").join(export_id)
     }
 
-    /// Where it is written before it is whole.
+    /// The path of the file while it is incomplete.
     pub(super) fn partial(&self, export_id: &str) -> PathBuf {
         self.dir.join("files").join(format!("{export_id}.partial"))
     }

@@ -108,7 +108,7 @@ fn joined<'a>(parts: impl Iterator<Item = &'a String>, separator: &str) -> Value
 }
 
 pub(super) fn contact(it: &ContactRecord) -> Vec<Value> {
-    // As in lists, a contact that reached an agent is answered, whatever came of a later wait.
+    // As in lists, a contact that reached an agent is answered, however a later wait ended.
     let outcome = match it.queue_segments.last() {
         _ if !it.agent_id.is_empty() => "answered",
         last => last.map_or("", |visit| visit.outcome.as_str()),

@@ -24,7 +24,7 @@ impl Targets {
     /// Reads the settings.
     ///
     /// # Errors
-    /// One sentence that begins with the wrong setting.
+    /// A sentence that begins with the name of the invalid setting.
     pub(super) fn new(config: &ExportsConfig) -> Result<Self, String> {
         let place = |(name, address): (&String, &String)| {
             let plain = |it: char| it.is_ascii_lowercase() || it.is_ascii_digit() || it == '-';
@@ -93,7 +93,8 @@ impl Targets {
             Ok(()) => return Ok(()),
             Err(error) => error.failure(),
         };
-        // What a mail server says is for the sender. Where the operator's folders and buckets are is not for clients.
+        // A mail server's reply is meant for the sender, but clients must not see the locations of the operator's folders and
+        // buckets.
         Err(match &delivery.to {
             Destination::Mail(_) => failure,
             Destination::Target(target) => {
@@ -105,8 +106,8 @@ impl Targets {
     }
 }
 
-/// `contacts/company=cmp_aurora/day=2026-12-24/contacts.parquet`: DuckDB, Spark and others make columns of such folders.
-/// The same export has the same place each time, and no company has another one's.
+/// `contacts/company=cmp_aurora/day=2026-12-24/contacts.parquet`: DuckDB, Spark and others turn such folders into columns. The
+/// same export always has the same key, and companies never share one.
 fn key(record: &ExportRecord) -> Result<Key, trunkline_exports::KeyError> {
     let order = &record.order;
     let unit = if order.period.len() == "2026-12-24".len() { "day" } else { "period" };

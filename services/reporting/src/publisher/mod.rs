@@ -3,9 +3,9 @@
 //! The owner of a cell writes the lane `reports/<cell>` under the lease of that name. `trunkline_reporting_rules` decides; here the
 //! figures are fetched and the facts written. Every process folds the reports log, so that each can tell what was published.
 //!
-//! A *round* measures all periods that may be due at one moment of the source, and hears of every fact up to that moment. Its
-//! outcomes name that moment. After a restart the owner hears again what came since the round before the last one, because the
-//! last round may have been cut short. A period whose figures did not change is not published again.
+//! A *round* measures all periods that may be due at one position of the source, and reads every fact up to that position. Its
+//! outcomes record that position. After a restart the owner rereads the facts since the second-last round, because the last one
+//! may have been interrupted. A period whose figures did not change is not published again.
 //!
 //! An owner also measures every period that was published under earlier counting rules, a few in each round.
 
@@ -45,19 +45,19 @@ use self::tail::TailReader;
 use crate::ReportingConfig;
 use crate::store::StoreError;
 
-/// Everything of the directory is in this partition.
+/// The whole directory log is in this partition.
 const DIRECTORY: Cell = Cell(0);
 /// How long the lease lasts without renewal. No request waits for a publication.
 const LEASE_TTL: Millis = Millis::from_secs(15);
-/// How often an owner looks whether something is due.
+/// How often an owner checks whether something is due.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// After a failure: how long a reader waits, and an owner whose topic is missing.
+/// The retry delay of a failed reader, and of an owner whose topic is missing.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
-/// How often, in the time of facts, new periods are looked for, and those measured again that a contact holds up.
+/// How often, in event time, the owner searches for new periods and remeasures those that a live contact blocks.
 const SEARCH_EVERY: Millis = Millis::from_secs(60);
-/// While the reports log is read for the first time, what was taken of it is made durable after so many records.
+/// During the first read of the reports log, progress is made durable after this many records.
 const DURABLE_EVERY: usize = 500;
-/// So many periods are measured at once.
+/// The most periods measured at once.
 const SPAN_COUNT_MAX: usize = 31;
 
 /// Why nothing more is published or read.
@@ -66,13 +66,13 @@ pub(crate) enum Stopped {
     /// A log failed.
     #[error("could not go on with a log")]
     Log(#[from] LogError),
-    /// The figures cannot be kept or read.
+    /// The figures cannot be stored or read.
     #[error("could not keep published figures")]
     Store(#[from] StoreError),
 }
 
-/// Folds what is published in every cell, and publishes wherever this process gets the lease. `address` is where it
-/// answers. Reporting is ready without it. `folded` says when the source has everything that was there at the start.
+/// Folds the publications of every cell, and publishes wherever this process gets the lease. `address` is where it answers.
+/// Reporting's readiness does not depend on it. `folded` signals when the source has caught up after startup.
 pub(crate) fn begin(
     platform: &Platform,
     config: &ReportingConfig,
@@ -124,7 +124,7 @@ async fn read_on(log: &SharedLog, cell: Cell, published: &Revisions) {
     }
 }
 
-/// Gives why it ended.
+/// Reads until it fails; returns the reason.
 async fn read(log: &SharedLog, cell: Cell, published: &Revisions) -> Stopped {
     let all = async {
         let mut reader = reader_at(log, cell, &published.mark(cell)?).await?;
@@ -150,7 +150,7 @@ async fn read(log: &SharedLog, cell: Cell, published: &Revisions) -> Stopped {
     }
 }
 
-/// A reader of the reports log that goes on behind a mark, or at the oldest record that is kept.
+/// A reader of the reports log that resumes after a mark, or at the oldest retained record.
 async fn reader_at(log: &SharedLog, cell: Cell, mark: &Mark) -> Result<FactReader<ReportFact>, LogError> {
     if let Some((position, fence)) = &mark.read {
         match FactReader::open_at(log, cell, *position, fence.clone()).await {
@@ -161,8 +161,8 @@ async fn reader_at(log: &SharedLog, cell: Cell, mark: &Mark) -> Result<FactReade
     FactReader::open(log, cell, ReadFrom::Start).await
 }
 
-/// The same figures, if the logs have all that they were read from. Otherwise they are not the logs they were read from, and all
-/// is read again.
+/// The stored figures, if the logs contain everything that they were read from. Otherwise they are different logs, and
+/// everything is read again.
 pub(crate) async fn up_to_date(
     log: &SharedLog,
     config: &ReportingConfig,
@@ -238,7 +238,7 @@ impl Publisher {
         }
     }
 
-    /// Takes what the reports log has up to a position.
+    /// Applies the reports log up to a position.
     async fn learn(&self, ledger: &mut FactReader<ReportFact>, to: Position) -> Result<(), Stopped> {
         while let Some(delivered) = ledger.next_to(to).await? {
             self.published.take(self.cell, &delivered, ledger.fence(), Durability::Immediate)?;
@@ -265,12 +265,12 @@ impl Publisher {
 struct Owner<'a> {
     of: &'a Publisher,
     writer: FactWriter<ReportFact>,
-    /// Behind the last outcome of the own log that was folded.
+    /// Positioned after the last folded outcome of the owner's own log.
     ledger: FactReader<ReportFact>,
     directory: FactReader<DirectoryFact>,
     definitions: Directory,
     news: Vec<TailReader>,
-    /// Published periods with news, and the last of these: the fact and its contact.
+    /// Published periods affected by new facts, each with the last such fact and its contact.
     touched: BTreeMap<Span, (EventId, ContactId)>,
     search: Search,
     /// Periods that were published under earlier counting rules, and that this owner has not measured yet.
@@ -280,16 +280,16 @@ struct Owner<'a> {
 /// The search for periods that are over and not published.
 #[derive(Default)]
 struct Search {
-    /// How far the facts had come, in steps of [`SEARCH_EVERY`].
+    /// The event time reached, in steps of [`SEARCH_EVERY`].
     at: Timestamp,
     /// What it has found.
     found: BTreeSet<Span>,
-    /// Whether that is all.
+    /// Whether the search is complete.
     over: bool,
 }
 
 impl Owner<'_> {
-    /// Publishes what is due; says whether more may be.
+    /// Publishes what is due; returns whether more may be due.
     async fn round(&mut self) -> Result<bool, Stopped> {
         let reached = self.of.source.reached(self.of.cell);
         self.hear(&reached).await?;
@@ -308,7 +308,8 @@ impl Owner<'_> {
             let measured = tokio::task::spawn_blocking(move || source.measure(cell, &asked)).await;
             let Ok(Some((reached, measurements))) = measured else { return Ok(false) };
             self.hear(&reached).await?;
-            // Otherwise a period changed while it was not looked at, and this moment would hide it after a restart.
+            // Publish only if every affected period was measured; otherwise recording this position would hide a change after a
+            // restart.
             if self.touched.keys().all(|it| spans.contains(it)) {
                 self.publish(spans.into_iter().zip(measurements), &reached).await?;
                 return Ok(!self.search.over);
@@ -316,7 +317,7 @@ impl Owner<'_> {
         }
     }
 
-    /// Hears of every fact up to there, and notes the published periods that it may have changed.
+    /// Reads every fact up to `reached`, and notes the published periods that it may have changed.
     async fn hear(&mut self, reached: &Reached) -> Result<(), LogError> {
         let (touched, of) = (&mut self.touched, self.of);
         for news in &mut self.news {
@@ -351,12 +352,12 @@ impl Owner<'_> {
         let zone = self.definitions.operator(heard_to).map_or("UTC", |it| it.time_zone.as_str());
         let published = published.published();
         let defined = self.definitions.companies(heard_to).map(|company| &company.company_id);
-        // One that left may still have a month to come.
+        // A removed company may still have an unpublished month.
         let companies: BTreeSet<_> = defined.chain(published.companies(*cell)).collect();
         let ours = companies.into_iter().filter(|it| self.definitions.is_in_cell(it, *cell, heard_to));
         let awaited = ours.flat_map(|company_id| {
             let first_since = |since| source.first_visit_since(company_id, since);
-            // The directory takes only zones that exist.
+            // The directory accepts only valid zones.
             published.awaited(company_id, zone, first_since, heard_to).unwrap_or_default()
         });
         let new = awaited.filter(|span| !self.search.found.contains(span));
@@ -398,7 +399,7 @@ impl Owner<'_> {
         let event_id = EventId::from_name(&format!("r-{company}-{period}-{revision}"));
         let now = platform.clock.now();
         let meta = Meta {
-            // A company whose name leaves no room for the rest gets an id that is unique all the same.
+            // If the company's name leaves no room for the rest, mint a unique id instead.
             event_id: event_id.unwrap_or_else(|_| platform.mint.event()),
             cell: *cell,
             stream: company_id.to_string(),
@@ -430,7 +431,7 @@ impl Owner<'_> {
     }
 }
 
-/// Whether what was just read behind an own record is still of this epoch.
+/// Checks that the log, as read after this owner's record, is still in this epoch.
 fn check_still_owner(
     ledger: &FactReader<ReportFact>,
     writer: &FactWriter<ReportFact>,

@@ -1,7 +1,7 @@
 //! Every revision of the published figures, on disk, in a file of its own beside the report store.
 //!
-//! In memory is what [`Published`] has: which periods there are. The file holds exactly the records of the reports log up to its
-//! marks; lost or damaged, it is read again from that log.
+//! Only the index of periods, [`Published`], is in memory. The file holds exactly the records of the reports log up to its
+//! marks; if lost or damaged, it is rebuilt from that log.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -33,10 +33,10 @@ const PERIODS: TableDefinition<(&str, &str), &[u8]> = TableDefinition::new("peri
 const SEQUENCES: TableDefinition<(u32, &str), u64> = TableDefinition::new("sequences");
 /// How far the log of each cell was read.
 const MARKS: TableDefinition<u32, &[u8]> = TableDefinition::new("marks");
-/// What may be held of the file in memory, in bytes.
+/// The size of the file's cache, in bytes.
 const CACHE_BYTES: usize = 4 << 20;
 
-/// A revision as it answers, and when it was recorded.
+/// A revision in its response form, and when it was recorded.
 #[derive(Clone, PartialEq, Message)]
 struct RevisionRow {
     #[prost(int64, tag = "1")]
@@ -80,16 +80,16 @@ struct RoundRow {
 /// How far each log was read for the round before the last one, and for the last one.
 pub(super) type Rounds = BTreeMap<LogName, [Option<Position>; 2]>;
 
-/// How far the reports log of a cell was taken.
+/// The read position in a cell's reports log.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Mark {
-    /// The last record taken, and what its reader knew there; `None` at the beginning.
+    /// The last record applied, and the reader's fencing state there; `None` at the beginning.
     pub(super) read: Option<(Position, FenceState)>,
     pub(super) rounds: Rounds,
 }
 
-/// What was published, shared by the readers of the reports log and the RPCs. Cheap to clone; clones are the same. The methods that
-/// give figures or take records block for as long as the disk takes.
+/// The published figures, shared by the readers of the reports log and the RPCs. Cheap to clone; clones share their state. The
+/// methods that return figures or apply records block on disk I/O.
 #[derive(Clone)]
 pub(crate) struct Revisions(Arc<Shared>);
 
@@ -102,7 +102,7 @@ struct Shared {
 }
 
 impl Revisions {
-    /// Opens the file. One that cannot be opened or read is put aside. Blocks.
+    /// Opens the file. One that cannot be opened or read is quarantined. Blocks.
     ///
     /// # Errors
     /// When not even an empty one can be made.
@@ -154,7 +154,7 @@ impl Revisions {
         Ok(Self(Arc::new(Shared { path, db, published, unread: Mutex::default() })))
     }
 
-    /// Forgets everything. Blocks.
+    /// Deletes the file and starts empty. Blocks.
     ///
     /// # Errors
     /// When the file cannot be deleted or made.
@@ -165,7 +165,7 @@ impl Revisions {
         Self::read(&path)
     }
 
-    /// Which periods there are.
+    /// The index of published periods.
     pub(crate) fn published(&self) -> MutexGuard<'_, Published> {
         self.0.published.lock()
     }
@@ -174,30 +174,30 @@ impl Revisions {
         self.0.unread.lock()
     }
 
-    /// The log of a cell is being read.
+    /// Marks a cell's log as being read.
     pub(super) fn begin(&self, cell: Cell) {
         self.unread().insert(cell);
     }
 
-    /// The log of a cell was read to its end.
+    /// Marks a cell's log as read to its end.
     pub(super) fn end(&self, cell: Cell) {
         self.unread().remove(&cell);
     }
 
-    /// Whether all that was published at the start is here.
+    /// Whether everything published before startup has been loaded.
     pub(crate) fn complete(&self) -> bool {
         self.unread().is_empty()
     }
 
-    /// How far the log of a cell was taken.
+    /// The read position in a cell's log.
     pub(super) fn mark(&self, cell: Cell) -> Result<Mark, StoreError> {
         let read = self.0.db.begin_read().map_err(failed("read"))?;
         let marks = read.open_table(MARKS).map_err(failed("read"))?;
         marks.get(cell.0).map_err(failed("read"))?.map_or(Ok(Mark::default()), |row| mark_of(row.value()))
     }
 
-    /// Takes a record of the reports log into account, whole or not at all. `fence` is what its reader knows behind it. A record that
-    /// was taken before changes nothing. One that need not be `durable` yet becomes so with the next one that is.
+    /// Applies a record of the reports log atomically. `fence` is the reader's fencing state after it. A duplicate changes
+    /// nothing. A record that is not `durable` becomes durable with the next one that is.
     pub(super) fn take(
         &self,
         cell: Cell,
@@ -206,8 +206,8 @@ impl Revisions {
         durability: Durability,
     ) -> Result<(), StoreError> {
         self.write(cell, delivered, fence, durability)?;
-        // The owner and the follower take the same records. The one that finds a record written must not go on before it
-        // is folded, or the owner would use a sequence number twice. Folding it twice changes nothing.
+        // The owner and the follower apply the same records. Whichever finds a record already written must not continue before
+        // it is folded, or the owner would use a sequence number twice. Folding it twice changes nothing.
         let mut published = self.published();
         delivered.outcome.facts.iter().for_each(|event| published.fold(event));
         Ok(())
@@ -248,7 +248,7 @@ impl Revisions {
         write.commit().map_err(failed("write"))
     }
 
-    /// What holds now of a period, and when it was published.
+    /// A period's latest revision, and when it was published.
     pub(crate) fn newest(
         &self,
         company_id: &CompanyId,
@@ -257,7 +257,7 @@ impl Revisions {
         self.as_of(company_id, period, Timestamp(i64::MAX))
     }
 
-    /// The same, to be compared with what is measured now.
+    /// The latest revision's figures, for comparison with a new measurement.
     pub(super) fn newest_figures(
         &self,
         company_id: &CompanyId,
@@ -267,7 +267,7 @@ impl Revisions {
         newest.transpose().map_err(|_| RowError::Field("figures")).map_err(bad_row(period))
     }
 
-    /// What held of a period at `at`: the last revision that had been recorded by then.
+    /// A period's last revision that had been recorded by `at`.
     pub(crate) fn as_of(
         &self,
         company_id: &CompanyId,

@@ -23,24 +23,24 @@ pub(crate) const INPUTS: [LogName; 2] = [LogName::Contacts, LogName::Agents];
 /// How far the logs of a cell were folded.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Reached {
-    /// The last record of each log that was taken into account.
+    /// The last consumed record of each log.
     pub consumed: Vec<InputPosition>,
     /// When the newest fact of the cell happened; `None` before the first.
     pub heard_to: Option<Timestamp>,
 }
 
-/// Something that knows figures. Its methods may block.
+/// A source of figures. Its methods may block.
 pub(crate) trait FigureSource: Send + Sync + 'static {
-    /// How far it is.
+    /// How far it has folded a cell's logs.
     fn reached(&self, cell: Cell) -> Reached;
     /// Whether it answers from a store of an earlier version, whose figures must not be published.
     fn outdated(&self) -> bool;
-    /// When the first visit of a company began that began since a time.
+    /// The start of a company's first visit since a time.
     fn first_visit_since(&self, company_id: &CompanyId, since: Timestamp) -> Option<Timestamp>;
     /// The company and the begin of each visit of a contact.
     fn visits(&self, contact_id: &ContactId) -> Vec<(CompanyId, Timestamp)>;
-    /// The figures of every span, in their order, all of the moment that the first value tells. `None` when it cannot answer
-    /// now; it is asked again.
+    /// The figures of every span, in order, all as of the returned position. `None` when it cannot answer now; the caller
+    /// retries.
     fn measure(&self, cell: Cell, spans: &[Span]) -> Option<(Reached, Vec<Measurement>)>;
 }
 

@@ -1,5 +1,5 @@
-//! Reads which contacts had new facts, and which facts those were. That a figure changed is found by measuring again; the
-//! news say where to look, and what the cause is.
+//! Reads which contacts have new facts. Remeasuring detects whether a figure changed; these facts say which periods to
+//! remeasure, and give the cause.
 
 use std::collections::BTreeMap;
 
@@ -8,8 +8,8 @@ use trunkline_proto::convert::decode_any;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, RecordStream, SharedLog};
 
-/// A reader of one partition that begins anywhere. It passes over records of owners that were replaced, as far as it has
-/// seen their successors. One that it takes all the same costs a look at a contact that did not change.
+/// A reader of one partition that can start anywhere. It skips records of superseded owners once it has seen their successors. A
+/// void record that it misses only causes a check of an unchanged contact.
 pub(crate) struct TailReader {
     log: LogName,
     cell: Cell,
@@ -19,7 +19,7 @@ pub(crate) struct TailReader {
 }
 
 impl TailReader {
-    /// What comes behind `after`; everything when it is absent or no longer kept.
+    /// Reads after `after`, or from the start when that is absent or no longer retained.
     ///
     /// # Errors
     /// When the partition cannot be read.
@@ -41,7 +41,7 @@ impl TailReader {
         Ok(Self { log: name, cell, stream, read, epochs: BTreeMap::new() })
     }
 
-    /// Hears everything up to a record of this partition; nothing when it is of another one, or was heard before.
+    /// Reads up to a record of this partition; does nothing if the record belongs to another partition or was already read.
     ///
     /// # Errors
     /// When a record cannot be read or understood.

@@ -1,4 +1,4 @@
-//! The figures of a month by which invoices give credits and bonuses: how the SLA terms were kept.
+//! The monthly SLA results on which invoices base credits and bonuses.
 
 use trunkline_model::facts::Figure;
 use trunkline_model::vocabulary::Millis;

@@ -33,7 +33,7 @@ impl<F: WireFact> LogWriter<F> {
         Self { writer, pen: FactRecorder::default() }
     }
 
-    /// Gives the id of the last fact.
+    /// Returns the id of the last fact.
     async fn write(&mut self, at: i64, facts: impl IntoIterator<Item = F>) -> EventId {
         let outcome = Outcome { epoch: self.writer.epoch(), ..self.pen.outcome(START + at, facts) };
         self.writer.append(&outcome).unwrap().await.unwrap();
@@ -103,12 +103,12 @@ impl World {
         Self { dir: dir.to_owned(), platform, clock: manual, contacts, book, folded, folds }
     }
 
-    /// What the process of an owner keeps of published figures.
+    /// The store of published figures in an owner's process.
     fn kept(&self, epoch: u64) -> Revisions {
         Revisions::open(&self.dir.join(format!("published-{epoch}.redb"))).unwrap()
     }
 
-    /// An owner at work, and what it has published.
+    /// A running owner, and its publications.
     fn own(&self, epoch: u64) -> (Revisions, JoinHandle<Stopped>) {
         let publisher = Publisher {
             platform: self.platform.clone(),
@@ -122,7 +122,7 @@ impl World {
         (published, tokio::spawn(async move { publisher.own(Epoch(epoch)).await.unwrap_err() }))
     }
 
-    /// Everything in the reports log that counts.
+    /// Every non-void fact of the reports log.
     async fn written(&self) -> Vec<Recorded<ReportFact>> {
         let mut facts = Vec::new();
         let mut reader = FactReader::open(&self.platform.log, Cell(0), ReadFrom::Start).await.unwrap();
@@ -199,7 +199,7 @@ async fn a_complete_day_is_published_and_a_late_fact_restates_it_also_when_no_ow
     let (published, owner) = world.own(2);
     assert_eq!(value(&revision_of(&published, DAY, 3).await, "abandoned"), (2, 1));
 
-    // What changes nothing of the day is published nowhere: the next day shows that the owner has looked.
+    // A fact that changes no figure of the day causes no publication; publishing the next day proves that the owner has checked.
     world.contacts.write(27 * HOUR, over(next_day)).await;
     world.contacts.write(39 * HOUR, [later.arrived()]).await;
     revision_of(&published, "2026-01-02", 1).await;

@@ -90,7 +90,7 @@ struct EndRow {
     sip_status: Option<u32>,
 }
 
-/// The word of a party, in rows and answers.
+/// A party's name in rows and responses.
 pub fn party_word(party: Party) -> &'static str {
     match party {
         Party::Caller => "caller",

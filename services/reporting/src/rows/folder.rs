@@ -1,4 +1,4 @@
-//! The row of a contact: its record, the work of agents for it, and the places of its facts.
+//! The row of a contact: its record, the agents' work for it, and the log positions of its facts.
 
 use std::collections::BTreeMap;
 
@@ -8,20 +8,20 @@ use trunkline_reporting_rules::{ContactHandlings, ContactRecord, Handling, WrapU
 
 use super::{ContactRow, RowError};
 
-/// A record that tells part of a contact's story: its partition, its position.
+/// The partition and position of a record with facts about a contact.
 pub type RecordRef = (LogName, Cell, Position);
 
-/// The records of a contact, each with the one before it in its partition that counts.
+/// The records of a contact, each with the preceding non-void record of its partition.
 pub type Story = BTreeMap<RecordRef, Option<Position>>;
 
-/// Everything that is kept of one contact.
+/// Everything that is stored about one contact.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct StoredContact {
-    /// Absent as long as only other logs have spoken of it.
+    /// Absent while only other logs have facts about the contact.
     pub record: Option<ContactRecord>,
     /// What agents did for it.
     pub work: ContactHandlings,
-    /// Where its facts are.
+    /// The log positions of its facts.
     pub story: Story,
 }
 
@@ -94,7 +94,7 @@ struct NoteRow {
 
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
 struct ChapterRow {
-    /// The place of the log among [`LogName::ALL`].
+    /// The log's index in [`LogName::ALL`].
     #[prost(uint32, tag = "1")]
     log: u32,
     #[prost(uint32, tag = "2")]
@@ -107,7 +107,7 @@ struct ChapterRow {
 }
 
 impl FolderRow {
-    /// The same row, with the place of its line.
+    /// Sets the location of the contact's line.
     #[must_use]
     pub fn at(mut self, place: Option<PlaceRow>) -> Self {
         self.place = place;

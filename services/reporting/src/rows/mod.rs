@@ -32,7 +32,7 @@ pub fn unseal<M: Message + Default>(row: &[u8]) -> Result<M, RowError> {
     Ok(M::decode(ReportSchema::unseal(row)?)?)
 }
 
-/// How far one partition was folded, and what the reader knew there.
+/// How far one partition was folded, and the reader's fencing state there.
 #[derive(Clone, PartialEq, Message)]
 pub struct WatermarkRow {
     /// The last record read.

@@ -165,7 +165,7 @@ impl ReportingApi {
         Ok(sum)
     }
 
-    /// The agent of a request. One that another process reports makes the gateway ask that one.
+    /// The agent of a request. If another process reports the agent, the error makes the gateway ask that process.
     fn known_agent<'a>(&self, book: &'a ReportState, text: &str) -> Result<&'a Agent, Status> {
         let agent_id = AgentId::parse(text).map_err(|error| bad_id(&error))?;
         self.complete()?;

@@ -19,7 +19,7 @@ fn size_of(wanted: u32) -> usize {
     }
 }
 
-/// The token of the page behind a row, if there is one.
+/// The token of the page after a row, if there is one.
 fn token(last: Option<&(Timestamp, ContactId)>, more: bool) -> String {
     last.filter(|_| more).map_or_else(String::new, |(at, contact_id)| format!("{}.{contact_id}", at.0))
 }
@@ -54,7 +54,7 @@ impl ReportingApi {
         let mut rows = here;
         rows.retain(|(key, _)| before.as_ref().is_none_or(|before| key < before));
         if let Some(past) = &past {
-            // One more than fits says whether there is another page.
+            // Fetch one extra row to learn whether there is another page.
             let page = past.contacts(&company_id, wanted, before.as_ref(), size + 1);
             let page = page.map_err(|error| unreadable(&error))?;
             total += page.total;

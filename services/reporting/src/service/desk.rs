@@ -1,4 +1,4 @@
-//! A contact at an agent's desk: the customer's last contacts, and what the client wants agents to say and to write down.
+//! A contact at an agent's desk: the customer's last contacts, and what the client wants agents to say and to record.
 
 use tonic::{Response, Status};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
@@ -19,7 +19,7 @@ use crate::story::{self, ContactStory};
 /// Earlier contacts of the same customer that are shown, at most.
 const PAST_MAX: u32 = 10;
 
-/// Where a contact is at a desk. After a restart those that were answered before are known by the work for them.
+/// The company and queue of a contact at a desk. Contacts answered before a restart are found through their handlings.
 pub(super) fn place(
     book: &ReportState,
     agent_id: &AgentId,
@@ -38,7 +38,7 @@ pub(super) fn not_at_desk() -> Status {
     status_of(RejectionKind::NotFound, "NOT_AT_DESK", reason)
 }
 
-/// Nothing when the log cannot be read now, so that the agent sees the rest.
+/// An empty story when the log cannot be read now, so that the agent still sees the rest.
 fn or_empty(contact_id: &ContactId, told: Result<ContactStory, LogError>) -> ContactStory {
     told.unwrap_or_else(|error| {
         tracing::warn!(%contact_id, %error, "could not read the facts of a contact");
@@ -46,7 +46,7 @@ fn or_empty(contact_id: &ContactId, told: Result<ContactStory, LogError>) -> Con
     })
 }
 
-/// What is known without the logs, and where the stories are.
+/// The part of the response that needs no log reads, and the log positions for the rest.
 struct Desk {
     answer: GetDeskContactResponse,
     story: Story,

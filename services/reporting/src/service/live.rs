@@ -22,7 +22,7 @@ use super::answers::figures_answer;
 use super::snapshot::Snapshot;
 use crate::book::ReportState;
 
-/// How often counts are computed at most, and sent at least.
+/// The minimum interval between computing counts, and the maximum between sending them.
 const MADE_EVERY: Duration = Duration::from_millis(250);
 const TOLD_EVERY: Duration = Duration::from_secs(10);
 /// Waiting contacts in one message.
@@ -39,7 +39,7 @@ pub(super) struct CachedBoard {
     counts: Arc<WatchLiveResponse>,
 }
 
-/// Whether an agent can serve a queue when the caller has just come.
+/// Whether an agent can serve a queue's newly arrived callers.
 pub(super) fn serves(agent: &Agent, queue: &Queue, directory: &Directory, at: Timestamp) -> bool {
     let channel = queue.plan.channel;
     let on_channel = match agent.channels.as_slice() {
@@ -189,8 +189,8 @@ impl ReportingApi {
     }
 }
 
-/// How long a caller who comes now will probably wait: all before it, and itself, are served one after another by the agents who
-/// are signed in, each for today's mean handling time.
+/// The expected wait of a new caller: the signed-in agents serve all waiting callers and the new one in turn, each for today's
+/// mean handling time.
 fn expected_wait(queue: &LiveQueue, today: Option<&Figures>, agent_count: u64) -> Millis {
     if queue.waiting_count == 0 && queue.ready_agent_count > 0 {
         return Millis::ZERO;
@@ -202,7 +202,7 @@ fn expected_wait(queue: &LiveQueue, today: Option<&Figures>, agent_count: u64) -
     Millis(handling * (i64::from(queue.waiting_count) + 1) / i64::try_from(agent_count).unwrap_or(i64::MAX))
 }
 
-/// The counts of a company whenever they change, and once in a while.
+/// Streams a company's counts whenever they change, and periodically.
 pub(super) fn watch(
     reports: ReportingApi,
     company_id: CompanyId,
@@ -213,7 +213,7 @@ pub(super) fn watch(
             let told = told?;
             loop {
                 let book = reports.book.clone();
-                // A fold may have the book for a while.
+                // A fold may hold the book's lock for a while.
                 let facts = tokio::task::spawn_blocking(move || book.lock().fact_count()).await.unwrap_or(0);
                 if told.is_none_or(|(at, fact_count)| fact_count != facts || at.elapsed() >= TOLD_EVERY) {
                     break;

@@ -50,7 +50,7 @@ use crate::story::{self, ContactStory};
 const PAGE_SIZE_DEFAULT: usize = 100;
 const PAGE_SIZE_MAX: usize = 1_000;
 
-/// Answers from the book, and from the store for what is over.
+/// Answers from the book, and from the store for finished contacts.
 #[derive(Clone)]
 pub struct ReportingApi {
     book: SharedBook,
@@ -65,15 +65,15 @@ pub struct ReportingApi {
 }
 
 impl ReportingApi {
-    /// Refuses while reports are computed again and no earlier ones are there.
+    /// Fails while reports are being rebuilt and no earlier ones exist.
     fn complete(&self) -> Result<(), Status> {
         let Some(progress) = self.awaited.as_ref().and_then(CatchUp::progress) else { return Ok(()) };
         let message = format!("reports are computed anew: {progress}");
         Err(status_of(RejectionKind::Unavailable, "REPORTS_INCOMPLETE", message))
     }
 
-    /// The company of a request. One that was never defined and one of another operator are both not there. One that another
-    /// process reports makes the gateway ask that one.
+    /// The company of a request. An undefined company and another operator's are both not found. If another process reports the
+    /// company, the error makes the gateway ask that process.
     fn known_company(&self, book: &ReportState, text: &str) -> Result<CompanyId, Status> {
         let company_id = company_of(text)?;
         self.complete()?;
@@ -88,8 +88,8 @@ impl ReportingApi {
         Ok(company_id)
     }
 
-    /// Refuses a queue that the company does not have, after nothing was found of it. Imported contacts may have been in queues that
-    /// were never defined.
+    /// Rejects a queue that the company does not have. Called only when no data was found, since imported contacts may have been
+    /// in queues that were never defined.
     fn known_queue(&self, company_id: &CompanyId, queue_id: &QueueId) -> Result<(), Status> {
         let now = self.clock.now();
         let book = self.book.lock();
@@ -114,7 +114,7 @@ impl ReportingApi {
         Self { book, log, clock, boards: live::Boards::default(), backlogs, config, published, awaited }
     }
 
-    /// Runs what reads the disk or waits for the book beside the tasks that must not wait.
+    /// Runs work that reads the disk or waits for the book on a blocking thread.
     async fn blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Self) -> Result<T, Status> + Send + 'static,
@@ -333,7 +333,7 @@ impl ReportingApi {
         Ok(ListCallbacksResponse { callbacks: callbacks.take(PAGE_SIZE_MAX).map(callback).collect() })
     }
 
-    /// Everything that is kept of a contact, and the company that is asked for. A company that was never defined may have some.
+    /// A contact's stored data, and the requested company. A company that was never defined may have contacts.
     fn folder_of(
         &self,
         company_id: &str,
@@ -347,7 +347,7 @@ impl ReportingApi {
         Ok((company_id, self.folder(contact_id)?))
     }
 
-    /// Everything that is kept of a contact.
+    /// A contact's stored data.
     fn folder(&self, contact_id: &ContactId) -> Result<StoredContact, Status> {
         let book = self.book.lock();
         if book.reporting.contacts.get(contact_id).is_some() {

@@ -20,7 +20,7 @@ const CELL_COUNT_MAX: usize = 9_600;
 /// Rows in one report, at most.
 const ROW_COUNT_MAX: usize = 50_000;
 
-/// Longer ago, or later, than anything that happened: 146 million years.
+/// A bound beyond any real time, past or future: 146 million years.
 pub(super) const EVER: i64 = i64::MAX / 2;
 
 fn refused(reason: &'static str, message: String) -> Status {
@@ -31,7 +31,7 @@ pub(super) fn bad_period(error: &PeriodError) -> Status {
     status_of(RejectionKind::InvalidArgument, "MALFORMED_PERIOD", error.to_string())
 }
 
-/// What a report has a row for in each step.
+/// The grouping of a report's rows within each step.
 enum By {
     Nothing,
     Queue,

@@ -67,7 +67,7 @@ impl Snapshot {
         within(self.range, counted.wait.entered_at)
     }
 
-    /// Gives what counts for each queue in the range.
+    /// Calls `each` with every wait in the range, counted per queue.
     pub(super) fn each_by_queue(&self, mut each: impl FnMut(Counted)) -> Result<(), Status> {
         self.each(|stays| {
             Scope::COMPANY.count_by_queue(stays, |it| {
@@ -78,7 +78,7 @@ impl Snapshot {
         })
     }
 
-    /// Gives all visits of each contact, with their thresholds set.
+    /// Calls `each` with all visits of each contact, with their thresholds set.
     pub(super) fn each(&self, mut each: impl FnMut(&[CountedVisit])) -> Result<(), Status> {
         let mut thresholds = self.definitions.thresholds_of(&self.company_id);
         let mut give = |stays: &mut [CountedVisit]| {

@@ -1,4 +1,4 @@
-//! The terms that a company agreed on, against what happened.
+//! A company's SLA terms with their measured results.
 
 use tonic::Status;
 use trunkline_model::vocabulary::{Millis, TermMetric, TermPeriod, Timestamp, Treatment};

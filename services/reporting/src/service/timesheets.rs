@@ -107,7 +107,7 @@ impl ReportingApi {
 
 pub(super) fn lines(agent_id: &AgentId, sum: Quarter) -> Vec<TimesheetLine> {
     let Quarter { mut booked, contact_time } = sum;
-    // A contact that never came first has contact time alone.
+    // A contact that never had precedence over concurrent ones has only contact time.
     for account in contact_time.keys() {
         booked.entry(account.clone()).or_default();
     }

@@ -103,7 +103,7 @@ impl StoreSnapshot {
     /// Adds the totals of the quarter-hours that begin in `from..to` to `sums`.
     ///
     /// # Errors
-    /// When the database refuses or a row cannot be read.
+    /// When the database fails or a row cannot be read.
     pub fn add_audio_quality(
         &self,
         (from, to): (Timestamp, Timestamp),

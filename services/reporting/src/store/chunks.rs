@@ -22,7 +22,7 @@ pub(super) const DAY_MS: i64 = 86_400_000;
 /// What a chunk holds.
 #[derive(Clone, PartialEq, Message)]
 pub(super) struct HeadRow {
-    /// Lines, those that are gone included.
+    /// The number of lines, including deleted ones.
     #[prost(uint32, tag = "1")]
     pub line_count: u32,
     /// How many of them were deleted.
@@ -31,10 +31,10 @@ pub(super) struct HeadRow {
     /// The latest beginning of a visit, in milliseconds since the beginning of the day.
     #[prost(uint32, tag = "3")]
     pub entered_max: u32,
-    /// Whether the callers are forgotten.
+    /// Whether retention has erased the callers.
     #[prost(bool, tag = "4")]
     pub anonymous: bool,
-    /// Whether the contacts are forgotten, and only their visits are left.
+    /// Whether retention has erased the contacts, leaving only their visits.
     #[prost(bool, tag = "5")]
     pub forgotten: bool,
     /// The last day on which one of them ended.
@@ -51,7 +51,7 @@ pub(super) struct HeadRow {
     pub stays_sum: Option<u32>,
 }
 
-/// The rows of a column, if they are what was written.
+/// The rows of a column, if their checksum matches.
 pub(super) fn intact(rows: &[u8], sum: Option<u32>) -> Result<&[u8], StoreError> {
     match sum {
         Some(sum) if sum != crc32c::crc32c(rows) => Err(bad_row("a column")(RowError::Damaged)),
@@ -76,7 +76,7 @@ pub(super) fn forget_lines(write: &WriteTransaction, key: ChunkKey, gone: &[u32]
     let mut lines = write.open_table(LINES).map_err(failed("write"))?;
     let mut stays = write.open_table(STAYS).map_err(failed("write"))?;
     let mut head = read_head(&heads, key)?;
-    // All of them are gone when the company no longer keeps the contacts.
+    // All lines count as deleted once retention has erased the contacts.
     head.gone_count = head.line_count.min(head.gone_count + gone.len() as u32);
     let mut rows = column(&lines, key, head.lines_sum)?;
     if !rows.is_empty() {
@@ -104,7 +104,7 @@ pub(super) fn forget_lines(write: &WriteTransaction, key: ChunkKey, gone: &[u32]
 
 type Column<'a> = Table<'a, ChunkKey, &'static [u8]>;
 
-/// The rows of a column; none when they are forgotten.
+/// The rows of a column; empty when they were erased.
 fn column(table: &Column<'_>, key: ChunkKey, sum: Option<u32>) -> Result<Vec<u8>, StoreError> {
     match table.get(key).map_err(failed("read"))? {
         Some(rows) => intact(rows.value(), sum).map(<[u8]>::to_vec),
@@ -145,7 +145,7 @@ impl<'a> Chunks<'a> {
         })
     }
 
-    /// Adds a contact that is over; gives the place of its line.
+    /// Adds a finished contact; returns the location of its line.
     pub(super) fn add(
         &mut self,
         names: &Names,
@@ -181,7 +181,7 @@ impl<'a> Chunks<'a> {
         Ok(place)
     }
 
-    /// The chunk of a day that was filled last; an empty one when there is none, or its callers are forgotten.
+    /// A day's last chunk; an empty one when there is none, or its callers were erased.
     fn last(&self, company: u32, day: i32) -> Result<Chunk, StoreError> {
         let mut chunks =
             self.heads.range((company, day, 0)..=(company, day, u32::MAX)).map_err(failed("read"))?;
@@ -233,12 +233,12 @@ pub fn day_of(at: Timestamp) -> i32 {
     i32::try_from(at.0.div_euclid(DAY_MS)).unwrap_or(if at.0 < 0 { i32::MIN } else { i32::MAX })
 }
 
-/// A span as rows hold it.
+/// A duration in its row encoding.
 pub(super) fn short(span: i64) -> u32 {
     u32::try_from(span.max(0)).unwrap_or(u32::MAX)
 }
 
-/// How a contact came out.
+/// A contact's outcome code.
 pub(super) fn outcome_of(record: &ContactRecord) -> u8 {
     let abandoned = record.end.is_some_and(|end| end.cause == ContactEndCause::Abandoned);
     match () {
@@ -248,7 +248,7 @@ pub(super) fn outcome_of(record: &ContactRecord) -> u8 {
     }
 }
 
-/// What a contact is searched by.
+/// A contact's index row.
 fn line_of(names: &Names, record: &ContactRecord, work: &ContactHandlings, begin: i64) -> IndexRow {
     IndexRow {
         arrived: short(record.arrived_at.0 - begin),
@@ -260,7 +260,7 @@ fn line_of(names: &Names, record: &ContactRecord, work: &ContactHandlings, begin
     }
 }
 
-/// The ids of a chunk that are not gone.
+/// The ids of a chunk's lines that are not deleted.
 pub(super) fn present<'a>(lines: &'a [u8], names: &'a [u8]) -> impl Iterator<Item = &'a str> {
     IndexRow::all(lines).zip(ids(names)).filter(|(line, _)| line.outcome != GONE).map(|(_, id)| id)
 }

@@ -1,4 +1,4 @@
-//! Closed contacts in rows of fixed width, so that a question about a month reads a few megabytes and decodes nothing else.
+//! Closed contacts in fixed-width rows, so that a query about a month reads a few megabytes and decodes nothing else.
 //!
 //! A chunk has the contacts of one company that arrived on one day, up to [`CHUNK_LEN`], in the order in which they were
 //! closed. It consists of *lines*, one a contact, with what contacts are searched by; *numbers*, the callers; *ids*; and
@@ -9,20 +9,20 @@ use trunkline_model::vocabulary::PhoneNumber;
 /// Contacts in a chunk, at most.
 pub const CHUNK_LEN: usize = 4_096;
 
-/// A line or stay of a contact that was opened again; its content is elsewhere now.
+/// The tombstone of a line or stay whose contact was reopened; its content is elsewhere now.
 pub const GONE: u8 = u8::MAX;
 
 /// The last byte of a [`WorkLine`], which no [`StayLine`] has.
 pub const WORK: u8 = 0x40;
 
-/// How a contact came out, as lines say it.
+/// The outcome code of an answered contact.
 pub const ANSWERED: u8 = 0;
 /// The caller gave up.
 pub const ABANDONED: u8 = 1;
 /// Neither.
 pub const LEFT: u8 = 2;
 
-/// What a closed contact is searched by. Names are numbers of the store's table of names; zero is none.
+/// The searchable fields of a closed contact. Names are indexes into the store's name table; zero is none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct IndexRow {
     /// Milliseconds since the beginning of the day.
@@ -33,7 +33,7 @@ pub struct IndexRow {
     pub result: u32,
     /// The positions of its channel and its origin in their `ALL` lists. Version 6 had the last agent here.
     pub source: [u8; 2],
-    /// The word of the cause.
+    /// The name of the cause.
     pub cause: u32,
     /// [`ANSWERED`], [`ABANDONED`], [`LEFT`] or [`GONE`].
     pub outcome: u8,
@@ -48,7 +48,7 @@ pub struct StayLine {
     pub queue: u32,
     /// The agent that answered.
     pub agent: u32,
-    /// The word of the reason why it left without an agent.
+    /// The name of the reason why it left without an agent.
     pub reason: u32,
     /// When it began: milliseconds since the beginning of the contact's day.
     pub entered: u32,
@@ -66,7 +66,7 @@ pub struct StayLine {
     pub leaving: u8,
 }
 
-/// One agent's work in the visit before it. It stands among the stays, and has their width.
+/// One agent's work in the preceding visit. It is stored among the stays, and has their width.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct WorkLine {
     /// The line of its contact.
@@ -87,7 +87,7 @@ pub struct WorkLine {
     pub counts: [u8; 4],
 }
 
-/// Stands for a wrap-up code; zero for none. Codes may be free text, so the table of names would grow without a bound.
+/// A numeric key for a wrap-up code; zero for none. Codes may be free text, so the name table would grow without bound.
 pub fn result_key(code: &str) -> u32 {
     crc32c::crc32c(code.as_bytes())
 }
@@ -96,7 +96,7 @@ pub fn result_key(code: &str) -> u32 {
 pub trait Row: Sized {
     /// Its bytes.
     const WIDTH: usize;
-    /// Writes it behind others.
+    /// Appends the row.
     fn put(&self, rows: &mut Vec<u8>);
     /// Reads it from exactly [`Row::WIDTH`] bytes.
     fn get(row: &[u8]) -> Self;
@@ -185,12 +185,12 @@ impl Row for WorkLine {
     }
 }
 
-/// The digits of a telephone number, four bits each, the last one lowest, each one higher than it is: an empty place is zero.
+/// Packs a phone number into four bits per digit, the last digit lowest. Each is stored plus one, so that zero means no digit.
 pub fn packed(number: Option<&PhoneNumber>) -> u64 {
     pack(number.map_or("", PhoneNumber::reveal))
 }
 
-/// The same of digits that a number may contain.
+/// Packs search digits in the same way.
 pub fn pack(text: &str) -> u64 {
     let digits = text.bytes().filter(u8::is_ascii_digit).take(16);
     digits.fold(0, |packed, digit| (packed << 4) | u64::from(digit - b'0' + 1))
@@ -203,7 +203,7 @@ pub fn contains(number: u64, digits: u64) -> bool {
     (0..16).map(|place| number >> (place * 4)).take_while(|rest| *rest != 0).any(|rest| rest & mask == digits)
 }
 
-/// Writes an id behind others.
+/// Appends an id.
 pub fn put_id(ids: &mut Vec<u8>, id: &str) {
     // An id has at most 64 bytes.
     ids.push(u8::try_from(id.len()).unwrap_or(u8::MAX));

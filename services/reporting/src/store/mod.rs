@@ -2,8 +2,8 @@
 //! (`rebuild.rs`).
 //!
 //! A checkpoint writes everything that changed, and how far each log was read, in one transaction. The store therefore always
-//! holds the fold of exactly the records that its watermarks name. Contacts that are over leave memory and are kept in
-//! [`columns`]; ADR 0015 says why in redb, and what was measured.
+//! holds the fold of exactly the records that its watermarks name. Finished contacts are evicted from memory and stored in
+//! [`columns`]; ADR 0015 explains the choice of redb, with measurements.
 
 mod audio_quality;
 mod chunks;

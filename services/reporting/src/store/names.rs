@@ -1,4 +1,4 @@
-//! Names as numbers: companies, queues, agents and the words of causes are stored once, and rows hold their numbers.
+//! Interned names: companies, queues, agents and causes are stored once, and rows hold their numbers.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ struct NameTable {
     numbers: BTreeMap<String, u32>,
     /// By number; the first is 1.
     texts: Vec<String>,
-    /// So many are on disk.
+    /// The number of names on disk.
     saved: usize,
 }
 
@@ -62,7 +62,7 @@ impl Names {
         place.and_then(|place| known.texts.get(place)).cloned().unwrap_or_default()
     }
 
-    /// Writes the names that are not on disk, and gives how many there are then, for [`Names::saved`].
+    /// Writes the unsaved names, and returns the new total for [`Names::saved`].
     pub fn save(&self, table: &mut Table<'_, u32, &'static str>) -> Result<usize, StoreError> {
         let known = self.0.read();
         for (place, text) in known.texts.iter().enumerate().skip(known.saved) {
@@ -71,7 +71,7 @@ impl Names {
         Ok(known.texts.len())
     }
 
-    /// The transaction that saved so many names is on disk.
+    /// Records that the transaction that saved `count` names is committed.
     pub fn saved(&self, count: usize) {
         self.0.write().saved = count;
     }

@@ -19,7 +19,7 @@ use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS, STAYS};
 use super::{StoreError, bad_row, failed};
 use crate::rows::{RowError, unseal};
 
-/// Which contacts are asked for; what is not set, does not matter.
+/// A filter for contacts; unset fields match everything.
 #[derive(Debug, Clone, Default)]
 pub struct ContactFilter {
     /// Arrived at or after this.
@@ -30,15 +30,15 @@ pub struct ContactFilter {
     pub queue_id: Option<QueueId>,
     /// This agent took part.
     pub agent_id: Option<AgentId>,
-    /// `answered`, `abandoned`, `left`, `live`, or the word of a cause; empty for any.
+    /// `answered`, `abandoned`, `left`, `live`, or the name of a cause; empty for any.
     pub outcome: String,
     /// Digits that the caller's number contains.
     pub caller: String,
-    /// Whether these are all digits of it.
+    /// Whether `caller` must match the whole number.
     pub whole_caller: bool,
-    /// Waited at least so long.
+    /// The minimum wait.
     pub waited_min: Millis,
-    /// Waited at most so long.
+    /// The maximum wait.
     pub waited_max: Option<Millis>,
     /// Of this channel.
     pub channel: Option<Channel>,
@@ -59,7 +59,7 @@ pub struct Page {
     pub total: u64,
 }
 
-/// The words of [`IndexRow::outcome`].
+/// The [`IndexRow::outcome`] code for an outcome's name.
 fn outcome_code(word: &str) -> Option<u8> {
     [("answered", ANSWERED), ("abandoned", ABANDONED), ("left", LEFT)]
         .into_iter()
@@ -67,7 +67,7 @@ fn outcome_code(word: &str) -> Option<u8> {
 }
 
 impl ContactFilter {
-    /// Whether a contact in memory is asked for.
+    /// Whether a contact in memory matches the filter.
     pub fn matches(&self, record: &ContactRecord, work: &ContactHandlings, now: Timestamp) -> bool {
         let outcome = || match (self.outcome.as_str(), record.end) {
             ("", _) => true,
@@ -105,7 +105,7 @@ impl ContactFilter {
                 .is_none_or(|it| it.borrow_mut().counts(&mut stays_with(record, work, now)))
     }
 
-    /// Whether a caller's number has the digits that are asked for.
+    /// Whether a caller's number matches the requested digits.
     fn called_from(&self, number: u64, digits: u64) -> bool {
         if self.whole_caller { number == digits } else { contains(number, digits) }
     }
@@ -173,11 +173,11 @@ impl IndexFilter {
 }
 
 impl StoreSnapshot {
-    /// The closed contacts of a company that are asked for, newest first: at most `size` that arrived before `before` (arrival,
-    /// then id), and how many there are in all.
+    /// A company's matching closed contacts, newest first: at most `size` that arrived before `before` (arrival, then id), and
+    /// the total number of matches.
     ///
     /// # Errors
-    /// When the database refuses or a row cannot be read.
+    /// When the database fails or a row cannot be read.
     pub fn contacts(
         &self,
         company_id: &CompanyId,
@@ -208,7 +208,7 @@ impl StoreSnapshot {
         let to = wanted.to.or(visits.as_ref().map(|it| it.end));
         let last = (company, to.map_or(i32::MAX, day_of), u32::MAX);
         let mut decoder = StayDecoder::new(&self.names, company_id);
-        // The matches of the day that is being looked at: its chunks are in no order of time.
+        // The matches of the current day, whose chunks are not ordered by time.
         let mut day: (i32, Vec<(u32, ChunkKey, u32)>) = (i32::MAX, Vec::new());
         for entry in heads.range(first..=last).map_err(failed("read"))?.rev() {
             let (key, head) = entry.map_err(failed("read"))?;
@@ -245,7 +245,7 @@ impl StoreSnapshot {
         Ok(page)
     }
 
-    /// For each line of a chunk, whether the contact's visits have the queue, the agent and the figure that are asked for.
+    /// For each line of a chunk, whether the contact's visits match the requested queue, agent and figure.
     fn sift_visits(
         &self,
         key: ChunkKey,
@@ -267,7 +267,7 @@ impl StoreSnapshot {
         Ok(taken)
     }
 
-    /// Gives the line and arrival of each contact of a chunk that is asked for.
+    /// Yields the line and arrival of each matching contact of a chunk.
     fn sift(
         &self,
         key: ChunkKey,

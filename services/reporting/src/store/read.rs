@@ -1,4 +1,4 @@
-//! Reads what left memory: folders, figures, pages of contacts, booked time.
+//! Reads evicted data: stored contacts, figures, pages of contacts, booked time.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use super::{Store, StoreError, bad_row, failed};
 use crate::book::{ReportState, Watermark};
 use crate::rows::{FolderRow, QuarterRow, RowError, SheetRow, StoredContact, WatermarkRow, unseal};
 
-/// What the store held at one moment, without the contacts that came back into memory since.
+/// A snapshot of the store, without the contacts that were reloaded into memory since.
 pub struct StoreSnapshot {
     pub(super) read: ReadTransaction,
     pub(super) names: Arc<Names>,
@@ -32,10 +32,10 @@ pub struct StoreSnapshot {
 }
 
 impl Store {
-    /// What the store holds now.
+    /// Takes a snapshot of the store.
     ///
     /// # Errors
-    /// When the database refuses.
+    /// When the database fails.
     pub fn past(&self) -> Result<StoreSnapshot, StoreError> {
         let read = self.file.reading()?;
         let meta = read.open_table(META).map_err(failed("read"))?;
@@ -51,7 +51,7 @@ impl Store {
         })
     }
 
-    /// A contact that left memory. `None` also when its caller is forgotten: then there is nothing more to say about it.
+    /// An evicted contact. `None` also when its caller was erased, after which it takes no more facts.
     ///
     /// # Errors
     /// When the database refuses or the row cannot be read.
@@ -60,7 +60,7 @@ impl Store {
         self.file.rebuild().watch(closed(&read, contact_id))
     }
 
-    /// What belongs into memory.
+    /// Loads the in-memory state.
     pub(super) fn load(&self) -> Result<ReportState, StoreError> {
         let past = self.past()?;
         let mut book = ReportState::new(Some(self.clone()));
@@ -102,7 +102,7 @@ impl Store {
     }
 }
 
-/// A contact that left memory, as long as there is more to say about it.
+/// An evicted contact, as long as it can still take new facts.
 fn closed(read: &ReadTransaction, contact_id: &ContactId) -> Result<Option<Recalled>, StoreError> {
     let closed = read.open_table(CLOSED).map_err(failed("read"))?;
     let Some(row) = closed.get(contact_id.as_str()).map_err(failed("read"))? else { return Ok(None) };
@@ -132,7 +132,7 @@ impl StoreSnapshot {
         self
     }
 
-    /// Everything that is kept of a contact that left memory.
+    /// The stored data of an evicted contact.
     ///
     /// # Errors
     /// When the database refuses or the row cannot be read.

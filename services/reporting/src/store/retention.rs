@@ -1,5 +1,5 @@
-//! Forgets what a company no longer keeps: first whose a contact was, later the contact. Its visits stay, because figures are made
-//! of them, and they name no caller.
+//! Applies a company's retention: erases first a contact's caller, later the contact. Its visits stay, because figures are
+//! computed from them and they name no caller.
 
 use redb::{ReadableTable, WriteTransaction};
 use trunkline_model::vocabulary::CompanyId;
@@ -9,20 +9,20 @@ use super::tables::{CLOSED, ChunkKey, HEADS, IDS, LINES, NUMBERS, VOICEMAILS};
 use super::{Store, StoreError, bad_row, failed};
 use crate::rows::{FolderRow, StoredContact, seal, unseal};
 
-/// What a company keeps, in days since the epoch (UTC); nothing is forgotten where there is no day.
+/// A company's retention cut-offs, in days since the epoch (UTC); `None` erases nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct RetentionDays {
-    /// Callers of contacts that ended before this day are forgotten.
+    /// Callers of contacts that ended before this day are erased.
     pub callers_since: Option<i32>,
-    /// Contacts that ended before this day are forgotten.
+    /// Contacts that ended before this day are erased.
     pub contacts_since: Option<i32>,
 }
 
 impl Store {
-    /// Forgets the next chunk of a company that holds more than it keeps. Says whether there was one. Blocks.
+    /// Applies retention to the company's next chunk with expired data. Returns whether there was one. Blocks.
     ///
     /// # Errors
-    /// When the database refuses or a row cannot be read; nothing is forgotten then.
+    /// When the database fails or a row cannot be read; nothing is erased then.
     pub fn forget(&self, company_id: &CompanyId, kept: RetentionDays) -> Result<bool, StoreError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(false) };
         let mut write = self.file.db()?.begin_write().map_err(failed("write"))?;

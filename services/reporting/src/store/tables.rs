@@ -8,14 +8,14 @@ pub use crate::rows::ReportSchema;
 
 /// The number of the last checkpoint.
 pub const NUMBER_KEY: &str = "checkpoint";
-/// The digests of the contacts and of the work that left memory.
+/// The digests of the evicted contacts and work.
 pub const TAKEN_OUT_KEY: &str = "taken_out";
 
 /// How far each partition was read, by `<log>/<cell>`.
 pub const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
-/// The folders of contacts that are in memory, by contact.
+/// The stored data of contacts that are in memory, by contact.
 pub const OPEN: TableDefinition<&str, &[u8]> = TableDefinition::new("open");
-/// The folders of contacts that are over, by contact.
+/// The stored data of finished contacts, by contact.
 pub const CLOSED: TableDefinition<&str, &[u8]> = TableDefinition::new("closed");
 /// Timesheets, by agent.
 pub const SHEETS: TableDefinition<&str, &[u8]> = TableDefinition::new("sheets");
@@ -28,7 +28,7 @@ pub const VOICEMAILS: TableDefinition<(u32, i64, &str), ()> = TableDefinition::n
 
 /// Names a chunk: company, day, number.
 pub type ChunkKey = (u32, i32, u32);
-/// What a chunk holds, without its rows.
+/// Chunk headers.
 pub const HEADS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("heads");
 /// [`super::columns::IndexRow`]
 pub const LINES: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("lines");

@@ -71,7 +71,7 @@ impl StoreAndModel {
         self.book.stored(&checkpoint, &late);
     }
 
-    /// Everything that is asked of both, compared.
+    /// Compares the results of all queries on both.
     fn agree(&self, company_id: &CompanyId, now: i64) {
         assert_eq!(self.book.reporting.state_hash(), self.whole.state_hash());
         let (past, records) = self.book.whole().unwrap();
@@ -248,8 +248,8 @@ fn story(rng: &mut Rng, n: u64) -> Vec<(i64, Result<ContactFact, Vec<AgentFact>>
     facts
 }
 
-/// Whatever left memory when, reports, pages, timesheets and digests are those of the fold that keeps everything. After a
-/// restart, too.
+/// Whatever was evicted and when, reports, pages, timesheets and digests equal those of the in-memory fold, also after a
+/// restart.
 #[test]
 fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
     for seed in 0..if std::env::var_os("TRUNKLINE_LONG").is_some() { 200 } else { 4 } {
@@ -278,7 +278,7 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
         }
         twins.agent(last, agents.iter().map(signed_out));
         assert!(twins.book.reporting.contacts.len() < 60, "some left memory");
-        // More is said of one that left long ago.
+        // A new fact arrives for a contact that was evicted long ago.
         let early = twins.whole.contacts.records().next().unwrap().contact_id.clone();
         assert!(
             twins.store.closed(&early).unwrap().is_some()
@@ -298,7 +298,7 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
     }
 }
 
-/// After so many days the caller goes, later the contact; the figures stay.
+/// Retention erases first the caller, later the contact; the figures stay.
 #[test]
 fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
     let dir = tempfile::tempdir().unwrap();

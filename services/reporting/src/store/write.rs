@@ -26,13 +26,13 @@ pub struct Checkpoint {
     pub number: u64,
     /// Contacts that stay in memory.
     pub open: Vec<(ContactId, StoredContact)>,
-    /// Contacts that are over and leave it. Each has a record.
+    /// Finished contacts that are evicted. Each has a record.
     pub closed: Vec<(ContactId, StoredContact)>,
     /// Contacts that came back into memory and are still among the closed ones of the store.
     pub recalled: BTreeMap<ContactId, Recalled>,
     /// Work for contacts that another process reports.
     pub orphans: Vec<(ContactId, StoredContact)>,
-    /// What other logs said of contacts that left it before.
+    /// Records from other logs about contacts that were already evicted.
     pub late: Vec<(ContactId, Story)>,
     /// Timesheets.
     pub sheets: Vec<(AgentId, SheetRow)>,
@@ -44,10 +44,10 @@ pub struct Checkpoint {
     pub marks: Vec<(Partition, WatermarkRow)>,
 }
 
-/// A contact that left memory and came back, as the store has it.
+/// The stored form of a contact that was evicted and reloaded.
 #[derive(Debug, Clone)]
 pub struct Recalled {
-    /// Everything that was kept of it.
+    /// Its stored data.
     pub folder: StoredContact,
     /// Where its line is.
     pub place: PlaceRow,
@@ -70,7 +70,7 @@ impl Digest {
     }
 }
 
-/// What became of a checkpoint that was written.
+/// The result of writing a checkpoint.
 #[derive(Debug, Default)]
 pub struct Applied {
     /// The contacts of `late` that are in the store.
@@ -81,7 +81,7 @@ pub struct Applied {
     pub orphans: Vec<Digest>,
 }
 
-/// The digests of what left memory.
+/// The digests of the evicted data.
 #[derive(Clone, PartialEq, Message)]
 pub(super) struct TakenOutRow {
     #[prost(uint64, repeated, tag = "1")]
@@ -95,10 +95,10 @@ pub(super) fn set_hash(numbers: &[u64]) -> SetHash {
 }
 
 impl Store {
-    /// Writes a checkpoint, whole or not at all. Blocks.
+    /// Writes a checkpoint atomically. Blocks.
     ///
     /// # Errors
-    /// When the database refuses; nothing is stored then.
+    /// When the database fails; nothing is stored then.
     pub fn apply(&self, checkpoint: &Checkpoint) -> Result<Applied, StoreError> {
         let digests = |folders: &[(ContactId, StoredContact)]| {
             folders.iter().map(|(contact_id, folder)| Digest::of(contact_id, folder)).collect()
@@ -167,7 +167,7 @@ impl Store {
         Ok(())
     }
 
-    /// Writes the work of agents, how far the logs were read, and new names; gives how many names there are then.
+    /// Writes the agents' work, the logs' read positions and new names; returns the total number of names.
     fn note(&self, write: &WriteTransaction, it: &Checkpoint) -> Result<usize, StoreError> {
         let mut sheets = write.open_table(SHEETS).map_err(failed("write"))?;
         for (agent_id, sheet) in &it.sheets {
@@ -198,7 +198,7 @@ impl Store {
     }
 }
 
-/// Takes the contacts that came back into memory out of the closed ones.
+/// Removes the reloaded contacts from the closed ones.
 fn reopen(write: &WriteTransaction, it: &Checkpoint) -> Result<(), StoreError> {
     let mut gone: BTreeMap<ChunkKey, Vec<u32>> = BTreeMap::new();
     if !it.recalled.is_empty() {
@@ -217,7 +217,7 @@ fn reopen(write: &WriteTransaction, it: &Checkpoint) -> Result<(), StoreError> {
     gone.into_iter().try_for_each(|(key, lines)| forget_lines(write, key, &lines))
 }
 
-/// Changes the stored digests by what left memory, and by what came back.
+/// Updates the stored digests for evicted and reloaded contacts.
 fn add_taken_out(write: &WriteTransaction, it: &Checkpoint, applied: &Applied) -> Result<(), StoreError> {
     if it.closed.is_empty() && it.orphans.is_empty() && it.recalled.is_empty() {
         return Ok(());

@@ -22,7 +22,7 @@ use crate::support::*;
 
 type Client = ExportServiceClient<Channel>;
 
-/// 6 o'clock on the day behind the samples.
+/// 6 o'clock on the day after the samples.
 const SIX: i64 = 1_767_333_600_000;
 
 fn settings(dir: &Path, mail_port: u16, storage_port: u16) -> ReportingConfig {
@@ -41,7 +41,7 @@ fn settings(dir: &Path, mail_port: u16, storage_port: u16) -> ReportingConfig {
     ReportingConfig { exports: serde_json::from_value(exports).unwrap(), ..ReportingConfig::default() }
 }
 
-/// A mail server that has no time for anybody.
+/// A mail server that always reports that it is busy.
 fn busy_server() -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
@@ -115,7 +115,7 @@ async fn a_schedule_mails_its_file_and_puts_it_into_a_bucket_and_tells_what_fail
     assert_eq!((deliveries[0].attempt_count, deliveries[0].next_attempt_at_ms), (1, SIX + 60_000));
     running.stop().await;
 
-    // The server has time again; one of the recipients is not there.
+    // The server accepts mail again; one of the recipients does not exist.
     let config = settings(dir.path(), mail.port, storage.port);
     let running = Running::with(&log, dir.path(), config, clock).await;
     let mut client = ExportServiceClient::new(grpc::channel(&running.address));

@@ -104,7 +104,7 @@ async fn an_export_has_the_rows_of_its_period_and_outlives_the_process() {
     assert!(lines[1].starts_with("ctc_c1,2026-01-01T09:00:10.000+00:00,"), "{text}");
     assert!(lines[1].contains(",+4930123456,") && lines[1].contains(",answered,,completed,"), "{text}");
     assert!(lines[2].starts_with("ctc_c2,") && lines.len() == 3, "{text}");
-    // Nobody else's.
+    // Another company cannot read it.
     let refused = file(&mut exporter, "cmp_boreal", &ready.export_id).await.unwrap_err();
     assert_eq!(refused.code(), Code::NotFound);
 
@@ -153,7 +153,7 @@ async fn files_have_numbers_of_agents_where_the_operator_hides_their_names() {
     running.stop().await;
 }
 
-/// A service by a clock that stands at the beginning of the samples, with a folder for files.
+/// Settings with a folder for files, for a service whose clock is stopped at the start of the samples.
 fn with_folder(share: &Path) -> ReportingConfig {
     let targets = [("share".to_owned(), format!("file://{}", share.display()))].into();
     ReportingConfig {

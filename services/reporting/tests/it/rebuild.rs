@@ -52,7 +52,7 @@ fn number_of(file: &Path) -> u64 {
     std::fs::metadata(file).unwrap().ino()
 }
 
-/// Another file has taken the place of this one.
+/// Waits until the store's file has been replaced.
 async fn replaced(store: &Path, number: u64) {
     let gone = async {
         while number_of(store) == number {

@@ -130,7 +130,7 @@ async fn a_restart_goes_on_from_the_store_and_comes_to_what_a_rebuild_comes_to()
     assert_eq!(live, rebuilt(&log, OPENED + CALL).await);
     running.stop().await;
 
-    // While it is away, the story goes on: a whole call, and one that is cut in the middle.
+    // While the service is down, the logs grow: a whole call, and one that is cut in the middle.
     scribes.call(2, 100_000).await;
     scribes.contacts.write(200_000, [call(3).arrived()]).await;
     scribes.contacts.write(201_000, [call(3).requested()]).await;

@@ -45,7 +45,7 @@ async fn messages_are_listed_by_when_they_were_left_also_from_the_store() {
     for n in 1..=4 {
         scribes.contacts.write(i64::from(n), [call(n).arrived()]).await;
     }
-    // Who came first speaks longest; the last leaves none.
+    // The first caller speaks longest; the last leaves no message.
     for (at, n) in [(10_000, 2), (20_000, 3), (30_000, 1)] {
         scribes.contacts.write(at, [left(n), call(n).ended(ContactEndCause::FlowedOut)]).await;
     }

@@ -104,7 +104,7 @@ fn day_of(date: &str, zone: &str, now: Timestamp) -> Result<Period, Status> {
     Ok(day)
 }
 
-/// The place of the quarter-hour that holds an instant.
+/// The index of the quarter-hour that contains an instant.
 fn index_of(intervals: &[StepSpan], at: Timestamp) -> Option<usize> {
     let index = intervals.partition_point(|it| it.to <= at);
     intervals.get(index).filter(|it| it.from <= at).map(|_| index)

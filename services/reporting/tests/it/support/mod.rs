@@ -65,7 +65,7 @@ pub struct LogWriters {
 }
 
 impl LogWriters {
-    /// Opens all lanes and says what the directory says.
+    /// Opens all lanes and writes the directory's facts.
     pub async fn open(log: &SharedLog) -> Self {
         let mut directory = LogWriter::open(log, "directory/0", 1).await;
         let company = DirectoryFact::CompanyDefined(samples::company("aurora"));
@@ -185,7 +185,7 @@ impl Running {
         assert_eq!(self.shutdown.drained(Duration::from_secs(10)).await, Vec::<&str>::new());
     }
 
-    /// Ends it where it stands: nothing more is stored.
+    /// Kills the service: nothing more is stored.
     pub async fn kill(self) {
         self.task.abort();
         assert!(self.task.await.unwrap_err().is_cancelled());
@@ -197,7 +197,7 @@ impl Running {
 pub const CALL: u64 = 5 + 5 + 1 + 1;
 pub const OPENED: u64 = 7;
 
-/// What a service with nothing stored makes of the log.
+/// The digest that a service with an empty store computes from the log.
 pub async fn rebuilt(log: &SharedLog, fact_count: u64) -> String {
     let dir = tempfile::tempdir().unwrap();
     let mut running = Running::start(log, dir.path(), 500).await;
