@@ -54,7 +54,7 @@ pub struct MediaConfig {
     pub ring_ms: i64,
     /// How long a caller may send no audio before the contact ends, in ms. 0 for no limit.
     pub media_timeout_ms: u64,
-    /// Whether agents hand callers on, consult and pause recordings with keys that begin with `*`.
+    /// Whether agents transfer, consult and pause recordings with DTMF feature codes that begin with `*`.
     pub feature_keys: bool,
     /// How many contacts the node may have at the same time. Another call is refused with 503. When the cluster
     /// serves several companies, the last eighth is kept for companies with few contacts.

@@ -86,7 +86,7 @@ pub(crate) fn not_opened(why: &NotOpened) -> Status {
 }
 
 impl ContactApi {
-    /// The company of a queue that the agent can serve. Other queues are not there for the agent.
+    /// The company of a queue that the agent can serve. Other queues are not found for the agent.
     fn served(&self, agent_id: &AgentId, queue_id: &QueueId) -> Result<CompanyId, Status> {
         let at = self.0.now();
         let directory = self.0.directory.read();

@@ -116,7 +116,7 @@ impl MediaService for MediaApi {
             (id(&offer_id)?, id(&contact_id)?, id(&agent_id)?);
         self.check_epoch(cell, routing_epoch)?;
         let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
-        // Routing's URI counts first, because routing reads the agents log sooner than this node does.
+        // Routing's URI takes precedence, because routing reads the agents log sooner than this node does.
         let device_uri = Some(device_uri).filter(|uri| !uri.is_empty()).or_else(|| {
             let phones = self.0.phones.read();
             phones.to_call(&agent_id, self.0.now()).map(|device| device.contact_uri.clone())

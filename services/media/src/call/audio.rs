@@ -110,7 +110,7 @@ impl Audio {
         self.capture();
     }
 
-    /// Whether the recording with this number goes on.
+    /// Whether the recording with this number is in progress.
     pub fn records(&self, number: u32) -> bool {
         self.recording.as_ref().is_some_and(|it| it.number == number)
     }

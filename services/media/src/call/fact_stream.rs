@@ -21,7 +21,7 @@ impl FactStream {
         Self { contact_id, cell, sequence: 0, last_event_id: None }
     }
 
-    /// The stream of a contact that has facts in the log. The next fact comes behind the last of them.
+    /// The stream of a contact that has facts in the log. The next fact follows the last of them.
     pub fn behind(contact_id: &ContactId, live: &LiveContact) -> Self {
         Self {
             contact_id: contact_id.clone(),
@@ -60,7 +60,7 @@ impl FactStream {
 /// The id of a contact's fact. It is a function of the contact and the number, so a replay gives the same id.
 fn event_id(contact_id: &ContactId, sequence: u64) -> EventId {
     let name = contact_id.as_str().trim_start_matches(ContactId::PREFIX).trim_start_matches('_');
-    // An id may have 60 characters behind its prefix. `c-`, a generated name of 26 characters and the number stay below that.
+    // An id may have 60 characters after its prefix. `c-`, a generated name of 26 characters and the number stay below that.
     EventId::from_name(&format!("c-{name}-{sequence}"))
         .expect("a minted contact's name and a number are of the alphabet of ids, 50 characters at most")
 }

@@ -23,13 +23,13 @@ use crate::node::agent_calls::{CallPublisher, CallSnapshot};
 use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox, LegControl, LegSignal};
 use crate::plane::RINGING;
 
-/// Reports that may wait for agent-state. Further ones are dropped: the last one that it took runs out by itself.
+/// Reports that may wait for agent-state. Further ones are dropped: the last accepted one expires by itself.
 const REPORT_COUNT_MAX: usize = 8;
 
 /// Begins a call from one agent to another. `phone` is the caller's leg when its phone has dialled.
 ///
 /// # Errors
-/// When the caller has another call on this node. One call an agent keeps a stolen password from taking all ports.
+/// When the caller has another call on this node. The limit of one call per agent keeps a stolen password from taking all ports.
 pub(crate) fn start(node: &Arc<Node>, agents: [AgentId; 2], phone: Option<Leg>) -> Result<(), DialRefusal> {
     let (outbox, inbox) = mpsc::channel(INBOX_LEN_MAX);
     let (reports, pending) = mpsc::channel(REPORT_COUNT_MAX);

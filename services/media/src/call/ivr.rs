@@ -74,7 +74,7 @@ impl ContactTask {
         }
     }
 
-    /// The prompts that tell the caller what routing knows. Empty when routing does not answer at once, or does not know it.
+    /// The prompts that announce the caller's position or wait. Empty when routing does not answer at once, or does not know it.
     async fn sentence(&self, what: Spoken) -> Vec<String> {
         let Some(waiting) = self.node.waiting(&self.stream.contact_id).await else { return Vec::new() };
         match what {

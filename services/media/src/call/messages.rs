@@ -1,4 +1,4 @@
-//! Brings each message of the inbox to the part of the task that it is for.
+//! Dispatches each inbox message to its handler.
 
 use tracing::info;
 use trunkline_media_rules::{CallRefusal, HangUpCause, Input, LegRef};
@@ -51,7 +51,7 @@ impl ContactTask {
                 let _ = reply.send(live);
             }
             CallMessage::CancelOffer { offer_id, reply } => {
-                // Routing may hear sooner than this node that another agent has the caller. The phone is told why all the same.
+                // Routing may learn sooner than this node that another agent has the caller. The phone still gets that reason.
                 let role = agent(&offer_id);
                 if self.accepts_pending > 0 && self.legs.get(&role).is_some_and(Leg::is_dialling) {
                     self.hang_up(&role, HangUpCause::AnsweredElsewhere).await;

@@ -70,7 +70,7 @@ pub(crate) struct CallStart {
     /// The parties that are on the line already.
     pub legs: Vec<(Role, Leg)>,
     pub reservation: Option<InheritedReservation>,
-    /// Told when the contact's first facts are in the log, and all legs of a failed node have answered.
+    /// Signalled when the contact's first facts are in the log, and all legs of a failed node have answered.
     pub begun: Option<oneshot::Sender<()>>,
 }
 
@@ -172,7 +172,7 @@ struct ContactTask {
     muted: BTreeSet<AgentId>,
     redial: Redial,
     caller_id: CallerId,
-    /// The language in which the caller hears prompts. Empty for the one that has no folder of its own.
+    /// The language in which the caller hears prompts. Empty for the default, which has no folder of its own.
     language: String,
     /// How many prompts have begun without the media plane having reported their end.
     play_count: u32,

@@ -1,7 +1,7 @@
 //! Media's requests and reports to agent-state about an agent's reservation.
 //!
-//! Media tells agent-state one thing at a time about a reservation, and repeats it until agent-state has decided.
-//! Otherwise a hold could arrive after its end, and the agent would stay on hold for the rest of the call.
+//! Media sends agent-state one update at a time about a reservation, and repeats it until agent-state has decided. Otherwise a
+//! hold could arrive after its end, and the agent would stay on hold for the rest of the call.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -58,7 +58,7 @@ pub(crate) struct Reservations {
     mint: IdGenerator,
     node_id: NodeId,
     epoch: watch::Receiver<Epoch>,
-    /// The accepted reservations that agent-state was told about, with the channel for further changes.
+    /// The accepted reservations that were reported to agent-state, with the channel for further changes.
     reported: BTreeMap<OfferId, watch::Sender<ReservationUpdate>>,
 }
 
@@ -90,7 +90,7 @@ impl Reservations {
         });
     }
 
-    /// Tells agent-state the state of a reservation, after all it was told about that reservation before.
+    /// Reports the state of a reservation to agent-state, after all earlier reports about it.
     pub fn report(&mut self, reservation: Reservation, state: ReservationState, traceparent: String) {
         let offer_id = reservation.0.clone();
         let updates = match self.reported.remove(&offer_id) {

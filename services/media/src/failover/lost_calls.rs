@@ -45,7 +45,7 @@ impl Lost<'_> {
                 if let OtherSide::Agent { dialog, .. } | OtherSide::External { dialog, .. } = &call.other {
                     dialogs.push(dialog.clone());
                 }
-                // Agent-state has given the agent back by then, which may have another caller.
+                // Agent-state has released the agent by then, who may have another caller.
                 if now.since(self.at) > Millis(node.config.lease_ttl_ms) + UNCONFIRMED_GRACE {
                     return Next::End(dialogs);
                 }

@@ -38,7 +38,7 @@ pub(crate) fn lane(node: &Node) -> String {
 ///
 /// # Errors
 /// When the log cannot be read or written, or when the spool of an earlier ownership cannot be drained. The spool is drained
-/// before the new fence: behind that fence its facts would be void. `paused` stays as it is.
+/// before the new fence: after that fence its facts would be void. `paused` stays as it is.
 pub(crate) async fn begin(
     node: &Arc<Node>,
     lease: &Lease,

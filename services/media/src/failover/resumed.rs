@@ -12,8 +12,8 @@ use crate::call::{CallStart, CallerId};
 use crate::node::Node;
 use crate::node::directory::service_without_flow;
 
-/// Goes on with a contact behind its last fact. Its flow and queue may be retired: it came by them, and what was
-/// promised is kept. `None` when the contact was a call, see `lost_calls.rs`.
+/// Resumes a contact after its last fact. Its flow and queue may be retired: it entered through them, and the promise still
+/// holds. `None` when the contact was a call, see `lost_calls.rs`.
 pub(crate) fn resume(
     node: &Node,
     contact_id: &ContactId,
@@ -39,7 +39,7 @@ pub(crate) fn resume(
     Some(behind(node, contact_id, live, first, (caller_number, shown_as)))
 }
 
-/// What the directory said last about the flow and the queue that a contact came through, and what agents' phones show.
+/// The last definitions of the flow and the queue that a contact came through, and the name that agents' phones show.
 pub(crate) fn service_of(
     node: &Node,
     flow_id: Option<&FlowId>,
@@ -81,7 +81,7 @@ fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp
     Some(behind(node, contact_id, live, Input::Reopened(Box::new(reopened)), (None, shown_as)))
 }
 
-/// Continues a contact behind its last fact, with the caller's number and the name that agents' phones show.
+/// Continues a contact after its last fact, with the caller's number and the name that agents' phones show.
 pub(crate) fn behind(
     node: &Node,
     contact_id: &ContactId,

@@ -25,7 +25,7 @@ use crate::node::inbox::CallMessage;
 #[derive(Clone)]
 pub(crate) struct Standby(Vec<mpsc::Sender<Fence>>);
 
-/// Ends what the owner of a lane may write, and asks for the contacts that it had.
+/// A request to fence a lane and return the contacts that its owner had.
 struct Fence {
     lane: String,
     epoch: Epoch,
@@ -122,8 +122,8 @@ async fn begin_epoch(
     Ok(known.of(lane))
 }
 
-/// Another node writes about a contact of this node: it has taken the contact over, because this node seemed lost. The
-/// contact ends here, without a word to anyone.
+/// Another node writes about a contact of this node: it has taken the contact over, because this node seemed lost. The contact
+/// ends here without any signalling.
 fn notify_contacts(node: &Arc<Node>, delivered: &Delivered<ContactFact>) {
     if delivered.lane == lane(node) {
         return;

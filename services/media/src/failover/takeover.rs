@@ -28,9 +28,9 @@ use crate::node::Node;
 use crate::node::sites::describe_node;
 use crate::node::writer::LeasedWriter;
 
-/// How long a node may take to say that it lives.
+/// How long a node may take to answer a liveness check.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
-/// The pause before a node that lives without a lease is asked again.
+/// The pause before a live node without a lease is checked again.
 const ASKED_AGAIN: Duration = Duration::from_millis(500);
 /// The pause before agent-state is asked again, when it could not answer.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -38,7 +38,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 const TRIES: u32 = 50;
 /// How often the sites of new nodes are asked for.
 const SITES_EVERY: Duration = Duration::from_secs(2);
-/// How long the calls may take until their facts are in this node's lane. Then the lease is given back all the same.
+/// How long the calls may take until their facts are in this node's lane. Then the lease is released regardless.
 const CLAIMED_WITHIN: Duration = Duration::from_secs(10);
 
 /// The sites of the other nodes. A node cannot be asked when it is dead.
@@ -130,7 +130,7 @@ async fn take_over(node: Arc<Node>, standby: Standby, from: NodeId) {
         }
     }
     info!(%from, call_count = under_way.len(), "took over the calls of a media node that died");
-    // Until then, the lost node must not begin: it would go on with the same calls.
+    // Until then, the lost node must not restart: it would continue the same calls.
     let _ = tokio::time::timeout(CLAIMED_WITHIN, join_all(under_way)).await;
     lease.release().await;
 }

@@ -48,7 +48,7 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
     match request.method() {
         Some(Method::Invite) => match phone_calls::caller(node, request, &transaction.source, node.now()) {
             Some(agent) => phone_calls::take(node, transaction, &agent),
-            // The call of a phone whose registration has not reached this node must not pass for a carrier's.
+            // The call of a phone whose registration has not reached this node must not be mistaken for a carrier's.
             None if transaction.source.home.is_some() => transaction.responder.respond(unavailable(request)),
             None => invite(node, transaction),
         },

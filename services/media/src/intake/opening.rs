@@ -74,8 +74,8 @@ fn number_of(directory: &Directory, company: &Company, queue: &Queue, at: Timest
 }
 
 impl Node {
-    /// Opens a contact, and returns when its first facts are in the log. Returns its id, and whether a live contact
-    /// had the order's reference already: that one's id is returned then, and no contact is opened.
+    /// Opens a contact, and returns when its first facts are in the log. Returns its id, and whether a live contact already had
+    /// the request's reference: that one's id is returned then, and no contact is opened.
     pub async fn open_contact(
         self: &Arc<Self>,
         order: OpenRequest,
@@ -134,7 +134,7 @@ impl Node {
             return Err(NotOpened::Full);
         }
         let known = {
-            // The lock is held until the contact has begun, so a second order with the same reference finds it.
+            // The lock is held until the contact has begun, so a second request with the same reference finds it.
             let mut references = self.references.lock();
             let known = references.name(&company_id, &about.reference, &contact_id);
             if known.is_none() {

@@ -124,7 +124,7 @@ pub(crate) enum EndReason {
     HungUp,
     /// The party gave up before our answer.
     Cancelled,
-    /// The home node of a browser has waited for it in vain.
+    /// The home node of a browser timed out waiting for it to reconnect.
     DeviceLost,
     /// The party sent no ACK or session refresh, or has no usable audio.
     Broken,

@@ -1,4 +1,4 @@
-//! Calls to phones and to external numbers: the INVITE, what comes of it, and the way of later requests.
+//! Calls to phones and to external numbers: the INVITE, its responses, and the routing of later requests.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -154,7 +154,7 @@ pub(crate) async fn call_phone(
                     && matches!(called, CalledPhone::Agent(_))
                     && let Some(dialog) = Dialog::from_response(&call.request, &response, target.clone())
                 {
-                    // The NOTIFY goes the way of the INVITE.
+                    // The NOTIFY takes the same route as the INVITE.
                     tell(PhoneSignal::Answerable(Box::new(dialog.on_its_flow())), now).await;
                 }
                 if response.status() != Some(100) && !cancelled && !std::mem::replace(&mut alerted, true) {

@@ -109,7 +109,7 @@ impl Session {
         }
     }
 
-    /// Our first offer to a peer that is reached in this way. The keys of SRTP stand in it, so only TLS keeps them secret.
+    /// Our first offer to a peer that is reached over this transport. It contains the SRTP keys, so only TLS keeps them secret.
     pub fn offer_over(&mut self, transport: Transport) -> String {
         self.offer_as(if transport == Transport::Tls { Profile::Secured } else { Profile::Plain })
     }
@@ -226,8 +226,8 @@ impl Cancel {
     }
 }
 
-/// The node's addresses for the audio of a call that came in: where it is received, and what the caller is told. They are of
-/// the kind that the caller's description has, or else its signalling.
+/// The node's addresses for the audio of an incoming call: the receiving and the advertised one. They have the IP family of the
+/// caller's description, or else of its signalling.
 pub(crate) fn audio_near(node: &Node, offer: &[u8], source: &Peer) -> AudioAddress {
     let described = sdp::parse(offer).and_then(|session| sdp::Audio::of(&session));
     node.audio_near(described.map_or(source.address.ip(), |audio| audio.address.ip()))

@@ -20,7 +20,7 @@ const RESPONSE_TIME_MAX: Millis = Millis(3_000);
 /// How long a trunk that has sent 100 Trying may take until the number rings. Then the next one is tried, if there is one.
 const POST_DIAL_DELAY_MAX: Millis = Millis(8_000);
 
-/// A way to a number.
+/// A route to a number through one trunk.
 pub(crate) struct Route {
     pub trunk: Trunk,
     /// The address of the request there.
@@ -78,7 +78,7 @@ impl TrunkCall {
         }
     }
 
-    /// The servers of a trunk, that which answered last first.
+    /// The servers of a trunk, starting with the one that answered last.
     async fn servers(&self, route: &Route) -> Vec<Option<Peer>> {
         let Ok(mut servers) = self.node.stack.resolve_all(&route.uri).await else { return vec![None] };
         let answered = self.node.trunks.lock().peer(&route.trunk.trunk_id).cloned();
@@ -86,7 +86,7 @@ impl TrunkCall {
         servers.into_iter().map(Some).collect()
     }
 
-    /// `last` when no other way is left, and whether the trunk has another server.
+    /// `last` when no other route is left, and whether the trunk has another server.
     async fn attempt(
         &self,
         invite: Message,

@@ -1,6 +1,6 @@
 //! The calls that each agent has on this node, and their state for its desk.
 //!
-//! Each call's task publishes this itself. The agents log has it later, and not at all while the log is away.
+//! Each call's task publishes this itself. The agents log has it later, and not at all while the log is unavailable.
 
 use std::collections::BTreeMap;
 

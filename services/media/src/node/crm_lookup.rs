@@ -20,7 +20,7 @@ use trunkline_runtime::network::{Network, is_public};
 
 /// The largest answer.
 const ANSWER_BYTES_MAX: usize = 16 << 10;
-/// The longest word that can decide about a way.
+/// The longest answer that can select a branch.
 const WORD_LEN_MAX: usize = 40;
 
 /// The request of a CRM lookup.

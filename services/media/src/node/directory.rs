@@ -7,10 +7,10 @@ use trunkline_model::vocabulary::Destination;
 use crate::node::Node;
 
 impl Node {
-    /// The way to a destination, now.
+    /// Resolves a destination in the current directory.
     ///
     /// # Errors
-    /// As of [`DestinationResolver::resolve_destination`].
+    /// As [`DestinationResolver::resolve_destination`].
     pub fn resolve_destination(
         &self,
         to: &Destination,
@@ -22,8 +22,8 @@ impl Node {
     }
 }
 
-/// What a contact goes through that no caller's call began, and what agents' phones show. There is no flow: the
-/// contact goes straight to its queue.
+/// The service for a contact that no inbound call began, and the name that agents' phones show. There is no flow: the contact
+/// goes straight to its queue.
 pub(crate) fn service_without_flow(company: &Company, queue: &Queue) -> (Service, String) {
     (Service::straight(company.company_id.clone(), QueueTerms::of(queue)), shown_as(company, queue))
 }

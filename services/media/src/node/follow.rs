@@ -1,5 +1,5 @@
-//! The logs that a media node follows: the directory, for what callers reach, and the agents log, for where agents
-//! are called. What cannot be followed or recorded is said in the node's health.
+//! The logs that a media node follows: the directory, for what callers reach, and the agents log, for where agents are called.
+//! Failures to follow or record are reported in the node's health.
 
 use std::sync::Arc;
 

@@ -98,7 +98,7 @@ pub(crate) struct Node {
     dialogs: Mutex<BTreeMap<(String, String), mpsc::Sender<CallMessage>>>,
     /// The contact that hears about the audio of a leg.
     listeners: Mutex<BTreeMap<LegHandle, mpsc::Sender<CallMessage>>>,
-    /// The names that contacts have in the systems they come from.
+    /// The references that contacts have in their source systems.
     pub references: Mutex<References>,
     /// The writer under which new contacts begin.
     writer: Mutex<Option<Arc<LeasedWriter>>>,
@@ -161,7 +161,7 @@ impl Node {
         self.platform.clock.now()
     }
 
-    /// The addresses for audio that goes to `ip`. Those of the main kind when the node has no others.
+    /// The addresses for audio that goes to `ip`. The main ones when the node has none of that IP family.
     pub fn audio_near(&self, ip: IpAddr) -> AudioAddress {
         match self.config.ipv6 {
             Some(ipv6) if ip.is_ipv6() => AudioAddress { ip: ipv6.into(), advertised: ipv6.into() },

@@ -12,10 +12,10 @@ use trunkline_runtime::tls::Identity;
 
 use crate::node::Node;
 
-/// For one question. The caller hears nothing meanwhile.
+/// The timeout of one request. The caller hears nothing meanwhile.
 const ASK_TIME_MAX: Duration = Duration::from_millis(500);
 
-/// How a caller waits.
+/// A caller's queue position and expected wait.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Waiting {
     /// The place in the queue, from 1.
@@ -30,7 +30,7 @@ pub(crate) fn channels(addresses: &[String]) -> Vec<Channel> {
 }
 
 impl Node {
-    /// How a contact waits now. `None` when routing does not answer, or does not know the contact.
+    /// A contact's current position and wait. `None` when routing does not answer, or does not know the contact.
     pub async fn waiting(&self, contact_id: &ContactId) -> Option<Waiting> {
         let asked = self.routing.iter().map(|channel| async move {
             let request = Request::new(ExplainContactRequest { contact_id: contact_id.to_string() });

@@ -22,7 +22,7 @@ const ASKED_EVERY: Duration = Duration::from_secs(2);
 pub(crate) const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 
 impl Node {
-    /// How this node is, for the others.
+    /// This node's status, for the other nodes.
     pub fn described(&self) -> DescribeNodeResponse {
         let now = self.now();
         let up = self.sites.lock().own_uptime(now);
@@ -56,7 +56,7 @@ impl Node {
     }
 }
 
-/// Asks the other media nodes how they are, again and again.
+/// Polls the other media nodes for their status.
 pub(crate) async fn watch(node: Arc<Node>) {
     if node.config.site.is_empty() {
         return std::future::pending().await;
@@ -72,7 +72,7 @@ pub(crate) async fn watch(node: Arc<Node>) {
     }
 }
 
-/// What a media node says of itself. `None` when it does not answer in time.
+/// A media node's status. `None` when it does not answer in time.
 pub async fn describe_node(address: &str, within: Duration) -> Option<DescribeNodeResponse> {
     let mut client = MediaServiceClient::new(channel_to(Identity::Media, address, within));
     let answer = tokio::time::timeout(within, client.describe_node(DescribeNodeRequest {})).await;

@@ -22,7 +22,7 @@ const PING_INTERVAL: Millis = Millis(30_000);
 const PING_INTERVAL_SILENT: Millis = Millis(10_000);
 /// How long a trunk may take to answer.
 const RESPONSE_TIME_MAX: Duration = Duration::from_secs(4);
-/// How long a node that stops waits for carriers to hear of it.
+/// How long a stopping node waits for carriers to confirm its unregistration.
 const UNREGISTER_TIME_MAX: Duration = Duration::from_secs(2);
 /// The length of a registration, when the carrier does not say another one.
 const EXPIRES_S_DEFAULT: i64 = 600;
@@ -229,7 +229,7 @@ impl MonitoredTrunk {
             return REFUSED_PAUSE;
         }
         let granted = answer.as_ref().and_then(|it| granted(it, &contact)).unwrap_or(self.expires_s);
-        // Half of the time is left for further attempts.
+        // Refresh at half the time, which leaves the rest for retries.
         Millis::from_secs((granted / 2).max(15))
     }
 }

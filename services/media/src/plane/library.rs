@@ -156,7 +156,7 @@ impl Library {
     /// call waits for it.
     ///
     /// # Errors
-    /// As of [`Library::read_prompt`].
+    /// As [`Library::read_prompt`].
     pub async fn prompt(self: &Arc<Self>, name: &str) -> Result<Arc<Clip>, LibraryError> {
         if let Some(parts) = self.uploads.clips(name, false).await? {
             return Clip::joined(&parts);
@@ -167,7 +167,7 @@ impl Library {
         }
     }
 
-    /// Several prompts as one. Each is taken from the folder of the language, or else from where all others are.
+    /// Several prompts as one. Each is taken from the language's folder, or else from the default folder.
     ///
     /// # Errors
     /// When a prompt is in neither place, or there is none.
@@ -194,7 +194,7 @@ impl Library {
     /// other call waits for them.
     ///
     /// # Errors
-    /// As of [`Library::read_music`].
+    /// As [`Library::read_music`].
     pub async fn music(self: &Arc<Self>, class: &str) -> Result<Music, LibraryError> {
         if let Some(parts) = self.uploads.clips(class, true).await? {
             return Ok(parts);

@@ -110,7 +110,7 @@ impl Drop for Shard {
     }
 }
 
-/// What is due at a time. The timer of a leg, player or mixer that has ended does nothing.
+/// A scheduled action. The timer of a leg, player or mixer that has ended does nothing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Timer {
     Player { leg: u64, serial: u64 },

@@ -20,12 +20,12 @@ use super::store::RecordingName;
 
 const MAGIC: &[u8; 8] = b"TRKREC01";
 const SALT_LEN: usize = 16;
-/// What stands before the audio of a part.
+/// The length of the header before a part's audio.
 const HEAD_LEN: usize = 5;
-/// The longest part that is read. What is longer was not written here.
+/// The longest part that is read. A longer one was not written by this code.
 const PART_LEN_MAX: usize = 16 << 20;
 
-/// The keys of all companies: each is made of this one and the company's id.
+/// The master key. Each company's key is derived from it and the company's id.
 pub(crate) struct MasterKey([u8; 32]);
 
 /// The key material that, with the salt, decrypts one recording.
@@ -52,7 +52,7 @@ impl MasterKey {
     /// The key in a file, which is made when there is none.
     ///
     /// # Errors
-    /// As of [`MasterKey::read`], or when the file cannot be written.
+    /// As [`MasterKey::read`], or when the file cannot be written.
     pub fn read_or_make(path: &Path) -> Result<Self, String> {
         let made = || {
             let mut key = [0; 32];
@@ -78,7 +78,7 @@ impl MasterKey {
 
 impl RecordingKey {
     fn with(&self, salt: &[u8]) -> io::Result<LessSafeKey> {
-        // One length for names of every length.
+        // Hashing gives every name the same length.
         let name = Sha256::digest(&self.name);
         let info = [salt, name.as_slice()];
         let key = self.company.expand(&info, &AES_256_GCM).map_err(io::Error::other)?;
@@ -126,7 +126,7 @@ impl EncryptingWriter {
         self.file.write_all(&[head.as_slice(), &part].concat())?;
         if last {
             self.file.sync_all()?;
-            // The names of the file and of its company's folder.
+            // Sync the directory entries of the file and of its company's folder.
             self.path.ancestors().skip(1).take(2).try_for_each(|dir| File::open(dir)?.sync_all())?;
         }
         Ok(())
@@ -147,7 +147,7 @@ pub(super) struct DecryptingReader<'a> {
 }
 
 impl<'a> DecryptingReader<'a> {
-    /// Reads the form of a file. `None` when it is no recording.
+    /// Parses a file's structure. `None` when it is no recording.
     pub fn new(file: &'a [u8], key: &RecordingKey) -> Option<Self> {
         let rest = file.strip_prefix(MAGIC)?;
         let (salt, mut rest) = rest.split_at_checked(SALT_LEN)?;

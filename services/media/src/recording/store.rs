@@ -241,7 +241,7 @@ impl RecordingStore {
         conflict.map_or(Ok(count), Err)
     }
 
-    /// Returns whether the place has exactly this file now, be it from an earlier attempt.
+    /// Returns whether the destination now has exactly this file, possibly from an earlier attempt.
     async fn upload(&self, name: &RecordingName, file: Bytes) -> Result<bool, PlaceError> {
         let stored = self.0.place.put_new(&name.to_string(), file.clone()).await?;
         Ok(stored || self.uploaded(name).await? == Some(file))

@@ -30,9 +30,9 @@ pub(super) struct Track {
     late_max: Duration,
     sources: BTreeMap<u32, (Timeline, ToneDetector)>,
     buffered: VecDeque<[i16; 2]>,
-    /// How many samples were taken out.
+    /// How many samples were drained.
     drained: u64,
-    /// Where digits sound.
+    /// The ranges that contain DTMF tones.
     muted: Vec<(Side, Range<u64>)>,
 }
 
@@ -48,7 +48,7 @@ impl Track {
         }
     }
 
-    /// Takes a packet, and returns the position of its end. Audio for a time that was taken out already is lost.
+    /// Inserts a packet, and returns the position of its end. Audio for a time that was already drained is lost.
     pub fn insert(&mut self, side: Side, audio: &ReceivedAudio) -> Option<u64> {
         let ssrc = audio.header.ssrc;
         if self.sources.len() >= SOURCE_COUNT_MAX && !self.sources.contains_key(&ssrc) {
@@ -80,7 +80,7 @@ impl Track {
         self.drained + self.buffered.len() as u64
     }
 
-    /// Takes out everything before a position, as µ-law with one channel for each of `sides`. Gaps are silence.
+    /// Drains everything before a position, as µ-law with one channel for each of `sides`. Gaps are silence.
     pub fn drain(&mut self, until: u64, sides: &[Side]) -> Vec<u8> {
         let count = until.saturating_sub(self.drained) as usize;
         self.buffered.resize(self.buffered.len().max(count), [0; 2]);

@@ -1,4 +1,4 @@
-//! Registers and unregisters devices in agent-state, and keeps those registrations true to the flows behind them.
+//! Registers and unregisters devices in agent-state, and keeps those registrations in sync with their flows.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -256,8 +256,8 @@ async fn adopt(node: &Node, uri: &str) -> Option<Binding> {
     if flow.transport != Transport::Udp {
         return Some(binding).filter(|it| it.direct);
     }
-    // A phone behind a NAT may have put its public address into its Contact, so only a probe tells whether it takes this
-    // node's packets. A phone that may ignore the probe is believed.
+    // A phone behind a NAT may have put its public address into its Contact, so only a probe shows whether it accepts this
+    // node's packets. A phone that may ignore the probe is assumed reachable.
     if (binding.answers_options || !binding.direct) && !answers_probe(node, &binding, &flow).await {
         return None;
     }

@@ -1,6 +1,6 @@
 //! The registrar: REGISTER (RFC 3261 §10) with digest authentication, SIP Outbound (RFC 5626) and Path (RFC 3327).
 //!
-//! Agent-state stores the registrations. `devices` keeps them true to their flows, and `location` finds a phone's flow.
+//! Agent-state stores the registrations. `devices` keeps them in sync with their flows, and `location` finds a phone's flow.
 
 mod devices;
 mod location;

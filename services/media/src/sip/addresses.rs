@@ -15,7 +15,7 @@ const ATTEMPT_COUNT_MAX: usize = 32;
 pub(super) struct LocalAddress {
     pub udp: Arc<UdpSocket>,
     pub local: SocketAddr,
-    /// The address that peers are told.
+    /// The address advertised to peers.
     pub advertised: SocketAddr,
 }
 
@@ -65,7 +65,7 @@ impl LocalAddresses {
         self.near(ip).local.is_ipv4() == ip.is_ipv4()
     }
 
-    /// The address that a peer is told, for messages that travel in the same way.
+    /// The address advertised to a peer, for its transport and IP family.
     pub fn advertised_to(&self, peer: &Peer) -> SocketAddr {
         let mut advertised = self.near(peer.address.ip()).advertised;
         if let (Transport::Tls, Some(port)) = (peer.transport, self.tls_port) {

@@ -1,4 +1,4 @@
-//! Verifies a carrier's certificate. Besides the names of the web, it may name its SIP domain in a `sip:` URI, or in the Common
+//! Verifies a carrier's certificate. Besides the Web PKI names, it may name its SIP domain in a `sip:` URI, or in the Common
 //! Name alone (RFC 5922 §7.1).
 
 use tokio_rustls::rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
@@ -21,7 +21,7 @@ const SEQUENCE: u8 = 0x30;
 const EXTENSIONS: u8 = 0xa3;
 const URI_NAME: u8 = 0x86;
 
-/// Checks the chain as for the web, and the name as for SIP.
+/// Checks the chain by Web PKI rules, and the name by SIP rules.
 #[derive(Debug)]
 pub(super) struct SipDomainVerifier {
     pub roots: RootCertStore,
@@ -46,7 +46,7 @@ impl ServerCertVerifier for SipDomainVerifier {
             self.algorithms.all,
         )?;
         if let Err(mismatch) = verify_server_name(&parsed, server_name) {
-            // The chain's name constraints were applied to the web's names only, so with any of them no other name counts.
+            // The chain's name constraints were applied to the Web PKI names only, so with any constraint no other name counts.
             let constrained = intermediates.iter().any(|it| extension(it, NAME_CONSTRAINTS).is_some())
                 || self.roots.roots.iter().any(|root| {
                     let mut chain = intermediates.iter().chain([end_entity]);

@@ -94,7 +94,7 @@ impl Dialog {
 
     /// Moves a phone's dialog to the phone's current binding, which is reached at `peer`.
     pub fn rebind(&mut self, binding: Binding, peer: Peer) {
-        // On a new flow the phone has a new Contact, and other proxies may stand before it.
+        // On a new flow the phone has a new Contact, and may be behind other proxies.
         if self.peer.address != peer.address {
             self.remote_target.clone_from(&binding.contact);
             self.route_set.clone_from(&binding.path);

@@ -180,7 +180,7 @@ impl Uri {
     }
 }
 
-/// The text behind `%` escapes (RFC 3261 §19.1.2).
+/// Decodes `%` escapes (RFC 3261 §19.1.2).
 pub fn unescape(text: &str) -> String {
     let bytes = text.as_bytes();
     let mut out = Vec::with_capacity(bytes.len());

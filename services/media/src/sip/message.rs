@@ -220,7 +220,7 @@ impl Message {
         }
     }
 
-    /// Leaves of a body with several parts the session description (RFC 5621 §3.1). Media has no use for the others.
+    /// Reduces a multipart body to its session description (RFC 5621 §3.1). Media has no use for the other parts.
     pub fn unpack(&mut self) {
         let kind = self.value("content-type").unwrap_or_default().to_owned();
         if !kind.to_ascii_lowercase().starts_with("multipart/") {

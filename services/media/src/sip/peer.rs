@@ -45,7 +45,7 @@ impl Transport {
         }
     }
 
-    /// What says so at the end of a `sip:` URI.
+    /// The suffix that selects this transport in a `sip:` URI.
     pub const fn suffix(self) -> &'static str {
         match self {
             Self::Udp => "",

@@ -48,7 +48,7 @@ impl ReliableResponse {
         Self { number, retransmission }
     }
 
-    /// Repeats the response no more: the final one is sent.
+    /// Stops the retransmissions, because the final response is sent.
     pub fn end(&mut self) {
         self.retransmission = None;
     }
@@ -94,7 +94,7 @@ impl EarlyDialog {
         Some(dialog.request(Method::Prack).with("RAck", format!("{sequence} {invite} INVITE")))
     }
 
-    /// The dialog that a 2xx begins. Its requests are numbered behind our PRACKs.
+    /// The dialog that a 2xx begins. Its CSeq numbers continue after our PRACKs.
     pub fn confirmed(early: Option<Self>, dialog: Dialog) -> Dialog {
         match early.filter(|early| early.dialog.remote_tag == dialog.remote_tag) {
             Some(early) => dialog.continuing(&early.dialog),

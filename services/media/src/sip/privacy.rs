@@ -5,7 +5,7 @@ use trunkline_model::facts::SipDialog;
 use super::fields::{NameAddr, Uri, param};
 use super::message::Message;
 
-/// So many last digits identify a number, whichever prefix it is written with.
+/// The number of last digits that identify a number, whichever prefix it is written with.
 const SUFFIX_LEN: usize = 7;
 /// A user part with fewer digits is not taken for a number.
 const NUMBER_LEN_MIN: usize = 5;

@@ -42,7 +42,7 @@ const FINISHED_FACTOR: usize = 10;
 pub struct StackConfig {
     /// The address to listen on, with UDP and TCP on the same port. With port 0 the system chooses.
     pub listen: SocketAddr,
-    /// The address that peers are told. Without it, the one we listen on.
+    /// The address advertised to peers. Without it, the one we listen on.
     pub advertised: Option<SocketAddr>,
     /// The host name that Via and Contact have in place of an address. Empty for the address.
     pub advertised_host: String,
@@ -248,12 +248,12 @@ impl Stack {
         self.0.addresses.main().local
     }
 
-    /// The address that peers are told; the main one of two.
+    /// The address advertised to peers; the main one of two.
     pub fn advertised(&self) -> SocketAddr {
         self.0.addresses.main().advertised
     }
 
-    /// The address that a peer is told, for messages that travel in the same way.
+    /// The address advertised to a peer, for its transport and IP family.
     pub fn advertised_to(&self, peer: &Peer) -> SocketAddr {
         self.0.addresses.advertised_to(peer)
     }

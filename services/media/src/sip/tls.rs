@@ -19,7 +19,7 @@ use trunkline_runtime::tls::FilesError;
 
 use super::certificate::SipDomainVerifier;
 
-/// The files are looked at when a connection is made, and no more often than this.
+/// The files are checked when a connection is made, and no more often than this.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 /// Section `media.sip_tls`: SIP over TLS, for carriers and phones. The section `tls` is about the services of the cluster.
@@ -28,8 +28,8 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 pub struct SipTlsConfig {
     /// The address to listen on, usually with port 5061. Without it, the node neither takes nor makes TLS connections for SIP.
     pub listen: Option<SocketAddr>,
-    /// The file with the node's certificate, and behind it those of the authorities below the root, in PEM. It may be renewed
-    /// at any time, as may the other files.
+    /// The file with the node's certificate, followed by the intermediate certificates, in PEM. It may be renewed at any time,
+    /// as may the other files.
     pub certificate: PathBuf,
     /// The file with the certificate's private key, in PEM.
     pub key: PathBuf,
@@ -90,7 +90,7 @@ impl Certificates {
         Ok(Self { config: config.clone(), seen })
     }
 
-    /// What the files say now. While they are wrong, what they said before.
+    /// The configuration from the current files, or the last valid one while they are invalid.
     fn current(&self) -> Current {
         let mut seen = self.seen.lock();
         if seen.looked_at.elapsed() >= LOOK_EVERY {

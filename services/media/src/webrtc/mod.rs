@@ -54,7 +54,7 @@ enum Command {
     },
     /// A SIP request to the phone's URI.
     Request(Box<ServerTransaction>),
-    /// News of the call with this id.
+    /// An event of the call with this id.
     Call(u64, CallSignal),
     /// Whether agent-state knows the phone.
     Registered(bool),

@@ -209,7 +209,7 @@ impl Phone {
         self.current.as_ref().map_or_else(Default::default, |it| [it.inbound, it.outbound])
     }
 
-    /// Takes the call out, and judges the network by it.
+    /// Takes the call out, and rates the network by its statistics.
     fn take_call(&mut self) -> Option<SipCall> {
         let lossy = self.counts().into_iter().zip(self.counts_before_call).any(|(now, before)| {
             needs_fec(now.expected.saturating_sub(before.expected), now.lost.saturating_sub(before.lost))

@@ -299,7 +299,7 @@ impl IcePort {
     }
 }
 
-/// Reads one packet behind its length (RFC 4571).
+/// Reads one length-prefixed packet (RFC 4571).
 async fn read_frame(reader: &mut (impl AsyncRead + Unpin), frame: &mut Vec<u8>) -> io::Result<()> {
     let len = usize::from(reader.read_u16().await?);
     if len > PACKET_LEN_MAX {

@@ -337,7 +337,7 @@ impl SipCall {
             dialog.peer = source;
             self.reinviting = None;
         }
-        // The answer has told the hold too.
+        // The answer has signalled the hold too.
         self.hold_agreed = self.hold_wanted;
         self.response(request, 200).with_body(SDP, description)
     }

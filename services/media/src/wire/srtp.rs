@@ -252,7 +252,7 @@ impl SessionKeys {
         master.copy_from_slice(&key.master[..BLOCK_LEN]);
         salt[..MASTER_LEN - BLOCK_LEN].copy_from_slice(&key.master[BLOCK_LEN..]);
         let (master, salt) = (Aes128Enc::new(&Array::from(master)), u128::from_be_bytes(salt));
-        // The label stands in front of 48 bits for the index of the packet, which is 0: keys are derived once.
+        // The label precedes 48 bits for the index of the packet, which is 0: keys are derived once.
         let derive = |label: u128, derived: &mut [u8]| {
             xor_with_stream(&master, salt ^ ((first_label + label) << 64), derived);
         };

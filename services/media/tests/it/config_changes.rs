@@ -17,7 +17,7 @@ fn retired(kind: DefinitionKind, key: &str) -> DirectoryFact {
     DirectoryFact::DefinitionRetired { kind, key: key.to_owned() }
 }
 
-/// Everything that a caller came by is deleted while it waits and while it talks.
+/// Every definition that a caller came through is deleted while it waits and while it talks.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_whose_number_flow_queue_and_company_are_deleted_is_served() {
     let world = World::new().await;

@@ -1,4 +1,4 @@
-//! A media node dies, and another one goes on with its calls.
+//! A media node dies, and another one continues its calls.
 
 use crate::support;
 

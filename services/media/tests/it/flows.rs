@@ -36,7 +36,7 @@ fn steps(facts: &[Recorded<ContactFact>]) -> Vec<(&str, &str, &str)> {
     told.collect()
 }
 
-/// A program that says of every caller that it is a good one. Gives its address, and what it was asked.
+/// A mock CRM that rates every caller as a good one. Returns its address, and the request that it received.
 async fn program() -> (String, tokio::sync::oneshot::Receiver<String>) {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let (address, (seen, asked)) = (listener.local_addr().unwrap(), tokio::sync::oneshot::channel());

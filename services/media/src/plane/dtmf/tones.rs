@@ -1,7 +1,7 @@
 //! In-band DTMF detection, for a peer that cannot send telephone-events: each digit is a sum of two tones (ITU-T Q.23).
 //!
-//! A tone and the pause after it last 40 ms each or longer (ITU-T Q.24), so two blocks of audio in a row say the same. Speech has
-//! more than two frequencies, and the two of a digit hold nearly all of its energy.
+//! A tone and the pause after it last 40 ms each or longer (ITU-T Q.24), so two consecutive blocks of audio give the same
+//! result. Speech has more than two frequencies, and the two of a digit hold nearly all of its energy.
 
 use std::f32::consts::TAU;
 

@@ -72,7 +72,7 @@ impl Dialog {
         (stored.transport == Transport::Tls.name()) != stored.remote_target.ends_with(OTHER_PROFILE)
     }
 
-    /// Leaves out some numbers, which requests made elsewhere may have.
+    /// Skips some CSeq numbers, which requests made elsewhere may have used.
     pub fn skip(&mut self, count: u32) {
         self.local_cseq += count;
     }

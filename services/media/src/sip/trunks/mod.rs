@@ -9,8 +9,8 @@ use trunkline_model::vocabulary::TrunkId;
 
 use crate::sip::stack::{Peer, Transport};
 
-/// The URI of a trunk, or of a number there. `sips:` in front of the address means TLS, as `;transport=tls` behind it does.
-/// The URI is `sip:` all the same, because many carriers take no other.
+/// The URI of a trunk, or of a number there. A `sips:` prefix on the address means TLS, as a `;transport=tls` suffix does. The
+/// URI is `sip:` regardless, because many carriers accept no other.
 ///
 /// The transport is in capitals, as the transaction layer writes it: the answer to a password request must name the URI of the
 /// request (RFC 7616 §3.4.6).

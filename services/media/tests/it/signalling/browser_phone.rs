@@ -200,7 +200,7 @@ async fn a_reload_a_new_network_and_a_second_computer_keep_the_call_and_its_mute
     reloaded.command("mute", json!({ "on": false }));
     reloaded.until("unmute", |it| it["muted"] == false).await.unwrap();
     caller.talks_with(&reloaded, AGENT + 2);
-    // The old address falls silent without a word.
+    // The old address goes silent without closing.
     drop(reloaded);
     let cabled = connect(&node, "laptop").await;
     caller.talks_with(&cabled, AGENT + 3);
@@ -418,7 +418,7 @@ async fn malformed_offers_and_stray_packets_are_refused_and_leave_a_call_alone()
     drop(idle);
 }
 
-/// The runtime of a node that is to die. Dropping it stops the node's tasks without a word to any peer.
+/// The runtime of a node that is to die. Dropping it stops the node's tasks without notifying any peer.
 struct Doomed(Option<tokio::runtime::Runtime>, NodeId);
 
 impl Doomed {

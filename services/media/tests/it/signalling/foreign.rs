@@ -12,7 +12,7 @@ use trunkline_media::sip::message::Method;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 
-/// A folder of the outside data.
+/// A folder of the external test data.
 fn data(name: &str) -> PathBuf {
     let root = std::env::var("TRUNKLINE_DATA")
         .unwrap_or_else(|_| concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data").to_owned());

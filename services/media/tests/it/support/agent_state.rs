@@ -17,7 +17,7 @@ use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-/// A small agent-state that remembers what it was told.
+/// A fake agent-state that records its requests.
 pub struct FakeAgentState {
     writer: Mutex<(FactWriter<AgentFact>, u64)>,
     epoch: AtomicU64,
@@ -69,7 +69,7 @@ impl FakeAgentState {
         (fake, address)
     }
 
-    /// Remembers what it is told, unless it refuses for lack of room.
+    /// Records a request, unless it refuses as overloaded.
     fn hears(&self, what: &'static str) -> Result<(), Status> {
         let busy = |left: u64| left.checked_sub(1);
         if self.busy.fetch_update(Ordering::AcqRel, Ordering::Acquire, busy).is_ok() {
@@ -79,7 +79,7 @@ impl FakeAgentState {
         Ok(())
     }
 
-    /// Waits until `last` is the latest thing it was told, and returns everything.
+    /// Waits until `last` is the latest recorded request, and returns all of them.
     pub async fn heard_last(&self, last: &str) -> Vec<&'static str> {
         let mut heard = self.heard.subscribe();
         let wait = heard.wait_for(|heard| heard.last() == Some(&last));

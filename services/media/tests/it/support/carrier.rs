@@ -1,4 +1,4 @@
-//! A queue with ways out that lead outside, and the carrier of the operator's trunk.
+//! A queue with exits to external numbers, and the carrier of the operator's trunk.
 
 use trunkline_model::facts::*;
 use trunkline_model::samples;

@@ -46,7 +46,7 @@ pub const PATIENCE: Duration = Duration::from_secs(20);
 
 pub const SALES: &str = "4930222222";
 pub const CLOSED: &str = "4930333333";
-/// The number of a queue with ways out.
+/// The number of a queue with exits.
 pub const LEAVING: &str = "4930444444";
 pub const BLOCKED_CALLER: &str = "4930999999";
 pub const ANNA_PASSWORD: &str = "secret";
@@ -262,7 +262,7 @@ pub fn number(digits: &str, flow: &str) -> DirectoryFact {
     DirectoryFact::NumberDefined(Number { company_id: id("cmp_acme"), ..number })
 }
 
-/// The ways out of the queue behind [`LEAVING`].
+/// The exits of the queue that [`LEAVING`] leads to.
 fn ways_out() -> QueuePlan {
     let exit = |when, to| Exit { when, after_ms: Millis::ZERO, to };
     let key = |key: &str| ExitCause::Key(key.parse().unwrap());

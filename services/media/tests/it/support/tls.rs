@@ -82,7 +82,7 @@ impl Files {
         Ua::on_stream(stream, node, address)
     }
 
-    /// A carrier on the next connection that a node makes to it. `None` when the node does not like its certificate.
+    /// A carrier on the next connection that a node makes to it. `None` when the node rejects its certificate.
     pub async fn carrier(&self, listener: &TcpListener, name: &str) -> Option<Ua> {
         let (stream, node) = listener.accept().await.unwrap();
         let stream = TlsAcceptor::from(Arc::new(self.server(name))).accept(stream).await.ok()?;
