@@ -9,18 +9,18 @@ use tower_http::compression::CompressionLayer;
 use tower_http::compression::predicate::{Predicate, SizeAbove};
 use tower_http::cors::CorsLayer;
 
-/// Smaller answers, in bytes, fit one packet as they are.
+/// Smaller responses, in bytes, fit one packet uncompressed.
 const PACKED_FROM: u16 = 1_024;
-/// For how long a browser remembers that it may ask.
+/// How long a browser caches a CORS preflight.
 const ALLOWED_FOR: Duration = Duration::from_secs(3_600);
 
-/// What pages send besides: where events go on, and what gRPC-Web adds.
+/// Additional request headers that CORS allows: the last event id, and those of gRPC-Web.
 const ASKED: [&str; 4] = ["last-event-id", "x-grpc-web", "x-user-agent", "grpc-timeout"];
-/// What pages read besides: the result of gRPC-Web when there is no body.
+/// Additional response headers that CORS exposes: the result of gRPC-Web when there is no body.
 const TOLD: [&str; 3] = ["grpc-status", "grpc-message", "grpc-status-details-bin"];
 
-/// Packs large JSON for clients that accept gzip, and lets pages of these origins ask. Files keep the length by which a
-/// client sees that they are whole, and events come one by one.
+/// Compresses large JSON for clients that accept gzip, and allows CORS from these origins. Files are not compressed, so that a
+/// client can check their length; nor are events, so that they arrive one by one.
 pub(crate) fn around(router: Router, origins: Vec<HeaderValue>) -> Router {
     let router = router.layer(CompressionLayer::new().compress_when(SizeAbove::new(PACKED_FROM).and(json)));
     if origins.is_empty() {

@@ -71,8 +71,8 @@ const DOCUMENT_BYTES_MAX: usize = 4 * 1024 * 1024;
 pub struct GatewayConfig {
     /// Where REST, gRPC and the page are served.
     pub http_listen: SocketAddr,
-    /// How long a service may take to answer before the client hears 504, in ms, 100 to 60,000. Invoices, margins and
-    /// reports get at least 30,000.
+    /// How long a service may take to answer before the client gets 504, in ms, 100 to 60,000. Invoices, margins and reports get
+    /// at least 30,000.
     pub request_ms_max: u64,
     /// How long a client may take to send its request's head, and then its body, in ms, 100 to 60,000.
     pub receive_ms_max: u64,
@@ -83,11 +83,11 @@ pub struct GatewayConfig {
     /// The networks of proxies in front, such as `10.1.0.0/16`. What they say in `X-Forwarded-For` is taken as the
     /// client's address.
     pub proxies: Vec<String>,
-    /// Requests a second from one API key or one person, after which it hears 429; 0 for no limit.
+    /// Requests a second from one API key or one person, after which it gets 429; 0 for no limit.
     pub requests_per_second_max: u32,
     /// The sites whose pages may ask with an API key, such as `https://reports.example`.
     pub cors_origins: Vec<String>,
-    /// The address of the portal as people see it, such as `https://portal.example`. Identity providers lead back to it.
+    /// The address of the portal as people see it, such as `https://portal.example`. Identity providers redirect back to it.
     pub public_address: String,
     /// Whether people sign in with a password of their own.
     pub passwords: bool,
@@ -148,7 +148,7 @@ impl GatewayConfig {
     }
 }
 
-/// Why the gateway ended otherwise than asked.
+/// Why the gateway stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
 pub enum GatewayError {
     /// The schemas ask for something it cannot serve.
@@ -313,7 +313,7 @@ fn router(gateway: Arc<Gateway>) -> Router {
         .with_state(gateway)
 }
 
-/// A view of the portal, or what the interface makes of it.
+/// Serves a view of the portal, or passes the request to the API.
 async fn anything_else(state: State<Arc<Gateway>>, request: Request<Body>) -> Response {
     if page::is_view(&request) {
         return page::index(request.into_parts().0.headers).await;

@@ -32,7 +32,7 @@ struct Asset {
     kind: &'static str,
     etag: HeaderValue,
     plain: Bytes,
-    /// Made when the first client asks for it.
+    /// The compressed form, made when the first client asks for it.
     packed: OnceLock<Bytes>,
 }
 
@@ -75,7 +75,7 @@ pub(crate) async fn index(headers: HeaderMap) -> Response {
     answer(INDEX, &headers, "no-cache")
 }
 
-/// A file of it. Its name changes with its content, so it is never asked for again.
+/// A portal asset. Its name changes with its content, so it can be cached for ever.
 pub(crate) async fn asset(Path(name): Path<String>, headers: HeaderMap) -> Response {
     answer(&format!("assets/{name}"), &headers, "public, max-age=31536000, immutable")
 }
@@ -85,7 +85,7 @@ fn answer(path: &str, headers: &HeaderMap, caching: &'static str) -> Response {
     let known = headers.get(IF_NONE_MATCH).is_some_and(|known| known == asset.etag);
     let packs =
         headers.get(ACCEPT_ENCODING).and_then(|it| it.to_str().ok()).is_some_and(|it| it.contains("gzip"));
-    // Fonts are packed already.
+    // Fonts are already compressed.
     let packed =
         (packs && asset.kind.starts_with("text/")).then(|| asset.packed.get_or_init(|| pack(&asset.plain)));
     let mut response = match (known, packed) {
@@ -100,7 +100,7 @@ fn answer(path: &str, headers: &HeaderMap, caching: &'static str) -> Response {
     head.insert(VARY, HeaderValue::from_static("accept-encoding"));
     head.insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(POLICY));
     head.insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
-    // A key may be in the address until the script has taken it out.
+    // The URL may contain a key until the script has removed it.
     head.insert(REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
     if !known && packed.is_some() {
         head.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));

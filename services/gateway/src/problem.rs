@@ -7,7 +7,7 @@ use serde_json::json;
 use tonic::{Code, Status};
 use trunkline_runtime::grpc;
 
-/// A request that was not answered as asked.
+/// An error response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Problem {
     pub(crate) status: StatusCode,
@@ -15,7 +15,7 @@ pub(crate) struct Problem {
     pub(crate) reason: String,
     /// One sentence for a person.
     pub(crate) detail: String,
-    /// The methods that are there, for 405.
+    /// The allowed methods, for 405.
     allow: Option<String>,
     /// After how many seconds to try again.
     retry_after_seconds: Option<i64>,
@@ -46,7 +46,7 @@ impl Problem {
         Self::new(StatusCode::UNAUTHORIZED, "SIGNED_OUT", "this session is over: sign in again")
     }
 
-    /// The one answer for everything a key does not see, whether it is there or not.
+    /// The single response for everything that a key may not see, whether it exists or not.
     pub(crate) fn nothing() -> Self {
         Self::new(StatusCode::NOT_FOUND, "NOT_FOUND", "there is nothing here for this key")
     }
@@ -62,7 +62,7 @@ impl Problem {
         Self::new(StatusCode::FORBIDDEN, "ROLE_FORBIDS", "the role of this person does not allow this")
     }
 
-    /// Asked too often; after so many seconds it may be asked again.
+    /// Too many requests; the client may retry after `seconds`.
     pub(crate) fn too_many(reason: &str, detail: impl Into<String>, seconds: i64) -> Self {
         let told = Self::new(StatusCode::TOO_MANY_REQUESTS, reason, detail);
         Self { retry_after_seconds: Some(seconds), ..told }

@@ -15,7 +15,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use crate::GatewayConfig;
 use crate::auth::principal::Peer;
 
-/// The largest head of a request, in bytes; beyond it the client hears 431.
+/// The largest request head, in bytes; beyond it the client gets 431.
 const HEAD_BYTES_MAX: usize = 16 * 1024;
 /// Requests at a time on one HTTP/2 connection.
 const STREAM_COUNT_MAX: u32 = 128;
@@ -96,7 +96,7 @@ async fn connection(
         served = serving.as_mut() => served,
     };
     if let Err(error) = served {
-        // A client that goes away or does not speak HTTP is its own business.
+        // A client that disconnects or does not speak HTTP is no error of the gateway.
         tracing::debug!(%error, "connection ended");
     }
 }

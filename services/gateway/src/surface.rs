@@ -17,7 +17,7 @@ const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
 /// Why the schemas cannot be served.
 #[derive(Debug, thiserror::Error)]
 pub enum SurfaceError {
-    /// The descriptor set is not one.
+    /// The descriptor set is invalid.
     #[error("could not read the descriptors of the schemas")]
     Descriptor(#[from] prost_reflect::DescriptorError),
     /// An annotation asks for something that is not supported, or contradicts its messages.
@@ -91,9 +91,9 @@ pub(crate) struct Route {
     pub(crate) rpc: MethodDescriptor,
     pub(crate) service: Service,
     pub(crate) body: Body,
-    /// The field with the next bytes of a file, when a stream of answers is one.
+    /// The field with the next bytes of a file, when the response stream is a file.
     pub(crate) content: Option<FieldDescriptor>,
-    /// What the audit log says of a call; absent when it says nothing.
+    /// The audit log's name for a call; absent when calls are not audited.
     pub(crate) audited: Option<String>,
     pub(crate) permission: Permission,
     /// Whether it may compute a whole month, and so has the longer deadline.
@@ -115,7 +115,7 @@ pub(crate) type Bound = Vec<(String, String)>;
 /// The result of matching a path against the routes.
 pub(crate) enum RouteMatch<'a> {
     Route(&'a Route, Bound),
-    /// There is something, under these methods.
+    /// The path exists, but only under these other methods.
     OtherMethods(Vec<&'a Route>, Bound),
     Nothing,
 }
@@ -310,7 +310,7 @@ impl Route {
     fn bind(&self, path: &str) -> Option<Bound> {
         let mut raw: Vec<&str> = path.strip_prefix('/')?.split('/').collect();
         if let Some(verb) = &self.verb {
-            // The verb is behind the last colon of the last segment, before anything is decoded.
+            // The verb follows the last colon of the last segment, before anything is decoded.
             let last = raw.pop()?;
             raw.push(last.strip_suffix(verb.as_str())?.strip_suffix(':')?);
         }
@@ -322,7 +322,7 @@ impl Route {
             let text = percent_decode_str(segment).decode_utf8().ok()?;
             match part {
                 Part::Literal(literal) if *literal == text => {}
-                // An id never holds a colon: what is behind one would be a verb, and that is another route.
+                // An id never contains a colon: the text after one would be a verb, which belongs to another route.
                 Part::Field(name) if !text.is_empty() && !segment.contains(':') => {
                     bound.push((name.clone(), text.into_owned()));
                 }
@@ -408,7 +408,7 @@ mod tests {
         }
     }
 
-    /// Agents in answers to companies are covered message by message (`names.rs`), and a stream is passed on as it comes.
+    /// Agents in responses to companies are masked message by message (`names.rs`), whereas a stream is passed on unchanged.
     #[test]
     fn no_stream_for_companies_names_agents() {
         fn names_agents(message: &MessageDescriptor, depth: u32) -> bool {
@@ -476,8 +476,8 @@ mod tests {
         );
     }
 
-    /// What has an effect only with the epoch of a lease or the token of a reservation, or comes from the directory's log: see
-    /// docs/adr/0009. Whatever else is asked of agent-state, an operator can ask.
+    /// The only internal RPCs of agent-state need a lease's epoch or a reservation's token, or come from the directory's log:
+    /// see docs/adr/0009. An operator can call all others.
     #[test]
     fn of_agent_state_only_what_owners_say_cannot_be_said_from_outside() {
         let (surface, pool) = (Surface::of_schemas().unwrap(), trunkline_proto::DESCRIPTOR);

@@ -21,12 +21,12 @@ use crate::auth::principal::Principal;
 use crate::problem::Problem;
 use crate::surface::Route;
 
-/// What a client that was cut off sends.
+/// The header that a reconnecting client sends.
 const LAST_EVENT_ID: &str = "last-event-id";
-/// The request's field it stands for, and the answer's field it is taken from.
+/// The request field that the event id fills, and the response field that it comes from.
 const PLACES: [(&str, &str); 2] = [("after_index", "raft_index"), ("after_position", "position")];
 
-/// Lets a request go on behind the last event its client has seen, unless it says itself from where.
+/// Resumes a request after the last event that its client has seen, unless the request names a start itself.
 ///
 /// # Errors
 /// When that is no index.
@@ -48,8 +48,8 @@ pub(crate) fn resume(message: &mut DynamicMessage, headers: &HeaderMap) -> Resul
     Ok(())
 }
 
-/// The answer that goes on for as long as the service tells something and the client listens. It ends when the gateway
-/// does, or when the service ends it: the last event then is `problem`.
+/// A response that streams for as long as the service sends and the client listens. It ends when the gateway stops, or when the
+/// service ends it: the last event then is `problem`.
 pub(crate) fn response(
     gateway: &Arc<Gateway>,
     route: &Route,
@@ -112,7 +112,7 @@ mod tests {
         DynamicMessage::new(pool.get_message_by_name(&format!("trunkline.{name}")).unwrap())
     }
 
-    /// An index of agent-state, a position of routing: each goes back into the field it came from.
+    /// An index of agent-state or a position of routing goes back into its matching request field.
     #[test]
     fn what_an_event_was_called_is_where_its_client_goes_on() {
         for (service, what, place, after, sent) in [

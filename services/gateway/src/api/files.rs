@@ -70,7 +70,7 @@ fn bytes(message: &DynamicMessage, content: &FieldDescriptor) -> Bytes {
     message.get_field(content).as_bytes().cloned().unwrap_or_default()
 }
 
-/// What the first message says of the file. It is always saved, never shown: it may hold anything.
+/// The headers from the first message. The file is always an attachment, never shown inline: it may hold anything.
 fn headers(first: &DynamicMessage) -> Vec<(HeaderName, HeaderValue)> {
     let field = |name: &str| first.get_field_by_name(name).map(std::borrow::Cow::into_owned);
     let text = |name: &str| match field(name) {

@@ -76,7 +76,7 @@ fn comments(surface: &Surface) -> BTreeMap<String, BTreeMap<Vec<i32>, String>> {
 struct Writer {
     /// By file name: leading comments by path in the file's descriptor.
     comments: BTreeMap<String, BTreeMap<Vec<i32>, String>>,
-    /// Schemas begun, so that a message that holds itself ends.
+    /// Schemas already begun, so that a recursive message terminates.
     wanted: BTreeSet<String>,
     schemas: BTreeMap<String, Value>,
 }
@@ -212,7 +212,7 @@ impl Writer {
         self.comment(file.name(), field.path())
     }
 
-    /// The comment in front of what stands at `path` of a file; empty when there is none.
+    /// The leading comment of the element at `path` of a file; empty when there is none.
     fn comment(&self, file: &str, path: &[i32]) -> String {
         self.comments.get(file).and_then(|comments| comments.get(path)).cloned().unwrap_or_default()
     }

@@ -114,7 +114,7 @@ async fn stream(
     }
 }
 
-/// The client and the RPC it asks for. What is not there and what a client may never use look the same.
+/// The client and the RPC that it requests. An unknown RPC and one that the client may never use look the same.
 fn admitted<'a>(gateway: &'a Gateway, request: &Request<Body>) -> Result<(Principal, &'a Route), Status> {
     // Each gRPC request is a POST, also one that only reads.
     let visitor = gateway
@@ -155,7 +155,7 @@ fn nothing() -> Status {
     status_of(RejectionKind::NotFound, "NOT_FOUND", Problem::nothing().detail)
 }
 
-/// What a client hears of a service's status: no inner details, and never that something is forbidden.
+/// The status that a client gets for a service's status: no internal details, and never that something is forbidden.
 fn outward(route: &Route, status: Status) -> Status {
     match status.code() {
         Code::PermissionDenied | Code::Unauthenticated => nothing(),

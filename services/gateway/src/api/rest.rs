@@ -21,7 +21,7 @@ use crate::json_body::{fresh_json, receive_up_to};
 use crate::problem::Problem;
 use crate::surface::{Body as BodyRule, Bound, Route, RouteMatch};
 
-/// The document of what can be called. Needs no key: it says nothing about anybody.
+/// The OpenAPI document. It needs no key, because it contains no client data.
 pub(crate) async fn openapi(State(gateway): State<Arc<Gateway>>, headers: HeaderMap) -> Response {
     let document = &gateway.openapi;
     etag::answer(&headers, document, || {
@@ -47,7 +47,7 @@ pub(crate) async fn handle(State(gateway): State<Arc<Gateway>>, request: Request
     if status.is_server_error() {
         span.fail(status.as_str());
     }
-    // Methods of our own, so that a client cannot make series.
+    // Only known methods become labels, so that a client cannot create metric series.
     let method = if gateway.surface.routes.iter().any(|route| route.method == *method) {
         method
     } else {
@@ -121,7 +121,7 @@ fn may_use(caller: &Caller, route: &Route, bound: &Bound) -> Access {
     access(caller, route, company_id)
 }
 
-/// The trace a client is in; empty when it says none.
+/// The client's trace context; empty when it sends none.
 fn traceparent(headers: &HeaderMap) -> String {
     let text = headers.get(TRACEPARENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
     Traceparent::parse(text).map(|it| it.to_string()).unwrap_or_default()

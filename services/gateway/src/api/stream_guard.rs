@@ -13,15 +13,15 @@ use crate::Gateway;
 use crate::auth::principal::Principal;
 use crate::auth::supervision;
 
-/// How often a silent stream looks whether its client may still listen.
+/// How often an idle stream checks that its client is still authorised.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 /// The next item of a client's stream.
 pub(crate) enum StreamItem {
     Message(DynamicMessage),
-    /// The service ended the stream, or the gateway ends, or the client may hear something else than before: it asks again.
+    /// The service ended the stream, the gateway is stopping, or the client's access has changed: the client reconnects.
     End,
-    /// The person signed out, or the key is void.
+    /// The person signed out, or the key is no longer valid.
     SignedOut,
     Failed(Status),
 }

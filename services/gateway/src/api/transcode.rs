@@ -65,7 +65,7 @@ fn message(input: &MessageDescriptor, object: &Map<String, Value>) -> Result<Dyn
         .map_err(|error| in_words(&error.to_string()))
 }
 
-/// What the standard library says of a number, as a person says it.
+/// Rewords the standard library's number parsing errors for users.
 fn in_words(error: &str) -> String {
     let (number, range) = ("expected a whole number", "the number is too large or too small");
     let known = [

@@ -9,12 +9,12 @@ use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::keys::Keys;
 
-/// How the ids of agents begin.
+/// The prefix of agent ids.
 const AGENT: &str = "agt_";
 /// The fact whose text names the agent who serves the contact.
 const SERVED: &str = "ContactConnected";
 
-/// Puts numbers in the place of agents in an answer to a company.
+/// Replaces agents by their numbers in a response to a company.
 pub(crate) fn cover(answer: &mut DynamicMessage, keys: &Keys, at: Timestamp) {
     let mut served = BTreeSet::new();
     if !keys.agents_unnamed(at) {
@@ -27,7 +27,7 @@ pub(crate) fn cover(answer: &mut DynamicMessage, keys: &Keys, at: Timestamp) {
     });
 }
 
-/// Puts agents in the place of their numbers in a request of a company.
+/// Replaces numbers by their agents in a company's request.
 pub(crate) fn uncover(request: &mut DynamicMessage, keys: &Keys) {
     each_text(request, &mut |field, text| {
         if field == "agent_id"
@@ -76,9 +76,9 @@ fn each_text(message: &mut DynamicMessage, change: &mut impl FnMut(&str, &mut St
     }
 }
 
-/// A text in pieces that are either ids and words, or what is between them.
+/// Splits a text into ids and words, and the separators between them.
 fn parts(text: &str) -> impl Iterator<Item = &str> {
-    // Long ids are told by their last letters, behind an ellipsis.
+    // Long ids are abbreviated to their last letters, after an ellipsis.
     let inner = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '_' | '-' | '…');
     let mut rest = text;
     std::iter::from_fn(move || {

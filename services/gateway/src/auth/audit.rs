@@ -11,7 +11,7 @@ use trunkline_runtime::audit::{AuditTrail, describe_call};
 
 use crate::surface::Route;
 
-/// The use of a key is noted this often.
+/// How often the use of a key is audited.
 const KEY_NOTED_EVERY: Millis = Millis(3_600_000);
 
 /// The client behind an action.
@@ -50,7 +50,7 @@ impl Actor {
 /// The gateway's writer of the audit log.
 pub(crate) struct Audit {
     trail: AuditTrail,
-    /// When the use of each key was noted last.
+    /// When the use of each key was last audited.
     keys: Mutex<HashMap<String, Timestamp>>,
 }
 
@@ -59,12 +59,12 @@ impl Audit {
         Self { trail, keys: Mutex::default() }
     }
 
-    /// Notes an action that is no call of a route.
+    /// Audits an action that is no call of a route.
     pub(crate) fn action(&self, action: &str, actor: &Actor) {
         self.trail.note(actor.entry(action));
     }
 
-    /// Notes that a key is in use, once an hour.
+    /// Audits that a key is in use, once an hour.
     pub(crate) fn key_used(&self, actor: &Actor, now: Timestamp) {
         let due = {
             let mut keys = self.keys.lock();
@@ -80,7 +80,7 @@ impl Audit {
         }
     }
 
-    /// Notes a call that was answered, if calls of its route are noted. `answer` is absent for a file.
+    /// Audits an answered call, if its route is audited. `answer` is absent for a file.
     pub(crate) fn call(
         &self,
         actor: &Actor,
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
     use crate::surface::Surface;
 
-    /// What would be noted of a call.
+    /// The audit entry that a call would produce.
     fn noted(rpc: &str, request: serde_json::Value, answer: serde_json::Value) -> Option<(String, String)> {
         let surface = Surface::of_schemas().unwrap();
         let route = surface.rpc(&format!("/trunkline.{rpc}")).unwrap();
@@ -182,7 +182,7 @@ mod tests {
         );
     }
 
-    /// Also of routes that come later: what changes people, keys, money and the configuration leaves a trace.
+    /// Covers future routes too: every change to people, keys, money and the configuration is audited.
     #[test]
     fn every_change_that_administrators_alone_may_make_is_noted() {
         for route in &Surface::of_schemas().unwrap().routes {

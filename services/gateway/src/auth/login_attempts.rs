@@ -7,18 +7,18 @@ use std::net::{IpAddr, Ipv6Addr};
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-/// Logins, and addresses, that are remembered. Then the tenth that was quiet for longest is forgotten.
+/// The most logins, and addresses, that are tracked. Beyond that, the least recently active tenth is evicted.
 const COUNT_MAX: usize = 10_000;
 /// Failures older than this are forgotten.
 const FORGOTTEN_AFTER: Millis = Millis(3_600_000);
-/// A login has the shorter longest wait, because a stranger can make its person wait.
+/// A login has the shorter maximum wait, because a stranger can trigger it and lock the person out.
 const PER_LOGIN: Backoff = Backoff { free_count: 5, wait_max: Millis(60_000) };
 const PER_ADDRESS: Backoff = Backoff { free_count: 50, wait_max: Millis(600_000) };
 /// Attempts to correct a failure that do not wait for their address. Without them an office could not work its failures off.
 const CORRECTION_COUNT_MAX: u8 = 2;
 
 struct Backoff {
-    /// So many failures bring no wait.
+    /// The number of failures that cause no wait.
     free_count: usize,
     wait_max: Millis,
 }

@@ -12,7 +12,7 @@ use crate::surface::Route;
 const EXPORTS: &str = "/v1/companies/{company_id}/exports/";
 /// The field with digits of a caller's number, by which contacts are found.
 const CALLER: &str = "caller";
-/// The field that says whose decision it is.
+/// The field that names the author of a decision.
 const AUTHOR: &str = "author";
 
 /// The fields with personal data, by full name.
@@ -33,7 +33,7 @@ pub(crate) fn whole_in(route: &Route) -> bool {
     route.content.is_some() && route.template.starts_with(EXPORTS)
 }
 
-/// Whether a request looks for callers by digits of their numbers. The answers would tell the hidden digits one by one.
+/// Whether a request searches callers by digits of their numbers. The answers would reveal the hidden digits one by one.
 pub(crate) fn sought(message: &DynamicMessage) -> bool {
     message.get_field_by_name(CALLER).is_some_and(|it| it.as_str().is_some_and(|it| !it.is_empty()))
 }
@@ -60,7 +60,7 @@ fn each(value: &mut Value, change: &mut impl FnMut(&mut String)) {
     }
 }
 
-/// Names an author where a request has a place for one and leaves it empty.
+/// Fills in the author where a request has an empty author field.
 pub(crate) fn sign_unsigned(message: &mut DynamicMessage, author: &str) {
     let named =
         message.get_field_by_name(AUTHOR).is_some_and(|it| it.as_str().is_some_and(|it| !it.is_empty()));

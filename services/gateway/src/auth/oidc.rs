@@ -20,11 +20,11 @@ use crate::auth::providers::{
 use crate::auth::session;
 use crate::problem::Problem;
 
-/// The cookie that waits for the person to come back.
+/// The cookie that holds a pending sign-in until the provider redirects back.
 const COOKIE_NAME: &str = "trunkline_referral";
 /// How long a sign-in at the provider may take.
 const AWAY_MAX: Millis = Millis(600_000);
-/// How often and how long the gateway looks whether it has heard of a person that the directory has just admitted.
+/// How often and how long the gateway polls its copy of the directory for a person that was just admitted.
 const HEARD_EVERY: Duration = Duration::from_millis(5);
 const HEARD_WITHIN: Duration = Duration::from_secs(2);
 
@@ -84,7 +84,7 @@ impl From<ProviderError> for SignInError {
     }
 }
 
-/// Sends a person to a provider.
+/// Redirects a person to a provider.
 pub(crate) async fn start(State(gateway): State<Arc<Gateway>>, Query(start): Query<SignInQuery>) -> Response {
     let Some(provider) = gateway.provider(&start.provider) else { return Problem::nothing().into_response() };
     let (to, until) = (view(&start.to), gateway.platform.clock.now() + AWAY_MAX);
@@ -97,7 +97,7 @@ pub(crate) async fn start(State(gateway): State<Arc<Gateway>>, Query(start): Que
     }
 }
 
-/// Takes a person back, signs the person in, and leads to the view that was asked for.
+/// Handles the provider's callback: signs the person in, and redirects to the requested view.
 pub(crate) async fn back(
     State(gateway): State<Arc<Gateway>>,
     extensions: Extensions,
@@ -152,7 +152,7 @@ async fn sign_in(
     Ok((known(gateway, provider, &claims).await?, id_token))
 }
 
-/// Finds the person of the claims, or has the directory know it as they say.
+/// Finds the person of the claims, or has the directory admit the person as they describe.
 async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Result<String, SignInError> {
     let config = &provider.config;
     if email_unverified(config, claims) {
@@ -165,7 +165,7 @@ async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Resul
         keys.directory().people(now).find(|it| it.subject == subject).cloned()
     };
     let known = found();
-    // What the operator's document says of a person counts before claims.
+    // The operator's document takes precedence over claims.
     if let Some(known) = known.as_ref().filter(|it| config.role_claim.is_empty() || !it.kept) {
         return Ok(known.login.clone());
     }
@@ -195,7 +195,7 @@ async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Resul
         tracing::warn!(code = ?status.code(), reason = status.message(), "the directory did not admit a person");
         SignInError::Unknown
     })?;
-    // It is in the log: this gateway hears of it in a moment.
+    // The change is in the log: wait for this gateway's copy to catch up.
     let heard = async {
         while !found().is_some_and(|it| same(&it, &described)) {
             tokio::time::sleep(HEARD_EVERY).await;
@@ -214,7 +214,7 @@ fn same(known: &trunkline_model::facts::Person, described: &AdmitPersonRequest) 
         && known.agent_id.as_ref().map_or("", |it| it.as_str()) == described.agent_id
 }
 
-/// A view of the portal, and no address elsewhere.
+/// Accepts only a view of the portal, never an external address.
 fn view(to: &str) -> &str {
     let own = to.starts_with('/') && !to.starts_with("//") && !to.contains(['\\', '\r', '\n', '\t']);
     if own { to } else { "/" }
@@ -225,18 +225,18 @@ fn with_error(to: &str, error: SignInError) -> String {
     format!("{to}{sign}signin={}", error.reason())
 }
 
-/// Leads the browser to an address, with a cookie for the way and for how long it lasts.
+/// Redirects the browser, optionally setting a cookie with its lifetime.
 fn lead(gateway: &Gateway, to: &str, cookie: Option<(&str, Millis)>) -> Response {
     let mut response = StatusCode::FOUND.into_response();
     let headers = response.headers_mut();
     headers.insert(LOCATION, HeaderValue::try_from(to).unwrap_or(HeaderValue::from_static("/")));
     headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    // The code of a provider is in the address.
+    // The URL contains the provider's authorization code.
     headers.insert(REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
     let secure = if gateway.public_address.starts_with("https:") { "; Secure" } else { "" };
     let cookie = cookie.and_then(|(text, lasts)| {
         let seconds = lasts.0 / 1_000;
-        // The provider leads back from another site: a strict cookie would stay behind.
+        // The provider redirects back from another site, so the browser would not send a strict cookie.
         let cookie =
             format!("{COOKIE_NAME}={text}; Max-Age={seconds}; HttpOnly; SameSite=Lax; Path=/session{secure}");
         HeaderValue::try_from(cookie).ok()

@@ -36,7 +36,7 @@ pub(crate) struct Principal {
     pub(crate) caller: Caller,
     /// For the audit log.
     pub(crate) actor: Actor,
-    /// What services on other machines are shown: the client's key, or the gateway's word for a person.
+    /// The credential for services on other machines: the client's key, or the gateway's assertion for a person.
     pub(crate) credential: Option<HeaderValue>,
     /// The session token of a person, and its text.
     pub(crate) pass: Option<(SessionToken, String)>,
@@ -45,10 +45,10 @@ pub(crate) struct Principal {
 }
 
 impl Gateway {
-    /// The client of a request. One that changes something by cookie needs the header of the portal.
+    /// The client of a request. A mutating request authenticated by cookie needs the portal's header.
     ///
     /// # Errors
-    /// 401 without a known key or pass, 403 without that header, 503 while the gateway does not know the keys.
+    /// 401 without a known key or session token, 403 without that header, 503 while the gateway does not know the keys.
     pub(crate) fn visitor(
         &self,
         extensions: &Extensions,
@@ -87,7 +87,7 @@ impl Gateway {
         })
     }
 
-    /// Counts a request of a client.
+    /// Counts a request against the client's rate limit.
     ///
     /// # Errors
     /// 429 when it asks too often.
@@ -99,7 +99,7 @@ impl Gateway {
         Err(Problem::too_many("TOO_MANY_REQUESTS", "this client asks more often than it may", 1))
     }
 
-    /// Makes a request say what its client may ask: agents by their own ids, itself as the agent and as the author.
+    /// Rewrites a request for its client: unmasks agent ids, and sets the client as the agent and as the author.
     ///
     /// # Errors
     /// 404 when an agent asks for another one, 403 when a reader asks for a file with whole telephone numbers or for
@@ -139,7 +139,7 @@ impl Gateway {
         Ok(())
     }
 
-    /// Shows a client no agents of others, and a reader no telephone numbers.
+    /// Masks other companies' agents for a client, and telephone numbers for a reader.
     pub(crate) fn cover(&self, caller: &Caller, answer: &mut DynamicMessage) {
         let (keys, now) = (self.keys.read(), self.platform.clock.now());
         if caller.of_client() {
@@ -150,12 +150,12 @@ impl Gateway {
         }
     }
 
-    /// Where a request comes from: the other end of the connection, or behind our own proxies what they say.
+    /// The client's address: the connection's peer, or the address that our own proxies forward.
     pub(crate) fn address(&self, extensions: &Extensions, headers: &HeaderMap) -> IpAddr {
         let peer = extensions.get::<Peer>().map_or(IpAddr::from([0, 0, 0, 0]), |Peer(peer)| peer.ip());
         let said = headers.get_all(FORWARDED_FOR).iter().filter_map(|it| it.to_str().ok());
         let said = said.flat_map(|it| it.split(',')).map(forwarded_address);
-        // Each proxy adds the address it hears from at the end. What a stranger said stands before.
+        // Each proxy appends its peer's address. Untrusted entries come before those.
         let mut address = peer;
         for said in said.collect::<Vec<_>>().into_iter().rev() {
             let (true, Some(said)) = (self.proxies.iter().any(|it| it.contains(address)), said) else {

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-/// Clients that are remembered at a time. Beyond it, those that could ask as often as ever are forgotten.
+/// The most clients tracked at a time. Beyond it, those whose full burst is available again are evicted.
 const COUNT_MAX: usize = 10_000;
 const SECOND_US: i64 = 1_000_000;
 

@@ -14,7 +14,7 @@ pub(crate) enum Reach {
     All,
     /// Its own companies.
     Companies,
-    /// The agent that it is.
+    /// Its own agent.
     Itself,
     /// Nothing.
     Nothing,
@@ -41,7 +41,7 @@ pub(crate) enum Access {
     Granted,
     /// The client sees that it is there, and its role does not allow it.
     Forbidden,
-    /// For this client there is nothing.
+    /// The route appears not to exist for this client.
     Hidden,
 }
 
@@ -56,7 +56,7 @@ pub(crate) fn access(caller: &Caller, route: &Route, company_id: Option<&str>) -
     }
 }
 
-/// Keeps an agent to itself: a request that names no agent is about the agent that asks. `false` when it names another.
+/// Restricts an agent to itself: a request that names no agent is about the requesting agent. `false` when it names another.
 pub(crate) fn keep_to_itself(person: &Person, message: &mut DynamicMessage) -> bool {
     let Some(own) = person.agent_id.as_ref().map(ToString::to_string) else { return false };
     let descriptor = message.descriptor();
@@ -88,7 +88,7 @@ mod tests {
         Caller::Person(Arc::new(samples::person("ines", role)))
     }
 
-    /// What is asked of every route there is, also of those that come later.
+    /// Checks every route, including future ones.
     #[test]
     fn no_route_shows_a_client_another_company_or_lets_a_reader_change_anything() {
         let surface = Surface::of_schemas().unwrap();

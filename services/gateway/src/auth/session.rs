@@ -78,7 +78,7 @@ impl Default for SignIns {
 }
 
 impl SignIns {
-    /// The right to hash one password.
+    /// Acquires a permit to hash one password.
     async fn check(&self, gateway: &Gateway) -> Result<SemaphorePermit<'_>, Problem> {
         match tokio::time::timeout(gateway.receive_time_max, self.checks.acquire()).await {
             Ok(Ok(check)) => Ok(check),
@@ -102,7 +102,7 @@ pub(crate) async fn get(
     fresh_json(told(&gateway, &visitor.caller, key.as_deref(), expires_at))
 }
 
-/// Ways to sign in, for the page that offers them. Needs nothing.
+/// The sign-in methods, for the page that offers them. Needs no authentication.
 pub(crate) async fn ways(State(gateway): State<Arc<Gateway>>) -> Response {
     let provider = |it: &Provider| json!({ "id": it.config.id, "name": it.config.name });
     let providers: Vec<_> = gateway.providers.iter().map(provider).collect();
@@ -167,7 +167,7 @@ async fn new_password(gateway: &Gateway, request: Request<Body>) -> Result<Respo
         let detail = "this link was used, is too old, or was replaced: ask for another one";
         Problem::new(StatusCode::UNAUTHORIZED, "LINK_VOID", detail)
     };
-    // Looked at before the password is hashed: a stranger must not keep the gateway busy.
+    // Check the link before hashing the password, so that a stranger cannot keep the gateway busy.
     let now = gateway.platform.clock.now();
     gateway.keys.read().person(PassKind::Password, &link, now).ok_or_else(void)?;
     if let Some(detail) = password::too_weak(&password) {
@@ -184,7 +184,7 @@ async fn new_password(gateway: &Gateway, request: Request<Body>) -> Result<Respo
         Code::FailedPrecondition => void(),
         _ => Problem::of("directory", &status),
     })?;
-    // It is in the log: this gateway hears of it in a moment, and signs by it then.
+    // The change is in the log: wait for this gateway's copy to catch up, so that it signs with the new state.
     let heard = async {
         let known = || {
             let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
@@ -291,7 +291,7 @@ async fn by_password(
     });
     if !checked.await.unwrap_or(false) {
         tracing::info!("a sign-in was refused");
-        // What is no login may be a password, typed into the wrong field.
+        // An unknown login may be a password that was typed into the wrong field.
         gateway.audit.action("sign_in_refused", &Actor::person(if known { &login } else { "" }, "", address));
         return Err(refused());
     }
@@ -330,7 +330,7 @@ async fn end(gateway: &Gateway, kind: PassKind, text: &str) -> Result<(), Proble
         let detail = "the directory does not answer now: copies of this session may go on until they expire";
         Problem::new(StatusCode::SERVICE_UNAVAILABLE, "SESSION_NOT_ENDED", detail)
     })?;
-    // It is in the log: this gateway hears of it in a moment.
+    // The revocation is in the log: wait for this gateway's copy to catch up.
     let heard = async {
         while counts().is_some() {
             tokio::time::sleep(HEARD_EVERY).await;
@@ -355,7 +355,7 @@ fn refused() -> Problem {
 }
 
 fn read<T: for<'a> Deserialize<'a>>(body: &[u8]) -> Result<T, Problem> {
-    // serde's words could repeat what was typed.
+    // serde's message could repeat what was typed.
     let wrong =
         |_| Problem::invalid("INVALID_JSON", "expected an object with login and password, or with link");
     serde_json::from_slice(body).map_err(wrong)
@@ -390,7 +390,7 @@ pub(crate) fn keep_id_token(gateway: &Gateway, response: &mut Response, id_token
     }
 }
 
-/// What `/session` says of a client. `key` is the name of its key.
+/// The `/session` response for a client. `key` is the name of its key.
 fn told(gateway: &Gateway, caller: &Caller, key: Option<&str>, expires_at: Timestamp) -> String {
     let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
     let operator = keys.directory().operator(now);
@@ -410,7 +410,7 @@ fn told(gateway: &Gateway, caller: &Caller, key: Option<&str>, expires_at: Times
     let companies: Vec<_> =
         companies.map(|(id, name)| json!({ "companyId": id, "companyName": name })).collect();
     json!({
-        // As before there were people: the operator's side, or a company's.
+        // The scope as it was before people existed: the operator's side, or a company's.
         "scope": if caller.of_client() { "company" } else { "operator" },
         "companies": companies,
         "role": role.as_str(),

@@ -20,7 +20,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use super::{figures, roster, text};
 use crate::Gateway;
 
-/// A service that takes longer holds up no alerts of the others. It is named as unavailable.
+/// A service that takes longer is reported as unavailable, and does not delay the others' alerts.
 const SOURCE_TIME_MAX: Duration = Duration::from_secs(3);
 
 pub(super) async fn list(

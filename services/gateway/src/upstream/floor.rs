@@ -1,4 +1,4 @@
-//! The questions that the gateway itself asks about the floor.
+//! The gateway's own requests about the floor.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

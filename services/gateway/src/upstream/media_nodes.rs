@@ -12,17 +12,17 @@ use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::grpc;
 use trunkline_runtime::tls::Identity;
 
-/// How their leases' resources begin.
+/// The prefix of their leases' resource names.
 const LANES: &str = "media/";
-/// For how long what is known of them is taken for granted.
+/// How long the list of nodes is cached.
 const KNOWN_FOR: Duration = Duration::from_secs(2);
 
-/// Those that held a lease when that was last looked at.
+/// The nodes that held a lease at the last lookup.
 pub(crate) struct MediaNodes {
     agent_state: AgentStateClient,
     time_max: Duration,
     known: Mutex<NodeCache>,
-    /// How many requests were about nothing in particular.
+    /// The number of requests without a subject, for round-robin.
     count: AtomicU64,
 }
 
@@ -33,7 +33,7 @@ struct NodeCache {
 }
 
 impl MediaNodes {
-    /// Their connections are given up after `time_max`.
+    /// Connections to the nodes time out after `time_max`.
     pub(crate) fn new(agent_state: AgentStateClient, time_max: Duration) -> Self {
         Self { agent_state, time_max, known: Mutex::default(), count: AtomicU64::new(0) }
     }
@@ -55,8 +55,8 @@ impl MediaNodes {
         Ok(known.nodes.values().cloned().collect())
     }
 
-    /// Asks one node after the other. `about` names what is asked for: the same is asked of the same node first, so that who says
-    /// something twice says it to the one that knows. What is about nothing in particular goes to each in turn.
+    /// Asks one node after the other. `about` is the request's subject: the same subject goes to the same node first, so that a
+    /// retry reaches the node that knows it. Requests without a subject go round-robin.
     ///
     /// # Errors
     /// A node's refusal. NOT_FOUND only when every node said so.
@@ -92,7 +92,7 @@ fn addresses(leases: Vec<LeaseView>) -> impl Iterator<Item = String> {
     media.map(|lease| lease.address).filter(|address| !address.is_empty())
 }
 
-/// Every place once, from one on that a name always has (FNV-1a).
+/// Every index once, starting at one that the name determines (FNV-1a).
 fn places(about: &str, count: usize) -> impl Iterator<Item = usize> {
     let fold = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
     let hash = about.bytes().fold(0xcbf2_9ce4_8422_2325, fold);

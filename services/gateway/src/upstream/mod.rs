@@ -46,7 +46,7 @@ struct Replicas {
 }
 
 impl Replicas {
-    /// Asks who answered last; while it says that it cannot, the others in turn, each once.
+    /// Asks the replica that answered last; while replicas are unavailable, tries the others in turn, each once.
     async fn ask<A, F>(
         &self,
         attempt: impl Fn(Channel, Duration) -> F,
@@ -92,7 +92,7 @@ impl Upstreams {
             (Service::Reporting, Identity::Reporting, reporting.as_slice()),
             (Service::Routing, Identity::Routing, endpoints.routing.as_slice()),
         ];
-        // Our own deadline comes first, so that it is one answer whichever side notices.
+        // Our own deadline expires first, so that the error is the same whichever side notices.
         let deadline = time_max.max(REQUEST_TIME_MAX) + Duration::from_secs(1);
         let replicas = |identity, addresses: &[String]| Replicas {
             channels: addresses.iter().map(|it| grpc::channel_to(identity, it, deadline)).collect(),
@@ -200,7 +200,7 @@ impl Upstreams {
         self.directory(ask).await.map(drop)
     }
 
-    /// Has the directory set the password that the person of a link chose; says whose it is.
+    /// Has the directory set the password that the person of a link chose; returns the login.
     ///
     /// # Errors
     /// As of [`Upstreams::call`].
@@ -214,7 +214,7 @@ impl Upstreams {
         self.directory(ask).await.map(|answer| answer.login)
     }
 
-    /// Has the directory know a person as an identity provider describes it; says under which login.
+    /// Has the directory admit a person as an identity provider describes it; returns the login.
     ///
     /// # Errors
     /// As of [`Upstreams::call`].
@@ -248,7 +248,7 @@ impl Upstreams {
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time"))).map(|it| it.answer)
     }
 
-    /// Asks the directory something that is no route.
+    /// Calls an RPC of the directory that is no public route.
     async fn directory<A, F>(&self, ask: impl Fn(Channel, Duration) -> F) -> Result<A, Status>
     where
         F: Future<Output = Result<Response<A>, Status>>,
@@ -307,7 +307,7 @@ fn show<T>(request: &mut Request<T>, key: Option<&HeaderValue>) {
     }
 }
 
-/// What a request is about: a contact, or the name that one is to have.
+/// The subject of a request: a contact, or the reference that a new one is to have.
 fn subject(message: &DynamicMessage) -> String {
     let text = |field| message.get_field_by_name(field).and_then(|value| value.as_str().map(str::to_owned));
     let named = ["contact_id", "reference"].into_iter().filter_map(text).find(|text| !text.is_empty());

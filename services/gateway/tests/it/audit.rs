@@ -1,4 +1,4 @@
-//! What the audit log is told: who signed in, looked and changed, and nothing about overviews.
+//! The audit log records who signed in, viewed and changed what, and nothing about overviews.
 use crate::support;
 
 use serde_json::json;
@@ -43,7 +43,7 @@ async fn who_signs_in_and_looks_at_a_contact_is_noted_with_role_and_address() {
     assert!(entries.windows(2).all(|two| two[0].note_number < two[1].note_number), "{entries:?}");
 }
 
-/// Nobody waits for the audit log, and what happened meanwhile comes when it is back.
+/// No request waits for the audit log, and the entries of an outage are written when it is back.
 #[tokio::test]
 async fn requests_go_on_while_the_audit_log_is_away() {
     let scene = Scene::new().await;

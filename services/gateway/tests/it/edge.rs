@@ -1,4 +1,4 @@
-//! What saves a client work.
+//! Features that save a client work.
 use crate::support;
 
 use support::{AURORA, Scene};

@@ -1,4 +1,4 @@
-//! Files over REST: streamed as they come, and never taken for whole when they break off.
+//! Files over REST: streamed as they come, and never mistaken for complete when they break off.
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tonic::codegen::BoxStream;
@@ -9,7 +9,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::support::{AURORA, BOREAL, OPERATOR, PATIENCE, Scene};
 
-/// Has one whole file of two parts, and one that breaks off behind the first.
+/// Has one complete file of two parts, and one that breaks off after the first.
 pub struct Files;
 
 fn absent<T>() -> Result<Response<T>, Status> {
@@ -98,7 +98,7 @@ async fn a_file_arrives_as_bytes_with_its_name_and_length() {
     assert_eq!(scene.get(AURORA, &target("exp_other")).await.problem(), (404, "UNKNOWN_EXPORT".to_owned()));
     assert_eq!(scene.get(BOREAL, &target("exp_whole")).await.problem(), (404, "NOT_FOUND".to_owned()));
 
-    // Cut off behind the first part, or before it was sent: in no case whole.
+    // Cut off after the first part, or before it was sent: never complete.
     let mut socket = tokio::net::TcpStream::connect(&scene.address).await.unwrap();
     let head = format!("host: x\r\nconnection: close\r\nauthorization: Bearer {AURORA}");
     let request = format!("GET {} HTTP/1.1\r\n{head}\r\n\r\n", target("exp_cut"));

@@ -1,4 +1,4 @@
-//! People sign in through identity providers: a real one, and one that says what a test wants.
+//! People sign in through identity providers: a real one, and a mock.
 use crate::support;
 
 use std::collections::BTreeMap;
@@ -23,7 +23,7 @@ use trunkline_model::samples::person;
 
 use crate::session::{PASSWORD, head, portal, sign_in};
 
-/// The portal as people see it. Browsers go there; the tests know better.
+/// The portal's public address. Browsers would go there; the tests use the real address.
 const PORTAL: &str = "http://portal.test";
 
 fn config(issuer: &str) -> GatewayConfig {
@@ -60,7 +60,7 @@ fn cookies(answer: &Answer) -> String {
         .unwrap_or_default()
 }
 
-/// Asks the gateway where to sign in; says that and the cookie for the way.
+/// Starts a sign-in at the gateway; returns the redirect and the cookie of the pending sign-in.
 async fn start(scene: &Scene) -> (String, String) {
     let answer = scene.raw(&head("GET", "/session/start?provider=corp&to=/floor", "", "")).await;
     assert_eq!(answer.status, 302, "{answer:?}");
@@ -284,12 +284,12 @@ impl StandIn {
         self.says.lock().issuer.clone()
     }
 
-    /// Signs a person in who comes back with what `change` makes of the answers; says where the gateway leads then.
+    /// Signs a person in with the provider's responses modified by `change`; returns where the gateway redirects.
     async fn signs_in(&self, scene: &Scene, change: impl FnOnce(&mut MockResponse)) -> String {
         self.returns(scene, change).await.0
     }
 
-    /// Signs a person in with these claims and this user information; says the name and role of the session, or the error.
+    /// Signs a person in with these claims and this user information; returns the session's name and role, or the error.
     async fn session(&self, scene: &Scene, claims: Value, user_info: (u16, Value)) -> String {
         let (to, jar) =
             self.returns(scene, |says| (says.more_claims, says.user_info) = (claims, user_info)).await;

@@ -36,13 +36,13 @@ async fn a_company_sees_its_own_and_nothing_tells_it_what_else_there_is() {
     let own = scene.get(AURORA, "/v1/companies/cmp_aurora/contacts/ctc_a").await;
     assert_eq!((own.status, &own.json()["contact"]["contactId"]), (200, &"ctc_a".into()));
 
-    // Another company's contact, under its own name: the same as a contact that nobody has.
+    // Another company's contact, under the client's own company: the same as a contact that does not exist.
     let others = scene.get(AURORA, "/v1/companies/cmp_aurora/contacts/ctc_b").await;
     assert_eq!(others.problem(), problem(404, "CONTACT_UNKNOWN"));
     let nobodys = scene.get(AURORA, "/v1/companies/cmp_aurora/contacts/ctc_z").await;
     assert_eq!(others.body, nobodys.body);
 
-    // Outside its own paths there is nothing, whatever is there.
+    // Outside its own paths everything is not found, whether it exists or not.
     let nothing = scene.get(AURORA, "/v1/companies/cmp_nobody/live").await;
     assert_eq!(nothing.problem(), problem(404, "NOT_FOUND"));
     let asked = scene.asked.count();
@@ -99,13 +99,13 @@ async fn a_body_becomes_the_request_and_its_command_finds_the_leader_under_a_nam
     assert!(asked.starts_with("cmd_") && asked.ends_with(" agt_anna"), "{asked}");
     scene.post(OPERATOR, "/v1/agents/agt_anna:signIn", r#"{"commandId":"cmd_mine"}"#).await;
     assert_eq!(scene.asked.last(), "cmd_mine agt_anna");
-    // The rules' own no, with the reason for machines.
+    // A rejection by the rules, with its machine-readable reason.
     let refused = scene.post(OPERATOR, "/v1/agents/agt_anna:goReady", "").await;
     assert_eq!(refused.problem(), problem(400, "NOT_SIGNED_IN"));
     assert_eq!(refused.json()["detail"], "agent is not signed in");
 }
 
-/// Whatever a desktop or a supervisor says, a REST client can say, and every field of it arrives.
+/// A REST client can send every request of a desktop or a supervisor, and every field arrives.
 #[tokio::test]
 async fn what_a_desktop_and_a_supervisor_ask_reaches_the_leader_whole() {
     let scene = Scene::new().await;
@@ -153,7 +153,7 @@ async fn what_a_desktop_and_a_supervisor_ask_reaches_the_leader_whole() {
     }
 }
 
-/// Who votes and who leads is the operator's to see and to change.
+/// Only the operator can see and change the voters and the leader.
 #[tokio::test]
 async fn an_operator_looks_after_the_voters_over_rest() {
     let scene = Scene::new().await;
@@ -293,7 +293,7 @@ async fn every_view_of_the_portal_is_one_document_and_its_files_never_change() {
         assert!(plain.headers["cache-control"].ends_with("immutable"), "{file}");
         let packed = open(file, "accept-encoding: gzip, br\r\n").await;
         let encoding = packed.headers.get("content-encoding").map(String::as_str);
-        // A font is packed by itself.
+        // A font is already compressed.
         assert_eq!(encoding, (!file.ends_with(".woff2")).then_some("gzip"), "{file}");
         let length = |answer: &support::Answer| answer.headers["content-length"].parse::<usize>().unwrap();
         assert!(encoding.is_none() || length(&packed) < length(&plain), "{file}");
@@ -393,13 +393,13 @@ async fn a_stream_of_changes_comes_as_events_that_can_be_resumed() {
 
     watch(&format!("{key}last-event-id: 7\r\n")).await;
     assert_eq!(scene.asked.last(), asked(7, false, &[]));
-    // What a page says in the address counts for more than what a browser says by itself.
+    // The query parameter takes precedence over the header that a browser sends by itself.
     let query = "?afterIndex=9&staleOk=true&agentIds=agt_anna&agentIds=agt_ben";
     watch_some(query, &format!("{key}last-event-id: 7\r\n")).await;
     assert_eq!(scene.asked.last(), asked(9, true, &["agt_anna", "agt_ben"]));
     let again = watch(&format!("{key}last-event-id: soon\r\n")).await;
     assert_eq!(again.problem(), (400, "INVALID_ARGUMENT".to_owned()));
-    // It is the operator's: for a company there is nothing.
+    // The route is the operator's: a company gets not found.
     let company = format!("authorization: Bearer {AURORA}\r\n");
     assert_eq!(watch(&company).await.problem(), (404, "NOT_FOUND".to_owned()));
     assert_eq!(watch("").await.problem(), (401, "UNAUTHENTICATED".to_owned()));

@@ -33,7 +33,7 @@ pub fn portal(cookie: &str) -> String {
     format!("{cookie}x-trunkline-portal: 1\r\n")
 }
 
-/// Asks until the answer has this status: another gateway hears of a change in a moment.
+/// Polls until the response has this status: another gateway learns of a change a moment later.
 async fn until(address: &str, request: &str, status: u16) -> Answer {
     let asked = async {
         loop {
@@ -99,7 +99,7 @@ async fn a_changed_password_and_a_removed_person_end_the_session() {
     let (kind, key) = (DefinitionKind::Person, "manager".to_owned());
     directory.write(vec![revision(3, 0), DirectoryFact::DefinitionRetired { kind, key }]).await;
     until(&scene.address, &manager, 401).await;
-    // A new role counts at once, and the session goes on.
+    // A new role takes effect at once, and the session continues.
     directory.define(4, person("supervisor", Role::Reader)).await;
     let asked = async { while scene.raw(&supervisor).await.json()["role"] != "reader" {} };
     tokio::time::timeout(support::PATIENCE, asked).await.unwrap();

@@ -1,4 +1,4 @@
-//! A stream ends soon after its client may listen no more, also when nothing happens on it.
+//! A stream ends soon after its client loses access, even when it is idle.
 use crate::support;
 
 use std::time::{Duration, Instant};
@@ -13,7 +13,7 @@ use trunkline_proto::agent_state::v1::WatchAgentsRequest;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::grpc;
 
-/// Opens a silent stream of events; gives its answer when it has ended.
+/// Opens an idle stream of events; returns its response when it has ended.
 async fn silent(scene: &Scene, headers: &str) -> tokio::task::JoinHandle<support::Answer> {
     let before = scene.asked.count();
     let request = head("GET", &format!("/v1/agents:watch?afterIndex={QUIET}"), headers, "");

@@ -1,4 +1,4 @@
-//! Asks every route that there is, read from the schemas, for another company: nothing of it may come back.
+//! Calls every route in the schemas for another company: none of its data may come back.
 use crate::support;
 
 use crate::session::{PASSWORD, cookie, head, portal, sign_in};
@@ -12,13 +12,13 @@ use trunkline_gateway::Surface;
 use trunkline_model::facts::Role;
 use trunkline_runtime::grpc;
 
-/// A route with another company, another agent, and anything else in its places.
+/// A route with another company, another agent, and arbitrary values in its other parameters.
 fn of_others(template: &str) -> String {
     let named = template.replace("{company_id}", "cmp_boreal").replace("{agent_id}", "agt_bert");
     named.replace(['{', '}'], "")
 }
 
-/// How the clients of one company show who they are.
+/// The credentials of one company's clients.
 async fn clients(scene: &Scene) -> Vec<(String, String)> {
     let mut clients = vec![("key".to_owned(), format!("authorization: Bearer {AURORA}\r\n"))];
     for role in [Role::Agent, Role::Manager, Role::Reader] {
@@ -39,7 +39,7 @@ async fn no_client_gets_anything_of_another_company_over_rest() {
             let target = of_others(template);
             let body =
                 if ["POST", "PUT"].contains(&method.as_str()) { r#"{"agentId":"agt_bert"}"# } else { "" };
-            // It tells an agent of itself.
+            // These routes return an agent's own data.
             if client == "agent" && ["/v1/agents:watch", "/v1/names"].contains(&template.as_str()) {
                 continue;
             }

@@ -48,7 +48,7 @@ pub(crate) fn subject(config: &ProviderConfig, claims: &Claims) -> Option<String
 /// The person by its claims; `None` when they give it no role here.
 pub(crate) fn person(config: &ProviderConfig, claims: &Claims) -> Option<AdmitPersonRequest> {
     let meant = |word: &String| role_of(said(&config.roles, word)?);
-    // Of several roles the one that may most.
+    // Of several roles, the most privileged wins.
     let role = trusted(claims, &config.role_claim).iter().filter_map(meant).min()?;
     let mut companies: Vec<String> = Vec::new();
     if role.of_client() {
@@ -74,8 +74,8 @@ pub(crate) fn person(config: &ProviderConfig, claims: &Claims) -> Option<AdmitPe
     Some(AdmitPersonRequest { subject, login, name, role, companies, agent_id })
 }
 
-/// What a word of the provider means here. Only without a list it means itself: a group at the provider that happens to be
-/// called `administrator` is none.
+/// Maps a provider's value to its meaning here. It maps to itself only when no mapping is configured: a provider's group that
+/// happens to be called `administrator` grants no such role.
 fn said<'a>(meanings: &'a BTreeMap<String, String>, word: &'a String) -> Option<&'a String> {
     if meanings.is_empty() { Some(word) } else { meanings.get(word) }
 }

@@ -11,19 +11,19 @@ use trunkline_runtime::config::Secret;
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct ProviderConfig {
-    /// A word of its own, with which subjects of its people begin: `corp`.
+    /// A short id that prefixes the subjects of its people: `corp`.
     pub id: String,
     /// What the sign-in page calls it.
     pub name: String,
-    /// Its address, exactly as it names itself in tokens.
+    /// Its issuer URL, exactly as it appears in tokens.
     pub issuer: String,
-    /// What it calls this gateway.
+    /// This gateway's client id at the provider.
     pub client_id: String,
-    /// What this gateway proves that with; empty for a client without a secret.
+    /// This gateway's client secret; empty for a client without one.
     pub client_secret: Secret,
-    /// What is asked for besides `openid`.
+    /// The scopes requested besides `openid`.
     pub scopes: Vec<String>,
-    /// The claim that names a person for good.
+    /// The claim that identifies a person permanently.
     pub subject_claim: String,
     /// The claim with roles or groups. Without it, people must be defined with their `subject`.
     pub role_claim: String,
@@ -61,7 +61,7 @@ impl Default for ProviderConfig {
 
 impl ProviderConfig {
     /// # Errors
-    /// What is wrong, behind the provider's place.
+    /// The problem, to be appended to the provider's path.
     pub(crate) fn check(&self) -> Result<(), String> {
         let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         if self.id.is_empty() || self.id.len() > 32 || !self.id.bytes().all(plain) {

@@ -99,7 +99,7 @@ impl Provider {
     /// Where to send a person who wants to sign in, and what to remember meanwhile.
     ///
     /// # Errors
-    /// When the provider was never heard of and does not answer.
+    /// When the provider has not been discovered yet and does not answer.
     pub(crate) async fn begin(
         &self,
         to: &str,
@@ -185,7 +185,7 @@ impl Provider {
 
     /// Where a person ends the session at the provider too, if it says so; the person comes back to `address`.
     pub(crate) async fn sign_out_at(&self, address: &str, id_token: Option<&str>) -> Option<String> {
-        // The sign-in may have gone through another gateway, so that this one has yet to ask.
+        // The sign-in may have gone through another gateway, so this one may not have run discovery yet.
         let metadata = self.metadata().await;
         let metadata = metadata
             .inspect_err(|error| tracing::warn!(%error, "no sign-out at the identity provider"))

@@ -1,4 +1,4 @@
-//! The directory behind the gateway: its log has companies, keys and people, and takes the ends of passes.
+//! The directory behind the gateway: its log has companies, keys and people, and it records revoked session tokens.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -43,7 +43,7 @@ impl Directory {
         writer.append(&pen.outcome(0, facts)).unwrap().await.unwrap();
     }
 
-    /// Waits until so many actions were audited, and tells the last ones as `login action subject`.
+    /// Waits until `count` actions were audited, and returns the last ones as `login action subject`.
     pub async fn audited(&self, count: usize) -> Vec<String> {
         let told = async {
             loop {
@@ -107,7 +107,7 @@ impl DirectoryService for Directory {
         &self,
         request: Request<ApplyDirectoryRequest>,
     ) -> Result<Response<ApplyDirectoryResponse>, Status> {
-        // Tests read here what a service is told of its client.
+        // Tests read here which client credential a service receives.
         let key = request.metadata().get("authorization").and_then(|it| it.to_str().ok()).unwrap_or_default();
         let told = Problem {
             reason: key.to_owned(),

@@ -69,7 +69,7 @@ impl RecordedCalls {
 #[derive(Clone)]
 struct Reporting {
     asked: RecordedCalls,
-    /// By contact, whose it is.
+    /// The company of each contact.
     contacts: BTreeMap<&'static str, &'static str>,
 }
 
@@ -124,7 +124,7 @@ impl ReportingService for Reporting {
         &self,
         request: Request<ListContactsRequest>,
     ) -> Result<Response<ListContactsResponse>, Status> {
-        // What the page token says, this service does.
+        // The page token selects this mock's behaviour.
         match request.into_inner().page_token.as_str() {
             "slow" => std::future::pending().await,
             "broken" => Err(Status::internal("panic at /src/secret.rs:7")),
@@ -266,7 +266,7 @@ macro_rules! voter {
         impl AgentStateService for Voter {
             type WatchAgentsStream = tonic::codegen::BoxStream<WatchAgentsResponse>;
 
-            /// Everything at index 7, one change at 9, and then this replica stops to lead. Behind [`QUIET`] nothing happens.
+            /// A snapshot at index 7, one change at 9, and then this replica loses leadership. After [`QUIET`] nothing happens.
             async fn watch_agents(
                 &self,
                 request: Request<WatchAgentsRequest>,
@@ -343,7 +343,7 @@ voter! {
 
 macro_rules! members {
     ($($method:ident $request:ident $response:ident;)*) => {
-        /// The same voter, as operators speak to it.
+        /// The same voter's admin API.
         #[tonic::async_trait]
         impl RaftAdminService for Voter {
             $(async fn $method(&self, request: Request<$request>) -> Result<Response<$response>, Status> {
@@ -514,7 +514,7 @@ impl Scene {
         let _ = socket.write_all(request.as_bytes()).await;
         let mut answer = Vec::new();
         let _ = tokio::time::timeout(PATIENCE, socket.read_to_end(&mut answer)).await.unwrap();
-        // A packed file is no text; its head is.
+        // A compressed body is not text, but the head is.
         Answer::parse(&String::from_utf8_lossy(&answer))
     }
 }
