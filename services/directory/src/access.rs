@@ -17,11 +17,11 @@ use trunkline_runtime::telemetry;
 use crate::audit::AuditDoor;
 use crate::service::{OwnerHandle, OwnerRequest, author_of};
 
-/// For how long a link to a new password counts when nothing is said.
+/// The default validity of a link for setting a password.
 const INVITED_FOR: Millis = Millis(3 * 24 * 3_600_000);
-/// For how long the key before a rotation may count.
+/// The longest time that the old key stays valid after a rotation.
 const OVERLAP_MAX: Millis = Millis(31 * 24 * 3_600_000);
-/// How keys that are made here begin.
+/// The prefix of generated keys.
 const KEY_PREFIX: &str = "tk_";
 
 /// A request that concerns people or API keys.
@@ -338,7 +338,7 @@ pub(crate) fn refused(rejection: &AccessRejection) -> Status {
     refuse(&Refused(rejection))
 }
 
-/// The status of a link that counts no more.
+/// The status for a link that is no longer valid.
 pub(crate) fn link_void() -> Status {
     let reason = "this link was used, is too old, or was replaced by a new password: ask for another one";
     status_of(RejectionKind::FailedPrecondition, "LINK_VOID", reason)

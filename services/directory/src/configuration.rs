@@ -95,7 +95,7 @@ fn no_revision(revision: u64) -> Status {
 }
 
 impl Api {
-    /// Computes something from a snapshot, away from the threads that serve.
+    /// Computes something from a snapshot, off the request threads.
     async fn compute<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Snapshot) -> Result<T, Status> + Send + 'static,
@@ -125,7 +125,7 @@ impl Api {
         let traceparent = traceparent.to_owned();
         let order = Box::new(ApplyRequest { document: None, command, forced: false, comment, traceparent });
         let applied = self.gate.ask(|answer| OwnerRequest::Apply { order, answer }).await?;
-        // The plan had no problem, so another revision has brought one.
+        // The plan had no problem, so a concurrent revision must have caused this one.
         let stale = Rejection::StaleBase {
             base_revision: applied.revision.saturating_sub(1),
             revision: applied.revision,
@@ -148,7 +148,7 @@ impl ConfigurationService for Api {
             } else {
                 (asked, it.past(asked)?)
             };
-            // A change set that is still planned is not in the document, which must not undo it once it counts.
+            // A change set that is still scheduled is not in the document, which must not undo it once it takes effect.
             let planned = it.history.records().filter(|record| asked == 0 && record.planned_after(it.now));
             let known = planned.map(|record| record.number - 1).min().unwrap_or(revision);
             Ok(pb::GetDocumentResponse { revision, document: print(&wanted, known) })

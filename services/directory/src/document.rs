@@ -56,7 +56,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
 pub struct Document {
     /// What the configuration shall be.
     pub wanted: DesiredState,
-    /// The revision that it was printed from; zero for a document that does not say.
+    /// The revision that it was printed from; zero if it does not say.
     pub known_revision: u64,
     /// The definitions whose secrets are placeholders.
     pub kept_secrets: KeptSecrets,
@@ -74,7 +74,7 @@ pub struct PlacedProblem {
     pub reason: String,
 }
 
-/// Where each part of a document stands, by its path.
+/// The source location of each part of a document, by its path.
 #[derive(Debug, Default)]
 struct Places(BTreeMap<String, (u32, u32)>);
 
@@ -87,7 +87,7 @@ impl Document {
         lower::lower(&parse(text)?)
     }
 
-    /// Puts problems of the rules where the document has them, in order of place.
+    /// Locates the rules' problems in the document, sorted by location.
     pub fn place(&self, problems: &[Problem]) -> Vec<PlacedProblem> {
         self.places.place(problems)
     }
@@ -98,7 +98,7 @@ impl Places {
         self.0.insert(path, at(location));
     }
 
-    /// The place of a path, or of the nearest thing around it.
+    /// The location of a path, or of its nearest ancestor.
     fn of(&self, path: &str) -> (u32, u32) {
         let mut path = path;
         loop {
@@ -117,7 +117,7 @@ impl Places {
             .iter()
             .map(|problem| {
                 let (line_number, column_number) = self.of(&problem.path);
-                // What the portal changed is checked with the document, and stands nowhere in it.
+                // The portal's changes are checked with the document, but have no location in it.
                 let elsewhere = problem.path.contains(' ');
                 let reason = match problem.other.as_ref().map(|other| self.of(other).0) {
                     _ if elsewhere => format!("{}: {}", problem.path, problem.reason),
@@ -133,7 +133,7 @@ impl Places {
     }
 }
 
-/// The shape of a text.
+/// Parses a text into its schema type.
 fn parse<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Vec<PlacedProblem>> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     if text.len() > DOCUMENT_BYTES_MAX {
@@ -171,7 +171,7 @@ fn at(location: Location) -> (u32, u32) {
     (number(location.line()), number(location.column()))
 }
 
-/// A problem of syntax or shape, or what stands before it, cannot be seen, and is its cause.
+/// Reports a syntax or shape error, or an invisible character before it that causes it.
 fn cause(text: &str, error: &serde_saphyr::Error) -> PlacedProblem {
     let told = shape(error);
     let found = (1..).zip(text.lines()).find_map(|(line_number, line)| {
@@ -182,7 +182,7 @@ fn cause(text: &str, error: &serde_saphyr::Error) -> PlacedProblem {
     found.filter(|found| found.line_number <= told.line_number + 1).unwrap_or(told)
 }
 
-/// What in a line looks like blanks and is none, or comes from the page that the document was copied from.
+/// Finds characters in a line that look like blanks but are not, or that were copied along from a web page.
 fn unseen(line: &str) -> Option<(usize, &'static str)> {
     if line.trim_start().starts_with("```") {
         return Some((0, "this line marks code on a page and is no part of the document: remove it"));
@@ -198,7 +198,7 @@ fn unseen(line: &str) -> Option<(usize, &'static str)> {
     syntax.then_some((column, "a non-breaking space stands here: type an ordinary one"))
 }
 
-/// A problem of syntax or shape, in our words where serde's speak of Rust.
+/// A syntax or shape error, reworded where serde's message uses Rust terms.
 fn shape(error: &serde_saphyr::Error) -> PlacedProblem {
     use serde_saphyr::Error as E;
     let error = error.without_snippet();

@@ -26,7 +26,7 @@ use crate::service::{Answer, ApplyRequest, OwnerHandle, OwnerRequest, Planned};
 
 /// The lease and the lane of the directory's one writer.
 const LANE: &str = "directory/0";
-/// Everything of the directory is in this partition.
+/// The whole directory log is in this partition.
 const CELL: Cell = Cell(0);
 /// The most audio that is ever uploaded, in bytes: four hours. Every service reads past it at its start.
 const AUDIO_BYTES_MAX: usize = 4 * 3_600 * 16_000;
@@ -41,7 +41,7 @@ pub(crate) async fn run(
 ) {
     let health = platform.health.component("directory");
     let seat = OwnerSpec { resource: LANE.to_owned(), address: address.to_owned(), ttl };
-    // Each tenure begins and ends with the gate closed: a question is answered by an owner or not at all.
+    // Each tenure begins and ends with the request channel closed: only an owner answers requests.
     let idle = |idle: IdleReason| {
         gate.close();
         health.not_ready(idle.to_string());
@@ -70,7 +70,7 @@ async fn own(
     health.ready();
     while let Some(ask) = asks.recv().await {
         match ask {
-            // An asker that has gone loses nothing with its answer.
+            // The requester may have gone; its answer can be dropped.
             OwnerRequest::Plan { mut order, answer } => {
                 let kept = owner.keep_changes(&mut order);
                 let _ = answer.send(owner.plan(&order).map(|it| it.noting(kept)));
@@ -104,7 +104,7 @@ async fn own(
     Ok(())
 }
 
-/// Answers what was asked of the log. When the log failed, the owner must begin again.
+/// Replies to a request that wrote to the log. When the log failed, the owner must restart.
 fn kept<T>(result: Result<Result<T, Status>, LogError>, answer: Answer<T>) -> Result<(), LogError> {
     let (told, failed) = match result {
         Ok(told) => (told, Ok(())),
@@ -113,7 +113,7 @@ fn kept<T>(result: Result<Result<T, Status>, LogError>, answer: Answer<T>) -> Re
             (Err(grpc::status_of(RejectionKind::Unavailable, "LOG_FAILED", reason)), Err(error))
         }
     };
-    // An asker that has gone loses nothing with its answer.
+    // The requester may have gone; its answer can be dropped.
     let _ = answer.send(told);
     failed
 }
@@ -153,7 +153,7 @@ struct Owner<'a> {
 }
 
 impl Owner<'_> {
-    /// Takes over into a document what the portal changed last, and says where the document wants something else.
+    /// Merges the portal's latest changes into a document, and returns a notice wherever the document differs.
     fn keep_changes(&self, order: &mut ApplyRequest) -> Vec<PlacedProblem> {
         let (Some(document), Some(wanted)) = (&order.document, &mut order.command.wanted) else {
             return Vec::new();
@@ -168,7 +168,7 @@ impl Owner<'_> {
         order.place(&notices)
     }
 
-    /// What an order would do now.
+    /// What a request would change now.
     fn plan(&self, order: &ApplyRequest) -> Result<Planned, Status> {
         let revision = self.state.directory().revision();
         match self.state.directory().foresee(self.platform.clock.now(), &order.command) {
@@ -182,11 +182,11 @@ impl Owner<'_> {
         }
     }
 
-    /// Applies an order as one revision. The outer error is the log's: the owner must begin again.
+    /// Applies a request as one revision. The outer error is the log's: the owner must restart.
     async fn apply(&mut self, mut order: ApplyRequest) -> Result<Result<Planned, Status>, LogError> {
         let now = self.platform.clock.now();
         let kept = self.keep_changes(&mut order);
-        // What the facts change, in words, for the answer; whether they may is decided below.
+        // Describes the changes for the response; whether they are allowed is decided below.
         let planned = match self.plan(&order).map(|it| it.noting(kept)) {
             Ok(planned) if planned.result.is_ok() => planned,
             refused => return Ok(refused),
@@ -236,7 +236,7 @@ impl Owner<'_> {
         facts
     }
 
-    /// Changes a person or a key as one revision, and says whose login or which name it was.
+    /// Changes a person or a key as one revision, and returns the login or the key's name.
     async fn change_access(
         &mut self,
         wish: AccessRequest,
@@ -314,7 +314,7 @@ impl Owner<'_> {
         self.keep(&name, now, "", vec![DirectoryFact::AudioStored { sha256, samples }]).await
     }
 
-    /// Appends facts that are no document, and returns when they count.
+    /// Appends facts that come from no document, and returns once they are in effect.
     async fn keep(
         &mut self,
         name: &str,
@@ -345,7 +345,7 @@ impl Owner<'_> {
         self.keep(&name, now, "", vec![DirectoryFact::PassEnded { pass_id, expires_at }]).await
     }
 
-    /// Folds the own log up to what was just appended: it counts only if a reader gets it.
+    /// Folds the owner's log up to the record just appended, which counts only if a reader sees it.
     async fn see(&mut self, position: Position) -> Result<(), LogError> {
         let mut counted = false;
         let state = &mut self.state;
@@ -368,7 +368,7 @@ impl Owner<'_> {
         })
     }
 
-    /// `name` is the beginning of its events' ids.
+    /// `name` is the prefix of its event ids.
     fn outcome(
         &self,
         name: &str,
@@ -414,7 +414,7 @@ pub(crate) fn rejected(rejection: &Rejection) -> Status {
     grpc::refuse(&Refused(rejection))
 }
 
-/// A rejection on its way over the wire.
+/// Converts a rejection to its wire form.
 struct Refused<'a>(&'a Rejection);
 
 impl std::fmt::Display for Refused<'_> {

@@ -37,7 +37,7 @@ const AUTHOR_LEN_MAX: usize = 200;
 /// The longest comment on a revision, in bytes.
 const COMMENT_LEN_MAX: usize = 500;
 
-/// What directory can be told at its start.
+/// The settings of the directory service.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct DirectoryConfig {
@@ -55,13 +55,13 @@ impl DirectoryConfig {
     /// Whether the service can run with it.
     ///
     /// # Errors
-    /// One sentence that begins with the wrong setting.
+    /// A sentence that begins with the name of the invalid setting.
     pub fn check(&self) -> Result<(), String> {
         within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)
     }
 }
 
-/// Why directory ended before it was asked to.
+/// Why directory stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
 pub enum DirectoryError {
     /// Its socket or server failed.
@@ -75,8 +75,8 @@ pub enum DirectoryError {
 /// Runs the service until shutdown begins.
 ///
 /// # Errors
-/// When the socket cannot be used or the server fails. A log or lease that fails is not an error here: the owner tells
-/// health, and begins again.
+/// When the socket cannot be used or the server fails. A log or lease that fails is not an error here: the owner reports it to
+/// health, and restarts.
 pub async fn run(
     config: DirectoryConfig,
     listener: std::net::TcpListener,
@@ -107,7 +107,7 @@ pub async fn run(
     let (served, (), (), ()) = tokio::join!(
         async {
             let served = serve.await;
-            // Without a server there is nothing to own for.
+            // Without a server, the owner has no requests to serve.
             shutdown.begin();
             served
         },
@@ -120,7 +120,7 @@ pub async fn run(
 
 /// A request to the directory's owner.
 pub(crate) enum OwnerRequest {
-    /// What an order would change.
+    /// Plans a request without applying it.
     Plan { order: Box<ApplyRequest>, answer: Answer<Planned> },
     /// To change it.
     Apply { order: Box<ApplyRequest>, answer: Answer<Planned> },
@@ -145,14 +145,14 @@ pub(crate) enum OwnerRequest {
     Read { read: Read, answer: Answer<()> },
 }
 
-/// Looks at what is configured, and tells what it saw by itself.
+/// A closure that reads the configuration and sends its own reply.
 pub(crate) type Read = Box<dyn FnOnce(&State) + Send>;
 
 pub(crate) type Answer<T> = oneshot::Sender<Result<T, Status>>;
 
 /// A document to apply, or a planned revision to withdraw, or both.
 pub(crate) struct ApplyRequest {
-    /// Where the parts of `command.wanted` stand.
+    /// The source locations of the parts of `command.wanted`.
     pub document: Option<Document>,
     pub command: ApplyRevision,
     /// Whether the document overrides what the portal changed last.
@@ -185,7 +185,7 @@ pub(crate) struct Planned {
 }
 
 impl Planned {
-    /// With more to know.
+    /// Adds notices.
     pub(crate) fn noting(mut self, notices: Vec<PlacedProblem>) -> Self {
         self.notices.extend(notices);
         self
@@ -203,7 +203,7 @@ impl Default for OwnerHandle {
 }
 
 impl OwnerHandle {
-    /// Opens the gate; what comes through is in the receiver.
+    /// Opens the channel and returns its receiver.
     pub(crate) fn open(&self) -> mpsc::Receiver<OwnerRequest> {
         let (sender, receiver) = mpsc::channel(ASKS_MAX);
         self.0.send_replace(Some(sender));
@@ -216,7 +216,7 @@ impl OwnerHandle {
 
     /// Returns when it is open.
     pub(crate) async fn opened(&self) {
-        // The sender is here: it cannot be gone.
+        // Cannot fail: `self` holds the sender.
         let _ = self.0.subscribe().wait_for(Option::is_some).await;
     }
 
@@ -250,7 +250,7 @@ impl OwnerHandle {
                 grpc::status_of(RejectionKind::ResourceExhausted, "OVERLOADED", reason)
             }
         })?;
-        // The owner drops the question when it loses the lease: whether it was applied shows in the log.
+        // The owner drops the request when it loses the lease; the log shows whether it was applied.
         answered.await.map_err(|_| not_owner())?
     }
 }
@@ -284,7 +284,7 @@ struct ApplyResult {
 }
 
 impl Api {
-    /// Notes a change that no gateway has asked for, and so has not noted.
+    /// Audits a change that did not come through a gateway, and so was not audited there.
     pub(crate) fn note(
         &self,
         audited: bool,
@@ -343,7 +343,7 @@ impl Api {
     }
 }
 
-/// Reads a document away from the threads that serve: a large one takes a while.
+/// Parses a document off the request threads: a large one takes a while.
 async fn read(text: String) -> Result<(Result<Document, Vec<PlacedProblem>>, String), Status> {
     tokio::task::spawn_blocking(move || {
         use sha2::Digest;
@@ -479,7 +479,7 @@ impl DirectoryService for Api {
             return Err(grpc::status_of(RejectionKind::InvalidArgument, "NO_PASS_ID", reason));
         }
         let expires_at = Timestamp(expires_at_ms);
-        // What has ended by itself needs no record.
+        // An expired token needs no record.
         if expires_at > self.platform.clock.now() {
             self.gate.ask(|answer| OwnerRequest::EndPass { pass_id, expires_at, answer }).await?;
         }

@@ -69,7 +69,7 @@ impl TrafficService for Sites {
             moved_at: self.platform.clock.now(),
         };
         self.gate.ask(|answer| OwnerRequest::Record { fact, traceparent, answer }).await?;
-        // A gateway notes what it is asked itself.
+        // A gateway audits its own requests.
         if !audited {
             self.trail.note(AuditEntry {
                 action: "traffic_moved".to_owned(),

@@ -74,7 +74,7 @@ struct Trial<'a> {
     contact: Contact,
     /// Of legs to external numbers.
     leg_count: u32,
-    /// Whether the caller lets the question pass that it just heard.
+    /// Whether the caller gives no input to the question that it just heard.
     silent: bool,
     steps: Vec<TrialStep>,
 }

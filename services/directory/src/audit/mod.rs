@@ -23,9 +23,9 @@ pub(crate) use self::writer::run;
 
 /// The lease and the lane of the audit log's one writer.
 const LANE: &str = "audit/0";
-/// Everything of it is in this partition.
+/// The whole audit log is in this partition.
 const CELL: Cell = Cell(0);
-/// Batches that may wait for the scribe.
+/// The capacity of the writer's queue of batches.
 const BATCHES_MAX: usize = 32;
 
 /// Entries to write, and the answer when they are durable.
@@ -34,7 +34,7 @@ pub(crate) struct Batch {
     answer: oneshot::Sender<Result<(), Status>>,
 }
 
-/// The way to the scribe, and what it has read: there while this process owns the audit log.
+/// The channel to the audit writer, and its index; present while this process owns the audit log.
 #[derive(Clone, Default)]
 pub(crate) struct AuditDoor(Arc<Mutex<Option<Open>>>);
 
@@ -63,7 +63,7 @@ impl AuditDoor {
         })
     }
 
-    /// Reads the register; nothing while the audit log is away.
+    /// Reads the register; `None` while the audit log is unavailable.
     pub(crate) fn read<T>(&self, read: impl FnOnce(&Register) -> T) -> Option<T> {
         let open = self.opened().ok()?;
         let register = open.register.read();

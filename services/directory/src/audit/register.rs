@@ -6,7 +6,7 @@ use trunkline_model::facts::{AuditChain, AuditEntry, AuditFact, Delivered};
 use trunkline_model::vocabulary::{Position, Timestamp};
 use trunkline_runtime::event_log::FenceState;
 
-/// Entries of a chunk, about: one that a search reads whole.
+/// The approximate number of entries in a chunk, the unit that a search reads.
 const CHUNK: u64 = 256;
 
 /// The last use of a key, or the last sign-in of a person.
@@ -19,7 +19,7 @@ pub(crate) struct LastUse {
 /// Entries that follow each other in the log.
 #[derive(Debug, Clone)]
 pub(crate) struct Chunk {
-    /// The record before the first one, and what a reader knows there; `None` for the beginning of the log.
+    /// The record before the first one, and the reader's fencing state there; `None` for the beginning of the log.
     pub before: Option<(Position, FenceState)>,
     /// The last record.
     pub last: Position,
@@ -44,7 +44,7 @@ pub(crate) struct Register {
 }
 
 impl Register {
-    /// Takes a record into account. `fence` is what its reader knows behind it.
+    /// Applies a record. `fence` is the reader's fencing state after it.
     pub(crate) fn fold(&mut self, delivered: &Delivered<AuditFact>, fence: &FenceState) {
         for recorded in &delivered.outcome.facts {
             let AuditFact::ActionAudited(it) = &recorded.fact;
@@ -63,7 +63,7 @@ impl Register {
     fn place(&mut self, number: u64, at: Timestamp, position: Position) {
         self.last_at = at;
         match self.chunks.last_mut() {
-            // A record is never parted: a reader begins behind one.
+            // A record is never split between chunks: a reader starts at a record boundary.
             Some(chunk) if number < chunk.first_number + CHUNK || chunk.last == position => {
                 (chunk.from, chunk.to) = (chunk.from.min(at), chunk.to.max(at));
                 chunk.last = position;

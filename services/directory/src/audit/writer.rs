@@ -31,7 +31,7 @@ pub(crate) async fn run(
             () = shutdown.begun() => return,
             () = gate.opened() => {}
         }
-        // Readiness does not wait for it: without the log, notes wait where they were made.
+        // Readiness does not wait for the audit log: without it, entries stay queued in the process that made them.
         let idle = |idle: IdleReason| {
             door.close();
             tracing::debug!(reason = %idle, "the audit log is not written here");
@@ -65,13 +65,13 @@ async fn keep(platform: &Platform, epoch: Epoch, door: &AuditDoor) -> Result<(),
             outcome(&register, epoch, entries, platform.clock.now())
         };
         if outcome.facts.is_empty() {
-            // A process that has gone asks again.
+            // A client that has gone retries.
             let _ = answer.send(Ok(()));
             continue;
         }
         let written = async {
             let position = writer.append(&outcome)?.await?;
-            // It is written only if a reader gets it: a newer owner may have fenced this one off meanwhile.
+            // The record counts only if a reader sees it: a newer owner may have fenced this one off meanwhile.
             let mut counted = false;
             while let Some(delivered) = reader.next_to(position).await? {
                 counted |= delivered.position == position;
@@ -100,7 +100,7 @@ async fn keep(platform: &Platform, epoch: Epoch, door: &AuditDoor) -> Result<(),
     Ok(())
 }
 
-/// The entries that are new, in their places.
+/// The outcome with the new entries, each with its position.
 fn outcome(
     register: &Register,
     epoch: Epoch,

@@ -278,7 +278,7 @@ impl Editor<'_> {
 /// Only the access service guards against the loss of the last administrator.
 const ADMINISTRATOR: &str = "administrators are changed at /v1/people";
 
-/// Makes an edited person one that documents leave alone, with the password that it has.
+/// Marks an edited person so that documents leave it alone, and keeps its password.
 fn sign_in(person: &mut Person, known: Option<&DirectoryFact>) -> Result<(), String> {
     if person.role == Role::Administrator {
         return Err(ADMINISTRATOR.to_owned());
@@ -347,7 +347,7 @@ pub(super) fn restoring(snapshot: &Snapshot, current: &DesiredState, past: &Desi
             });
         }
     }
-    // An agreed version never changes, so old prices come back as a new version that counts from the revision.
+    // An agreed version never changes, so old prices are restored as a new version that takes effect with the revision.
     let newest: BTreeMap<_, _> =
         past.contracts.iter().map(|it| (&it.wanted.contract.contract_id, &it.wanted.contract)).collect();
     for (contract_id, old) in newest {

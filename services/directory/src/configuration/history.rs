@@ -33,7 +33,7 @@ pub(crate) struct Transition {
 }
 
 impl Transition {
-    /// What the facts of a revision that counts from `at` do to a directory, removals first.
+    /// The transitions that a revision effective at `at` makes in a directory, removals first.
     pub(crate) fn all(directory: &Directory, facts: &[DirectoryFact], at: Timestamp) -> Vec<Self> {
         let last_version = |key: &str| {
             let contract_id = ContractId::parse(key).ok()?;
@@ -109,7 +109,7 @@ pub(crate) struct RevisionRecord {
 }
 
 impl RevisionRecord {
-    /// Whether it came from the portal and does not count yet.
+    /// Whether it came from the portal and has not taken effect yet.
     pub(crate) fn planned_after(&self, now: Timestamp) -> bool {
         !self.documented && self.effective_at > now
     }
@@ -120,7 +120,7 @@ impl RevisionRecord {
 pub(crate) struct History(Vec<Arc<RevisionRecord>>);
 
 impl History {
-    /// Takes a record of the log into account, before `directory` does.
+    /// Applies a record of the log, before `directory` does.
     pub(crate) fn fold(&mut self, directory: &Directory, outcome: &Outcome<DirectoryFact>) {
         let Some(first) = outcome.facts.first() else { return };
         let DirectoryFact::RevisionApplied { revision, author, effective_at, source_sha256 } = &first.fact
@@ -166,7 +166,7 @@ impl History {
         all
     }
 
-    /// The directory as it was after a revision, and the instant from which that revision counts.
+    /// The directory as it was after a revision, and that revision's effective time.
     pub(crate) fn after(&self, revision: u64) -> Option<(Directory, Timestamp)> {
         let at = self.records().find(|it| it.number == revision)?.effective_at;
         let records = self.0.iter().take_while(|it| it.number <= revision);

@@ -1,4 +1,5 @@
-//! Turns a spreadsheet of agents into edits. A refused row holds up no other, an empty cell changes nothing, and no agent is removed.
+//! Turns a spreadsheet of agents into edits. A refused row blocks no other, an empty cell changes nothing, and no agent is
+//! removed.
 
 mod names;
 mod sheet;
@@ -15,7 +16,7 @@ use crate::document::{fields, sip_digests};
 use names::{Catalogue, slug};
 use sheet::{FIELDS, Sheet, field_of, folded};
 
-/// What stands in the row below a table, as [`folded`] makes it.
+/// Labels of a totals row below a table, as [`folded`] normalises them.
 const TOTALS: [&str; 7] = ["total", "grandtotal", "sum", "summe", "gesamt", "итого", "всего"];
 
 const TEXT_LEN_MAX: usize = 200;
@@ -217,7 +218,7 @@ impl<'a> Import<'a> {
         self.agents.get(&(field, value)).map_or(&[], Vec::as_slice)
     }
 
-    /// The agent that a row describes, if there is one already. Extensions are passed on, so one counts only with the name.
+    /// The existing agent that a row describes, if any. Extensions are reassigned, so one matches only together with the name.
     fn known(&self, row: &mut RowReader<'_>, name: &str) -> Option<&'a Agent> {
         if let Some(agent) =
             IDENTIFIERS[..3].iter().find_map(|it| self.holders(it, row.identifier(it)).first())

@@ -1,4 +1,4 @@
-//! What a company pays, as a document says it.
+//! Contracts in a configuration document.
 
 use std::str::FromStr;
 
@@ -15,7 +15,7 @@ use super::lower::{Lower, unplaced};
 use super::scalars;
 use super::schema::{self, Text};
 
-/// How surcharges go together, in words.
+/// The names of the ways to combine surcharges.
 const COMBINED: [(&str, Combined); 2] = [("highest", Combined::Highest), ("added", Combined::Added)];
 
 /// What a price is for.
@@ -83,7 +83,7 @@ impl Lower {
         let effective_at = node.effective_from.as_ref().map(|node| {
             self.read(format!("{at}.effective_from"), node, Timestamp(0), |text| {
                 match day_start(text, &zone) {
-                    // A zone is told where it stands, by the rules.
+                    // The rules report an invalid zone at its own location.
                     Err(CalendarError::TimeZone(_)) => Ok(Timestamp(0)),
                     other => other,
                 }
@@ -100,7 +100,7 @@ impl Lower {
         WantedContract { contract, dated: effective_at.is_some() }
     }
 
-    /// A contract with one price. What every contract has is filled in behind.
+    /// A contract with one price. The fields common to all contracts are filled in afterwards.
     fn single(&mut self, at: &str, node: &schema::Contract) -> Contract {
         let stand_in = (Money::zero(euro()), Millis::from_secs(60));
         let (price, price_per_ms) = self.read(format!("{at}.price"), &node.price, stand_in, scalars::price);
@@ -388,7 +388,7 @@ impl Lower {
         node.map_or(otherwise, |node| self.read(format!("{at}.{key}"), node, otherwise, part))
     }
 
-    /// One of some words; the first when there is none.
+    /// One of a fixed set of words; the first when absent.
     fn choice<T: Copy>(&mut self, at: &str, key: &str, node: Option<&Text>, words: &[(&str, T)]) -> T {
         let first = words[0].1;
         let Some(node) = node else { return first };
@@ -402,7 +402,7 @@ impl Lower {
     }
 }
 
-/// What a contract has before anything is said of it.
+/// A contract with default values.
 fn blank(currency: Currency) -> Contract {
     let stand_in = "no ids are read yet: the caller fills them in";
     Contract {

@@ -1,4 +1,4 @@
-//! A contract by itself, before it is agreed: what it would charge can be seen without a document around it.
+//! A standalone draft contract, so that its charges can be previewed without a whole document.
 
 use serde_saphyr::Location;
 use trunkline_directory_rules::{DesiredState, Located, Problem, problems};
@@ -10,11 +10,11 @@ use trunkline_model::vocabulary::{
 use super::lower::Lower;
 use super::{PlacedProblem, parse, schema};
 
-/// Where the contract stands.
+/// The contract's path.
 const PLACE: &str = "contract";
 
-/// Reads one contract, as it stands below `contracts` in a document. It needs neither `id` nor `version`. What it names is taken as
-/// there: its queues and terms.
+/// Reads one contract, in the form that it has below `contracts` in a document. It needs neither `id` nor `version`. The queues
+/// and terms that it names are assumed to exist.
 ///
 /// # Errors
 /// As [`super::Document::read`], and every rule that the contract breaks.

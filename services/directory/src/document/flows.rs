@@ -12,7 +12,7 @@ use super::schema::{self, DocumentSchema, Text};
 const KEY_WITHIN: Millis = Millis(5_000);
 /// How often a caller is asked.
 const TRIES: u32 = 3;
-/// How long a program has for its answer.
+/// The default timeout of a CRM lookup.
 const ANSWER_WITHIN: Millis = Millis(2_000);
 
 impl Lower {

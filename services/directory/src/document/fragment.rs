@@ -16,7 +16,7 @@ const NESTED: [&str; 5] = ["queues", "flows", "numbers", "contracts", "scripts"]
 /// A definition that was read.
 pub(crate) struct Fragment {
     pub fact: DirectoryFact,
-    /// Whether a contract says from when it counts.
+    /// Whether a contract states its effective date.
     pub dated: bool,
     /// Whether it has a placeholder for its secret.
     pub secret_kept: bool,

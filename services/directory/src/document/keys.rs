@@ -9,7 +9,7 @@ pub struct Key {
     pub name: &'static str,
     /// What a value looks like, with its bounds.
     pub form: &'static str,
-    /// What counts without the key: a value as a document has it, or [`NEEDED`], [`NOTHING`].
+    /// The default: a value as a document has it, or [`NEEDED`], [`NOTHING`].
     pub default: &'static str,
     /// What it says.
     pub meaning: &'static str,
@@ -18,7 +18,7 @@ pub struct Key {
 /// A part of a document: a mapping of keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Part {
-    /// Where it stands, as `companies[].queues[]`.
+    /// Its path, such as `companies[].queues[]`.
     pub place: &'static str,
     /// What it is.
     pub meaning: &'static str,
@@ -28,7 +28,7 @@ pub struct Part {
 
 /// A part without this key is refused.
 pub const NEEDED: &str = "needed";
-/// Without the key, what it says is not there.
+/// The key is optional and has no default.
 pub const NOTHING: &str = "–";
 
 /// The placeholder for a missing key. For a required key it is a value without a source location.

@@ -1,7 +1,7 @@
 //! Converts the parsed document to core types: every scalar is either understood or reported as a problem with its location.
 //!
-//! A value that cannot be understood is replaced by a stand-in, so that all problems are found in one go; a document
-//! with a problem never leaves this module.
+//! An invalid value is replaced by a placeholder, so that all problems are found in one pass; a document with a problem never
+//! leaves this module.
 
 use std::fmt::Display;
 use std::str::FromStr;
@@ -92,7 +92,7 @@ pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedP
     }
 }
 
-/// What is wanted alone, where its own place is told with what is around it.
+/// Drops the locations, for values whose problems are reported at their parent.
 pub(super) fn unplaced<T>(placed: Vec<Located<T>>) -> Vec<T> {
     placed.into_iter().map(|it| it.wanted).collect()
 }
@@ -103,7 +103,7 @@ impl Lower {
         Self { time_zone: time_zone.to_owned(), ..Self::default() }
     }
 
-    /// Where everything stands, and what could not be understood.
+    /// The locations of all parts, and the problems found.
     pub(super) fn done(self) -> (Places, Vec<Problem>) {
         (self.places, self.problems)
     }
@@ -138,7 +138,7 @@ impl Lower {
         self.problems.push(Problem { path, reason: reason.to_string(), other: None });
     }
 
-    /// Notes the place of a value. `false` when a needed key is not there, which is a problem of the part around it.
+    /// Records the location of a value. `false` when a required key is missing, which is a problem of the enclosing part.
     pub(super) fn found(&mut self, path: &str, place: Location) -> bool {
         if place == Location::UNKNOWN {
             let key = path.rsplit('.').next().unwrap_or(path);
@@ -158,7 +158,7 @@ impl Lower {
         node.map(|node| self.text(at, key, node)).unwrap_or_default()
     }
 
-    /// Understands a scalar with `read`; its stand-in when that fails.
+    /// Parses a scalar with `read`; returns its placeholder when that fails.
     pub(super) fn read<T, E: Display>(
         &mut self,
         path: String,
@@ -190,7 +190,7 @@ impl Lower {
         })
     }
 
-    /// Texts in a small language, each at its own place.
+    /// Parses a list of texts, each with its own location.
     pub(super) fn texts<T: FromStr<Err: Display>>(&mut self, path: &str, nodes: &[Text]) -> Vec<T> {
         let texts = nodes.iter().enumerate().map(|(index, node)| {
             let path = format!("{path}[{index}]");

@@ -11,9 +11,9 @@ use super::schema;
 pub(super) struct NumberPlan {
     /// The country code, digits only.
     country: String,
-    /// What stands before an area code; empty where nothing does.
+    /// The prefix before an area code; empty if there is none.
     national: String,
-    /// What stands before a country code.
+    /// The prefix before a country code.
     international: String,
 }
 

@@ -1,4 +1,4 @@
-//! The parties of invoices, as a document says them.
+//! The parties of invoices in a configuration document.
 
 use serde_saphyr::Spanned;
 use trunkline_model::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};

@@ -11,7 +11,7 @@ impl Lower {
         let mut companies: Vec<CompanyId> = Vec::new();
         for (index, node) in node.companies.iter().enumerate() {
             let company_id = self.id(at, &format!("companies[{index}]"), node);
-            // Named twice, it is seen once.
+            // A company that is listed twice counts once.
             if !companies.contains(&company_id) {
                 companies.push(company_id);
             }

@@ -1,4 +1,4 @@
-//! The small languages inside a document's scalars: spans, opening hours, prices. Each error is a whole reason.
+//! Parsers for a document's scalars: spans, opening hours, prices. Each error is a complete message.
 
 use trunkline_model::facts::{OpenDate, OpeningSpan};
 use trunkline_model::vocabulary::{Currency, Millis, Money};
@@ -204,7 +204,7 @@ mod tests {
             ("80.5 %", 8_050),
             ("99.25%", 9_925),
             ("99,5 %", 9_950),
-            // With the narrow and the wide space that does not break, as word processors put them.
+            // With the narrow and the ordinary no-break space, as word processors insert them.
             ("80\u{202f}%", 8_000),
             ("80\u{a0}%", 8_000),
             ("0 %", 0),

@@ -62,17 +62,17 @@ parts! {
         time_zone: Text = NEEDED, "IANA name, as `Europe/Berlin`";
         /// How telephone numbers are typed in this document when they do not begin with `+`.
         number_plan: Option<Spanned<NumberPlan>> = NOTHING, "keys";
-        /// Why agents may be not ready. Without it, any word will do.
+        /// Why agents may be not ready. Without it, any reason is accepted.
         not_ready_reasons: Vec<Spanned<NotReadyReason>> = NOTHING, "list, at most 100";
         /// How many contacts may wait in a cell. Then companies that have more than an even part of it are turned away.
         waiting_count_max: Option<DocumentSchema> = "20000", "count";
-        /// Where calls to numbers outside go: the first, unless another is named.
+        /// The trunks for calls to external numbers. The first is used unless another is named.
         trunks: Vec<Spanned<Trunk>> = NOTHING, "list";
-        /// The time zones of numbers outside, for callbacks. For all others the operator's zone counts.
+        /// The time zones of external numbers, for callbacks. All others use the operator's zone.
         number_zones: Vec<Spanned<NumberZone>> = NOTHING, "list";
-        /// How the numbers outside begin that agents may call and hand callers on to. Without it, none.
+        /// The prefixes of external numbers that agents may call and transfer to. Without it, none.
         agents_may_call: Vec<Text> = NOTHING, "list of `+49`";
-        /// How the numbers begin that agents may not call, though a shorter beginning allows them.
+        /// The prefixes that agents may not call, although a shorter prefix allows them.
         agents_may_not_call: Vec<Text> = NOTHING, "list of `+49900`";
         /// Whether client companies see the names of agents, or numbers instead.
         agent_names: Option<Text> = "shown", "`shown` or `hidden`";
@@ -81,8 +81,8 @@ parts! {
         /// Whether people with role reader see whole telephone numbers of callers, or their last two digits. Files of exports
         /// have whole numbers: with `masked`, readers cannot fetch them.
         callers_for_readers: Option<Text> = "masked", "`masked` or `shown`";
-        /// What agents are paid, so that `trunkline margin` can compare it with what their work brings. An agent without a rule of its
-        /// own has the first. Clients see nothing of it.
+        /// What agents are paid, so that `trunkline margin` can compare it with the revenue from their work. An agent without a
+        /// rule of its own has the first. Clients see nothing of it.
         pay: Vec<Spanned<Pay>> = NOTHING, "list";
         /// When the floor raises alerts.
         alerts: Option<Spanned<Alerts>> = NOTHING, "keys";
@@ -139,17 +139,17 @@ parts! {
         limit: Option<Text> = "0s", "span, at most 24h";
     }
 
-    /// A way to the telephone network.
+    /// A SIP connection to a carrier.
     Trunk at "operator.trunks[]" {
         /// Its id.
         id: Text = NEEDED, "`trk_…`";
-        /// Where it takes calls; over TCP with `;transport=tcp` behind, over TLS with `;transport=tls`.
+        /// The carrier's address. Append `;transport=tcp` for TCP, or `;transport=tls` for TLS.
         address: Text = NEEDED, "`sip.example.net:5060`";
         /// The number that is shown to the called party. Without it, the caller's, or to the caller the number it had dialled.
         caller_id: Option<Text> = NOTHING, "telephone number";
         /// How the carrier writes numbers, when not with `+` and the country code.
         number_plan: Option<Spanned<TrunkPlan>> = NOTHING, "keys";
-        /// The name of the account, when the carrier asks for a password. The password stands in the settings of the media nodes.
+        /// The name of the account, when the carrier asks for a password. The password is in the settings of the media nodes.
         user: Option<Text> = NOTHING, "text";
         /// Whether the account registers, so that the carrier sends its calls there.
         registers: Option<Text> = "no", "`yes` or `no`";
@@ -167,23 +167,23 @@ parts! {
         international_prefix: Option<Text> = "\"00\"", "digits";
         /// Whether the carrier gets numbers with `+` and the country code, or in the form above.
         sends: Option<Text> = "e164", "`e164` or `national`";
-        /// What is changed in numbers that the carrier sends, before they are read. The first that fits counts.
+        /// Rewrites of numbers that the carrier sends, before they are parsed. The first match applies.
         incoming: Vec<Spanned<Rewrite>> = NOTHING, "list";
-        /// What is changed in numbers that the carrier gets. The first that fits counts.
+        /// Rewrites of numbers that the carrier gets. The first match applies.
         outgoing: Vec<Spanned<Rewrite>> = NOTHING, "list";
     }
 
-    /// Another beginning for numbers.
+    /// A rewrite of a number's prefix.
     Rewrite at "operator.trunks[].number_plan.incoming[], .outgoing[]" {
-        /// How they begin.
+        /// The prefix to replace.
         from: Text = NEEDED, "digits, with `+` or without";
-        /// What stands there instead.
+        /// The replacement.
         to: Text = NEEDED, "digits, with `+` or without";
     }
 
-    /// A time zone of numbers outside.
+    /// The time zone of external numbers.
     NumberZone at "operator.number_zones[]" {
-        /// How these numbers begin. The longest beginning counts.
+        /// The prefix of these numbers. The longest match applies.
         numbers: Text = NEEDED, "`+1212`";
         /// Their time zone.
         time_zone: Text = NEEDED, "IANA name";
@@ -225,13 +225,13 @@ parts! {
         service_level_threshold: Text = NEEDED, "span, at most 1h";
         /// While fewer agents work for it, its contacts come before those of others.
         guaranteed_agents: Option<DocumentSchema> = "0", "count";
-        /// While so many agents work for it, its contacts come after those of others; 0 for no quota.
+        /// While this many agents work for it, its contacts come after those of others; 0 for no quota.
         quota_agents: Option<DocumentSchema> = "0", "count";
-        /// While so many agents work for it, its contacts wait although agents are free; 0 for no limit.
+        /// While this many agents work for it, its contacts wait although agents are free; 0 for no limit.
         agents_max: Option<DocumentSchema> = "0", "count";
         /// How many contacts may wait in all its queues. More are turned away; 0 for no limit.
         waiting_count_max: Option<DocumentSchema> = "0", "count";
-        /// The terms of service that it agreed on, at most 100.
+        /// Its SLA terms, at most 100.
         terms: Vec<Spanned<Term>> = NOTHING, "list";
         /// How long reports keep its contacts. Without it, for ever.
         retention: Option<Spanned<Retention>> = NOTHING, "keys";
@@ -245,13 +245,13 @@ parts! {
         numbers: Vec<Spanned<Number>> = NOTHING, "list";
         /// What it pays.
         contracts: Vec<Spanned<Contract>> = NOTHING, "list";
-        /// What agents say a contact came to. Without it, any word will do.
+        /// The results that agents record for a contact. Without it, any code is accepted.
         wrap_up_codes: Vec<Spanned<WrapUpCode>> = NOTHING, "list, at most 200";
         /// What agents say and ask, shown while they serve its contacts.
         scripts: Vec<Spanned<Script>> = NOTHING, "list";
     }
 
-    /// What a contact can come to.
+    /// A result of a contact.
     WrapUpCode at "companies[].wrap_up_codes[]" {
         /// The word that is stored, and that prices of a contract may name.
         code: Text = NEEDED, "text, at most 64 bytes";
@@ -355,7 +355,7 @@ parts! {
         channel: Text = NEEDED, "`voice`, `chat`, `email` or `task`";
         /// How many contacts at once; of voice 1.
         capacity: Option<DocumentSchema> = "1", "1 to 25";
-        /// The channels of which contacts are offered while one of this channel is under way.
+        /// The channels whose contacts are offered while one of this channel is in progress.
         interrupted_by: Vec<Text> = NOTHING, "list of channels";
     }
 
@@ -383,7 +383,7 @@ parts! {
 
     /// A person who signs in at the portal.
     Person at "people[]" {
-        /// What the person types to sign in. Capital letters count as small ones.
+        /// What the person types to sign in. It is not case-sensitive.
         login: Text = NEEDED, "e-mail address or word";
         /// The name that is shown.
         name: Text = NEEDED, "text";

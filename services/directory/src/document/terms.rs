@@ -1,4 +1,4 @@
-//! What a company agreed on, as a document says it.
+//! SLA terms and retention in a configuration document.
 
 use trunkline_model::vocabulary::{
     CountedWhen, Millis, ServiceLevel, Term, TermMetric, TermPeriod, Treatment,
@@ -44,7 +44,7 @@ impl Lower {
                 .unwrap_or(CountedWhen::Entered),
             ..Term::new(&self.text(at, "name", &node.name), metric, period.unwrap_or(TermPeriod::Month))
         };
-        // What belongs together is told only when it is known what is measured.
+        // Check that the keys fit together only when the metric is known.
         if known.is_some() {
             self.target(at, node, &mut term);
             self.belongs(at, node, metric);

@@ -106,7 +106,7 @@ async fn a_document_leaves_alone_what_the_portal_changed_and_the_last_administra
     let link = access.invite_person(invite).await.unwrap().into_inner().path.replace("/welcome#", "");
     access.set_password(pb::SetPasswordRequest { link, password_hash: HASH.to_owned() }).await.unwrap();
 
-    // The document would take Ines away, rename Bo back and take Ada's password.
+    // The document would remove Ines, rename Bo back and remove Ada's password.
     let plan = process.plan(&document).await;
     assert_eq!(told(&plan.changes), Vec::<String>::new());
     let renamed = document.replace("name: Ada", "name: Ada Berg");

@@ -29,7 +29,7 @@ fn entry(note_number: u64, action: &str, actor: &str) -> pb::AuditEntry {
     }
 }
 
-/// Writes as a gateway does: again, until the audit log is there.
+/// Writes as a gateway does: retries until the audit log is available.
 async fn write(client: &mut Client, entries: Vec<pb::AuditEntry>) {
     let written = async {
         while client
@@ -73,7 +73,7 @@ async fn entries_are_written_once_form_a_chain_and_go_on_after_a_restart() {
     let process = world.start().await;
     let mut client = AuditServiceClient::new(grpc::channel(&process.address));
     write(&mut client, vec![entry(1, "signed_in", "sam"), entry(2, "contact_viewed", "sam")]).await;
-    // The gateway did not hear the answer.
+    // The response to the gateway was lost.
     write(&mut client, vec![entry(2, "contact_viewed", "sam"), entry(3, "voicemail_heard", "sam")]).await;
     process.stop().await;
 

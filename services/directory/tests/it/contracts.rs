@@ -1,4 +1,4 @@
-//! What a document says of contracts with several prices, and where each of their mistakes is told.
+//! Contracts with several prices in a document, and the location reported for each mistake.
 use crate::common;
 
 use common::{GOOD, told};
@@ -14,7 +14,7 @@ const SINGLE: &str = "        unit: talk_time
         increment: 6s
 ";
 
-/// The good document with this behind the dates of its first contract, from line 40 on.
+/// The valid document with these lines after the dates of its first contract, from line 40 on.
 fn paying(lines: &str) -> String {
     let lines: String = lines.trim_matches('\n').lines().map(|line| format!("        {line}\n")).collect();
     GOOD.replacen(SINGLE, &lines, 1)

@@ -438,7 +438,7 @@ fn a_document_that_is_too_large_too_deep_or_a_bomb_is_refused_soon() {
     .assert_eq(&told("just text"));
 }
 
-/// Documents from before there was another place to go mean what they meant.
+/// Documents from before other destinations existed keep their meaning.
 #[test]
 fn an_overflow_is_a_way_out_to_a_queue() {
     let queue = "        wrap_up: 30s\n";
@@ -489,7 +489,7 @@ fn a_day_with_its_own_hours_is_told_with_its_place_when_wrong() {
     );
 }
 
-/// What the reference calls the default of a key is what counts without it.
+/// The default that the reference gives for a key is the one that applies without it.
 #[test]
 fn a_default_that_is_written_down_changes_nothing() {
     use trunkline_directory::document::{NEEDED, NOTHING, reference};

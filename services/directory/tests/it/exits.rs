@@ -5,7 +5,7 @@ use common::{GOOD, told};
 use expect_test::{Expect, expect};
 use trunkline_model::vocabulary::Destination;
 
-/// The good document with these ways out of its first queue, the first in line 27.
+/// The valid document with these exits in its first queue, the first in line 27.
 fn leaving(exits: &[&str]) -> String {
     let queue = "        wrap_up: 30s\n";
     let exits: String = exits.iter().map(|exit| format!("          - {{ {exit} }}\n")).collect();

@@ -1,4 +1,4 @@
-//! What a document says of the parties of invoices, and where each mistake is told.
+//! The parties of invoices in a document, and the location reported for each mistake.
 
 use expect_test::{Expect, expect};
 use trunkline_directory_rules::{Directory, notices, plan};

@@ -1,4 +1,4 @@
-//! Documents that break a rule, and what is said of them.
+//! Documents that break a rule, and the problems reported for them.
 
 use expect_test::expect;
 

@@ -57,7 +57,7 @@ async fn the_same_document_again_is_no_change_even_with_a_stale_base() {
     let world = World::new();
     let process = world.start().await;
     process.apply(GOOD, 0).await.unwrap();
-    // As a client that did not hear the first answer: it sends the same again.
+    // Like a client that lost the first response: it sends the same again.
     let again = process.apply(GOOD, 0).await.unwrap();
     assert_eq!((again.revision, again.changes.len()), (1, 0));
     assert_eq!(process.folded().await.1, 1);

@@ -14,7 +14,7 @@ fn with(more: &str) -> String {
     GOOD.replacen(COMPANY, &format!("{COMPANY}{more}"), 1)
 }
 
-/// What is told of a document whose first company agreed on these terms; the first of them begins in line 21.
+/// Checks the problems of a document whose first company has these terms; the first term begins in line 21.
 #[track_caller]
 fn check(terms: &str, expected: Expect) {
     expected.assert_eq(&told(&with(&format!("    terms:\n{terms}"))));

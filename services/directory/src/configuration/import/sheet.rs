@@ -7,7 +7,7 @@ use unicode_normalization::char::is_combining_mark;
 /// The most rows below the headings.
 const ROW_COUNT_MAX: usize = 10_000;
 const COLUMN_COUNT_MAX: usize = 200;
-/// A title and notes may stand above the headings, in at most so many rows.
+/// The most rows of title and notes above the headings.
 const TITLE_ROW_COUNT_MAX: usize = 20;
 
 /// Each field with the headings that stand for it, as [`folded`] makes them.

@@ -13,7 +13,7 @@ parts! {
         id: Text = NEEDED, "`ctr_…`";
         /// The number of the version.
         version: DocumentSchema = NEEDED, "1, 2, 3, …";
-        /// From when it counts; a first version may look back. Without it, from the date of the revision that brings it.
+        /// When it takes effect; a first version may be retroactive. Without it, the date of the revision that adds it.
         effective_from: Option<Text> = NOTHING, "`2026-01-01` or `2026-01-01T00:00:00Z`";
         /// What is paid for: talk time; with hold and wrap-up; or the signed-in time of the agents with this `team_company`.
         unit: Text = NEEDED, "`talk_time`, `work_time` or `signed_in_time`";
@@ -21,7 +21,7 @@ parts! {
         price: Text = NEEDED, "`0.12 EUR per minute` or `per hour`";
         /// The least that is charged for one contact or session.
         first_increment: Text = NEEDED, "span, at most 1h";
-        /// What is longer is rounded up to whole ones of these.
+        /// Longer times are rounded up to multiples of this.
         increment: Text = NEEDED, "span, at most 1h";
         /// The least that a month costs.
         monthly_minimum: Option<Text> = NOTHING, "`500.00 EUR`";
@@ -51,9 +51,9 @@ parts! {
     Price at "companies[].contracts[].prices[]" {
         /// Its name in the contract, as on the invoice.
         name: Text = NEEDED, "text";
-        /// What is counted: the time that agents spent on contacts; the time of the agents with this `team_company`; the time of callers
-        /// with menus and announcements; contacts; contacts with certain wrap-up codes; written contacts; costs that the operator
-        /// records.
+        /// What is counted: the time that agents spent on contacts; the time of the agents with this `team_company`; the time of
+        /// callers with menus and announcements; contacts; contacts with certain wrap-up codes; digital contacts; costs that the
+        /// operator records.
         measure: Text = NEEDED, "`contact_time`, `team_time`, `automated_time`, `contacts`, `results`, `messages` or `passed_costs`";
         /// The price. Of time per minute or hour; else for each, or for a package of several. Not for passed costs.
         price: Option<Text> = NOTHING, "`0.48 EUR per minute`, `18.00 EUR each` or `5.00 EUR per 100`";
@@ -67,15 +67,15 @@ parts! {
         simultaneous: Option<Text> = "shared", "`shared` or `each`";
         /// The least that is charged for one contact or session.
         first_increment: Option<Text> = "1s", "span, at most 1h";
-        /// What is longer is rounded to whole ones of these.
+        /// Longer times are rounded to multiples of this.
         increment: Option<Text> = "1s", "span, at most 1h";
         /// Whether time beyond the first increment is rounded up or to the nearest.
         rounding: Option<Text> = "up", "`up` or `nearest`";
-        /// What becomes of parts of a second before that.
+        /// How fractions of a second are treated before that.
         seconds: Option<Text> = "kept", "`kept`, `down` or `up`";
-        /// So much time at the beginning of each contact does not have this price.
+        /// This much time at the beginning of each contact does not have this price.
         after: Option<Text> = "0s", "span";
-        /// At most so much time of each contact has this price; 0s for no limit.
+        /// At most this much time of each contact has this price; 0s for no limit.
         length_max: Option<Text> = "0s", "span";
         /// Contacts with less time than this are free.
         short: Option<Text> = "0s", "span";
@@ -89,7 +89,7 @@ parts! {
         band_rule: Option<Text> = "graduated", "`graduated` or `volume`";
         /// Whether what is `free` counts towards the bands. Otherwise they count only what is charged.
         bands_count_free: bool = "false", "`true` or `false`";
-        /// Where work is cut that goes over a change of price or the end of a month: there, or nowhere, so that its beginning decides.
+        /// Whether work that spans a price change or the end of a month is split there, or priced by its start.
         boundary: Option<Text> = "split", "`split` or `start`";
         /// Of passed costs: the part that is charged, as 110% for a mark-up of 10 %.
         charged: Option<Text> = "100%", "`110%`";
@@ -115,7 +115,8 @@ parts! {
         count: Option<DocumentSchema> = "1", "count";
         /// How often it is due. What is due once is due in the month in which the contract begins.
         due: Option<Text> = "monthly", "`monthly` or `once`";
-        /// Whether a month that the contract does not fill costs its part, by calendar days. Versions within a month always share the fee by days.
+        /// Whether a month that the contract only partly covers is prorated by calendar days. Versions within a month always
+        /// share the fee by days.
         prorated: bool = "false", "`true` or `false`";
     }
 
@@ -153,7 +154,8 @@ parts! {
         amount: Text = NEEDED, "`25000.00 EUR`";
         /// For which period. The rest of a quarter is due with its last month.
         period: Option<Text> = "month", "`month` or `quarter`";
-        /// Whether a period that the contract does not fill has its part, by calendar days. Versions within a period always share the minimum by days.
+        /// Whether a period that the contract only partly covers is prorated by calendar days. Versions within a period always
+        /// share the minimum by days.
         prorated: bool = "false", "`true` or `false`";
         /// Whether credits and bonuses are counted in first. Then no credit takes the month below the minimum.
         after_credits: bool = "false", "`true` or `false`";

@@ -22,21 +22,22 @@ parts! {
         language: Option<Text> = NOTHING, "code, as `de`";
         /// From now on this is added to the priority of queues. The smallest is served first.
         priority: Option<DocumentSchema> = NOTHING, "-1000 to 1000";
-        /// The beginning of a number decides: the caller's, the one that was dialled, or the digits typed last.
+        /// Branches on the prefix of a number: the caller's, the one that was dialled, or the digits typed last.
         number: Option<Text> = NOTHING, "`caller`, `dialled` or `digits`";
-        /// A program of the company says who calls: its answer decides.
+        /// A CRM lookup of the caller. Its answer selects the branch.
         lookup: Option<Spanned<Lookup>> = NOTHING, "keys";
-        /// Where the caller goes, by what came out of the step.
+        /// Where the caller goes, by the outcome of the step.
         on: Vec<Spanned<StepWay>> = NOTHING, "list";
-        /// The step that follows otherwise. Without `next` and `to`, it is the next one of the list, and the flow's queue behind the last.
+        /// The step that follows otherwise. Without `next` and `to`, it is the next one of the list, and the flow's queue after
+        /// the last.
         next: Option<Text> = NOTHING, "name of a step";
         /// Where the caller goes otherwise, out of the flow.
         to: Option<Spanned<Destination>> = NOTHING, "destination";
     }
 
-    /// Where a step leads when this came out of it. It has either `next` or `to`.
+    /// The branch for one outcome of a step. It has either `next` or `to`.
     StepWay at "companies[].flows[].steps[].on[]" {
-        /// What came out: a key; `open`, `closed`; how a number begins; what a program answered, or `failed`; `nothing` when no digits
+        /// The outcome: a key; `open`, `closed`; a number's prefix; a lookup's answer, or `failed`; `nothing` when no digits
         /// were typed.
         is: Text = NEEDED, "text";
         /// The step that follows.
@@ -49,7 +50,7 @@ parts! {
     Menu at "companies[].flows[].steps[].menu" {
         /// What the caller hears. A key cuts it short.
         prompt: Option<Text> = NOTHING, "prompt";
-        /// How long the caller has for a key behind the prompt.
+        /// How long the caller has for a key after the prompt.
         wait: Option<Text> = "5s", "span, 1s to 1m";
         /// How often the caller is asked.
         tries: Option<DocumentSchema> = "3", "1 to 10";
@@ -67,15 +68,15 @@ parts! {
         wait: Option<Text> = "5s", "span, 1s to 1m";
         /// How often the caller is asked.
         tries: Option<DocumentSchema> = "3", "1 to 10";
-        /// Whether the digits are written down nowhere and shown to no agent, as those of a card.
+        /// Whether the digits are never stored or shown to an agent, as for a card number.
         secret: bool = "false", "`true` or `false`";
     }
 
-    /// A question to a program, over HTTP.
+    /// A CRM lookup over HTTP.
     Lookup at "companies[].flows[].steps[].lookup" {
-        /// Where it is asked.
+        /// The URL of the lookup.
         url: Text = NEEDED, "`https://crm.example.net/callers`";
-        /// How long it has for the answer.
+        /// The timeout of the lookup.
         wait: Option<Text> = "2s", "span, 200ms to 10s";
     }
 }

@@ -6,7 +6,7 @@ use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// A legal entity of the operator that issues invoices. [Invoices](invoices.md) explains what stands on them.
+    /// A legal entity of the operator that issues invoices. [Invoices](invoices.md) explains their content.
     Seller at "operator.sellers[]" {
         /// Its id.
         id: Text = NEEDED, "`sel_…`";
@@ -86,7 +86,7 @@ parts! {
         language: Option<Text> = "en", "`en`, `de` or `ru`";
         /// What it asked to see on its invoices, such as a cost centre.
         reference: Option<Text> = NOTHING, "text";
-        /// So many days after the day of issue the payment is due.
+        /// The payment is due this many days after the day of issue.
         payment_days: Option<DocumentSchema> = "30", "0 to 365";
         /// The rate of VAT, or why there is none. `reverse_charge`: the company owes the tax; `outside_scope`: the service is not subject
         /// to VAT, as is usual for a business outside the EU; `export`: an exempt export; `exempt` and `zero`: the law taxes the service so.

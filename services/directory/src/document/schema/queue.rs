@@ -1,4 +1,4 @@
-//! The shape of queues: whom they serve, how, and where contacts leave them for.
+//! The schema of queues: whom they serve, how, and their exits.
 
 use serde_saphyr::Spanned;
 
@@ -32,7 +32,7 @@ parts! {
         /// `mandatory`: only when the agent says so; `on_request`: as timed, if the agent asked for it during the
         /// conversation; `none`: there is none.
         wrap_up_mode: Option<Text> = "timed", "`timed`, `timed_forced`, `mandatory`, `on_request` or `none`";
-        /// Whether the agent must say what the contact came to.
+        /// Whether the agent must choose a wrap-up code.
         wrap_up_code: Option<Text> = "optional", "`optional` or `required`";
         /// By how much an agent may put off the end of wrap-up, altogether.
         wrap_up_extension_max: Option<Text> = "0s", "span, at most 8h";
@@ -42,7 +42,7 @@ parts! {
         miss_return: Option<Text> = "0s", "span, at most 24h";
         /// A smaller tier is served first, whatever the priorities.
         tier: Option<DocumentSchema> = "0", "0 to 100";
-        /// Its contacts are served as if they had come so much earlier.
+        /// Its contacts are served as if they had arrived this much earlier.
         head_start: Option<Text> = "0s", "span, at most 24h";
         /// How the priority of a contact changes while it waits.
         ageing: Option<Spanned<Ageing>> = NOTHING, "keys";
@@ -60,7 +60,7 @@ parts! {
         last_agent: Option<Spanned<LastAgent>> = NOTHING, "keys";
         /// Whether agents may take contacts out of turn.
         pullable: bool = "false", "`true` or `false`";
-        /// Other ways out of the queue, each cause once.
+        /// Other exits from the queue, each cause once.
         exits: Vec<Spanned<Exit>> = NOTHING, "list";
         /// What it is for.
         channel: Option<Text> = "voice", "`voice`, `chat`, `email` or `task`";
@@ -94,7 +94,7 @@ parts! {
         most: Option<DocumentSchema> = NOTHING, "1 to 32";
     }
 
-    /// A way out of a queue. It has either `when` or `key`.
+    /// An exit from a queue. It has either `when` or `key`.
     Exit at "companies[].queues[].exits[]" {
         /// When it opens. `nobody_can`: no agent has the skills; `nobody_signed_in`: nor is any of them signed in;
         /// `nobody_ready`: or all of them are paused; `queue_full`: the queue's `waiting_count_max` is reached;
@@ -114,7 +114,7 @@ parts! {
         queue: Option<Text> = NOTHING, "`que_…`";
         /// Another flow of the company, with its hours, greeting and queue.
         flow: Option<Text> = NOTHING, "`flw_…`";
-        /// A number outside.
+        /// An external number.
         number: Option<Spanned<OutsideNumber>> = NOTHING, "keys";
         /// The caller hangs up, keeps its place, and is called back. Only from an exit by key.
         callback: Option<Spanned<Callback>> = NOTHING, "keys";
@@ -132,7 +132,7 @@ parts! {
         max: Option<Text> = "3m", "span, 5s to 10m";
     }
 
-    /// A number outside that is called.
+    /// An external number that is called.
     OutsideNumber at "destination.number" {
         /// The number.
         number: Text = NEEDED, "telephone number";

@@ -1,4 +1,4 @@
-//! The shape of what a company agreed on besides prices: terms of service, and how long reports keep its contacts.
+//! The schema of what a company agreed on besides prices: SLA terms, and how long reports keep its contacts.
 
 use super::Text;
 use crate::document::keys::{NEEDED, NOTHING, parts};
@@ -43,11 +43,12 @@ parts! {
 
     /// How long reports keep the contacts of a company. Counts and sums stay for ever.
     Retention at "companies[].retention" {
-        /// So long after the end of a contact, reports forget the caller's number, agents' notes and other personal parts; 0s for never.
+        /// This long after the end of a contact, reports erase the caller's number, agents' notes and other personal data; 0s
+        /// for never.
         personal: Option<Text> = "0s", "span of whole days, as `90d`";
-        /// So long after its end, they forget the contact; 0s for never. Not before its personal parts.
+        /// This long after its end, they erase the contact; 0s for never. Not before its personal data.
         contacts: Option<Text> = "0s", "span of whole days, as `730d`";
-        /// So long after a recording was made, it is deleted. Without it, recordings go after the time of `personal`.
+        /// This long after a recording was made, it is deleted. Without it, recordings are deleted after the time of `personal`.
         recordings: Option<Text> = NOTHING, "span of whole days, as `180d`";
         /// Whether no recording is deleted for now, as when a court has asked for them.
         hold: Option<Text> = "no", "`yes` or `no`";

@@ -1,4 +1,4 @@
-//! A good document, and what is told of one that is not.
+//! A valid document, and the problems reported for invalid ones.
 #![allow(dead_code, reason = "not every test needs all of it")]
 
 pub mod portal;

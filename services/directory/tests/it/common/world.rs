@@ -147,7 +147,7 @@ impl Process {
         Ok(self.client.clone().apply_directory(request).await?.into_inner())
     }
 
-    /// The names of the facts about people and their passes.
+    /// The names of the facts about people and their session tokens.
     pub async fn passes(&self) -> Vec<&'static str> {
         let mut names = Vec::new();
         let mut reader =
@@ -162,7 +162,7 @@ impl Process {
         names
     }
 
-    /// The directory as anybody folds it from the log, and how many outcomes count.
+    /// The directory as any reader folds it from the log, and the number of non-void outcomes.
     pub async fn folded(&self) -> (Directory, usize) {
         let (mut directory, mut outcomes) = (Directory::default(), 0);
         let mut reader =
