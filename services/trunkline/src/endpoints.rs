@@ -30,10 +30,10 @@ pub(crate) struct Addresses {
     pub grpc: BTreeMap<String, String>,
     /// The process.
     pub pid: u32,
-    /// Where media finds prompts, where it runs.
+    /// The directory of prompts, if media runs here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prompt_dir: Option<PathBuf>,
-    /// Where media finds music, where it runs.
+    /// The directory of music, if media runs here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub music_dir: Option<PathBuf>,
 }

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 
-/// How often what is shown is drawn again while nothing changes.
+/// The redraw interval while nothing changes.
 const PAUSE: Duration = Duration::from_secs(1);
-/// Changes that come closer together are drawn at once.
+/// Changes within this interval are drawn in one frame.
 const FRAME: Duration = Duration::from_millis(100);
-/// Home, and everything behind it away: what a terminal shows is drawn over, without a flicker.
+/// Moves the cursor home and clears the rest of the screen, which redraws without flicker.
 const REDRAW: &str = "\x1b[H\x1b[J";
 
 /// Whether to print once: by request, or because the output is no terminal.
@@ -17,7 +17,7 @@ pub(crate) fn once(said: bool) -> bool {
     said || !std::io::stdout().is_terminal()
 }
 
-/// Draws what is known whenever it changes, and once a second: spans of time go on by themselves.
+/// Redraws on every change, and once a second so that durations advance.
 pub(crate) async fn keep<T>(mut known: watch::Receiver<T>, show: impl Fn(&T) -> String) {
     let drawn = async {
         // Nothing is known before the first change.
@@ -38,13 +38,13 @@ pub(crate) async fn keep<T>(mut known: watch::Receiver<T>, show: impl Fn(&T) -> 
     }
 }
 
-/// Draws over what was there; `false` when the terminal went away.
+/// Redraws the screen; `false` when the terminal has gone.
 fn draw(screen: &str) -> bool {
     let mut out = std::io::stdout();
     out.write_all(format!("{REDRAW}{screen}").as_bytes()).and_then(|()| out.flush()).is_ok()
 }
 
-/// `7 s`, `3:07` or `2:03:07`; a clock that is a little behind makes nothing negative.
+/// `7 s`, `3:07` or `2:03:07`; never negative, even if a clock lags slightly.
 pub(crate) fn span(ms: i64) -> String {
     let seconds = ms.max(0) / 1_000;
     match (seconds / 3_600, seconds / 60 % 60, seconds % 60) {

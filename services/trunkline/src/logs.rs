@@ -13,7 +13,7 @@ use crate::Failure;
 
 /// The pause between two attempts to reach the brokers.
 const PAUSE: Duration = Duration::from_secs(1);
-/// How often the log is looked at.
+/// The interval of the log's health check.
 const LOOK: Duration = Duration::from_millis(500);
 /// A record may wait for its acknowledgement this long before the log counts as stalled.
 const STALLED_AFTER: Duration = Duration::from_millis(1_500);
@@ -33,7 +33,7 @@ impl OpenLog {
         }
     }
 
-    /// Takes nothing more, and waits for what was taken.
+    /// Stops accepting appends, and waits for the accepted ones.
     pub(crate) async fn close(self) {
         // Either may wait for a disk or a broker.
         let closed = tokio::task::spawn_blocking(move || match self {
@@ -45,10 +45,10 @@ impl OpenLog {
         }
     }
 
-    /// Says of the log whether it can be reached and takes what is appended, for as long as the process runs.
+    /// Reports whether the log is reachable and accepts appends, for as long as the process runs.
     ///
-    /// `goes_on` is whether every service here answers its clients without the log: then a log that is away is a remark, not
-    /// the end of service.
+    /// `goes_on` is whether every service here can answer its clients without the log. An unavailable log is then only a health
+    /// remark, not an outage.
     pub(crate) async fn watch(self, component: Component, goes_on: bool) {
         let Self::Kafka(log) = self else {
             component.ready();
@@ -79,7 +79,7 @@ impl OpenLog {
     }
 }
 
-/// Opens the embedded log of a data directory, and makes it when there is none; says which cluster it belongs to.
+/// Opens or creates the embedded log of a data directory; also returns which cluster it belongs to.
 pub(crate) fn open_embedded(
     data: &Path,
     section: &LogSettings,
@@ -102,8 +102,8 @@ pub(crate) fn open_embedded(
     Ok((log, cluster))
 }
 
-/// Opens the log for a process that writes, and says which cluster it belongs to. It waits for brokers that are not there
-/// yet, and the component says so; topics that are wrong, or another cluster's, are refused at once.
+/// Opens the log for writing, and returns which cluster it belongs to. It waits for unavailable brokers and reports that through
+/// the component; wrong topics, or another cluster's, fail at once.
 pub(crate) async fn open(
     data: &Path,
     section: &LogSettings,

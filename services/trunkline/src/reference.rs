@@ -1,7 +1,7 @@
 //! `trunkline reference`: every key of a document and every setting of a process, read from the code.
 //!
-//! The keys of a document come with the types that read them. Of settings, the names, types and meanings stand in the
-//! sources of their structs, and the defaults are those that a process starts with.
+//! A document's keys come from the types that parse them. For settings, the names, types and meanings come from the source of
+//! their structs, and the defaults are those that a process starts with.
 
 use std::fmt::{Debug, Write as _};
 
@@ -164,7 +164,7 @@ fn fields(source: &str, of: &str) -> Vec<Field> {
     fields
 }
 
-/// What a value looks like; `None` for a section of its own.
+/// The format of a value; `None` for a nested section.
 fn form(type_name: &str) -> Option<&'static str> {
     let inner =
         type_name.strip_prefix("Option<").and_then(|rest| rest.strip_suffix('>')).unwrap_or(type_name);
@@ -200,7 +200,7 @@ fn default_of(defaults: &str, name: &str) -> String {
     let value = value.trim_end_matches(',').replace(", ]", "]").replace("[ ", "[");
     match value.as_str() {
         "None" | "\"\"" | "[]" | "{}" => "–".to_owned(),
-        // The words of a closed list are written small.
+        // Enum values are written in lower case.
         word if word.chars().all(char::is_alphabetic) => format!("`{}`", word.to_lowercase()),
         value => format!("`{}`", value.trim_matches('"')),
     }

@@ -1,6 +1,6 @@
 //! Formats tables for people.
 
-/// Rows under a head, columns as wide as their widest cell; numbers keep to the right.
+/// Renders rows under a header, with columns as wide as their widest cell and numbers right-aligned.
 pub(crate) fn render(head: &[&str], rows: &[Vec<String>]) -> String {
     let mut widths: Vec<usize> = head.iter().map(|cell| cell.chars().count()).collect();
     for row in rows {

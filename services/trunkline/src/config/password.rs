@@ -16,7 +16,7 @@ pub(crate) fn run() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Typed twice, without being shown.
+/// Prompts for the password twice, without echo.
 fn typed() -> Result<String, Failure> {
     let password = rpassword::prompt_password("Password: ")?;
     if rpassword::prompt_password("Again: ")? != password {
@@ -25,7 +25,7 @@ fn typed() -> Result<String, Failure> {
     Ok(password)
 }
 
-/// The first line. The end of the line is no part of it.
+/// The first line of input, without its line ending.
 fn piped() -> Result<String, Failure> {
     let mut line = String::new();
     std::io::stdin().lock().read_line(&mut line)?;

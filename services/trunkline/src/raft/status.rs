@@ -11,13 +11,13 @@ use trunkline_runtime::clock::Clock;
 
 use crate::{Failure, table};
 
-/// How long a voter may take to say where it stands.
+/// The timeout of a voter's status request.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(2);
-/// How long it may take when it walks over its whole state.
+/// The timeout when the voter hashes its whole state.
 const HASH_TIME_MAX: Duration = Duration::from_secs(10);
-/// How often voters are asked for their states, until a majority was seen at one index.
+/// The most polling rounds to see a majority of voters at one index.
 const ROUND_COUNT_MAX: usize = 40;
-/// So often they are asked until all that answer were seen at one index.
+/// The most polling rounds to see all responding voters at one index.
 const ROUND_COUNT_ALL: usize = 10;
 /// The pause between two rounds: while commands come in, voters are rarely at one index at one instant.
 const PAUSE: Duration = Duration::from_millis(25);
@@ -25,7 +25,7 @@ const PAUSE: Duration = Duration::from_millis(25);
 /// One voter's status.
 struct Voter {
     address: String,
-    /// Or why there is no answer.
+    /// The voter's report, or why there is none.
     told: Result<(u64, PeerReport), String>,
 }
 
@@ -43,9 +43,9 @@ pub(super) struct Status {
 impl Status {
     pub(super) async fn ask(cluster: &str, named: &[String]) -> Self {
         let (clock, mut addresses) = (Clock::system(), named.to_vec());
-        // Without the hash first: the walk over the state would look like a way to the voter and back.
+        // Ask without the hash first: the time to compute it would count as round-trip time.
         let mut voters = ask_all(cluster, named, false, ANSWER_TIME_MAX, &clock).await;
-        // Settings are older than the last change of the members.
+        // The settings may predate the last membership change.
         let members = members(&voters);
         addresses.extend(members.iter().map(|it| it.address.clone()).filter(|it| !named.contains(it)));
         voters.extend(ask_all(cluster, &addresses[named.len()..], false, ANSWER_TIME_MAX, &clock).await);
@@ -87,7 +87,7 @@ impl Status {
         self.members.is_empty() || self.members.iter().any(|it| it.node_id == node_id && it.voting)
     }
 
-    /// What a replica is; not the role it sees itself in when it does not belong to the cluster.
+    /// A replica's role; one outside the cluster is not shown with the role that it reports.
     fn role(&self, node_id: u64, told: &PeerReport) -> &'static str {
         match self.members.is_empty() || self.members.iter().any(|it| it.node_id == node_id) {
             true => name(told.role),
@@ -134,11 +134,11 @@ impl Status {
         largest.filter(|(_, count)| (all - count) * 2 <= all)
     }
 
-    /// How far a voter's clock is ahead of the median of all that answered, in ms, by the rule that voters judge themselves by.
+    /// How far a voter's clock is ahead of the median of all that answered, in ms, by the rule that voters apply to themselves.
     fn clock_offset(&self, of: &PeerReport) -> Option<Millis> {
         let told: Vec<_> = self.voters.iter().filter_map(|it| it.told.as_ref().ok()).collect();
         let mut offsets: Vec<_> = told.iter().map(|(_, told)| told.offset - of.offset).collect();
-        // Its own is counted by the rule.
+        // The rule already counts the voter's own offset.
         offsets.swap_remove(offsets.iter().position(|it| *it == Millis::ZERO)?);
         ahead(&offsets, told.len())
     }
@@ -245,7 +245,7 @@ impl Status {
         let voters = self.voters.iter().map(|voter| match &voter.told {
             Ok((node_id, told)) => serde_json::json!({
                 "address": voter.address,
-                // A number of JSON is too small for it.
+                // It does not fit into a JSON number.
                 "node_id": node_id.to_string(),
                 "role": self.role(*node_id, told),
                 "voting": self.votes(*node_id),
@@ -333,7 +333,7 @@ async fn ask_all(
     join_all(asked).await
 }
 
-/// Which states were seen: feature levels and hashes by index and by place in the list of voters.
+/// The observed feature levels and hashes, by Raft index and by position in the list of voters.
 #[derive(Default)]
 struct ObservedStates(BTreeMap<u64, BTreeMap<usize, (u32, String)>>);
 
@@ -355,7 +355,7 @@ impl ObservedStates {
     fn differences(&self, addresses: &[String]) -> Vec<String> {
         let mut sentences = Vec::new();
         for (index, seen) in &self.0 {
-            // The first of each level, whose program keeps the same state as the others of its level do.
+            // The first voter of each feature level is the reference: voters of one level must have the same state.
             let mut firsts = BTreeMap::new();
             for (place, (level, hash)) in seen {
                 let (first, expected) = firsts.entry(level).or_insert((place, hash));
@@ -375,7 +375,7 @@ impl ObservedStates {
 mod tests {
     use super::*;
 
-    /// Voters as they told: id, role, term, leader, index, hash, offset of the clock; `None` for no answer.
+    /// A voter's report: id, role, term, leader, index, hash, clock offset; `None` for no answer.
     type Row = Option<(u64, Role, u64, Option<u64>, u64, &'static str, i64)>;
 
     fn status(rows: &[Row]) -> Status {
@@ -536,7 +536,7 @@ mod tests {
                     format!("without site {site}, where {count} of 5 voters run, no quorum is left\n");
                 assert!(text.ends_with(&remark), "{text}");
             }
-            // One that says nothing: nothing is known of all.
+            // If one voter reports no site, the distribution over sites is unknown.
             shown.voters[4].told.as_mut().unwrap().1.site.clear();
             assert_eq!((shown.sites(), &shown.json()["outlives_any_site"]), (None, &serde_json::Value::Null));
         }

@@ -18,7 +18,7 @@ use crate::server::snapshots;
 const LEASE_TTL: Millis = Millis::from_secs(10);
 
 /// Archives whenever no other process does, until shutdown begins, and takes snapshots after each `snapshot_every_count`
-/// records. What goes wrong is a remark: the log keeps the records meanwhile.
+/// records. A failure is only a health remark: the log keeps the records meanwhile.
 pub(crate) async fn run(
     archiver: Archiver,
     snapshot_every_count: u64,

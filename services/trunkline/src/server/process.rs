@@ -60,7 +60,7 @@ fn bind(address: SocketAddr) -> Result<TcpListener, Failure> {
         .map_err(|error| Failure::world(format!("could not listen on {address}: {error}")))
 }
 
-/// Where the services answer: as configured, and here where nothing is.
+/// The services' addresses: as configured, otherwise those in this process.
 fn endpoints(configured: &EndpointsSection, here: &BTreeMap<String, String>) -> Endpoints {
     let own = |service: Service| here.get(service.name()).cloned();
     let one = |named: &String, service| match named.as_str() {
@@ -98,7 +98,7 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
     std::fs::create_dir_all(data)
         .map_err(|error| Failure::world(format!("could not make {}: {error}", data.display())))?;
     let node_id = platform::node_id(data, &mint).map_err(|error| Failure::world(error_chain(&error)))?;
-    // Without an endpoint nothing leaves the process, but facts still carry the context of the decision behind them.
+    // Without an endpoint no spans are exported, but facts still carry the trace context of their decision.
     let telemetry = Telemetry::start(&config.telemetry, "trunkline", node_id.as_str())
         .map_err(|error| Failure::usage(error.to_string()))?;
 
@@ -112,7 +112,7 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
     let starting = health.component("process");
     let stop = stop_signal()?;
 
-    // Health is answered from here on: also while the log is waited for.
+    // Health requests are answered from here on, also while waiting for the log.
     let mut last = Drain::new();
     let ops_stage = last.stage("ops");
     let failed = Failed::default();
@@ -218,7 +218,7 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
         tracing::warn!(reason = failure.message, "could not take the addresses away");
     }
     let mut cut = drain.run(Duration::from_millis(config.process.drain_ms_max)).await;
-    // What watches the log never ends by itself and needs no time.
+    // The log watcher never ends by itself and needs no time to drain.
     last.run(Duration::from_millis(200))
         .await
         .into_iter()
@@ -265,8 +265,8 @@ fn start<E: std::error::Error + Send + 'static>(
     });
 }
 
-/// Ready for a moment is not ready: components register while services start. Resolves when the process was ready and
-/// every service had registered.
+/// Resolves once the process is ready and every service has registered. Readiness alone is not enough, because components
+/// register while services start.
 async fn settled(health: &Health, services: &[Service]) {
     loop {
         health.became_ready().await;

@@ -46,7 +46,7 @@ fn segment(data: &Path, log: &str) -> PathBuf {
     data.join("log").join(log).join("0").join(format!("{:020}.seg", 0))
 }
 
-/// Whether the first segment goes on behind its header of 32 bytes.
+/// Whether the first segment has data after its 32-byte header.
 fn has_records(data: &Path, log: LogName) -> bool {
     fs::metadata(segment(data, log.as_str())).unwrap().len() > 32
 }
@@ -90,7 +90,7 @@ fn a_tail_cut_within_a_record_is_cut_back_and_reported_and_nothing_else_is_missi
     let dir = TempDir::new().unwrap();
     let (data, hashes) = one_call(dir.path());
     let before = facts(&data, "all").unwrap();
-    // A record that was being written when the power failed: nobody had it acknowledged, nobody read it.
+    // A record that was being written when the power failed: never acknowledged, never read.
     let written: Vec<LogName> = LogName::ALL.into_iter().filter(|log| has_records(&data, *log)).collect();
     assert!(written.len() >= 5, "{written:?}");
     for log in &written {
@@ -151,7 +151,7 @@ fn a_bit_flipped_in_the_middle_of_a_log_is_named_with_file_and_offset_and_the_ot
     }
     assert!(facts(&data, "contacts").is_err());
 
-    // A person puts the byte right and takes the marker away: everything is there.
+    // An administrator repairs the byte and removes the marker: nothing is lost.
     flip(&mut byte);
     fs::remove_file(path.with_file_name("QUARANTINED")).unwrap();
     assert_eq!(facts(&data, "contacts").unwrap(), before);
@@ -272,7 +272,7 @@ fn a_full_disk_under_the_log_is_spooled_for_then_refuses_new_calls_forgets_nothi
     }
     drop(file);
     let before = facts(&inside, "all").unwrap();
-    // What fits into the last page is still taken: calls of an unknown number fill it and have no other consequence.
+    // Appends that fit into the last page still succeed: calls to an unknown number fill it without other effects.
     let mut peer = Peer::new(cluster.sip());
     let remarks = until("that facts are spooled on the other disk, and calls taken", || {
         let status = peer.invite(NOBODY)?;

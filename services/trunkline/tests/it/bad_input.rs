@@ -20,7 +20,7 @@ fn a_wrong_document_is_refused_with_file_line_and_reason_and_nothing_is_applied(
     let cluster = Cluster::start(&data, &[]);
     let good = std::fs::read_to_string(DOCUMENT).unwrap();
     let path = dir.path().join("wrong.yaml");
-    // What is replaced, by what, and which words must be told about the line it stands in.
+    // The text to replace, its replacement, and the words that the error for that line must contain.
     for (from, to, words) in [
         ("  name: Test Operator", "  name: [Test", "expected"),
         ("  time_zone: Europe/Berlin", "  time_zone: Europe/Atlantis", "Europe/Atlantis"),
@@ -82,7 +82,7 @@ fn a_key_opens_its_own_company_alone() {
         (BETA_KEY, "POST", "/v1/agents/agt_1:signOut", Some(&sign_out), 403),
     ] {
         let (status, told) = ask(cluster.http(), method, path, key, body).unwrap();
-        // Who may not know that something exists is told that it does not.
+        // A client that may not know that something exists gets 404.
         let same = status == expected || (expected == 403 && status == 404);
         assert!(same, "{key} {method} {path}: {status} {told}");
         let told = told.to_string();
@@ -92,7 +92,7 @@ fn a_key_opens_its_own_company_alone() {
     cluster.stop();
 }
 
-/// The SIP messages of the outside data.
+/// The SIP messages of the external test data.
 fn messages() -> Vec<PathBuf> {
     let default = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data");
     let data = std::env::var_os("TRUNKLINE_DATA").map_or_else(|| PathBuf::from(default), PathBuf::from);
@@ -125,7 +125,7 @@ fn send_over_tcp(to: SocketAddr, bytes: &[u8]) {
 #[test]
 fn garbage_on_the_sip_port_changes_nothing_for_the_next_caller() {
     let mut garbage: Vec<Vec<u8>> = vec![vec![], vec![0; 2_000], vec![0xff; 65_000], b"\r\n\r\n".to_vec()];
-    // Noise that repeats: every length, every byte, and halves of something real.
+    // Deterministic noise: every length, every byte, and halves of real messages.
     let mut noise = 1_u64;
     for len in 0..200 {
         let byte = |noise: &mut u64| {

@@ -164,7 +164,7 @@ struct Terminal {
 
 impl Terminal {
     fn of(command: &str, data: &str) -> Self {
-        // A shell that stays between them ends by Ctrl-C itself, whatever the command makes of it.
+        // Use `exec`: an intermediate shell would exit on Ctrl-C, however the command handles it.
         let command = format!("exec {TRUNKLINE} {command} --data {data}");
         let mut child = Command::new("script")
             .args(["--quiet", "--return", "--flush", "--command", &command, "/dev/null"])
@@ -183,7 +183,7 @@ impl Terminal {
         Self { child, drawn }
     }
 
-    /// What is behind the last time that everything was drawn over.
+    /// Checks the output since the last full redraw.
     #[track_caller]
     fn shows(&self, wanted: &str) {
         until("a line of the table", || {
@@ -220,7 +220,7 @@ fn on_a_terminal_the_table_of_agents_follows_them_also_over_a_restart() {
     cluster.stop();
 }
 
-/// What is decided about a queue is on the table without anybody asking again.
+/// A decision about a queue appears in the table without a new request.
 #[test]
 fn on_a_terminal_the_table_of_queues_follows_them() {
     let dir = TempDir::new().unwrap();
@@ -294,7 +294,7 @@ fn a_flow_is_tried_without_a_phone() {
     assert_eq!((code, stderr.as_str()), (Some(64), "trunkline: the document has no such flow\n"));
 }
 
-/// The engine writes what it was told, so that the test can read it.
+/// The fake engine writes out its input, so that the test can read it.
 #[test]
 fn prompts_are_made_once_and_own_recordings_stay() {
     let dir = TempDir::new().unwrap();

@@ -63,7 +63,7 @@ fn a_revision_is_planned_listed_and_withdrawn_while_others_are_applied() {
     let (code, _, stderr) = run(&["-f", &fewer, "--no-removals"]);
     assert_eq!(code, Some(64));
     assert!(stderr.contains("removes agent agt_8") && stderr.contains("nothing was applied"), "{stderr}");
-    // A person is told what is in use, and the rest of the answer is as ever.
+    // The user is told what is in use, and the rest of the response is unchanged.
     sign_in(&cluster, "agt_8");
     let (code, planned, stderr) = run(&["-f", &fewer, "--dry-run"]);
     assert_eq!((code, text(&planned, "result")), (Some(0), "plan"), "{stderr}");

@@ -13,7 +13,7 @@ use support::{hold, until};
 use tempfile::TempDir;
 use trunkline_rig::Brokers;
 
-/// The tests' operator with a queue for letters that no agent serves, and a trunk to call back through.
+/// The tests' operator with an e-mail queue that no agent serves, and a trunk for callbacks.
 fn operate(cluster: &Cluster, dir: &Path) {
     let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
     let letters = "      - { id: que_letters, name: Letters, channel: email, offer_timeout: 60s }\n    flows:\n      - { id: flw_alpha,";
@@ -36,7 +36,7 @@ fn open(cluster: &Cluster, what: &str, body: &Value) -> String {
     text(&opened, "contact_id").to_owned()
 }
 
-/// What is alive: the letter that waits, the callback that is promised, and who is at work with which phone.
+/// The live state: the waiting e-mail, the promised callback, and the signed-in agents with their phones.
 fn alive(cluster: &Cluster, letter: &str) -> Result<Value, String> {
     let why = cluster.get(&format!("/v1/contacts/{letter}/explain"))?;
     let callbacks = cluster.get("/v1/companies/cmp_alpha/callbacks")?;
@@ -140,7 +140,7 @@ fn on_an_empty_disk_and_a_cut_log_everything_goes_on_from_snapshots_in_a_bucket(
         let agents = cluster.agents()?;
         hold(agents["agt_1"] == "ready", agents)
     });
-    // The first contact of all is the letter: the logs no longer have its beginning.
+    // The e-mail is the very first contact, so the logs no longer have its beginning.
     until("logs without their beginning", || {
         let (code, _, stderr) = place.run(&place.bare, &["topics", "check", "--replicas", "1"]);
         let cut = stderr.contains("older records were deleted, and `log.archive` names no place");

@@ -34,7 +34,7 @@ const FEW: &str = "\
 1767258170|1.2|sales|SIP/7001|COMPLETECALLER|10|60|1
 ";
 
-/// A file of the outside data. Fails the test when it is not there.
+/// A file of the external test data. Fails the test when it is missing.
 fn data(name: &str) -> PathBuf {
     let root = std::env::var("TRUNKLINE_DATA").unwrap_or_else(|_| "../../../shared/data".to_owned());
     let path = PathBuf::from(root).join("anonymous-bank-calls").join(name);

@@ -87,7 +87,7 @@ fn a_month_is_issued_and_written_as_pdf_and_xml() {
         done(&cluster, &["invoice", "cmp_aurora", &month, form, "--out", folder.to_str().unwrap()]);
         let (found, first) = only_file(&folder);
         assert!(found == name && first.starts_with(begins.as_bytes()), "{found}");
-        // By its number it is the same, to the byte.
+        // Fetched by its number, it is byte-identical.
         assert!(done(&cluster, &["invoice", "cmp_aurora", "NW-000001", form]) == first, "{name} differs");
         std::fs::remove_dir_all(&folder).unwrap();
     }

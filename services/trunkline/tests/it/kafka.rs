@@ -85,7 +85,7 @@ fn topics_that_are_missing_too_few_or_anothers_are_refused_in_words() {
     let (code, said) = refused(&ours, &["--set", "log.cells=4"]);
     assert!(code == Some(1) && said.contains("has 1 partitions, fewer than the 4"), "{said}");
 
-    // A second cluster on the same topics, and one that calls itself otherwise.
+    // A second cluster on the same topics, and one with a different name.
     let theirs = kafka.data("theirs", "cls_theirs", "");
     let (code, _, stderr) = topics("create", &theirs, &[]);
     assert!(
@@ -95,12 +95,12 @@ fn topics_that_are_missing_too_few_or_anothers_are_refused_in_words() {
     let (code, said) = refused(&theirs, &[]);
     assert!(code == Some(1) && said.contains("belong to cluster cls_ours"), "{said}");
 
-    // Without a name nobody may write.
+    // A process without a cluster name may not write.
     let nameless = kafka.data("nameless", "", "");
     let (code, said) = refused(&nameless, &[]);
     assert!(code == Some(64) && said.contains("log.cluster"), "{said}");
 
-    // What is right serves, says where it is, and can be read beside.
+    // A correctly configured process serves, reports its location, and its log can be read alongside it.
     let cluster = Cluster::with_operator(&ours, &[]);
     let read = trunkline(&["verify", "--data", &ours.display().to_string()]);
     assert_eq!(read.status.code(), Some(0), "{:?}", told(&read));
@@ -127,7 +127,7 @@ fn a_broker_that_is_absent_is_waited_for_and_one_that_goes_is_named() {
     let cluster = starting.ready();
     cluster.apply_operator();
 
-    // It dies later: said, with a reason; and everything goes on when it is back.
+    // The broker dies later: the process reports it with a reason, and resumes when it is back.
     kafka.down();
     until("that it says what is missing", || {
         let (status, body) = cluster.readiness()?;

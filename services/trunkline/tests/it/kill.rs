@@ -12,7 +12,7 @@ use support::sipp::{Sipp, call};
 use support::{hold, until};
 use tempfile::TempDir;
 
-/// Where a contact stands, by the names of its facts.
+/// A contact's stage, derived from the names of its facts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Stage {
     Greeting,
@@ -22,7 +22,7 @@ enum Stage {
     Over,
 }
 
-/// Where each contact stands, by its id.
+/// Each contact's stage, by its id.
 fn stages(facts: &[Value]) -> BTreeMap<String, Stage> {
     let mut stages = BTreeMap::new();
     for fact in facts {
@@ -43,7 +43,7 @@ fn count(stages: &BTreeMap<String, Stage>, wanted: Stage) -> usize {
     stages.values().filter(|stage| **stage == wanted).count()
 }
 
-/// Waits until so many contacts stand somewhere.
+/// Waits until `wanted` contacts are at `stage`.
 #[track_caller]
 fn reach(data: &Path, stage: Stage, wanted: usize) {
     until("a stage", || {
@@ -147,7 +147,7 @@ fn killed_with_20_calls_up_the_cluster_ends_each_once_frees_everybody_and_forget
         hold(free && agents.len() == AGENTS.len(), agents)
     });
 
-    // Everybody can work again: as many calls at once as there are agents, each answered by another.
+    // All agents can work again: as many concurrent calls as agents, each answered by a different one.
     for agent_id in AGENTS {
         if cluster.agents().unwrap()[agent_id] == "not_ready" {
             support::operator::go_ready(&cluster, agent_id);
@@ -228,7 +228,8 @@ fn killed_again_and_again_amid_short_calls_the_cluster_still_ends_each_once_and_
             let dialled = if number % 2 == 0 { ALPHA } else { BETA };
             callers.push(call(dir.path(), sip, &caller, dialled, 1_800 + 400 * number));
         }
-        // A moment of its own each round: so many facts after its beginning, and not before a caller was served and another is there.
+        // Each round picks a different moment: a number of facts after its start, and not before one caller was served and
+        // another is live.
         until("enough facts, a conversation that came to its end, and a live call", || {
             let count = facts(&data, "all")?.len();
             hold(count >= begun + more, (count, begun, more))?;

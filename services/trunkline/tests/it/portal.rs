@@ -1,4 +1,5 @@
-//! What administrators and agents do in the portal, at a whole process: people and keys, scripts and notes, and who did it.
+//! What administrators and agents do in the portal, against a whole process: people and keys, scripts and notes, and the audit
+//! trail.
 use crate::support;
 
 use std::path::Path;
@@ -13,7 +14,7 @@ use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServ
 use trunkline_proto::agent_state::v1::{ForcePresenceRequest, PresenceWanted};
 use trunkline_runtime::grpc;
 
-/// A queue of letters with work behind them, a script, and what letters can come to.
+/// An e-mail queue with wrap-up, a script, and wrap-up codes for e-mails.
 fn operate(cluster: &Cluster, dir: &Path) {
     let desk = "    wrap_up_codes: [{ code: sale, meaning: Contract signed }, { code: question }]\n    scripts:\n      \
                 - { id: scr_greeting, title: Greeting, text: \"# Hello\" }\n";
@@ -59,7 +60,7 @@ fn force_directly(data: &Path) {
     .unwrap();
 }
 
-/// What `trunkline audit` tells, as `actor action subject`.
+/// The output of `trunkline audit`, as `actor action subject`.
 fn audited(data: &Path) -> Result<Vec<String>, String> {
     let output = trunkline(&["audit", "--json", "--data", &data.display().to_string()]);
     let (code, stdout, stderr) = told(&output);
@@ -146,7 +147,7 @@ fn who_changed_people_and_keys_and_looked_at_contacts_stands_in_a_log_that_canno
     force_directly(&data);
     let force = json!({ "presence": "PRESENCE_WANTED_SIGNED_OUT", "author": "sven", "reason": "went home" });
     cluster.post("/v1/agents/agt_1:force", &force).unwrap();
-    // The process dies at once: what it noted is not lost.
+    // The process dies at once: its audit entries are not lost.
     cluster.kill();
     let cluster = Cluster::start(&data, &[]);
     until("all that was done", || {

@@ -28,7 +28,7 @@ fn rebuildable(dir: &Path) -> Vec<PathBuf> {
     found
 }
 
-/// Everything told to people that does not depend on the time of asking.
+/// All user-visible output that does not depend on the time of the request.
 fn told(cluster: &Cluster, until_ms: i64) -> Result<Value, String> {
     let mut all = vec![cluster.get(&format!("/v1/timesheets?until_ms={until_ms}"))?];
     for company in COMPANIES {

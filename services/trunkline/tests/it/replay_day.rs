@@ -20,7 +20,7 @@ const QUEUE_LOG: &str = "\
 1140|c3|sales|SIP/anna|COMPLETECALLER|0|60|1
 ";
 
-/// A folder with files, and the command in front of them.
+/// A folder with files, and the command to run on them.
 struct Files(TempDir);
 
 impl Files {
@@ -30,7 +30,7 @@ impl Files {
         Self(dir)
     }
 
-    /// What the command ends with and prints, where words that begin with `@` are files of the folder.
+    /// The command's exit code and output. Arguments that begin with `@` name files in the folder.
     fn replay(&self, args: &[&str]) -> (Option<i32>, String, String) {
         let file = |name: &str| self.0.path().join(name).display().to_string();
         let args = args.iter().map(|arg| arg.strip_prefix('@').map_or_else(|| (*arg).to_owned(), file));
@@ -66,7 +66,7 @@ fn a_day_is_replayed_as_it_went_and_with_another_strategy() {
 
 #[test]
 fn what_the_log_says_stays_whatever_is_drawn_and_what_is_assumed_is_marked() {
-    // Of the first call the log has no end, and of the agent no word but its calls.
+    // The log lacks the end of the first call, and mentions the agent only in its calls.
     let unsure =
         QUEUE_LOG.replace("1070|c1|sales|SIP/anna|COMPLETECALLER|0|60|1\n", "").replace("ADDMEMBER", "INFO");
     let files = Files::new(&[("log", QUEUE_LOG), ("unsure", &unsure)]);

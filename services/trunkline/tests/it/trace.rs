@@ -11,7 +11,7 @@ use support::{hold, sipp, until};
 use tempfile::TempDir;
 use trunkline_runtime::telemetry::names::span;
 
-/// Each is the parent of the next or an earlier ancestor; with the service it is told by.
+/// Each span is the parent or an earlier ancestor of the next, with the service that emits it.
 const CHAIN: [(&str, &str); 11] = [
     (span::CONTACT, "media"),
     (span::INVITE, "media"),

@@ -1,4 +1,4 @@
-//! Takes a file from billing, and puts it whole where it is wanted.
+//! Downloads a file from billing, and writes it atomically to its destination.
 
 use std::io::{IsTerminal as _, Write as _};
 use std::path::Path;

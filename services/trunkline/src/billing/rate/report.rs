@@ -74,7 +74,7 @@ impl Rated<'_> {
         self.months.iter().map(|(_, bill)| bill.total_micros).sum()
     }
 
-    /// Where the time of each price went.
+    /// The balance of each price's time.
     fn balances(&self) -> String {
         let mut text = String::new();
         for price in self.offer.tariff.prices.iter().filter(|it| it.measure.timed()) {

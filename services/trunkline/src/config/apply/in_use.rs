@@ -1,4 +1,4 @@
-//! What a document removes although callers and agents still use it.
+//! Finds queues and agents that a document removes while they are still in use.
 
 use std::path::Path;
 use std::time::Duration;
@@ -22,8 +22,8 @@ use crate::voters::VoterArgs;
 /// How long one service may take to answer.
 const ASK_TIME_MAX: Duration = Duration::from_secs(2);
 
-/// Says which queues and agents among the changes are removed while they are in use, or that this cannot be seen.
-/// `server` is what was asked for the plan: a gateway there answers for all services.
+/// Notices about removed queues and agents that are in use, or that their use cannot be checked. `server` is the server that
+/// computed the plan: a gateway there answers for all services.
 pub(super) async fn notices(
     changes: &[pb::Change],
     server: Option<&String>,
@@ -110,7 +110,7 @@ async fn first<T>(
     Err(why)
 }
 
-/// What is in use, in the order of the changes.
+/// The notices about what is in use, in the order of the changes.
 fn told(changes: &[pb::Change], queues: &[routing::QueueView], agents: &[agents::AgentView]) -> Vec<String> {
     let queue = |change: &pb::Change| {
         let queue = queues.iter().find(|it| gone(change, "queue") && it.queue_id == change.subject_key)?;
@@ -128,7 +128,7 @@ fn told(changes: &[pb::Change], queues: &[routing::QueueView], agents: &[agents:
     changes.iter().filter_map(|change| queue(change).or_else(|| agent(change))).collect()
 }
 
-/// What an agent does who is to go, and how it ends.
+/// The current activity of an agent that is being removed, and how it will end.
 fn does(agent: &agents::AgentView) -> Option<String> {
     use agents::AgentActivity as Activity;
     let written = |it: &&agents::AgentSlot| it.channel() != Medium::Unspecified;

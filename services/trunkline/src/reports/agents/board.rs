@@ -10,22 +10,22 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::agent_state_client::AgentStateClient;
 
-/// The pause before a stream that broke is asked for again.
+/// The delay before a broken stream is reopened.
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// The state received so far.
 #[derive(Debug, Default)]
 pub(super) struct Board {
-    /// As if it had been asked for now.
+    /// The current list, as a list request would return it.
     pub(super) listed: api::ListAgentsResponse,
-    /// Why it is not followed at the moment.
+    /// The error that currently interrupts the stream.
     pub(super) broken: Option<Status>,
-    /// Messages of one instant, until its last has come: they count together.
+    /// The parts of one update, buffered until the last arrives and then applied together.
     parts: Vec<api::WatchAgentsResponse>,
 }
 
 impl Board {
-    /// Takes what is told next; says whether there is anything new to see.
+    /// Applies the next message; returns whether the display changed.
     fn take(&mut self, message: api::WatchAgentsResponse) -> bool {
         let last = message.raft_index != 0;
         self.parts.push(message);
@@ -46,7 +46,7 @@ impl Board {
         true
     }
 
-    /// In the order of their ids, as a list has them.
+    /// Inserts an agent in order of id, as in a list response.
     fn put(&mut self, agent: api::AgentView) {
         let agents = &mut self.listed.agents;
         match agents.binary_search_by(|it| it.agent_id.cmp(&agent.agent_id)) {
@@ -61,7 +61,7 @@ impl Board {
     }
 }
 
-/// Keeps a board.
+/// Keeps a board up to date.
 pub(super) async fn keep(
     client: AgentStateClient,
     stale_ok: bool,
@@ -83,7 +83,7 @@ pub(super) async fn keep(
     }
 }
 
-/// Takes what a stream tells; gives why it tells no more.
+/// Applies a stream's messages; returns why it ended.
 async fn follow(mut messages: Streaming<api::WatchAgentsResponse>, board: &watch::Sender<Board>) -> Status {
     loop {
         match messages.message().await {
@@ -125,7 +125,7 @@ mod tests {
         let changed = "agt_a 1, agt_b 2, agt_c 2, agt_d 1";
         let expected = [(0, ""), (7, "agt_a 1, agt_c 1, agt_d 1"), (8, changed), (8, changed), (8, changed)];
         assert_eq!(seen, expected.map(|(index, agents)| (index, agents.to_owned())));
-        // What was cut off in the middle has not been told.
+        // An update that was interrupted midway is discarded.
         board.broke(Status::unavailable("gone"));
         board.take(told(9, false, &[]));
         assert_eq!((board.listed.agents.len(), board.broken.is_none()), (4, true));

@@ -10,28 +10,28 @@ use trunkline_proto::routing::v1 as api;
 
 use super::Nodes;
 
-/// The pause before a stream that broke is asked for again.
+/// The delay before a broken stream is reopened.
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// The state received so far.
 #[derive(Debug, Default)]
 pub(super) struct Board {
-    /// As if it had been asked for now, without who waits.
+    /// The current list, as a list request would return it, without the waiting contacts.
     pub(super) listed: api::ListQueuesResponse,
-    /// Why it is not followed at the moment.
+    /// The error that currently interrupts the stream.
     pub(super) broken: Option<Status>,
     position: String,
-    /// Messages of one instant, until its last has come: they count together.
+    /// The parts of one update, buffered until the last arrives and then applied together.
     parts: Vec<api::WatchQueuesResponse>,
 }
 
 impl Board {
-    /// Whether anything was told yet.
+    /// Whether any update has been received.
     pub(super) fn told(&self) -> bool {
         !self.position.is_empty()
     }
 
-    /// Takes what is told next; says whether there is anything new to see.
+    /// Applies the next message; returns whether the display changed.
     fn take(&mut self, message: api::WatchQueuesResponse) -> bool {
         let last = !message.position.is_empty();
         self.parts.push(message);
@@ -51,7 +51,7 @@ impl Board {
         news
     }
 
-    /// In the order of their ids, as a list has them.
+    /// Inserts a queue in order of id, as in a list response.
     fn put(&mut self, queue: api::QueueView) {
         let queues = &mut self.listed.queues;
         match queues.binary_search_by(|it| it.queue_id.cmp(&queue.queue_id)) {
@@ -66,7 +66,7 @@ impl Board {
     }
 }
 
-/// Keeps a board of the queues of a company, or of all.
+/// Keeps a board of a company's queues, or of all, up to date.
 pub(super) async fn keep(nodes: &Nodes, company_id: &str, board: watch::Sender<Board>) -> Infallible {
     loop {
         let after_position = board.borrow().position.clone();
@@ -80,7 +80,7 @@ pub(super) async fn keep(nodes: &Nodes, company_id: &str, board: watch::Sender<B
     }
 }
 
-/// Takes what a stream tells; gives why it tells no more.
+/// Applies a stream's messages; returns why it ended.
 async fn follow(mut messages: Streaming<api::WatchQueuesResponse>, board: &watch::Sender<Board>) -> Status {
     loop {
         match messages.message().await {

@@ -1,4 +1,4 @@
-//! What `replay-day` prints. What is assumed is marked: figures of the log by a star, everything else by a line of its own.
+//! The output of `replay-day`. Assumptions are marked: in figures of the log by a star, otherwise by a line of their own.
 
 use serde_json::{Map, Value, json};
 use trunkline_replay::calibration::Calibration;
@@ -8,7 +8,7 @@ use trunkline_replay::log::{Log, Source};
 use super::runs::{Busy, Run};
 use crate::table;
 
-/// So many telephones are named that are taken for members.
+/// The most phones listed among those assumed to be queue members.
 const JOINED_MAX: usize = 5;
 
 /// The lines that were not used, for standard error; empty when there are none.
@@ -152,7 +152,7 @@ fn of_run(run: &Run) -> String {
     text
 }
 
-/// What the log does not tell.
+/// The assumptions made where the log has no data.
 fn assumed(log: &Log, flowed_out: bool) -> Vec<String> {
     let mut assumed = Vec::new();
     if log.inferred_count > 0 {

@@ -1,4 +1,4 @@
-//! The ways in which the calls of a log went, counted by date or half-hour.
+//! The outcomes of a log's calls, counted by date or half-hour.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +14,9 @@ pub(super) struct Run {
     /// By date and half-hour.
     pub counts: BTreeMap<String, Counts>,
     pub all: Counts,
-    /// How long agents were there and talked, by the same.
+    /// The agents' time present and talk time, by the same keys.
     busy: BTreeMap<String, Busy>,
-    /// How good what callers could be told of their wait was; `None` for the log, which does not tell it.
+    /// The accuracy of the wait estimates for callers; `None` for the log, which has none.
     pub told: Option<Calibration>,
 }
 
@@ -28,19 +28,19 @@ pub(super) struct Busy {
 }
 
 impl Busy {
-    /// Talk time for the time agents were there. An agent who talks on after its time is there.
+    /// Talk time divided by time present. An agent who talks beyond the end of its time counts as present.
     pub(super) fn occupancy(self) -> f64 {
         self.talked_ms as f64 / self.present_ms.max(self.talked_ms).max(1) as f64
     }
 }
 
 impl Run {
-    /// As the log tells it, with nothing drawn.
+    /// The run as the log records it, with nothing sampled.
     pub(super) fn told(log: &Log, intervals: bool) -> Self {
         Self::count("log", log, &log.calls_as_told(), &log.present, &log.ends, intervals)
     }
 
-    /// As the routing core serves a day of the log.
+    /// The run from replaying a day of the log through the routing core.
     pub(super) fn played(name: &'static str, log: &Log, day: &Day, intervals: bool) -> Self {
         let mut told = vec![None; day.calls.len()];
         let ends = play_and_tell(day, |call, expected| told[call] = Some(expected));
@@ -105,7 +105,7 @@ fn spread(from: Timestamp, until: Timestamp, intervals: bool, mut each: impl FnM
     }
 }
 
-/// Of the clock that the log's times are of.
+/// The half-hour, by the clock of the log's timestamps.
 fn half_hour(at: Timestamp) -> String {
     let minutes = at.0.rem_euclid(86_400_000) / 1_800_000 * 30;
     format!("{:02}:{:02}", minutes / 60, minutes % 60)

@@ -44,7 +44,7 @@ fn a_caller_who_hangs_up_at_a_key_is_called_back_when_an_agent_comes() {
             hold(all.iter().filter(|fact| text(fact, "name") == name).count() >= count, all.len())
         });
     };
-    // Nobody is at work. The caller presses 2, hears that it will be called, and is gone.
+    // No agent is signed in. The caller presses 2, hears the callback confirmation, and the call ends.
     runtime.block_on(async {
         let (mut caller, mut sound) = (Ua::new(cluster.sip()).await, Rtp::new());
         let (_, ok) = caller.call_with(CALLER, ALPHA.trim_start_matches('+'), "asks", sound.sdp()).await;

@@ -15,7 +15,7 @@ use ua::Ua;
 /// Longer than anything here may take.
 const CUSTOMER: &str = "+4917139200001";
 
-/// Whose agents answer letters when nobody calls, and leave them when somebody does.
+/// An operator whose agents answer e-mails between calls; a call interrupts an e-mail.
 fn operate(cluster: &Cluster, dir: &Path, trunk: &str) {
     let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
     let letters = "      - id: que_letters\n        name: Letters\n        channel: email\n        tier: 1\n\
@@ -85,7 +85,7 @@ fn letters_fill_the_time_between_calls_and_are_lost_neither_by_a_call_nor_by_a_r
     deed(&cluster, &first, "take", "agt_1").expect("a retry changes nothing");
     comes_to(&data, &first, "ContactConnected", 1);
 
-    // Somebody calls: the letter is left for as long as that takes, and nobody is sent away for it.
+    // A call interrupts the e-mail for its duration, and no caller is turned away because of the e-mail.
     let mut caller = sipp::call(dir.path(), cluster.sip(), "+4917139200002", ALPHA, 3_000);
     until("a conversation beside the letter", || {
         let agents = cluster.get("/v1/agents")?;
@@ -94,7 +94,7 @@ fn letters_fill_the_time_between_calls_and_are_lost_neither_by_a_call_nor_by_a_r
     caller.ends_well();
     assert_eq!(count(&data, &first, "ContactEnded").unwrap(), 0);
 
-    // Another waits at the desk and the process dies: neither is lost, and the first goes back to who had it.
+    // A second e-mail waits at the desk when the process dies: neither is lost, and the first returns to its agent.
     let second = letter(&cluster, "T-2");
     comes_to(&data, &second, "OfferAlerting", 1);
     cluster.kill();
@@ -106,7 +106,7 @@ fn letters_fill_the_time_between_calls_and_are_lost_neither_by_a_call_nor_by_a_r
         deed(&cluster, contact_id, "complete", "agt_1").unwrap();
         comes_to(&data, contact_id, "ContactEnded", 1);
     }
-    // Who goes home keeps nobody's letter; who writes needs no telephone.
+    // An agent who signs out gives up the e-mail; an agent needs no phone for e-mail.
     let third = letter(&cluster, "T-3");
     comes_to(&data, &third, "OfferAlerting", 1);
     deed(&cluster, &third, "take", "agt_1").unwrap();
@@ -119,7 +119,7 @@ fn letters_fill_the_time_between_calls_and_are_lost_neither_by_a_call_nor_by_a_r
     comes_to(&data, &third, "ContactEnded", 1);
     let gone = deed(&cluster, &first, "complete", "agt_1").unwrap_err();
     assert!(gone.contains("404"), "{gone}");
-    // What cannot be is refused with its reason, and another company's is not there.
+    // Invalid requests are refused with their reason, and another company's contact is not found.
     for (path, body, status, why) in [
         ("contacts", json!({ "queueId": "que_alpha", "author": "desk" }), 400, "que_alpha is for voice"),
         ("contacts", json!({ "queueId": "que_beta", "author": "desk" }), 400, "que_beta"),
@@ -143,7 +143,7 @@ fn a_customer_is_called_at_its_time_by_the_agent_it_was_promised() {
     let cluster = Cluster::with_operator(&data, &[]);
     carrier.peer = cluster.sip();
     operate(&cluster, dir.path(), &carrier.address.to_string());
-    // One is free, and it is not the one.
+    // An agent is free, but not the requested one.
     let _other = at_work(&cluster, dir.path(), "agt_3", &[Answer::Talk]);
     let now_ms = std::time::SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis() as i64;
     let arranged = json!({
@@ -179,7 +179,7 @@ fn a_customer_is_called_at_its_time_by_the_agent_it_was_promised() {
     let connected = connected.iter().find(|it| text(it, "name") == "ContactConnected").unwrap();
     assert!(connected.to_string().contains("agt_4"), "{connected}");
 
-    // One that is taken back rings at nobody's.
+    // A cancelled callback rings no agent.
     let later = json!({
         "queueId": "que_alpha", "number": CUSTOMER, "dueAtMs": (now_ms + 86_400_000).to_string(), "author": "desk"
     });

@@ -12,7 +12,7 @@ use crate::ua::Ua;
 
 const CUSTOMER: &str = "+4917139200001";
 const FORBIDDEN: &str = "+499001234567";
-/// Dials the customer for Alpha, whose number ends so.
+/// Dials the customer on behalf of Alpha, whose number ends in the prefix.
 const FOR_ALPHA: &str = "400*017139200001";
 
 /// A phone or the carrier.

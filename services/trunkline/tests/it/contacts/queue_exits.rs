@@ -7,7 +7,7 @@ use support::operator::{ALPHA, Answer, DOCUMENT, at_work};
 use support::{hold, sipp, until};
 use tempfile::TempDir;
 
-/// A cluster with the tests' operator, where Alpha's first queue says more.
+/// A cluster with the tests' operator, with extra settings for Alpha's first queue.
 fn cluster(dir: &TempDir, queue: &str) -> Cluster {
     let document = std::fs::read_to_string(DOCUMENT).unwrap();
     let name = "        name: Alpha\n";
@@ -36,7 +36,7 @@ fn a_caller_whom_nobody_serves_is_told_so_and_hung_up_on_and_the_next_is_served(
     let dir = TempDir::new().unwrap();
     let exits = "        exits:\n          - { when: nobody_ready, to: { end: hello } }\n";
     let cluster = cluster(&dir, exits);
-    // Nobody of its own side hangs up for a minute.
+    // The caller does not hang up for a minute.
     sipp::call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 60_000).ends_well();
     let record = ended(&cluster, 1).remove(0);
     assert_eq!((text(&record, "cause"), text(&record, "endedBy")), ("flowed_out", "system"));

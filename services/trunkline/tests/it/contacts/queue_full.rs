@@ -1,4 +1,4 @@
-//! A queue with room for one caller turns the next one away, and every promise over the logs holds.
+//! A queue with room for one caller turns the next one away, and every invariant holds over the logs.
 use crate::support;
 
 use support::cluster::{Cluster, facts, told, trunkline, verify};
@@ -27,7 +27,7 @@ fn the_caller_who_finds_the_queue_full_is_hung_up_on_and_the_one_before_waits_on
         let queued = count("routing", "ContactQueued")?;
         hold(queued == 1, queued)
     });
-    // Ends although nobody of its own side hangs up for a minute.
+    // The call ends although the caller does not hang up for a minute.
     sipp::call(dir.path(), cluster.sip(), "+4917139200002", ALPHA, 60_000).ends_well();
     until("the end of the second contact", || {
         let ended = count("contacts", "ContactFlowedOut")?;

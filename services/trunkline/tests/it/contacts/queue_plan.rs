@@ -8,7 +8,7 @@ use support::operator::{ALPHA, Answer, DOCUMENT, at_work};
 use support::{hold, sipp, until};
 use tempfile::TempDir;
 
-/// The tests' operator, where Alpha's first queue wants the best, then the good, and then sends its callers on.
+/// The tests' operator, where Alpha's first queue requires the best agents, then good ones, and then overflows.
 fn document() -> String {
     let document = std::fs::read_to_string(DOCUMENT).unwrap();
     let queue = "        name: Alpha\n        required_skills: [skl_voice]\n";
@@ -76,7 +76,7 @@ fn a_caller_whom_nobody_can_serve_is_told_why_overflows_and_is_served_there() {
     });
     let steps = of(&data, "routing", &contact_id, "StepBegan").unwrap();
     assert_eq!(steps.len(), 2, "{steps:?}");
-    // Routing hears of the conversation from the contacts log.
+    // Routing learns of the conversation from the contacts log.
     until("the end of both visits", || {
         let dequeued = of(&data, "routing", &contact_id, "ContactDequeued")?;
         hold(dequeued.len() == 2, dequeued)
@@ -125,9 +125,9 @@ fn what_is_decided_about_who_waits_counts_at_once() {
     let refused = cluster.post(&format!("/v1/contacts/{two}:reprioritise"), &json!({ "priority": -5 }));
     assert!(refused.as_ref().is_err_and(|why| why.contains("NOT_SIGNED")), "{refused:?}");
 
-    // The queue as it is defined from now on counts for who waits when somebody says so.
+    // The queue's new definition applies to waiting callers only on request.
     let planned = dir.path().join("planned.yaml");
-    // The queue sends no caller on before this test does.
+    // The queue moves no caller before this test does.
     std::fs::write(&planned, document().replace("after: 5s", "after: 60s")).unwrap();
     let applied = trunkline(&["apply", "-f", &planned.display().to_string(), "--data", &cluster.data()]);
     assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));

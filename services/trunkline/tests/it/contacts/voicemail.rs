@@ -43,7 +43,7 @@ fn what_a_caller_had_said_when_the_process_was_killed_is_a_message() {
             hold(all.iter().any(|fact| text(fact, "name") == "ContactQueueRequested"), all.len())
         });
         sound.press("3".parse().unwrap());
-        // The caller speaks until two seconds of it are on disk, however late the machine lets it be heard.
+        // The caller speaks until two seconds are on disk, however slow the machine is.
         until("two seconds of the message on disk", || {
             (0..10).for_each(|_| sound.say(0x21));
             let files = std::fs::read_dir(data.join("media/recordings/desk/cmp_alpha"))
@@ -62,7 +62,7 @@ fn what_a_caller_had_said_when_the_process_was_killed_is_a_message() {
         let listed = cluster.get("/v1/companies/cmp_alpha/voicemails")?;
         list(&listed, "voicemails").first().cloned().ok_or_else(|| listed.to_string())
     });
-    // Whoever may read the list hears it by the same address, whichever node has it.
+    // Any client that may read the list gets the audio at the same address, whichever node has it.
     let path = format!("/v1/companies/cmp_alpha/voicemails/{}", text(&left, "contactId"));
     let heard = cluster.get(&path).unwrap();
     assert_eq!((text(&heard, "sha256"), text(&heard, "contentType")), (text(&left, "sha256"), "audio/wav"));

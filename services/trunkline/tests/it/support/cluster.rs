@@ -219,7 +219,7 @@ impl Starting {
         Self::wrapped(&[], data, args)
     }
 
-    /// As [`Starting::new`], with words before the program's own, which must become the program.
+    /// As [`Starting::new`], with a wrapper command that must exec the program.
     #[track_caller]
     pub fn wrapped(wrap: &[&str], data: &Path, args: &[&str]) -> Self {
         static NEXT: AtomicU32 = AtomicU32::new(0);
@@ -240,7 +240,7 @@ impl Starting {
             }
         }
         process.wrap = wrap.iter().map(ToString::to_string).collect();
-        // Each life has a log of its own.
+        // Each run has its own log.
         let life = NEXT.fetch_add(1, Ordering::Relaxed);
         process.home = Some(PathBuf::from(format!("{}.{life}", data.display())));
         process.start(Path::new(TRUNKLINE)).expect("the binary runs");
@@ -267,7 +267,7 @@ impl Starting {
         logged(&self.process)
     }
 
-    /// Ends it, whatever it does.
+    /// Kills the process.
     pub fn kill(self) {
         drop(self);
     }
@@ -307,7 +307,7 @@ pub fn facts(data: &Path, log: &str) -> Result<Vec<Value>, String> {
         .collect()
 }
 
-/// Every promise holds over the logs.
+/// Checks that every invariant holds over the logs.
 #[track_caller]
 pub fn verify(data: &Path) {
     let output = trunkline(&["verify", "--json", "--data", &data.display().to_string()]);

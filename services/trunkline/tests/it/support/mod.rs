@@ -1,7 +1,7 @@
 //! What the whole-process tests share, on the rig: a cluster as a process, phones and callers played by sipp, a collector of
 //! spans.
 //!
-//! Nothing here sleeps and hopes: [`until`] asks again and again until an answer holds, and says what it last saw.
+//! No fixed sleeps: [`until`] polls until a condition holds, and reports what it last saw.
 
 #![allow(dead_code, reason = "each test binary uses its part")]
 
@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 /// The longest wait for anything that must happen.
 pub const DEADLINE: Duration = trunkline_rig::PATIENCE;
 
-/// Runs a part of the rig that waits, to its end. On a thread of its own, because a test may itself run within a runtime.
+/// Runs an async part of the rig to completion. Uses its own thread, because a test may itself run within a runtime.
 pub fn now<T: Send>(work: impl AsyncFnOnce() -> T + Send) -> T {
     std::thread::scope(|scope| {
         let worked = scope.spawn(|| {
@@ -36,7 +36,7 @@ pub fn until<T>(what: &str, ask: impl FnMut() -> Result<T, String>) -> T {
     }
 }
 
-/// As [`until`], with a limit of its own and without a verdict.
+/// As [`until`], with its own time limit and without failing the test.
 pub fn within<T>(limit: Duration, mut ask: impl FnMut() -> Result<T, String>) -> Result<T, String> {
     let begun = Instant::now();
     loop {
@@ -44,7 +44,7 @@ pub fn within<T>(limit: Duration, mut ask: impl FnMut() -> Result<T, String>) ->
         match ask() {
             Ok(answer) => return Ok(answer),
             Err(missing) if begun.elapsed() > limit => return Err(missing),
-            // A dear question leaves most of the time to what is waited for, and to other tests.
+            // Back off after an expensive poll, to leave most of the time to the awaited work and to other tests.
             Err(_) => std::thread::sleep((3 * asked.elapsed()).max(Duration::from_millis(50))),
         }
     }

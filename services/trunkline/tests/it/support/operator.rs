@@ -1,4 +1,4 @@
-//! The companies, agents and numbers of `operator.yaml`, and how agents come to work.
+//! The companies, agents and numbers of `operator.yaml`, and helpers that sign agents in.
 
 use std::path::Path;
 
@@ -29,7 +29,7 @@ pub const ALPHA_TALKATIVE: &str = "+493023125402";
 pub const BETA: &str = "+493023125500";
 pub const NOBODY: &str = "+493023125999";
 
-/// What a phone does with its calls, the first, the second and so on; behind the last from the first again.
+/// What a phone does with each successive call; the plan repeats after the last.
 pub type Plan<'a> = &'a [Answer];
 
 /// What a phone does with one call.

@@ -28,7 +28,7 @@ impl Peer {
         self.ask("OPTIONS", "+493023125400", "")
     }
 
-    /// Calls; the status of the final answer. One that is answered well is not acknowledged and left alone.
+    /// Sends an INVITE; returns the final status. A successful response is neither acknowledged nor followed up.
     pub fn invite(&mut self, dialled: &str) -> Result<u16, String> {
         let body = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\n\
                     m=audio 40000 RTP/AVP 0\r\na=rtpmap:0 PCMU/8000\r\n";

@@ -19,7 +19,7 @@ impl Sipp {
         self.0.messages()
     }
 
-    /// Waits for its end, which must be good.
+    /// Waits for it to exit, which must be successful.
     #[track_caller]
     pub fn ends_well(&mut self) {
         let code = now(async || self.0.ended(DEADLINE).await);
