@@ -87,3 +87,8 @@ test('a key works until it is revoked, and the audit log has that and a forced s
     /left her desk.*Vera Schneider/,
   );
 });
+
+test('a bookmark of the audit page keeps its filter at the page’s new address', async ({ signIn }) => {
+  const page = await signIn('administrator', '/admin/audit?actor=ada');
+  await expect(page).toHaveURL(/\/setup\/audit\?actor=ada$/);
+});

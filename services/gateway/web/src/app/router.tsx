@@ -6,6 +6,7 @@ import {
   createRouter,
   lazyRouteComponent,
   Navigate,
+  redirect,
   retainSearchParams,
   stringifySearchWith,
 } from '@tanstack/react-router';
@@ -151,6 +152,20 @@ const audit = createRoute({
   component: lazyRouteComponent(() => import('../pages/admin/audit/Audit'), 'Audit'),
 });
 const ofSetup = [firstSection, section, agents, agentImport, clients, flows, revisions, configuration, keys, audit];
+/** Keeps the bookmarks of a page that had another address. */
+const moved = <From extends string>(from: From, to: string) =>
+  createRoute({
+    getParentRoute: () => administrator,
+    path: from,
+    beforeLoad: ({ location }) => {
+      throw redirect({ href: to + location.searchStr, replace: true });
+    },
+  });
+const movedPages = [
+  moved('/admin/configuration', '/setup/document'),
+  moved('/admin/keys', '/setup/access'),
+  moved('/admin/audit', '/setup/audit'),
+];
 const margin = createRoute({
   getParentRoute: () => administrator,
   path: '/margin',
@@ -289,7 +304,7 @@ export const router = createRouter({
     desk,
     myDay,
     operator.addChildren([floor, wallboard, queue, intraday, audioQuality]),
-    administrator.addChildren([setup.addChildren(ofSetup), billing, margin]),
+    administrator.addChildren([...movedPages, setup.addChildren(ofSetup), billing, margin]),
     company.addChildren(ofClient),
   ]),
   // All values are texts, and stand in the address as they are.
