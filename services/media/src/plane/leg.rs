@@ -237,10 +237,15 @@ impl Leg {
     }
 
     /// The DTMF digit whose press begins in this packet. In a bridge or a mixer, tones pass as audio and are not detected.
-    pub(super) fn detect_dtmf(&mut self, now: Instant, packet: &Inbound, buffer: &Buffer) -> Option<Key> {
+    /// A telephone-event gets the timestamp of its press.
+    pub(super) fn detect_dtmf(&mut self, now: Instant, packet: &mut Inbound, buffer: &Buffer) -> Option<Key> {
         let payload = &buffer[packet.payload.clone()];
         match packet.content {
-            Content::Event => self.events.detect(now, &packet.header, payload),
+            Content::Event => {
+                let key = self.events.detect(now, &packet.header, payload);
+                packet.header.timestamp = self.events.corrected_timestamp(&packet.header);
+                key
+            }
             Content::Audio(codec)
                 if self.bridged.is_none() && self.mixer.is_none() && !self.takes_events() =>
             {

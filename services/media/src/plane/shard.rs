@@ -339,7 +339,7 @@ impl Worker {
         for _ in 0..READ_COUNT_MAX {
             let Some(leg) = self.legs.get_mut(&number) else { return };
             let bridged = leg.bridged;
-            let (packet, latched) = match leg.receive(now, port, &mut self.buffer) {
+            let (mut packet, latched) = match leg.receive(now, port, &mut self.buffer) {
                 Received::Nothing => return,
                 Received::Other => continue,
                 Received::Skipped => {
@@ -352,7 +352,7 @@ impl Worker {
                 self.pending.push_back(PlaneEvent::Latched { leg: leg.handle, source });
             }
             leg.record(now, &packet, &self.buffer);
-            let key = leg.detect_dtmf(now, &packet, &self.buffer);
+            let key = leg.detect_dtmf(now, &mut packet, &self.buffer);
             let event = key.and_then(|key| match &mut leg.feature_keys {
                 Some(reader) => {
                     reader.press(now, key).map(|command| PlaneEvent::FeatureCode { leg: leg.handle, command })

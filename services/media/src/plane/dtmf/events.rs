@@ -7,7 +7,7 @@
 //!
 //! A press that lasts longer than the 16 bits of the duration continues with a new timestamp, which is where the first
 //! part ended (§2.5.1.3). Some phones give each packet a new timestamp. While the duration grows and no end bit has
-//! come, that is still the same press.
+//! come, that is still the same press. So is an end packet that is repeated with a new timestamp, as some media proxies do.
 //!
 //! Timestamps are compared only within one stream (SSRC). A phone that is transferred may begin a new stream with any
 //! timestamp.
@@ -23,6 +23,9 @@ use crate::wire::rtp::Header;
 /// This limits how many digits a peer can report.
 const INTERVAL_MIN: Duration = Duration::from_millis(40);
 
+/// The repetitions of an end packet follow each other at the packet interval (§2.5.1.4), which is below this.
+const REPEATED_WITHIN: Duration = Duration::from_millis(100);
+
 /// Detects DTMF digits by tracking the latest packets of a key press.
 #[derive(Debug, Default)]
 pub(in crate::plane) struct EventDetector(Option<KeyPress>);
@@ -31,9 +34,13 @@ pub(in crate::plane) struct EventDetector(Option<KeyPress>);
 struct KeyPress {
     ssrc: u32,
     event: u8,
+    /// The timestamp of the latest packet.
     timestamp: u32,
+    /// The timestamp from which `duration` counts.
+    began: u32,
     duration: u16,
     ended: bool,
+    received_at: Instant,
     reported_at: Instant,
 }
 
@@ -44,24 +51,48 @@ impl EventDetector {
         let (ended, duration) = (flags & 0x80 != 0, u16::from_be_bytes([high, low]));
         let key = Key::of_event(event)?;
         let (ssrc, timestamp) = (header.ssrc, header.timestamp);
+        let press = KeyPress {
+            ssrc,
+            event,
+            timestamp,
+            began: timestamp,
+            duration,
+            ended,
+            received_at: now,
+            reported_at: now,
+        };
         if let Some(last) = &mut self.0 {
             let (stream, later) = (ssrc == last.ssrc, timestamp.wrapping_sub(last.timestamp));
             // The same press, or an earlier one whose packet is late. RFC 3550 timestamps wrap.
             if stream && (later == 0 || later > u32::MAX / 2) {
                 last.ended |= ended && later == 0;
                 last.duration = if later == 0 { last.duration.max(duration) } else { last.duration };
+                last.received_at = now;
                 return None;
             }
-            let continues = later == u32::from(last.duration) || duration > last.duration;
-            let same = stream && !last.ended && last.event == event && !header.marker && continues;
+            let grows = !last.ended && duration > last.duration;
+            let next_segment = !last.ended && later == u32::from(last.duration);
+            // No press can begin before the last one is over.
+            let repeats_end = ended
+                && duration == last.duration
+                && later <= u32::from(duration)
+                && now.saturating_duration_since(last.received_at) < REPEATED_WITHIN;
+            let same =
+                stream && last.event == event && !header.marker && (grows || next_segment || repeats_end);
             if same || now.saturating_duration_since(last.reported_at) < INTERVAL_MIN {
-                let reported_at = last.reported_at;
-                self.0 = Some(KeyPress { ssrc, event, timestamp, duration, ended, reported_at });
+                let began = if same && (grows || repeats_end) { last.began } else { timestamp };
+                *last = KeyPress { began, reported_at: last.reported_at, ..press };
                 return None;
             }
         }
-        self.0 = Some(KeyPress { ssrc, event, timestamp, duration, ended, reported_at: now });
+        self.0 = Some(press);
         Some(key)
+    }
+
+    /// The timestamp that the packet read last should have had. The next receiver counts a digit for each new one.
+    pub(in crate::plane) fn corrected_timestamp(&self, header: &Header) -> u32 {
+        let latest = self.0.as_ref().filter(|it| (it.ssrc, it.timestamp) == (header.ssrc, header.timestamp));
+        latest.map_or(header.timestamp, |it| it.began)
     }
 }
 
@@ -152,6 +183,33 @@ mod tests {
         let grows: Vec<Packet> =
             (0..6).map(|n| (n == 0, 160 * u32::from(n), 3, n == 5, 160 * (n + 1))).collect();
         assert_eq!(reported(&grows), "3");
+    }
+
+    #[test]
+    fn end_packets_with_new_timestamps_are_one_press_and_are_relayed_as_one() {
+        // The timestamp of each packet from `first` on is 20 ms later than the one before.
+        let drifting = |at: u32, first: u32| -> Vec<Packet> {
+            let shift =
+                |(n, it): (u32, Packet)| (it.0, at + 160 * (n + 1).saturating_sub(first), it.2, it.3, it.4);
+            (0..).zip(press(5, at)).map(shift).collect()
+        };
+        for first in 1..8 {
+            let twice = [drifting(1_000, first), drifting(2_600, first)].concat();
+            assert_eq!(reported(&twice), "55", "from packet {first}");
+            let (mut keys, begun) = (EventDetector::default(), Instant::now());
+            for (n, (marker, timestamp, event, end, duration)) in (0..).zip(twice) {
+                let header = Header { marker, payload_type: 101, sequence: 0, timestamp, ssrc: 1 };
+                let [high, low] = duration.to_be_bytes();
+                keys.detect(
+                    begun + Duration::from_millis(20 * n),
+                    &header,
+                    &[event, u8::from(end) << 7, high, low],
+                );
+                assert_eq!(keys.corrected_timestamp(&header), if n < 8 { 1_000 } else { 2_600 });
+            }
+        }
+        // Two presses of which only the end packets arrive.
+        assert_eq!(reported(&[&press(5, 1_000)[5..], &press(5, 2_200)[5..]].concat()), "55");
     }
 
     #[test]
