@@ -7,6 +7,7 @@ use super::message::{Message, Method};
 use super::outbound::Binding;
 use super::session_timer::SessionTimer;
 use super::stack::Peer;
+use super::validator::NULL_TAG;
 
 /// A dialog. The other side is a caller that called us, or a phone that we called.
 #[derive(Debug, Clone)]
@@ -146,7 +147,7 @@ impl Dialog {
         request
             .with("Max-Forwards", "70")
             .with("From", &self.local)
-            .with("To", &self.remote)
+            .with("To", self.remote.trim_end_matches(NULL_TAG))
             .with("Call-ID", &self.call_id)
             .with("CSeq", numbered)
     }

@@ -30,6 +30,10 @@ fn supported(method: Option<&Method>, extension: &str) -> bool {
 /// The drop reason of a keepalive, which needs no answer and is not counted.
 pub const KEEPALIVE: &str = "keepalive";
 
+/// Stands for the From tag that a peer of RFC 2543 leaves out (RFC 3261 §12.1.1), because the transaction layer needs one.
+/// Responses show it; requests to the peer do not.
+pub(super) const NULL_TAG: &str = ";tag=rfc2543";
+
 /// How long a request is remembered, to recognise it when it comes again by another way (RFC 3261 §8.2.2.2): 64·T1.
 const REMEMBERED_FOR: Millis = Millis(32_000);
 
@@ -86,6 +90,9 @@ impl MessageValidator {
         if let Err((status, reason)) = check(&message) {
             return refuse(message, source, status, reason);
         }
+        if message.from_tag().is_none() {
+            complete_rfc_2543(&mut message, source);
+        }
         if self.merged(&message, now) {
             return refuse(message, source, 482, "Merged Request");
         }
@@ -128,6 +135,16 @@ fn normalize(message: &mut Message) {
     }
 }
 
+/// Adds what RFC 2543 did not require: the From tag, and the Contact of an INVITE.
+fn complete_rfc_2543(request: &mut Message, source: SocketAddr) {
+    if let Some((_, from)) = request.headers.iter_mut().find(|(name, _)| name.eq_ignore_ascii_case("from")) {
+        from.push_str(NULL_TAG);
+    }
+    if request.method() == Some(&Method::Invite) && request.value("contact").is_none() {
+        request.push("Contact", format!("<sip:{source}>"));
+    }
+}
+
 /// The rules of RFC 3261 §8.1.1, §8.2 and §16.3 that need no state.
 fn check(message: &Message) -> Result<(), (u16, &'static str)> {
     for name in ["Via", "From", "To", "Call-ID", "CSeq"] {
@@ -151,8 +168,8 @@ fn check(message: &Message) -> Result<(), (u16, &'static str)> {
     if message.from().is_none() || message.to().is_none() {
         return Err((400, "Bad From Or To"));
     }
-    if message.from_tag().is_none_or(|tag| tag.is_empty()) {
-        return Err((400, "From Has No Tag"));
+    if message.from_tag().is_some_and(|tag| tag.is_empty()) {
+        return Err((400, "Empty From Tag"));
     }
     match method {
         Some(Method::Other(_)) => return Err((501, "Not Implemented")),
@@ -282,7 +299,8 @@ mod tests {
             ("Call-ID: c", "Call-ID: c\r\ni: d", "400"),
             ("CSeq: 1 OPTIONS", "CSeq: 1 INVITE", "400"),
             ("CSeq: 1 OPTIONS", "CSeq: x OPTIONS", "400"),
-            (";tag=1", "", "400"),
+            (";tag=1", "", "pass"),
+            (";tag=1", ";tag=", "400"),
             ("sip:x@127.0.0.1", "mailto:x@y", "416"),
             ("sip:x@127.0.0.1", "sip:", "400"),
             ("\r\n\r\n", "\r\nRequire: a, b\r\n\r\n", "420"),
@@ -307,6 +325,21 @@ mod tests {
         let other = GOOD.replace("z9hG4bK1", "z9hG4bK2");
         assert!(matches!(admit(&other, 2), Verdict::Answer(answer) if answer.status() == Some(482)));
         assert!(matches!(admit(&other, 40_000), Verdict::Pass(_)));
+    }
+
+    #[test]
+    fn a_request_to_a_caller_of_rfc_2543_goes_to_its_address_and_has_no_to_tag() {
+        use crate::sip::dialog::Dialog;
+        use crate::sip::stack::{Peer, Transport};
+
+        let raw = GOOD.replace("OPTIONS", "INVITE").replace(";tag=1", "");
+        let Verdict::Pass(invite) = MessageValidator::default().admit(raw.as_bytes(), source(), Timestamp(0))
+        else {
+            panic!("refused");
+        };
+        let dialog = Dialog::from_invite(&invite, "us", Peer::new(source(), Transport::Udp)).unwrap();
+        let bye = Dialog::from_fact(&dialog.to_fact(7, 0, false)).unwrap().request(Method::Bye);
+        assert_eq!((bye.uri(), bye.value("to")), (Some("sip:127.0.0.1:6000"), Some("<sip:a@b>")));
     }
 
     #[test]

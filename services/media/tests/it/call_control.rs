@@ -72,6 +72,22 @@ async fn a_desk_mutes_holds_sends_digits_and_hangs_up_and_watches_each() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_caller_of_rfc_2543_without_from_tag_and_contact_holds_a_dialog() {
+    let centre = Centre::new().await;
+    let mut old = support::ua::Ua::at("127.0.0.2", centre.node.sip).await;
+    let mut invite = old.invite("+4930222222", "unused", "rfc-2543");
+    invite.start = centre.invite.start.clone();
+    invite.headers.retain(|(name, _)| !["From", "Contact"].contains(&name.as_str()));
+    let invite = invite.with("From", "<sip:+4930222222@gateway.test;user=phone>");
+    old.send(&invite).await;
+    let ok = old.answer(Method::Invite).await;
+    assert_eq!(ok.status(), Some(200));
+    let ack = old.inside(Method::Ack, &invite, &ok, 1);
+    old.send(&ack).await;
+    old.bye(&invite, &ok).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hold_of_the_phone_is_ended_only_on_the_phone() {
     let mut centre = Centre::new().await;
     centre.anna_holds("sendonly", 1).await;

@@ -130,8 +130,8 @@ async fn the_valid_messages_of_rfc_4475_are_answered_and_the_invalid_ones_refuse
         ("zeromf", "200"),
         ("cparam02", "401"),
         ("regescrt", "401"),
-        // RFC 2543's syntax (§3.4) is not supported: From has no tag.
-        ("inv2543", "400"),
+        // RFC 2543's syntax (§3.4) is accepted. The dialled number is unknown.
+        ("inv2543", "404"),
     ];
     let mut wrong = Vec::new();
     for (name, then) in expected {
