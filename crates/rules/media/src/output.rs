@@ -96,6 +96,15 @@ pub enum Output {
     Connect(Vec<LegRef>),
     /// Play the ringback tone to a party that waits for another one's answer.
     Ringback(LegRef),
+    /// The leg of this offer outlives the offer's `HangUp` and `Release`, and serves the next `Dial` of its agent.
+    KeepRinging {
+        /// The offer that is about to end.
+        offer_id: OfferId,
+        /// Its agent.
+        agent_id: AgentId,
+    },
+    /// End the leg that was kept ringing for this agent, unless a `Dial` has taken it.
+    StopRinging(AgentId),
     /// Play music to a consulted party while the agent talks to the caller.
     HoldMusic {
         /// The consulted party.

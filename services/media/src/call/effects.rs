@@ -25,6 +25,13 @@ impl ContactTask {
                 }
             }
             Output::HangUp { leg, cause } => self.hang_up(&Role::Party(leg), cause).await,
+            Output::KeepRinging { offer_id, agent_id } => {
+                let role = Role::Party(LegRef::Agent(offer_id));
+                if let Some(leg_id) = self.legs.get(&role).map(|leg| leg.leg_id.clone()) {
+                    self.legs.reassign(&role, Role::TransferTarget(agent_id), leg_id);
+                }
+            }
+            Output::StopRinging(agent_id) => self.hang_up(&Role::TransferTarget(agent_id), HangUpCause::Normal).await,
             Output::Resume(leg) => self.resume(leg),
             Output::Connect(legs) => self.connect(&legs),
             Output::Ringback(leg) => self.ringback(&leg).await,
@@ -97,11 +104,18 @@ impl ContactTask {
     fn dial(&mut self, leg: LegRef, leg_id: LegId, to: &Endpoint) {
         let role = Role::Party(leg.clone());
         if let (LegRef::Agent(offer_id), Endpoint::Agent { agent_id, .. }) = (&leg, to) {
-            // An agent that is on the line already is not rung: its phone dialled this call, or it monitors it.
-            for from in [Role::Placing, Role::Party(LegRef::Supervisor(agent_id.clone()))] {
+            // An agent that is on the line already is not rung: its phone dialled this call, monitors it, or rings for it.
+            let monitors = Role::Party(LegRef::Supervisor(agent_id.clone()));
+            for from in [Role::Placing, monitors, Role::TransferTarget(agent_id.clone())] {
                 if self.legs.reassign(&from, role.clone(), leg_id.clone()) {
                     self.legs.handle(&role).inspect(|leg| self.audio.monitor(*leg, None));
-                    return self.again.push_back(Input::AgentAnswered { offer_id: offer_id.clone() });
+                    let offer_id = offer_id.clone();
+                    return self.again.push_back(
+                        match self.legs.get(&role).is_some_and(|it| it.is_dialling()) {
+                            true => Input::AgentAlerting { offer_id },
+                            false => Input::AgentAnswered { offer_id },
+                        },
+                    );
                 }
             }
         }

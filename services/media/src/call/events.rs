@@ -41,7 +41,7 @@ impl ContactTask {
             {
                 self.turn(at, Input::Closed).await
             }
-            (Role::Placing | Role::SecondLine(_), _) => Ok(()),
+            (Role::Placing | Role::SecondLine(_) | Role::TransferTarget(_), _) => Ok(()),
             (Role::Party(leg), LegEvent::Resumed(held)) => {
                 self.feed(at, Input::LegResumed { leg: leg.clone(), answered: held.is_some() });
                 if let Some(input) = held.and_then(|held| self.input_of(leg, leg_id, &LegEvent::Held(held))) {

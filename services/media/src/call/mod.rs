@@ -52,6 +52,8 @@ pub(crate) enum Role {
     Placing,
     /// The second call of the phone of the agent with this offer, which carries its consultation.
     SecondLine(OfferId),
+    /// A consulted colleague's phone that rings on after the transfer, until routing offers the contact to that agent.
+    TransferTarget(AgentId),
 }
 
 pub(crate) const CALLER: Role = Role::Party(LegRef::Caller);

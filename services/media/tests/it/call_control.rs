@@ -163,6 +163,36 @@ async fn an_agent_consults_a_queue_swaps_and_completes_the_transfer() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_transfer_that_is_completed_while_the_colleague_rings_is_one_call_on_its_phone() {
+    for answers_before_the_offer in [false, true] {
+        let mut centre = Centre::new().await;
+        let ben = register(&centre.world, &centre.node, "ben").await;
+        let request = ConsultCallRequest { to_queue_id: "que_sales".to_owned(), ..centre.consult() };
+        centre.node.calls.consult_call(request).await.unwrap();
+        centre.world.fact("ConsultationRequested").await;
+        let ringing = centre.offer_to_ben(&ben, 2).await;
+        ben.respond(&ringing, 180, false).await;
+        let alerting = async { while centre.call_of("agt_ben").await.since_ms == 0 {} };
+        tokio::time::timeout(PATIENCE, alerting).await.unwrap();
+        centre.node.calls.hand_over_call(by_anna!(centre, HandOverCallRequest)).await.unwrap();
+
+        let mut sound = Rtp::new();
+        if answers_before_the_offer {
+            ben.answer_with(&ringing, sound.sdp()).await;
+        }
+        centre.offer_without_invite(&ben, 3).await;
+        if !answers_before_the_offer {
+            ben.answer_with(&ringing, sound.sdp()).await;
+        }
+        let next =
+            ben.until(|it| it.method() != Some(&Method::Invite) || it.call_id() != ringing.call_id()).await;
+        assert_eq!((next.method(), next.call_id()), (Some(&Method::Ack), ringing.call_id()));
+        sound.to(&ringing);
+        assert!(centre.sound.reaches(&sound, CALLER) && sound.reaches(&centre.sound, OTHER));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_call_between_colleagues_makes_both_busy_until_a_desk_hangs_up() {
     let mut centre = Centre::new().await;
     let ben = centre.known_ben().await;

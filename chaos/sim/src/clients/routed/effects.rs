@@ -99,6 +99,8 @@ impl Tenant<'_> {
             | Output::Resume(_)
             | Output::Dial { .. }
             | Output::HoldMusic { .. }
+            | Output::KeepRinging { .. }
+            | Output::StopRinging(_)
             | Output::Monitor { .. }
             | Output::Consulting { .. }
             // No flow here has steps.

@@ -43,8 +43,8 @@ use crate::ring_group::RingGroup;
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure};
 use trunkline_model::kernel::{Engine, Timers};
 use trunkline_model::vocabulary::{
-    CallerDigest, CompanyId, ContactEndCause, ContactId, LegId, Millis, NodeId, OfferId, Owner, Party,
-    RecordingEnd, Timestamp,
+    AgentId, CallerDigest, CompanyId, ContactEndCause, ContactId, LegId, Millis, NodeId, OfferId, Owner,
+    Party, RecordingEnd, Timestamp,
 };
 
 /// One contact. The same inputs at the same times give the same outputs.
@@ -155,6 +155,7 @@ enum Timer {
     VoicemailLimit,
     ConsultationLimit,
     Reconnect,
+    KeptRinging(AgentId),
     Step,
 }
 
@@ -182,6 +183,7 @@ impl Engine for Contact {
                 Timer::VoicemailLimit => self.voicemail_over(now),
                 Timer::ConsultationLimit => self.consultation_failed(now, CallFailure::Unanswered),
                 Timer::Reconnect => self.requeue_caller(now),
+                Timer::KeptRinging(agent_id) => self.outputs.push_back(Output::StopRinging(agent_id)),
                 Timer::Step => self.step_timed_out(now),
                 Timer::RingLimit => {
                     self.not_reached(now, CallFailure::Unanswered);

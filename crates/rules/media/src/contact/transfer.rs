@@ -6,10 +6,13 @@ use super::consultation::{ConsultationTarget, RING_TIME_MAX, Stage, TRANSFER_WAI
 use super::external::Stage as ExternalStage;
 use super::{Call, Contact, Phase, Timer};
 use crate::input::{ExternalNumber, NextDestination, Offer, Service, Target, Transfer};
-use crate::offer_leg::release;
+use crate::offer_leg::{LegState, release};
 use crate::output::{LegRef, Output};
 use trunkline_model::facts::{About, ContactFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{Channel, Millis, Owner, Party, RecordingEnd, Timestamp};
+
+/// How long a consulted colleague's phone rings on after the transfer, for routing to offer the caller to that colleague.
+const KEPT_RINGING_MAX: Millis = Millis(4_000);
 
 impl Call {
     /// The fact that an agent transferred the caller.
@@ -141,7 +144,13 @@ impl Contact {
         let (queue_id, to) = (queue.queue_id.clone(), NextDestination::Queue(Box::new(queue)));
         let (leg_id, number) = match &consultation.target {
             ConsultationTarget::Number { leg_id, number } => (leg_id.clone(), number.clone()),
-            ConsultationTarget::Colleague { agent_id, .. } => {
+            ConsultationTarget::Colleague { agent_id, round, .. } => {
+                // The transfer is a new visit with a new offer, but the colleague sees one call.
+                for leg in round.legs().filter(|leg| leg.state != LegState::Inviting) {
+                    let Offer { offer_id, agent_id, .. } = leg.offer.clone();
+                    self.timers.set(Timer::KeptRinging(agent_id.clone()), now + KEPT_RINGING_MAX);
+                    self.outputs.push_back(Output::KeepRinging { offer_id, agent_id });
+                }
                 let owner =
                     agent_id.clone().map(|agent_id| Owner { agent_id, until: now + TRANSFER_WAIT_MAX });
                 let target = agent_id.clone().map_or(Target::Queue(queue_id), Target::Agent);

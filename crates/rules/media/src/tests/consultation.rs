@@ -140,6 +140,7 @@ fn the_caller_waits_for_the_person_whose_phone_rang_when_the_agent_hung_up() {
               > Consulting {offer_id: ofr_1, token: 101}
               > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
+              > KeepRinging {offer_id: ofr_2, agent_id: agt_ben}
             @12000 OfferWithdrawn {offer_id: ofr_2, agent_id: agt_ben, by: Agent} + ConsultationEnded {visit: 2, agent_id: Some(agt_ben), talked_ms: 0ms, by: Agent}
               > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, agent_id: agt_ben, token: 102, outcome: CallerGone}
@@ -217,6 +218,23 @@ fn completing_a_transfer_while_the_colleague_rings_is_as_hanging_up() {
         handed.contains("ContactTransferred") && handed.contains("HangUp {leg: Agent(ofr_1)}"),
         "{handed}"
     );
+}
+
+#[test]
+fn a_colleague_that_rings_at_the_transfer_rings_on_for_four_seconds_without_an_offer() {
+    let until = |at: i64| {
+        let mut script = consult_ben();
+        script.truncate(3);
+        // Any input lets the timers run.
+        script.extend([(12_000, Input::CompleteTransfer), (at, Input::CancelConsultation)]);
+        story(&script)
+    };
+    let early = until(15_999);
+    assert!(
+        early.find("KeepRinging").unwrap() < early.find("HangUp {leg: Agent(ofr_2)}").unwrap(),
+        "{early}"
+    );
+    assert!(!early.contains("StopRinging") && until(16_000).contains("StopRinging(agt_ben)"));
 }
 
 #[test]

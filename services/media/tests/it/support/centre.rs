@@ -53,7 +53,18 @@ pub async fn register(world: &World, node: &Node, name: &str) -> Ua {
     ua
 }
 
-/// Routing offers the contact to an agent. Returns the INVITE at its phone.
+/// Routing offers the contact to an agent.
+async fn offer_to(node: &mut Node, contact_id: &ContactId, ua: &Ua, name: &str, number: u32, visit: u32) {
+    let request = OfferContactRequest {
+        agent_id: format!("agt_{name}"),
+        device_uri: format!("sip:{name}@{}", ua.address),
+        visit,
+        ..offer(contact_id, number, 1)
+    };
+    node.rpc.offer_contact(request).await.unwrap();
+}
+
+/// Offers the contact to an agent. Returns the INVITE at its phone.
 async fn rings(
     node: &mut Node,
     contact_id: &ContactId,
@@ -62,13 +73,7 @@ async fn rings(
     number: u32,
     visit: u32,
 ) -> Message {
-    let request = OfferContactRequest {
-        agent_id: format!("agt_{name}"),
-        device_uri: format!("sip:{name}@{}", ua.address),
-        visit,
-        ..offer(contact_id, number, 1)
-    };
-    node.rpc.offer_contact(request).await.unwrap();
+    offer_to(node, contact_id, ua, name, number, visit).await;
     ua.request(Method::Invite).await
 }
 
@@ -118,6 +123,12 @@ impl Centre {
     pub async fn offer_to_ben(&mut self, ben: &Ua, visit: u32) -> Message {
         self.offers += 1;
         rings(&mut self.node, &self.contact_id, ben, "ben", self.offers, visit).await
+    }
+
+    /// An offer to Ben, whose phone has a call for the contact already.
+    pub async fn offer_without_invite(&mut self, ben: &Ua, visit: u32) {
+        self.offers += 1;
+        offer_to(&mut self.node, &self.contact_id, ben, "ben", self.offers, visit).await;
     }
 
     pub async fn ben_answers(&mut self, ben: Ua, visit: u32) -> Desk {
