@@ -37,8 +37,8 @@ struct Case {
     calls_per_s: usize,
     /// Of one round.
     call_count: usize,
-    /// How often it is measured: the machine may be one that others use too, fast in one minute and slow in the next. A round in which a
-    /// hypervisor gave others [`STOLEN_PERCENT_MAX`] of our processors' time is played once more, as long as there are not twice as many.
+    /// The number of rounds: the machine may be shared, and its speed may vary by the minute. A round in which the hypervisor
+    /// stole [`STOLEN_PERCENT_MAX`] of the CPU time is repeated, up to twice the number of rounds in total.
     round_count: usize,
     bar: Option<LatencyTarget>,
 }
@@ -61,17 +61,17 @@ impl Case {
     }
 }
 
-/// What is measured, and of how many agents.
+/// What is measured, and with how many agents.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// The way of a call: few agents, a rate at which no caller waits, and one that is a busy day's.
+    /// The path of a call: few agents, at a rate at which no caller waits and at that of a busy day.
     Call,
     /// Assignment in a large cell: 2,000 agents, a busy day's rate, and four times that.
     Assign,
 }
 
 impl Kind {
-    /// Its word, in JSON.
+    /// Its name in JSON.
     const fn as_str(self) -> &'static str {
         match self {
             Self::Call => "call",
@@ -79,7 +79,7 @@ impl Kind {
         }
     }
 
-    /// At 50 calls/s about 35 of them are busy at a time, so none is waited for.
+    /// At 50 calls/s about 35 agents are busy at a time, so no caller waits for one.
     const fn agent_count(self) -> usize {
         match self {
             Self::Call => 200,
@@ -98,18 +98,18 @@ impl Kind {
     }
 }
 
-/// What is withheld comes as standstills of many ms each. More than this, and they are what a round measures.
+/// Steal time comes as stalls of many ms each. Above this share, the stalls dominate a round's figures.
 const STOLEN_PERCENT_MAX: f64 = 2.0;
-/// Calls before the first round of each case that do not count: connections are made, prompts read, and the broker compiles what it does
-/// often.
+/// Unmeasured calls before the first round of each case: connections are opened, prompts are read, and the broker JIT-compiles
+/// its hot paths.
 const WARM_UP: Case = Case::new(50, 1_500, 1, None);
 /// How long a caller stays; longer than any call that goes well.
 const STAY_MS: u64 = 20_000;
-/// How long the last callers may take beyond that to be rid of their calls.
+/// How much longer the last callers may take to end their calls.
 const GONE_WITHIN: Duration = Duration::from_secs(30);
-/// How long nothing is done, to see what that costs.
+/// The length of the idle period in which idle cost is measured.
 const IDLE: Duration = Duration::from_secs(3);
-/// Between two lots of calls, until what they set off is over.
+/// The pause between two batches of calls, until the work that they caused has ended.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// The options of a benchmark.
@@ -123,8 +123,8 @@ pub struct Options {
     pub dir: PathBuf,
 }
 
-/// Measures, writes one line of JSON a case to `out`, and tables to standard error. Ends every process it started, also
-/// when it fails or is interrupted.
+/// Runs the benchmark, and writes one line of JSON per case to `out` and tables to standard error. Ends every process that it
+/// started, also when it fails or is interrupted.
 ///
 /// # Errors
 /// When the cluster does not come up, something cannot be read, more than 1 % of the calls of a case failed, or a bar was missed.
@@ -194,7 +194,7 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<(),
     }
 }
 
-/// Agents who are ready, and what plays callers.
+/// The ready agents, and the means to place calls.
 struct Stage {
     dir: PathBuf,
     servers: Vec<String>,
@@ -237,7 +237,7 @@ impl Stage {
         let mut callers = Vec::new();
         for (nth, server) in self.servers.iter().enumerate() {
             if nth > 0 {
-                // Else both would call at the same instant, always.
+                // Otherwise both would always call at the same instant.
                 tokio::time::sleep(between).await;
             }
             let mut args = Vec::new();
@@ -246,7 +246,7 @@ impl Stage {
             arg("-r", calls_per_s.to_string());
             arg("-rp", (nodes * 1_000).to_string());
             arg("-m", call_count.div_ceil(nodes).to_string());
-            // Whatever becomes of the calls before: an open loop.
+            // An open loop: earlier calls never delay new ones.
             arg("-l", call_count.to_string());
             arg("-recv_timeout", STAY_MS.to_string());
             arg("-cid_str", format!("{prefix}{nth}-%u@%s"));
@@ -271,7 +271,7 @@ fn prefix(case: Case, round: usize) -> String {
     format!("rate-{}-{round}-", case.calls_per_s)
 }
 
-/// A broker that is ended when the bench is; a cluster that never came to be would leave it running.
+/// Stops the broker when the benchmark ends; it would stay running if the cluster failed to start.
 struct BrokerGuard(Broker);
 
 impl Drop for BrokerGuard {

@@ -25,10 +25,10 @@ const IN_FLIGHT: [usize; 3] = [1, 8, 64];
 const ROUNDS: usize = 7;
 const ROUND: Duration = Duration::from_millis(700);
 
-/// Why a bench came to no figure.
+/// Why a benchmark failed.
 #[derive(Debug, thiserror::Error)]
 pub enum BenchError {
-    /// The operating system refused.
+    /// An I/O error.
     #[error("could not {action} {}", path.display())]
     Io {
         /// What was attempted.
@@ -77,7 +77,7 @@ pub(crate) struct Peer<'a> {
     pub figures: Figures,
 }
 
-/// Of one round, or the median over all.
+/// The figures of one round, or the medians of all.
 #[derive(Debug, Clone, Copy, Serialize)]
 pub(crate) struct Figures {
     pub per_s: u64,
@@ -86,7 +86,7 @@ pub(crate) struct Figures {
     pub max_us: u64,
 }
 
-/// Ours by the peer's.
+/// Our figures divided by the peer's.
 #[derive(Debug, Serialize)]
 pub(crate) struct Ratio {
     per_s: f64,
@@ -116,7 +116,7 @@ pub async fn run(dir: &Path, out: &mut (dyn Write + Send)) -> Result<(), BenchEr
     let bare_path = dir.path().join("bare");
     let bare = File::create(&bare_path).map_err(io_error("create", &bare_path))?;
 
-    // A round of each that does not count: files grow their first blocks, threads are born.
+    // An unmeasured warm-up round of each: files get their first blocks, and threads start.
     let mut epoch = 0;
     let (mut ours, mut peers) = ([const { Vec::new() }; 3], [const { Vec::new() }; 3]);
     for round in 0..=ROUNDS {
@@ -224,7 +224,7 @@ async fn syncs(mut file: File, records: usize) -> Result<io::Result<Figures>, Be
     Ok(round.await?)
 }
 
-/// From 1 µs to 100 s, to three digits.
+/// From 1 µs to 100 s, to three significant digits.
 pub(crate) fn histogram() -> Histogram<u64> {
     Histogram::new_with_bounds(1, 100_000_000, 3)
         .expect("the bounds are in order and the digits at most five")
@@ -243,7 +243,7 @@ pub(crate) fn figures(latencies: &Histogram<u64>, records: u64, elapsed: Duratio
     }
 }
 
-/// Of every figure by itself; the largest of the largest.
+/// The median of each figure separately, and the largest of the maxima.
 pub(crate) fn medians(rounds: &[Figures]) -> Figures {
     let median = |figure: fn(&Figures) -> u64| {
         let mut values: Vec<u64> = rounds.iter().map(figure).collect();
@@ -258,7 +258,7 @@ pub(crate) fn medians(rounds: &[Figures]) -> Figures {
     }
 }
 
-/// To two digits behind the point.
+/// The ratio, to two decimals.
 fn ratio(ours: u64, peer: u64) -> f64 {
     (ours as f64 / peer.max(1) as f64 * 100.0).round() / 100.0
 }

@@ -18,17 +18,17 @@ use crate::plan::{AGENTS, COMPANIES, Intent, Plan, prompt_ms};
 use crate::recount::{Recount, Recounted};
 use crate::stage::Evidence;
 
-/// How much talk time may differ from sipp's, in ms, on processors that are ours all the time.
+/// How much talk time may differ from sipp's, in ms, without CPU stalls.
 const TALK_OFF_MS_MAX: i64 = 20;
 
-/// One promise, what was expected of it, and what came.
+/// One promise, with its expected and actual value.
 #[derive(Debug, Clone, Serialize)]
 pub struct Check {
     /// The promise, as a sentence.
     pub name: String,
-    /// By the recount.
+    /// The value from the recount.
     pub expected: String,
-    /// By the cluster.
+    /// The value from the cluster.
     pub got: String,
     /// Whether they agree.
     pub ok: bool,
@@ -46,7 +46,7 @@ impl Check {
         Self::same(name, "", done.err().map(|failure| failure.to_string()).unwrap_or_default())
     }
 
-    /// A promise that is told apart from its texts.
+    /// A check whose result is given separately instead of by comparing the texts.
     pub fn holds(name: &str, expected: impl ToString, got: impl ToString, ok: bool) -> Self {
         Self { name: name.to_owned(), expected: expected.to_string(), got: got.to_string(), ok }
     }
@@ -57,11 +57,11 @@ impl Check {
 pub struct Findings<'a> {
     /// What was planned.
     pub plan: &'a Plan,
-    /// What sipp and the ears brought.
+    /// The results from sipp and the audio probes.
     pub evidence: &'a Evidence,
-    /// What sipp's logs tell.
+    /// The recount from sipp's logs.
     pub recount: Recount,
-    /// What the cluster's logs tell.
+    /// The content of the cluster's logs.
     pub history: History,
     /// `GetContact` of every contact of a company, by contact id.
     pub records: BTreeMap<String, Value>,
@@ -94,13 +94,12 @@ impl<'a> Findings<'a> {
         }
     }
 
-    /// How much a call's talk time may differ from sipp's, in ms: no more than [`TALK_OFF_MS_MAX`], and the longest standstill of a
-    /// processor.
+    /// How much a call's talk time may differ from sipp's, in ms: [`TALK_OFF_MS_MAX`] plus the longest CPU stall.
     fn talk_off_ms_max(&self) -> i64 {
         TALK_OFF_MS_MAX + self.evidence.withheld_ms
     }
 
-    /// Planned calls with what sipp tells of each.
+    /// The planned calls, each with its recount.
     fn told(&self) -> impl Iterator<Item = (usize, &Recounted)> {
         self.recount.calls.iter().enumerate().filter_map(|(index, call)| Some((index, call.as_ref()?)))
     }
@@ -111,8 +110,8 @@ impl<'a> Findings<'a> {
         self.history.contacts.values().find(|contact| contact.sip_call_id.starts_with(&prefix))
     }
 
-    /// How each planned call came out, times aside: what two runs of one seed must have in common. A caller that talks shortly and
-    /// the agent hang up at about the same time, and the caller may leave before an agent is free.
+    /// The outcome of each planned call without times, which two runs of one seed must share. In a short call, caller and agent
+    /// hang up at about the same time, and the caller may leave before an agent is free.
     pub fn outcomes(&self) -> Vec<String> {
         let close = |index: usize| self.plan.calls[index].intent == Intent::TalkShortly;
         let outcome = |index: usize| match self.contact_of(index) {
@@ -277,7 +276,7 @@ impl<'a> Findings<'a> {
         checks
     }
 
-    /// What sipp's logs tell of the calls of each company, and what its report says.
+    /// Compares each company's report with the recount of its calls.
     fn report_of_each_company(&self) -> Check {
         let (mut counted, mut reported) = (Vec::new(), Vec::new());
         for company_id in company_ids() {

@@ -12,7 +12,7 @@ use trunkline_runtime::event_log::settings::log_settings;
 use trunkline_runtime::event_log::{ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 
-/// One contact, out of its facts.
+/// One contact, folded from its facts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Contact {
     /// Its id.
@@ -29,7 +29,7 @@ pub struct Contact {
     pub agent_id: String,
     /// Unix time at which caller and agent first heard each other, in ms; 0 when never.
     pub connected_at: i64,
-    /// Talk time as the facts say it, in ms.
+    /// Talk time as stated in the facts, in ms.
     pub talked_ms: i64,
     /// Talk time between the facts' own times, in ms.
     pub talk_between_facts_ms: i64,
@@ -39,7 +39,7 @@ pub struct Contact {
     pub declined_count: usize,
     /// Offers that rang out.
     pub unanswered_count: usize,
-    /// Offers taken back.
+    /// Offers withdrawn.
     pub withdrawn_count: usize,
     /// Offers that failed otherwise.
     pub failed_count: usize,
@@ -62,7 +62,7 @@ pub struct Session {
     pub agent_id: String,
     /// Unix time of sign-in, in ms.
     pub from: i64,
-    /// Unix time of sign-out, in ms; `None` while it goes on.
+    /// Unix time of sign-out, in ms; `None` while the session is open.
     pub to: Option<i64>,
 }
 
@@ -226,7 +226,7 @@ pub async fn open_to_read(data: &Path) -> Result<SharedLog, Failure> {
     settings.open_to_read(data).await.map_err(Failure::new)
 }
 
-/// Gives every fact of one log up to where it ends now, cell by cell, in order.
+/// Visits every fact of one log up to its current end, cell by cell, in order.
 ///
 /// # Errors
 /// When a record cannot be read.

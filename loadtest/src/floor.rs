@@ -19,14 +19,14 @@ use trunkline_runtime::id_generator::IdGenerator;
 const NODE: &str = "nod_floor";
 const QUEUE: &str = "que_floor";
 const COMPANY: &str = "cmp_floor";
-/// The longest a lease may last, and how often it is renewed.
+/// The maximum time to live of a lease, and how often it is renewed.
 const LEASE_MS: i64 = 300_000;
 const RENEW_EVERY: Duration = Duration::from_secs(60);
-/// How long an offer may hold an agent: longer than any failover, so that what ends a reservation is its release.
+/// How long an offer may hold an agent: longer than any failover, so that only its release ends a reservation.
 const OFFER_MS: i64 = 120_000;
-/// How long an agent can be called: longer than anything that is measured.
+/// How long an agent's device stays registered: longer than any measurement.
 const CALLABLE_MS: i64 = 24 * 3600 * 1000;
-/// How long agent-state may take to take a command.
+/// How long agent-state may take to decide a command.
 const DECIDED_WITHIN: Duration = Duration::from_secs(60);
 /// The pause before a command is sent again; it doubles up to the longest.
 const PAUSE_MIN: Duration = Duration::from_millis(25);
@@ -49,12 +49,12 @@ pub struct Floor {
 pub struct Offer {
     /// The agent's number.
     pub agent: usize,
-    /// What stands in the ids of offer and contact.
+    /// The name used in the ids of offer and contact.
     pub name: String,
 }
 
 impl Floor {
-    /// Takes the leases, defines the roster and makes so many agents ready.
+    /// Acquires the leases, defines the roster and makes `agent_count` agents ready.
     ///
     /// # Errors
     /// When agent-state refuses.
@@ -80,7 +80,7 @@ impl Floor {
         let queue = api::RosterQueue { queue_id: QUEUE.to_owned(), ..Default::default() };
         let roster = api::DefineRosterRequest {
             command_id: mint.command().to_string(),
-            // Above that of a directory without facts, which is all that these voters know of.
+            // Higher than the revision of the empty directory, which is all that these voters know.
             directory_revision: 1,
             agents: agents.collect(),
             queues: vec![queue],
@@ -98,12 +98,12 @@ impl Floor {
         &self.client
     }
 
-    /// A client with connections of its own: agent-state takes it for another process.
+    /// A client with its own connections, which agent-state treats as another process.
     pub fn other_client(&self) -> AgentStateClient {
         AgentStateClient::new(&self.voters, self.mint.clone())
     }
 
-    /// What asks for an agent, under a command id of its own.
+    /// The request that reserves an agent, with a new command id.
     pub fn reserve(&self, offer: &Offer) -> api::ReserveAgentsRequest {
         let wish = api::ReservationWish {
             offer_id: format!("ofr_{}", offer.name),
@@ -138,7 +138,7 @@ impl Floor {
         }
     }
 
-    /// Keeps the leases; ends when one cannot be renewed, and says why.
+    /// Renews the leases; returns the failure when one cannot be renewed.
     pub async fn keep(&self) -> Failure {
         loop {
             tokio::time::sleep(RENEW_EVERY).await;
@@ -207,7 +207,7 @@ where
     }
 }
 
-/// The token of the one reservation request of a request; `None` when it was refused.
+/// The token from a reply to a single reservation request; `None` if it was refused.
 pub fn token(answer: &api::ReserveAgentsResponse) -> Option<u64> {
     answer.answers.first().map(|it| it.token).filter(|token| *token > 0)
 }

@@ -1,5 +1,4 @@
-//! The rig's callers and phone against each other, without a cluster: what sipp makes of them, and what the recount makes of its
-//! logs.
+//! The rig's callers and phone against each other, without a cluster: tests the sipp scenarios and the recount of their logs.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
-//! The month before the run, which the smoke run has from another product: calls as Asterisk's `queue_log` has them. They are imported into a
-//! cluster of their own, so that they do not mix with the run's, and their invoices issued and recounted from the same calls.
+//! The month before the smoke run, as another product's calls in Asterisk's `queue_log`. They are imported into a separate
+//! cluster, so that they do not mix with the run's; their invoices are issued there and recounted from the same calls.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -15,15 +15,15 @@ use crate::plan::Rng;
 use crate::stage::{Options, say};
 use crate::tariffs::{self, Piece, ZONE};
 
-/// Of the first call of a day, in minutes after midnight.
+/// The time of a day's first call, in minutes after midnight.
 const FIRST_MINUTE: i64 = 6 * 60 + 40;
 /// Between two calls of a company. The longest wait and conversation fit in, so that no agent has two calls.
 const STEP_MINUTES: i64 = 50;
 
-/// The agents of then come at half past six and at three, and the second ones stay until half past eleven at night.
+/// The shifts begin at 06:30 and at 15:00; the second ends at 23:30.
 const SHIFTS: [(i64, i64); 2] = [(6 * 60 + 30, 15 * 60), (15 * 60, 23 * 60 + 30)];
 
-/// The companies with their queue of then, and the agents of both shifts.
+/// The companies, each with its queue in that month and the agents of both shifts.
 const SWITCHBOARDS: [(&str, &str, [&str; 2]); 3] = [
     ("cmp_aurora", "bookings", ["ida", "jonas"]),
     ("cmp_borealis", "claims", ["karl", "lena"]),
@@ -53,7 +53,7 @@ pub struct PastMonth {
     agents: [&'static str; 2],
     /// In order.
     pub calls: Vec<PastCall>,
-    /// When each of the agents was there, by Unix time in seconds.
+    /// Each agent's shifts, as Unix times in seconds.
     shifts: [Vec<(i64, i64)>; 2],
 }
 
@@ -83,7 +83,7 @@ pub fn before(now_ms: i64, seed: u64) -> Result<(String, Vec<PastMonth>), Failur
     Ok((last.strftime("%Y-%m").to_string(), months))
 }
 
-/// So many minutes after midnight of a day, by Unix time in seconds.
+/// The Unix time in seconds at `minute` minutes after midnight of a day.
 fn clock(day: Date, zone: &TimeZone, minute: i64) -> Result<i64, Failure> {
     let time = |it: i64| i8::try_from(it).unwrap_or_default();
     let local = day.at(time(minute / 60), time(minute % 60), 0, 0).to_zoned(zone.clone());
@@ -148,7 +148,7 @@ impl PastMonth {
         log
     }
 
-    /// Whose shift it is when a call is answered.
+    /// The shift in which a call is answered.
     fn shift_of(&self, call: &PastCall) -> usize {
         let [_, late] = &self.shifts;
         usize::from(late.iter().any(|(from, to)| (*from..*to).contains(&(call.at + call.waited))))
@@ -177,7 +177,7 @@ impl PastMonth {
         Ok(charges.total_micros)
     }
 
-    /// What its agents were paid: for their shifts, and as long as the last call went on behind them.
+    /// What its agents were paid: for their shifts, and for a last call that ran beyond the shift.
     fn pay_micros(&self) -> Result<i64, Failure> {
         let mut paid = Vec::new();
         for (place, shifts) in self.shifts.iter().enumerate() {
@@ -198,7 +198,7 @@ impl PastMonth {
 pub struct PastInvoice {
     /// As `trunkline invoice --json` prints it.
     pub issued: Value,
-    /// What `trunkline margin` says at the end, as JSON.
+    /// The final output of `trunkline margin`, as JSON.
     pub margin: Value,
     expected_micros: i64,
     paid_micros: i64,

@@ -1,4 +1,4 @@
-//! Which callers come when, and what each side will do: all of it out of one seed.
+//! The arrival times of callers and the behaviour of both sides, all derived from one seed.
 
 use std::path::Path;
 
@@ -11,7 +11,7 @@ pub struct DemoAgent {
     pub id: &'static str,
     /// User of its phone.
     pub sip_user: &'static str,
-    /// What its phone speaks: half of them A-law, so that legs differ.
+    /// Its phone's codec: half of the phones use A-law, so that legs differ.
     pub codec: (&'static str, u8),
 }
 
@@ -112,7 +112,7 @@ pub struct PlannedCall {
     pub intent: Intent,
     /// How long the caller stays after the answer, in ms.
     pub stay_ms: u64,
-    /// The tone the caller speaks with, in Hz; its own within the plan.
+    /// The caller's tone, in Hz; unique within the plan.
     pub tone_hz: u32,
 }
 
@@ -130,7 +130,7 @@ pub struct PlannedAnswer {
 /// A whole run.
 #[derive(Debug, Clone)]
 pub struct Plan {
-    /// What it was made of.
+    /// The seed of the plan.
     pub seed: u64,
     /// The calls, by time.
     pub calls: Vec<PlannedCall>,
@@ -254,7 +254,7 @@ mod tests {
         }
     }
 
-    /// The plan's cast must be in the document the demo applies.
+    /// The plan's agents, companies and numbers must be in the document that the demo applies.
     #[test]
     fn the_operators_document_has_everybody_the_plan_knows() {
         let document = include_str!("../../deploy/demo/operator.yaml");

@@ -6,8 +6,7 @@ use trunkline_rig::sipp::Message;
 
 use crate::plan::{Intent, Plan};
 
-/// How much later than a phone's 486 a caller's BYE may have been sent and still be heard before it: what a datagram may be
-/// behind another on loopback.
+/// How much later than a phone's 486 a caller's BYE may be sent and still arrive first: the reordering of datagrams on loopback.
 const CROSSING_US: i64 = 5_000;
 
 /// The logs of one caller.
@@ -49,7 +48,7 @@ pub struct AgentCall {
     pub refused: Option<(u16, i64)>,
 }
 
-/// One planned call as it came out.
+/// The outcome of one planned call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recounted {
     /// The cause the contact record should have.
@@ -103,8 +102,8 @@ impl Recount {
         self.agent_calls.iter().filter(|call| call.refused.is_some_and(|(it, _)| it == status)).count()
     }
 
-    /// How many phones declined while the caller's BYE was on its way to them. The cluster may have heard either first, and
-    /// had by then nothing left to cancel: such an offer counts as declined or as withdrawn, not as both.
+    /// How many phones declined while the caller's BYE was in flight. The cluster may have received either first, and then had
+    /// nothing left to cancel: such an offer counts as declined or as withdrawn, not as both.
     pub fn crossed_count(&self, plan: &Plan, callers: &[CallerLog]) -> usize {
         let crossed = |call: &AgentCall| {
             let Some((486, declined_us)) = call.refused else { return false };
@@ -219,7 +218,7 @@ fn recounted(
     }
 }
 
-/// Charged time: the measured raised to the first increment, then up to a whole number of increments.
+/// Charged time: the measured time, raised to the first increment and then rounded up to whole increments.
 pub fn charged_ms(measured_ms: i64, first_ms: i64, increment_ms: i64) -> i64 {
     let beyond = (measured_ms - first_ms).max(0);
     first_ms + (beyond + increment_ms - 1) / increment_ms * increment_ms
@@ -237,7 +236,7 @@ pub fn amount_micros(charged_ms: i64, price_micros: i64, price_per_ms: i64) -> i
 mod tests {
     use super::*;
 
-    /// One message a word: `S`/`R`, method or `METHOD=status`, `@ms`.
+    /// One message per word: `S`/`R`, method or `METHOD=status`, `@ms`.
     fn messages(call_id: &str, text: &str) -> Vec<Message> {
         text.split_whitespace()
             .map(|word| {

@@ -15,7 +15,7 @@ use crate::print;
 use crate::sabotage::sabotage;
 use crate::stage::{Evidence, Options, Stage, say, start};
 
-/// Runs, compares every promise with the recount, and prints the verdict as one line of JSON. Gives whether all held.
+/// Runs, compares every promise with the recount, and prints the verdict as one line of JSON. Returns whether all held.
 pub async fn smoke(options: Options) -> bool {
     let (mut checks, mut outcomes) = (Vec::new(), Vec::new());
     let done = tokio::select! {
@@ -46,8 +46,8 @@ pub async fn smoke(options: Options) -> bool {
     pass
 }
 
-/// Compares what two runs of one seed printed: verdict, and how each call came out. Prints the comparison as one line of
-/// JSON, and gives whether they agree.
+/// Compares the output of two runs of one seed: the verdict and each call's outcome. Prints the comparison as one line of JSON,
+/// and returns whether they agree.
 ///
 /// # Errors
 /// When a file does not end with a verdict, or they are of different plans.
@@ -117,7 +117,7 @@ async fn ask_all<'a>(stage: &Stage, mut findings: Findings<'a>) -> Result<Findin
         let rest = stage.cluster.rest(company.key);
         let base = format!("/v1/companies/{}", company.id);
         findings.intervals.insert(company.id, rest.get(&format!("{base}/intervals")).await?);
-        // Whatever month it is, and if one ends meanwhile.
+        // Covers any month, even if one ends during the run.
         let report = rest.get(&format!("{base}/report?period=2020..2999")).await?;
         findings.reports.insert(company.id, report);
         findings.invoices.insert(company.id, rest.get(&format!("{base}/invoices/running")).await?);
@@ -133,8 +133,8 @@ async fn ask_all<'a>(stage: &Stage, mut findings: Findings<'a>) -> Result<Findin
     Ok(findings)
 }
 
-/// The same facts must give the same reports and invoices whichever log keeps them, and whatever a log that doubles records
-/// and a zombie that repeats them add: folded over a copy in an embedded log, and over sabotaged topics.
+/// The same facts must give the same reports and invoices on any log backend, and despite duplicated records and a zombie
+/// writer. Folds a copy in an embedded log, and the sabotaged topics.
 async fn copied(options: &Options, trunkline: &Trunkline) -> Result<[Check; 2], Failure> {
     let (to, worse) = (options.dir.join("copy"), options.dir.join("sabotaged"));
     trunkline.demand(&["export", "--to", &to.display().to_string()]).await?;

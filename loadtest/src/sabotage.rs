@@ -13,16 +13,16 @@ use trunkline_runtime::event_log::{AppendTicket, EventLog, KafkaLog, ReadFrom, R
 
 /// The topics of the sabotaged logs.
 const PREFIX: &str = "sabotaged.";
-/// Records under way at a time.
+/// Maximum number of records in flight.
 const UNDER_WAY_MAX: usize = 512;
 
-/// Writes the logs of the data directory `from`, which are on Kafka, into other topics of the same brokers, sabotaged, and
-/// makes `to` a data directory that names them. Gives how many records were written too much.
+/// Copies the Kafka logs of the data directory `from` into sabotaged topics on the same brokers, and makes `to` a data directory
+/// that uses them. Returns the number of surplus records.
 ///
 /// # Errors
 /// When the logs cannot be read, or the others not be written.
 pub async fn sabotage(from: &Path, to: &Path) -> Result<u64, Failure> {
-    // Brokers that know their clients let only the administrator make topics.
+    // On brokers with authentication, only the administrator may create topics.
     let of_admin = from.join(trunkline_rig::ADMIN);
     let file = if of_admin.exists() { of_admin } else { from.join("trunkline.toml") };
     let settings = log_settings(from, Some(&file), &[]).map_err(Failure::new)?;

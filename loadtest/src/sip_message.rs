@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-/// A message as it came, in the parts that an answer needs.
+/// A received message, parsed as far as a response needs.
 #[derive(Debug)]
 pub struct Message<'a> {
     start: &'a str,
@@ -82,7 +82,7 @@ impl<'a> Message<'a> {
         text
     }
 
-    /// The BYE of the side that this INVITE called, from `local`.
+    /// The BYE that the callee of this INVITE sends from `local`.
     pub fn bye(&self, tag: &str, local: &str) -> Option<String> {
         let (from, to, call_id) = (self.header("from")?, self.header("to")?, self.header("call-id")?);
         Some(format!(

@@ -18,7 +18,7 @@ use crate::plan::{AGENTS, Intent, OPERATOR_KEY, Plan, PlannedCall, prompt_ms};
 use crate::recount::{AgentLog, CallerLog};
 use crate::withheld::StallMonitor;
 
-/// Within which what is withheld from a processor is one standstill, in ms.
+/// The window within which lost CPU time counts as one stall, in ms.
 const STANDSTILL_MS: i64 = 200;
 
 /// The options of a run.
@@ -65,12 +65,12 @@ pub struct Evidence {
     pub agents: Vec<AgentLog>,
     /// By agent.
     pub shifts: Vec<Shift>,
-    /// The longest time in which the machine kept a ready program from running while calls were up, in ms.
+    /// The longest CPU stall while calls were up, in ms.
     pub withheld_ms: i64,
 }
 
-/// An agent's session by the clock of this program: the Unix times, in ms, between which it was signed in, and out. They are
-/// those before the request and after its answer, however long that took.
+/// An agent's session by this program's clock: bounds on the times of its sign-in and sign-out, as Unix times in ms. Each pair
+/// is taken before the request and after its reply.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Shift {
     /// Signed in between these.
@@ -103,7 +103,7 @@ pub async fn start(options: &Options) -> Result<ClusterGuard, Failure> {
 }
 
 impl Stage {
-    /// Lets the phones register at a cluster that [`start`] gave, and gets the agents ready.
+    /// Registers the phones at a cluster from [`start`], and makes the agents ready.
     ///
     /// # Errors
     /// When any of it fails; the message says what, and where to look.
@@ -169,7 +169,7 @@ impl Stage {
     /// Waits until every contact has ended and no agent works; then signs the agents out.
     ///
     /// # Errors
-    /// When it does not come to that, or an agent cannot be signed out.
+    /// When that does not happen in time, or an agent cannot be signed out.
     pub async fn close_up(&mut self) -> Result<(), Failure> {
         let planned = self.plan.calls.len();
         until("the end of every contact and of all work", async || {
@@ -234,7 +234,7 @@ pub async fn phone(dir: &Path, agent: usize, plan: &str, server: &str) -> Result
 /// The same at a site.
 ///
 /// # Errors
-/// As of [`phone`].
+/// See [`phone`].
 pub async fn phone_at(
     site: usize,
     dir: &Path,

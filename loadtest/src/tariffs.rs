@@ -32,7 +32,7 @@ fn hour(zone: &TimeZone, at_ms: i64) -> Result<(i8, bool), Failure> {
     Ok((local.hour(), holidays.contains(&(local.month(), local.day()))))
 }
 
-/// Of an hour of Aurora, in percent: double on holidays, else a quarter more from eight in the evening to seven.
+/// Aurora's price factor for an hour, in percent: double on holidays, else a quarter more from 20:00 to 07:00.
 fn aurora_percent((hour, holiday): (i8, bool)) -> i64 {
     match hour {
         _ if holiday => 200,
@@ -57,7 +57,7 @@ pub fn aurora(talks: &[Piece], service: Option<(i64, i64)>) -> Result<Charges, F
         let (mut at, to) = (from, from + length);
         while left > 0 {
             let end = ((at / HOUR_MS + 1) * HOUR_MS).min(to);
-            // What rounding adds has the price of the last part.
+            // The time added by rounding has the price of the last part.
             let part = if end >= to { left } else { end - at };
             let percent = aurora_percent(hour(&zone, at)?);
             for (nth, (above, price)) in bands.into_iter().enumerate() {

@@ -1,8 +1,8 @@
-//! How long the machine kept a program that was ready to run from running.
+//! Measures CPU stalls: how long the machine kept a runnable program from running.
 //!
-//! A program keeps a promise in milliseconds only while it has a processor. When a hypervisor takes the processor away, or other programs have
-//! their turn on it, the delay says nothing about the program. So a check by the clock asks here how much that was, and allows for that
-//! much, no more.
+//! A program can meet a limit in milliseconds only while it has a processor. When a hypervisor or other programs take the
+//! processor, the delay says nothing about the program. A timing check therefore allows for the stall measured here, and no
+//! more.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, Weak};
@@ -11,37 +11,37 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, MutexGuard};
 use trunkline_rig::unix_ms;
 
-/// How often the kernel is asked. What it withholds comes as standstills of many ms.
+/// The sampling interval of the kernel's counters. Steal time comes as stalls of many ms.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
-/// How long the sleeper sleeps at a time. It wakes up later than that when other programs have the processors.
+/// The sleep interval of the probe thread. It wakes up late when other programs have the processors.
 const SLEEP: Duration = Duration::from_millis(5);
 
-/// Up to here a late waking is the kernel's timer, in microseconds.
+/// Lateness up to this is normal timer jitter, in microseconds.
 const PUNCTUAL_US: i64 = 2_000;
 
-/// Watches from when it is made until it is dropped.
+/// Measures stalls from its creation until it is dropped.
 #[derive(Debug, Clone)]
 pub struct StallMonitor {
     looks: Arc<Mutex<Vec<Look>>>,
     late: Lateness,
 }
 
-/// One answer of the kernel.
+/// One sample of the kernel's counters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Look {
     /// Unix time.
     at_ms: i64,
-    /// What each processor lacked so far, and behind them what the sleeper did.
+    /// Each processor's steal time so far, followed by the probe thread's total lateness.
     lacked_ms: Vec<i64>,
 }
 
-/// How late the sleeper woke up, in all, in microseconds.
+/// The probe thread's total lateness, in microseconds.
 #[derive(Debug, Clone, Default)]
 struct Lateness(Arc<AtomicI64>);
 
 impl Lateness {
-    /// Begins to sleep, on a thread of its own, until nothing else has this value.
+    /// Starts the probe thread, which runs until the last other clone of this value is dropped.
     fn watch() -> Self {
         let late = Self::default();
         let watched = Arc::downgrade(&late.0);
@@ -62,7 +62,7 @@ impl Lateness {
 
 impl Look {
     fn now(late: &Lateness) -> Self {
-        // Behind the sum of all processors stands each of them; steal is the eighth time (proc(5)).
+        // The line for all processors is followed by one for each; steal is the eighth field (proc(5)).
         let lacked = ticks().into_iter().skip(1).map(|it| it.get(7).map_or(0, |it| *it as i64 * 10));
         let late_ms = late.0.load(Ordering::Relaxed) / 1_000;
         Self { at_ms: unix_ms(), lacked_ms: lacked.chain([late_ms]).collect() }
@@ -70,7 +70,7 @@ impl Look {
 }
 
 impl StallMonitor {
-    /// Begins to look.
+    /// Starts sampling.
     pub fn watch() -> Self {
         let late = Lateness::watch();
         let looks = Arc::new(Mutex::new(vec![Look::now(&late)]));
@@ -86,13 +86,13 @@ impl StallMonitor {
         Self { looks, late }
     }
 
-    /// What the processor that lacked most lacked between two Unix times, in ms.
+    /// The largest stall of any processor between two Unix times, in ms.
     pub fn between(&self, from_ms: i64, to_ms: i64) -> i64 {
         locked(&self.looks).push(Look::now(&self.late));
         between(&locked(&self.looks), from_ms, to_ms)
     }
 
-    /// The most that one processor lacked within any time of this length so far, in ms.
+    /// The largest stall of any processor within any window of this length so far, in ms.
     pub fn most_within(&self, span_ms: i64) -> i64 {
         locked(&self.looks).push(Look::now(&self.late));
         let looks = locked(&self.looks);
@@ -106,7 +106,7 @@ fn locked(looks: &Mutex<Vec<Look>>) -> MutexGuard<'_, Vec<Look>> {
     looks.lock()
 }
 
-/// From the last look before the one time to the first after the other.
+/// Measures from the last sample before `from_ms` to the first after `to_ms`.
 fn between(looks: &[Look], from_ms: i64, to_ms: i64) -> i64 {
     let first = looks.iter().take_while(|it| it.at_ms <= from_ms).last().or(looks.first());
     let last = looks.iter().find(|it| it.at_ms >= to_ms).or(looks.last());

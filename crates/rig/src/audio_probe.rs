@@ -1,4 +1,4 @@
-//! A caller's mouth and ear: one socket that speaks a tone of its own and keeps what it hears.
+//! A caller's audio endpoint: one socket that plays its own tone and records what it receives.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub struct ReceivedAudio {
     pub said_count: u64,
 }
 
-/// A caller's audio; speaks from the first packet heard on, to where that came from, or to where it is told.
+/// A caller's audio. It sends to the source of the first received packet, or to an address that it is given.
 pub struct AudioProbe {
     /// Where it listens.
     pub port: u16,
@@ -46,22 +46,22 @@ impl AudioProbe {
         Ok(Self { port, told, heard, task })
     }
 
-    /// Speaks to this address from now on.
+    /// Sends to this address from now on.
     pub fn speak_to(&self, address: SocketAddr) {
         *self.told.lock() = Some(address);
     }
 
-    /// What was heard so far.
+    /// The audio received so far.
     pub fn heard(&self) -> ReceivedAudio {
         self.heard.lock().clone()
     }
 
-    /// How many packets were heard so far.
+    /// How many packets were received so far.
     pub fn heard_count(&self) -> usize {
         self.heard.lock().packets.len()
     }
 
-    /// Ends it and gives what was heard.
+    /// Stops the probe and returns the received audio.
     pub fn close(self) -> ReceivedAudio {
         self.task.abort();
         self.heard()

@@ -1,4 +1,4 @@
-//! The brokers of a cluster, kept by `./dev kafka`.
+//! The brokers of a cluster, managed by `./dev kafka`.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -27,12 +27,12 @@ pub struct Broker {
     pub name: String,
     /// Its directory.
     pub dir: PathBuf,
-    /// Where it answers.
+    /// Its address.
     pub address: String,
 }
 
 impl Brokers {
-    /// Starts what does not run, and waits until all of them serve.
+    /// Starts the brokers that are not running, and waits until all serve.
     ///
     /// # Errors
     /// When one does not come up.
@@ -40,7 +40,7 @@ impl Brokers {
         Self::started(dir, count, &[]).await
     }
 
-    /// As [`Brokers::up`], of new ones that ask their clients to sign in.
+    /// As [`Brokers::up`], for new brokers that require authentication.
     ///
     /// # Errors
     /// As of [`Brokers::up`].
@@ -48,7 +48,7 @@ impl Brokers {
         Self::started(dir, count, &["--secure"]).await
     }
 
-    /// As [`Brokers::up`], of one new broker at each site.
+    /// As [`Brokers::up`], with one new broker at each site.
     ///
     /// # Errors
     /// As of [`Brokers::up`].
@@ -87,7 +87,7 @@ impl Brokers {
         dev(&["kafka", "down", "--dir"], &self.dir).await.map(drop)
     }
 
-    /// Where they answer, as `HOST:PORT,HOST:PORT`.
+    /// Their addresses, as `HOST:PORT,HOST:PORT`.
     pub fn addresses(&self) -> String {
         self.brokers.iter().map(|broker| broker.address.as_str()).collect::<Vec<_>>().join(",")
     }

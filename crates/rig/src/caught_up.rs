@@ -1,17 +1,17 @@
-//! Whether reporting and billing know what the logs say.
+//! Waits until reporting and billing have caught up with the logs.
 
 use serde_json::Value;
 
 use crate::http::{Rest, int, list, text};
 use crate::{Failure, Process, Trunkline, until};
 
-/// Waits until reporting and billing have taken in every fact that is in the logs now, and their states are those that a replay
-/// of the logs gives. Gives the state hashes of reporting and of billing. `billing` is the process that runs it.
+/// Waits until reporting and billing have consumed every fact that is in the logs now, and their states equal a replay of the
+/// logs. Returns the state hashes of reporting and billing. `billing` is the process that runs billing.
 ///
 /// Figures that were asked for before that may lack the last calls.
 ///
 /// # Errors
-/// When it does not come to that; the message has both sides.
+/// When they do not catch up in time; the message shows both sides.
 pub async fn caught_up(
     trunkline: &Trunkline,
     operator: &Rest,
@@ -24,7 +24,7 @@ pub async fn caught_up(
             let fold = list(&replay, "folds").iter().find(|it| text(it, "fold") == name);
             fold.map(|it| text(it, "state_hash").to_owned()).unwrap_or_default()
         });
-        // In this order: reporting has read what was replayed, and billing is held against reporting.
+        // In this order: reporting has read what was replayed, and billing is compared with reporting.
         let reporting = operator.get("/v1/reporting/state").await?;
         let metrics = billing.metrics().await;
         let ledger = operator.get("/v1/billing/state").await?;
@@ -40,7 +40,7 @@ pub async fn caught_up(
     .await
 }
 
-/// The first log that billing has not read as far as reporting. The billing log does not tell: it lacks the work that billing
+/// The first log that billing has not read as far as reporting. The billing log cannot show this: it lacks the work that billing
 /// has yet to price.
 fn unpriced<'a>(reporting: &'a Value, billing: &str) -> Option<&'a str> {
     let read = |log: &str, cell: i64| {

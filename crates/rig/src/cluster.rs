@@ -1,4 +1,4 @@
-//! A cluster on this machine, in a directory that tells how to start it again.
+//! A cluster on this machine, with a directory that records how to restart it.
 //!
 //! Its processes outlive the program that started them, unless that holds them ([`Cluster::hold`]).
 //!
@@ -53,7 +53,7 @@ impl Shape {
 }
 
 impl Default for Shape {
-    /// A process a service, over one broker.
+    /// One process per service, with one broker.
     fn default() -> Self {
         Self { voters: 3, brokers: 1, media: 2, routing: 2, secure: false, sites: false }
     }
@@ -68,7 +68,7 @@ pub struct Cluster {
     pub program: PathBuf,
     /// How many processes of each kind there are.
     pub shape: Shape,
-    /// In the order in which they are started: what others need comes first.
+    /// In start order: dependencies first.
     pub processes: Vec<Process>,
     /// The brokers.
     pub brokers: Brokers,
@@ -102,8 +102,8 @@ pub fn clear(dir: &Path) -> Result<(), Failure> {
 }
 
 impl Cluster {
-    /// Makes a cluster in an empty directory: starts the brokers, makes the topics and writes down what is to run. None of its
-    /// own processes runs yet.
+    /// Creates a cluster in an empty directory: starts the brokers, creates the topics and records the process layout. Starts no
+    /// Trunkline process yet.
     ///
     /// # Errors
     /// When the directory holds a cluster, a broker does not come up, or the topics cannot be made.
@@ -133,8 +133,8 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// Makes voters of agent-state in an empty directory, without any other service, one a place and all with these settings;
-    /// starts them and waits until they are ready.
+    /// Creates a cluster of only agent-state voters in an empty directory, one per place and all with these settings. Starts
+    /// them and waits until they are ready.
     ///
     /// # Errors
     /// When one does not come up; the message says why, and where its log is.
@@ -165,18 +165,18 @@ impl Cluster {
             .map_err(|error| Failure::new(format!("could not read {}: {error}", path.display())))
     }
 
-    /// Ends it with this program, also when that gives up or fails.
+    /// Returns a guard that ends the cluster with this program, also on failure.
     pub fn hold(self) -> ClusterGuard {
         ClusterGuard { cluster: self, left: false }
     }
 
-    /// The command line on its directory.
+    /// The `trunkline` command line for its directory.
     pub fn trunkline(&self) -> Trunkline {
         Trunkline { program: self.program.clone(), data: self.dir.clone() }
     }
 
-    /// From now on processes that start archive old records in this directory, and the log keeps them for `kept_ms` after that.
-    /// Snapshots are taken after so many new records; `None` for as many as by default.
+    /// Makes processes that start from now on archive old records in this directory; the log retains them for `kept_ms` after
+    /// that. `snapshot_every` is the number of new records between snapshots; `None` for the default.
     ///
     /// # Errors
     /// When the common settings cannot be written.
@@ -204,7 +204,7 @@ impl Cluster {
     /// As [`Self::up`], for processes that have a long history to read before they are ready.
     ///
     /// # Errors
-    /// As of [`Self::up`].
+    /// See [`Self::up`].
     pub async fn up_within(&self, limit: std::time::Duration) -> Result<(), Failure> {
         Brokers::up(&self.brokers.dir, self.shape.brokers).await?;
         for process in self.processes.iter().filter(|process| process.pid().is_none()) {
@@ -227,10 +227,10 @@ impl Cluster {
         Ok(())
     }
 
-    /// Lets every process drain and end, those that others need last; then the brokers.
+    /// Drains and stops every process, dependencies last; then stops the brokers.
     ///
     /// # Errors
-    /// When one ended otherwise than well, or did not end in time and had to be killed. All of them have ended all the same.
+    /// When a process exited with an error, or had to be killed after a timeout. All processes have ended in any case.
     pub async fn down(&self) -> Result<(), Failure> {
         let mut failures = Vec::new();
         for process in self.processes.iter().rev() {
@@ -250,7 +250,7 @@ impl Cluster {
         caught_up(&self.trunkline(), operator, billing).await
     }
 
-    /// Resolves when one of its processes has ended by itself; says which, and its last words.
+    /// Resolves when one of its processes exits by itself; the failure names it and gives its last log line.
     pub async fn ended(&self) -> Failure {
         loop {
             if let Some(process) = self.processes.iter().find(|process| process.pid().is_none()) {
@@ -276,12 +276,12 @@ impl Cluster {
         self.processes.iter().filter(move |process| process.runs(service))
     }
 
-    /// Where the processes of a service answer gRPC.
+    /// The gRPC addresses of a service's processes.
     pub fn grpc(&self, service: &str) -> Vec<String> {
         self.of(service).map(|process| process.grpc.clone()).collect()
     }
 
-    /// Where REST and the page are.
+    /// The HTTP address of the REST API and the portal.
     pub fn http(&self) -> String {
         self.of("gateway").map(|process| process.http.clone()).next().unwrap_or_default()
     }
@@ -291,18 +291,18 @@ impl Cluster {
         self.of("media").map(|process| process.sip.clone()).collect()
     }
 
-    /// The media node for the nth caller or phone: they take turns.
+    /// The SIP address for the nth caller or phone; the media nodes alternate.
     pub fn sip_for(&self, nth: usize) -> String {
         let nodes = self.sip();
         nodes.get(nth % nodes.len().max(1)).cloned().unwrap_or_default()
     }
 
-    /// Asks the gateway with this key.
+    /// A REST client of the gateway with this API key.
     pub fn rest(&self, key: &str) -> Rest {
         Rest::new(&self.http(), key)
     }
 
-    /// The voter that leads agent-state, as it says itself; `None` while none does.
+    /// The voter that reports itself as the leader of agent-state; `None` while none does.
     pub async fn leader(&self) -> Option<&Process> {
         self.leader_but(None).await
     }
@@ -332,7 +332,7 @@ impl Cluster {
         None
     }
 
-    /// One line a process: name, process id, state, where it answers and where its log is.
+    /// One line per process: name, process id, state, addresses and log file.
     pub async fn status(&self) -> Vec<[String; 5]> {
         let id = |pid: Option<i32>| pid.map(|pid| pid.to_string()).unwrap_or_default();
         let mut rows = Vec::new();
@@ -349,7 +349,7 @@ impl Cluster {
         rows
     }
 
-    /// Writes where the cluster answers, for the command line. A process that runs all services does so itself.
+    /// Writes the cluster's addresses for the command line. A process that runs all services does so itself.
     fn announce(&self) -> Result<(), Failure> {
         if self.shape.brokers == 0 {
             return Ok(());
@@ -397,7 +397,7 @@ impl Drop for ClusterGuard {
             return;
         }
         for process in &self.processes {
-            // All at once, before any is waited for. What does not run need not be ended.
+            // Signals all processes before waiting for any. An error means that the process is not running.
             let _ = process.signal(Signal::KILL);
         }
         self.processes.iter().for_each(Process::kill_now);

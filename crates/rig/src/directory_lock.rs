@@ -1,4 +1,5 @@
-//! One run a directory: a run that empties the directory of another ends that one, with errors about missing files.
+//! Allows one run per directory: a run that empties another's directory would make that one fail with errors about missing
+//! files.
 
 use std::fs::{File, create_dir_all};
 use std::path::{Path, PathBuf};
@@ -13,7 +14,7 @@ use crate::Failure;
 pub struct DirectoryLock(#[expect(dead_code, reason = "holds the lock")] File);
 
 impl DirectoryLock {
-    /// Takes a directory, which need not be there. The lock is a file beside it, so that it may be emptied.
+    /// Locks a directory, which need not exist. The lock is a file beside it, so that the directory may be emptied.
     ///
     /// # Errors
     /// When another run has it.

@@ -28,7 +28,7 @@ pub enum RestError {
         attempt: String,
         /// Which path.
         path: String,
-        /// The system's answer.
+        /// The I/O error.
         error: std::io::Error,
     },
     /// The answer is neither HTTP nor, where it must be, JSON.
@@ -83,7 +83,7 @@ impl Rest {
         serde_json::from_str(&text).map_err(|_| RestError::Malformed(path.to_owned()))
     }
 
-    /// Any request: the status and the text of the answer, whatever they are.
+    /// Sends any request, and returns the response's status and text without checking them.
     ///
     /// # Errors
     /// When the server is not reached, takes too long, or answers something else than HTTP.
@@ -159,13 +159,13 @@ pub fn field<'a>(value: &'a Value, name: &str) -> &'a Value {
     value.get(name).or_else(|| value.get(camel)).unwrap_or(&Value::Null)
 }
 
-/// A whole number; 64-bit ones are texts in proto's JSON, absent ones are zero.
+/// An integer field. Proto's JSON encodes 64-bit integers as strings; an absent field is zero.
 pub fn int(value: &Value, name: &str) -> i64 {
     let value = field(value, name);
     value.as_i64().or_else(|| value.as_str()?.parse().ok()).unwrap_or(0)
 }
 
-/// A text; absent ones are empty.
+/// A string field; empty if absent.
 pub fn text<'a>(value: &'a Value, name: &str) -> &'a str {
     field(value, name).as_str().unwrap_or_default()
 }

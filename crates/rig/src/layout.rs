@@ -8,9 +8,9 @@ use crate::{Brokers, Cluster, Failure, Process, SITES, Shape, secure, site};
 /// Where a voter runs.
 #[derive(Debug, Clone)]
 pub struct Place {
-    /// The address it answers at.
+    /// Its host address.
     pub host: String,
-    /// What stands before its program, see [`Process::wrap`].
+    /// The command prefix, see [`Process::wrap`].
     pub wrap: Vec<String>,
     /// Settings of its own.
     pub settings: Vec<String>,
@@ -28,7 +28,7 @@ pub(crate) fn one_process(dir: PathBuf, program: PathBuf) -> Result<Cluster, Fai
     Ok(Cluster { dir, program, shape: Shape::ONE_PROCESS, processes, brokers: Brokers::default() })
 }
 
-/// A process a service. Each has its own directory and ports; the settings they have in common are in one file.
+/// One process per service. Each has its own directory and ports; their common settings are in one file.
 pub(crate) fn process_a_service(
     dir: PathBuf,
     program: PathBuf,
@@ -112,7 +112,7 @@ pub(crate) fn voters(
     Ok(with_peers(Cluster { dir, program, shape, processes, brokers: Brokers::default() }))
 }
 
-/// Tells every voter where it is found, and where all of them are.
+/// Gives every voter its own address and the list of all voters.
 fn with_peers(mut cluster: Cluster) -> Cluster {
     let voters = cluster.grpc("agent-state").join(",");
     for process in cluster.processes.iter_mut().filter(|it| it.service == "agent-state") {

@@ -1,4 +1,4 @@
-//! Starts clusters, callers and phones, and asks the gateway: for tests, benches, chaos and the demo.
+//! Starts clusters, callers and phones, and queries the gateway: for tests, benchmarks, chaos and the demo.
 //!
 //! | what | where |
 //! |---|---|
@@ -9,8 +9,8 @@
 //! | REST, metrics and health | [`http`] |
 //! | waiting for what must happen | [`until`] |
 //!
-//! Everything listens on loopback, on [`Ports`] that nothing else is given. What a program started through a [`ClusterGuard`] cluster
-//! or a [`sipp::Sipp`] ends with it.
+//! Everything listens on loopback, on exclusively allocated [`Ports`]. Processes started through a [`ClusterGuard`] or a
+//! [`sipp::Sipp`] end with the program that started them.
 
 mod audio_probe;
 mod brokers;
@@ -46,13 +46,13 @@ pub use self::site::{PartitionDirection, SITES, join_sites, tell_sites_apart};
 pub use self::trunkline::{Output, Trunkline, beside_us};
 pub use self::wait::{PATIENCE, until, within};
 
-/// Why something could not be carried through, in one sentence.
+/// Why an operation failed, in one sentence.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 pub struct Failure(String);
 
 impl Failure {
-    /// From anything that says what is wrong.
+    /// Creates a failure from a message.
     pub fn new(what: impl std::fmt::Display) -> Self {
         Self(what.to_string())
     }
@@ -64,7 +64,7 @@ impl From<std::io::Error> for Failure {
     }
 }
 
-/// Ctrl-C or SIGTERM. A program that returns then drops what it holds, and with it every process.
+/// Resolves on Ctrl-C or SIGTERM. A program that then returns drops its guards, which ends every process.
 pub async fn interrupted() {
     use tokio::signal::unix::{SignalKind, signal};
     let Ok(mut terminate) = signal(SignalKind::terminate()) else { return std::future::pending().await };

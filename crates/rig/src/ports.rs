@@ -1,4 +1,4 @@
-//! Ports of loopback that nothing else is given.
+//! Exclusive allocation of loopback ports.
 
 use std::net::{TcpListener, UdpSocket};
 use std::sync::atomic::{AtomicU32, Ordering};

@@ -1,4 +1,4 @@
-//! One process of a cluster: started, asked, signalled and ended by its id.
+//! One process of a cluster: started, queried, signalled and stopped by its process id.
 
 use std::ffi::OsStr;
 use std::fmt;
@@ -17,10 +17,10 @@ use serde_json::Value;
 use crate::http::{Rest, list, text};
 use crate::{Failure, PATIENCE, Ports, site, within};
 
-/// What a process is called that runs all services.
+/// The service name of a process that runs all services.
 const ALL: &str = "dev";
 
-/// How a process is started, and where it answers. Clones are the same process.
+/// A process's start parameters and addresses. Clones refer to the same process.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Process {
     /// Its name within the cluster, as `routing-2`.
@@ -31,20 +31,20 @@ pub struct Process {
     pub data: PathBuf,
     /// The file of settings that it has in common with others; `trunkline.toml` of its data directory when absent.
     pub config: Option<PathBuf>,
-    /// Where it answers gRPC; empty for the gateway, and where all services are in one process.
+    /// Its gRPC address; empty for the gateway and for an all-in-one process.
     pub grpc: String,
-    /// Where it serves REST; empty but for the gateway.
+    /// Its REST address; empty except for the gateway.
     pub http: String,
-    /// Where it listens for SIP; empty but for media.
+    /// Its SIP address; empty except for media.
     pub sip: String,
     /// Metrics and health.
     pub ops: String,
     /// Settings of its own besides these addresses, as `section.key=value`.
     pub settings: Vec<String>,
-    /// The words before the program's own, as `ip netns exec NAME`; what they name must become the program, not start it.
+    /// A command prefix, such as `ip netns exec NAME`. It must exec the program, not fork it.
     #[serde(default)]
     pub wrap: Vec<String>,
-    /// The place of its site in [`SITES`](crate::SITES), where the cluster has sites.
+    /// The index of its site in [`SITES`](crate::SITES), if the cluster has sites.
     #[serde(default)]
     pub site: Option<usize>,
     /// Where its log, its output and its id are kept; its data directory when absent.
@@ -58,7 +58,7 @@ pub struct Process {
     _ports: Option<Arc<Ports>>,
 }
 
-/// How a process is.
+/// The state of a process.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum State {
     /// It does not run.
@@ -72,7 +72,7 @@ pub enum State {
     },
     /// It serves.
     Ready {
-        /// What it wants to be known: component and remark.
+        /// Its health remarks: component and remark.
         remarks: Vec<(String, String)>,
     },
 }
@@ -137,7 +137,7 @@ impl Process {
         self.service == service || self.service == ALL
     }
 
-    /// Starts it. What it logs is put behind what it logged before.
+    /// Starts the process, appending to its existing log.
     ///
     /// # Errors
     /// When the program cannot be run.
@@ -145,7 +145,7 @@ impl Process {
         self.start_with(&[], program)
     }
 
-    /// Starts it with further settings, for this life alone.
+    /// Starts it with additional settings, for this run only.
     ///
     /// # Errors
     /// When the program cannot be run.
@@ -161,7 +161,7 @@ impl Process {
             service => command.args(["serve", service]),
         };
         command.arg("--data").arg(&self.data);
-        // As the chart and the systemd units have it.
+        // The same setting as in the Helm chart and the systemd units.
         command.env("MIMALLOC_PURGE_DELAY", "0");
         if let Some(config) = &self.config {
             command.arg("--config").arg(config);
@@ -180,7 +180,7 @@ impl Process {
             command.arg("--set").arg(setting);
         }
         command.stdin(Stdio::null()).stdout(File::create(self.home().join("out"))?).stderr(log);
-        // A Ctrl-C at the terminal goes to the whole group, and this process is to be ended in its turn.
+        // Ctrl-C at the terminal signals the whole process group, but this process must be stopped in order.
         command.process_group(0);
         let child = command
             .spawn()
@@ -219,7 +219,7 @@ impl Process {
         self.home().join("trunkline.log")
     }
 
-    /// Everything it answers on, in words.
+    /// All its addresses, as text.
     pub fn addresses(&self) -> String {
         let all = [("http", &self.http), ("sip", &self.sip), ("grpc", &self.grpc), ("ops", &self.ops)];
         let all = all.into_iter().filter(|(_, address)| !address.is_empty());
@@ -232,7 +232,7 @@ impl Process {
         serde_json::from_str(said.lines().next()?).ok()
     }
 
-    /// How it is now.
+    /// Its current state.
     pub async fn state(&self) -> State {
         if self.pid().is_none() {
             return State::Down;
@@ -261,7 +261,7 @@ impl Process {
         self.told("/metrics").await.unwrap_or_default()
     }
 
-    /// What it tells about itself. One that is stopped takes the question and never answers.
+    /// Fetches a path of its metrics and health endpoint. A suspended process accepts the request and never answers.
     async fn told(&self, path: &str) -> Option<String> {
         let rest = Rest::new(&self.ops, "");
         let answer = tokio::time::timeout(Duration::from_secs(2), rest.ask("GET", path, None)).await;
@@ -279,7 +279,7 @@ impl Process {
     pub(crate) async fn ready_within(&self, limit: Duration) -> Result<(), Failure> {
         let what = format!("readiness of {}", self.name);
         let state = within(limit, &what, async || match self.state().await {
-            // While services start, all that are there may be ready for a moment.
+            // During start-up, all components registered so far may briefly be ready.
             State::Ready { .. } if self.announced().is_some() => Ok(true),
             State::Down => Ok(false),
             state => Err(format!("it is {state}; see {}", self.log().display())),
@@ -339,10 +339,11 @@ impl Process {
         }
     }
 
-    /// SIGTERM, and waits until it has drained and ended. One that had ended before must have ended well too.
+    /// Sends SIGTERM, and waits until the process has drained and exited. A process that had already exited must have exited
+    /// successfully.
     ///
     /// # Errors
-    /// When its exit code is known and not 0, or it does not end in time: then it is ended the hard way.
+    /// When its exit code is known and not 0, or it does not exit in time and is killed.
     pub async fn stop(&self) -> Result<(), Failure> {
         if self.pid().is_some() {
             self.signal(Signal::TERM)?;
@@ -363,18 +364,18 @@ impl Process {
         cpu_ms(self.pid()?)
     }
 
-    /// The most memory that it has had at a time, resident, in KiB.
+    /// Its peak resident memory, in KiB.
     pub fn memory_kib_max(&self) -> Option<u64> {
         memory_kib("VmHWM:", self.pid()?)
     }
 
-    /// The memory that it has now, resident, in KiB.
+    /// Its current resident memory, in KiB.
     pub fn memory_kib(&self) -> Option<u64> {
         memory_kib("VmRSS:", self.pid()?)
     }
 }
 
-/// Whether a process runs that was started with this word on its command line: ids are used again.
+/// Whether the process runs and has `word` on its command line; process ids are reused.
 pub(crate) fn runs_with(pid: i32, word: &str) -> bool {
     let Ok(words) = std::fs::read(format!("/proc/{pid}/cmdline")) else { return false };
     if words.split(|byte| *byte == 0).any(|it| it == word.as_bytes()) {
@@ -389,7 +390,7 @@ pub(crate) fn runs_with(pid: i32, word: &str) -> bool {
     (words.is_empty() || dies) && (!ended || number(17) > 1)
 }
 
-/// Of a thread that is on its way out (`include/linux/sched.h`).
+/// The flag of an exiting thread (`include/linux/sched.h`).
 const PF_EXITING: u64 = 4;
 
 /// A size in KiB by its name in proc(5); `None` when the process does not run.
@@ -406,8 +407,8 @@ pub fn cpu_ms(pid: impl fmt::Display) -> Option<u64> {
     Some(ticks * 10)
 }
 
-/// Fields of `/proc/PID/stat` from the third on, the first behind the name in parentheses: state is at 0, flags at 6,
-/// utime at 11, stime at 12, both in ticks of 10 ms, num_threads at 17 (proc(5)); `None` when there is no such process.
+/// The fields of `/proc/PID/stat` from the third on, the first after the name in parentheses: state is at 0, flags at 6, utime
+/// at 11, stime at 12, both in ticks of 10 ms, num_threads at 17 (proc(5)). `None` if there is no such process.
 fn stat(pid: impl fmt::Display) -> Option<Vec<String>> {
     let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
     Some(stat.rsplit_once(')')?.1.split_whitespace().map(ToOwned::to_owned).collect())
@@ -423,7 +424,7 @@ mod tests {
     const CHILD: &str = "TRUNKLINE_TEST_HELD_PORT";
     const CASE: &str = "process::tests::the_child_holds_a_port";
 
-    /// Not a case of its own: what is killed. Its memory is what takes a while to give back.
+    /// Not a test by itself: the child process that is killed. Freeing its memory takes a while.
     #[test]
     fn the_child_holds_a_port() {
         if std::env::var_os(CHILD).is_none() {

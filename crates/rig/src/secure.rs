@@ -5,11 +5,11 @@ use std::process::Command;
 
 use crate::{Cluster, Failure};
 
-/// The settings with which topics are made: the processes have fewer rights.
+/// The settings file for creating topics; the processes have fewer rights.
 pub const ADMIN: &str = "admin.toml";
 
-/// Gives each process its certificate, and returns the settings that all have in common. Commands on the cluster's directory are the
-/// gateway's.
+/// Gives each process its certificate, and returns the common settings. Commands on the cluster's directory use the gateway's
+/// identity.
 pub(crate) fn prepare(cluster: &mut Cluster, common: &str) -> Result<String, Failure> {
     let (tls, clients) = (cluster.dir.join("tls"), cluster.dir.join("kafka/clients"));
     for process in &mut cluster.processes {

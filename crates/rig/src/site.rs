@@ -21,7 +21,7 @@ pub enum PartitionDirection {
     Out,
 }
 
-/// The words before a program that runs at a site.
+/// The command prefix that runs a program at a site.
 pub(crate) fn enter(site: usize) -> Vec<String> {
     vec!["setpriv".to_owned(), format!("--regid={}", group(site)), "--keep-groups".to_owned()]
 }
@@ -40,7 +40,7 @@ pub(crate) fn site_of(service: &str, nth: usize, count: usize) -> usize {
 }
 
 impl Cluster {
-    /// Every port at which something answers at a site, besides those of phones.
+    /// Every listening port at a site, except those of phones.
     ///
     /// # Errors
     /// When the settings of a broker cannot be read.
@@ -86,7 +86,7 @@ impl Cluster {
     }
 }
 
-/// Notes from now on which site opens a connection. Must be called before anything runs at a site.
+/// Starts marking connections with the site that opens them. Must be called before anything runs at a site.
 ///
 /// # Errors
 /// When the firewall refuses the rules.

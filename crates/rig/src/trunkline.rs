@@ -1,4 +1,4 @@
-//! The command line beside a cluster.
+//! Runs the `trunkline` command line against a cluster.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -45,7 +45,7 @@ impl Trunkline {
         })
     }
 
-    /// Runs a command that must succeed, and gives what it printed.
+    /// Runs a command that must succeed, and returns its output.
     ///
     /// # Errors
     /// When it does not.

@@ -21,10 +21,10 @@ impl Cluster {
         .await
     }
 
-    /// Waits until all voters are at one index; gives it with the digest of the state that all of them have there.
+    /// Waits until all voters are at the same index; returns it with their common state hash.
     ///
     /// # Errors
-    /// When voters differ at one index, one does not answer, or they do not come together.
+    /// When voters differ at the same index, one does not answer, or they do not converge.
     pub async fn agree(&self) -> Result<(u64, String), Failure> {
         let voters = self.grpc("agent-state");
         let (addresses, trunkline) = (voters.join(","), self.trunkline());
@@ -32,7 +32,7 @@ impl Cluster {
             let output = trunkline.run(&["raft", "status", "--json", "--voters", &addresses]).await?;
             let status: Value = serde_json::from_str(&output.stdout).unwrap_or_default();
             let agreed = agreed(&status, voters.len());
-            // At one index there is nothing to wait for: what differs stays different.
+            // A difference at the same index is permanent, so waiting does not help.
             let differs = status["differences"].as_array().is_some_and(|found| !found.is_empty());
             let said = Failure::new(format!("{} {status}", output.stderr.trim()));
             if agreed.is_some() || differs { Ok(agreed.ok_or(said)) } else { Err(said) }
@@ -45,7 +45,7 @@ impl Cluster {
         self.processes.iter().filter_map(Process::cpu_ms).sum()
     }
 
-    /// How each process is, in one line, for the message of a failure.
+    /// The state of each process in one line, for a failure message.
     pub async fn told(&self) -> String {
         let mut all = Vec::new();
         for process in &self.processes {
@@ -57,7 +57,7 @@ impl Cluster {
     }
 }
 
-/// The index and the state of so many voters, when all of them have the same.
+/// The index and state hash, if all `count` voters report the same.
 fn agreed(status: &Value, count: usize) -> Option<(u64, String)> {
     let index = status["compared_at_index"].as_u64()?;
     let voters = status["voters"].as_array()?;

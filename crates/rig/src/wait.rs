@@ -1,24 +1,24 @@
-//! Waiting for what must happen, however busy the machine is.
+//! Polls for conditions, with limits that tolerate a busy machine.
 
 use std::fmt::Display;
 use std::time::{Duration, Instant};
 
 use crate::Failure;
 
-/// How long anything may take that is no promise about time. Far more than it needs: whatever takes longer will never come.
+/// The timeout for anything whose duration is not under test. It is very generous: what takes longer will never happen.
 pub const PATIENCE: Duration = Duration::from_secs(120);
-/// The shortest pause between two questions.
+/// The minimum pause between two polls.
 const PAUSE_MIN: Duration = Duration::from_millis(50);
 
-/// Asks until the answer is `Ok`, at most for [`PATIENCE`]. An `Err` says what is still missing.
+/// Polls until the result is `Ok`, for at most [`PATIENCE`]. An `Err` says what is still missing.
 ///
 /// # Errors
-/// When it does not come; the failure names `what` was waited for, and what was missing last.
+/// On timeout; the failure names `what` was awaited, and what was last missing.
 pub async fn until<T, E: Display>(what: &str, ask: impl AsyncFnMut() -> Result<T, E>) -> Result<T, Failure> {
     within(PATIENCE, what, ask).await
 }
 
-/// As [`until`], with a limit that is itself a promise.
+/// As [`until`], with a time limit that is itself under test.
 ///
 /// # Errors
 /// As [`until`].
@@ -36,7 +36,7 @@ pub async fn within<T, E: Display>(
                 let seconds = limit.as_secs_f32();
                 return Err(Failure::new(format!("{what} did not come within {seconds} s: {missing}")));
             }
-            // A dear question leaves half of the time to what is waited for.
+            // An expensive poll leaves at least half of the time to the awaited work.
             Err(_) => tokio::time::sleep(PAUSE_MIN.max(asked.elapsed())).await,
         }
     }

@@ -44,7 +44,7 @@ pub struct Voice {
     pub frames: Vec<Vec<u8>>,
     /// The time between two packets.
     pub interval: Duration,
-    /// Every so many packets one is lost; 0 for none.
+    /// One in this many packets is lost; 0 for none.
     pub lose_every: u64,
 }
 
@@ -257,7 +257,7 @@ impl Socket {
         }
     }
 
-    /// Safe to cancel.
+    /// Cancel-safe.
     async fn receive(&mut self) -> io::Result<(Protocol, Vec<u8>)> {
         match self {
             Self::Udp(socket) => {

@@ -1,4 +1,4 @@
-//! A day of calls through the logs: first without a contract, then priced by one that looks back.
+//! Sends a day of calls through the logs: first without a contract, then priced by a retroactive one.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -88,7 +88,7 @@ async fn say<F: WireFact>(
 async fn write(log: &SharedLog, calls: u64) -> Result<(), Failure> {
     let (mut writer, _) = FactWriter::<ContactFact>::open(log, Cell(0), "media/nod_one", Epoch(1)).await?;
     let mut facts = Vec::new();
-    // A pen for each record: it remembers every stream, and each call is in one record alone.
+    // A new recorder for each record: it remembers every stream, and each call is in only one record.
     let mut pen = FactRecorder::default();
     for n in 0..calls {
         let (call, talked) = call(n);
@@ -106,7 +106,7 @@ async fn write(log: &SharedLog, calls: u64) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The most memory that the process had since [`forget_peak`].
+/// The process's peak memory since [`forget_peak`].
 fn peak_mib() -> Result<u64, Failure> {
     let status = std::fs::read_to_string("/proc/self/status")?;
     let kib = status

@@ -15,7 +15,7 @@ use trunkline_runtime::id_generator::IdGenerator;
 use crate::serve::{Served, describe, open_log};
 use crate::{Failure, history, tell};
 
-/// Facts a second and core.
+/// The minimum rate, in facts per second and core.
 const PER_S_MIN: u64 = 100_000;
 /// Contacts whose facts are in one record.
 const RECORD_LEN: u64 = 50;
@@ -68,7 +68,7 @@ async fn write(log: &SharedLog, count: u64) -> Result<u64, Failure> {
     let team: Vec<_> = (0..100).map(|n| id(&format!("agt_{n}"))).collect();
     agents.say(history::BEGIN, team.iter().map(signed_in));
     let mut fact_count = team.len() as u64;
-    // Names as media nodes mint them: they begin with their time.
+    // Ids as media nodes generate them: they begin with their time.
     let (clock, hand) = Clock::manual(Timestamp(history::BEGIN));
     let mint = IdGenerator::system(clock);
     for n in 0..count {

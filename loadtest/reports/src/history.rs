@@ -18,7 +18,7 @@ const AGENTS: u64 = 100;
 pub const BEGIN: i64 = 1_790_812_800_000;
 const DAY_MS: u64 = 86_400_000;
 
-/// So many contacts, by time.
+/// `count` contacts, in time order.
 pub fn contacts(count: u64, seed: u64) -> impl Iterator<Item = ContactRecord> {
     let mut rng = Rng(seed);
     (0..count).map(move |n| contact(n, count, &mut rng))

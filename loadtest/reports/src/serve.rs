@@ -44,7 +44,7 @@ pub async fn describe(dir: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Runs reporting until the standard input ends. Says its address when it is ready.
+/// Runs reporting until standard input ends. Prints its address when it is ready.
 pub async fn run(dir: &Path) -> Result<(), Failure> {
     let listener = TcpListener::bind("127.0.0.1:0")?;
     let address = listener.local_addr()?;
@@ -118,13 +118,13 @@ impl Served {
     /// The processor time that the process has used, in milliseconds.
     pub fn processor_ms(&self) -> Result<u64, Failure> {
         let stat = std::fs::read_to_string(format!("/proc/{}/stat", self.child.id()))?;
-        // Behind the name, which is in brackets: user and system time are the 12th and 13th, in hundredths of a second.
+        // After the name in parentheses, user and system time are the 12th and 13th fields, in hundredths of a second.
         let fields = stat.rsplit_once(')').map_or("", |(_, rest)| rest).split_whitespace();
         let ticks = fields.skip(11).take(2).map(str::parse::<u64>).sum::<Result<u64, _>>()?;
         Ok(ticks * 10)
     }
 
-    /// Ends it without a chance to finish anything.
+    /// Kills it without a graceful shutdown.
     pub fn kill(mut self) -> Result<(), Failure> {
         self.child.kill()?;
         self.child.wait()?;

@@ -31,7 +31,7 @@ const SKILLS_OF_AGENT: usize = 5;
 const CELL: Cell = Cell(0);
 const EPOCH: Epoch = Epoch(7);
 
-/// The logs, as far as they were written, and who is in them.
+/// The simulated logs, with their agents and contacts.
 pub struct Logs {
     pub now: Timestamp,
     pub agents: Vec<AgentId>,
@@ -156,12 +156,12 @@ impl Logs {
         (call, input)
     }
 
-    /// The agent answers: agent-state's word, and the media node's.
+    /// The agent answers: the facts of agent-state and of the media node.
     pub fn answers(&mut self, call: &Call) -> [Input; 2] {
         [self.agents_record(vec![call.accepted()]), self.contacts_record(call.connected())]
     }
 
-    /// A conversation ends: the media node's word, and agent-state's, after which the agent is free.
+    /// A conversation ends: the facts of the media node and of agent-state, after which the agent is free.
     pub fn ends(&mut self, call: &Call) -> [Input; 2] {
         let (ended, released) =
             (call.ended(ContactEndCause::Completed), call.released(ReleaseOutcome::Completed));

@@ -21,9 +21,9 @@ pub struct Talk {
     pub sent: u64,
     /// Packets that arrived at the other side.
     pub heard: u64,
-    /// Sides that heard nothing.
+    /// Sides that received nothing.
     pub silent: usize,
-    /// Processor time of the program between them, in ms.
+    /// CPU time of the relay between them, in ms.
     pub cpu_ms: u64,
 }
 
@@ -108,7 +108,7 @@ impl Phones {
             for (number, sides) in calls.iter().enumerate().skip(turn % PACKET_MS).step_by(PACKET_MS) {
                 let packet = packet(number, round);
                 for (socket, relay) in self.0.iter().zip(sides) {
-                    // What the system does not take counts as lost.
+                    // A packet that cannot be sent counts as lost.
                     drop(socket.send_to(&packet, relay));
                     counts.sent.fetch_add(1, Ordering::Relaxed);
                 }

@@ -1,4 +1,5 @@
-//! rtpengine, the relay that many SIP proxies use. It is told of calls by its control protocol `ng`: dictionaries in bencoding, over UDP.
+//! rtpengine, the relay that many SIP proxies use. Calls are set up by its control protocol `ng`: bencoded dictionaries over
+//! UDP.
 
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 use std::path::Path;
@@ -30,7 +31,7 @@ pub fn start(program: &Path, phones: &Phones, count: usize) -> Result<Relay, Fai
     let [caller, agent] = phones.ports()?;
     for number in 0..count {
         let call = number.to_string();
-        // What the caller offers comes out as what the agent is offered: there the agent sends its audio.
+        // The relay rewrites the caller's offer into the agent's, which has the address to which the agent sends its audio.
         let for_agent = door.ask("offer", &call, &[("from-tag", "caller"), ("sdp", &session(caller))])?;
         let tags = [("from-tag", "caller"), ("sdp", &session(agent)), ("to-tag", "agent")];
         let for_caller = door.ask("answer", &call, &tags)?;
@@ -45,7 +46,7 @@ fn session(port: u16) -> String {
     )
 }
 
-/// Where a session description wants its audio.
+/// The audio address in a session description.
 fn port_in(session: &str) -> Result<SocketAddr, Failure> {
     let port =
         session.lines().find_map(|line| line.strip_prefix("m=audio ")?.split(' ').next()?.parse().ok());
@@ -85,7 +86,7 @@ impl ControlSocket {
         Ok(String::from_utf8_lossy(&answer[..length]).into_owned())
     }
 
-    /// Gives the session description of the answer.
+    /// Sends a command and returns the session description in the reply.
     fn ask(&self, command: &str, call: &str, more: &[(&str, &str)]) -> Result<String, Failure> {
         let words = [("call-id", call), ("command", command)]
             .into_iter()

@@ -12,17 +12,18 @@ use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 
-/// The number that is called; of those kept free for films.
+/// The dialled number, from the range reserved for fiction.
 pub(super) const DIALLED: &str = "493023125500";
 /// Agents that are made ready at the same time.
 const AT_ONCE: usize = 8;
 /// How long the directory's agents may take to reach agent-state.
 const ROSTER_WITHIN: Duration = Duration::from_secs(60);
-/// How long the phones may be called: longer than any run.
+/// How long the phones stay registered: longer than any run.
 const CALLABLE_MS: i64 = 3_600_000;
 
-/// The operator's document. The greeting is the shortest there is: with it, the fact that queues a contact is decided by
-/// itself; without one it would bear the time of the arrival, and the append of that would be in the way.
+/// The operator's document. It has the shortest possible greeting, so that the fact that queues a contact is a separate
+/// decision. Without a greeting that fact would have the time of the arrival, and the measurement would include the arrival's
+/// append.
 pub(super) fn document(agent_count: usize) -> String {
     let mut text = "operator: { id: opr_bench, name: Bench, time_zone: Europe/Berlin }\n\
          skills: [{ id: skl_voice, name: Voice }]\n\

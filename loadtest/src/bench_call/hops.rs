@@ -9,7 +9,7 @@ use trunkline_model::facts::{AgentFact, ContactFact, RoutingFact};
 use super::phones::RingRecord;
 use super::records::Records;
 
-/// The hops, in order: a name, and from what to what. They touch, so their means add up to that of the whole.
+/// The hops, in order: a name, and its start and end. They are contiguous, so their means add up to that of the whole.
 pub(super) const HOPS: [(&str, &str); 5] = [
     ("contacts_append", "media decides ContactQueueRequested -> the broker has it"),
     ("routing_read", "-> routing has read it and decides ContactQueued"),
@@ -18,8 +18,8 @@ pub(super) const HOPS: [(&str, &str); 5] = [
     ("offer_ask", "-> media is told: INVITE at the phone"),
 ];
 
-/// The first offer of a call that was carried out: Unix times in µs at the ends of the hops. All but the last are of
-/// whole ms, cut off: so a hop is right within 1 ms either way and on average, and the whole 0 to 1 ms too long.
+/// The timeline of a call's first delivered offer: Unix times in µs at the ends of the hops. All but the last are truncated to
+/// whole ms, so a hop is accurate to ±1 ms and unbiased, and the whole is 0 to 1 ms too long.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct OfferTimeline([i64; HOPS.len() + 1]);
 
@@ -29,7 +29,7 @@ impl OfferTimeline {
         self.0[HOPS.len()] - self.0[0]
     }
 
-    /// One hop, in µs; below zero by up to 1 ms where two clocks' ms are cut off.
+    /// One hop, in µs; may be negative by up to 1 ms because of the truncation.
     pub fn hop(&self, nth: usize) -> i64 {
         self.0[nth + 1] - self.0[nth]
     }
@@ -49,7 +49,7 @@ pub(super) struct Calls {
     pub answered_count: usize,
     /// Of them, those that were offered more than once.
     pub offered_again_count: usize,
-    /// The ways of first offers, by contact.
+    /// The timelines of first offers, by contact.
     pub ways: Vec<OfferTimeline>,
     /// From the phone's answer to its ACK, in µs: agent-state accepts, caller and agent hear each other.
     pub bridgings: Vec<i64>,
@@ -132,7 +132,7 @@ pub(super) fn join(records: &Records, rung: &[RingRecord], prefix: &str) -> Call
     calls
 }
 
-/// How long something took, in µs.
+/// A distribution of durations, in µs.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub(super) struct Spread {
     pub mean_us: i64,
@@ -142,7 +142,7 @@ pub(super) struct Spread {
     pub max_us: u64,
 }
 
-/// The spread of times in µs, to three digits; what is below zero counts as zero, but not in the mean.
+/// The distribution of times in µs, to three significant digits. Negative values count as zero, except in the mean.
 pub(super) fn spread(times: impl Iterator<Item = i64>) -> Spread {
     let mut histogram = Histogram::<u64>::new_with_bounds(1, 100_000_000, 3)
         .expect("the bounds are in order and the digits at most five");
@@ -228,7 +228,7 @@ mod tests {
     #[test]
     fn only_the_calls_of_the_case_count_and_only_whole_ways() {
         let (mut records, mut rung) = (Records::default(), Vec::new());
-        // Of another case; never offered; offered, and its phone never rang.
+        // A contact of another case; one never offered; one offered whose phone never rang.
         contact(&mut records, "other", "b-1");
         offer(&mut records, &mut rung, "other", "ofr_1", 0);
         contact(&mut records, "waits", "a-1");

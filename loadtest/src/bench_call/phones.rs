@@ -19,11 +19,11 @@ use crate::sip_message::Message;
 const RINGS_US: i64 = 200_000;
 /// From the ACK to the BYE.
 const TALKS_US: i64 = 400_000;
-/// Between two sendings of what is not answered (RFC 3261 T1).
+/// The retransmission interval (RFC 3261 T1).
 const AGAIN_US: i64 = 500_000;
-/// Sendings of the same before the call is given up.
+/// Maximum number of transmissions before the call is given up.
 const SENT_COUNT_MAX: u32 = 10;
-/// The longest wait before the thread looks whether it is to end.
+/// The longest wait before the thread checks for shutdown.
 const WAIT_MAX: Duration = Duration::from_millis(100);
 
 /// A phone that rang. Times are Unix times in µs; 0 for what did not happen.
@@ -41,7 +41,7 @@ pub(super) struct RingRecord {
     pub acked_at: i64,
 }
 
-/// Where a call is.
+/// The state of a call.
 enum Step {
     Ringing,
     Answered,
@@ -52,10 +52,10 @@ enum Step {
 struct Call {
     peer: SocketAddr,
     step: Step,
-    /// What was sent last, and is sent again.
+    /// The last message sent, for retransmission.
     sent: String,
     sent_count: u32,
-    /// What comes next.
+    /// The prepared 200 response.
     ok: String,
     bye: String,
     /// The answer to the INVITE when it is cancelled.
@@ -70,14 +70,14 @@ pub(super) struct Phones {
     audio_port: u16,
     /// By Call-ID.
     calls: BTreeMap<String, Call>,
-    /// When each call is to be looked at; of a call that is over, or was put off, an entry may be left.
+    /// When each call's timer is due. Stale entries may remain for calls that have ended or were postponed.
     due: BTreeSet<(i64, String)>,
     out: VecDeque<(SocketAddr, String)>,
     rung: Vec<RingRecord>,
 }
 
 impl Phones {
-    /// Phones that are called at `local` and say that they hear at `audio_port`.
+    /// Phones that receive calls at `local` and announce `audio_port` for their audio.
     pub fn new(local: SocketAddr, audio_port: u16) -> Self {
         Self {
             local: local.to_string(),
@@ -89,7 +89,7 @@ impl Phones {
         }
     }
 
-    /// Takes what came in.
+    /// Handles a received datagram.
     pub fn take(&mut self, now: i64, peer: SocketAddr, datagram: &[u8]) {
         let Some(message) = Message::parse(datagram) else { return };
         let Some(call_id) = message.header("call-id") else { return };
@@ -176,7 +176,7 @@ impl Phones {
         }
     }
 
-    /// Does what is due.
+    /// Fires the due timers.
     pub fn tick(&mut self, now: i64) {
         while let Some((at, call_id)) = self.due.first().filter(|(at, _)| *at <= now).cloned() {
             self.due.pop_first();
@@ -208,7 +208,7 @@ impl Phones {
         self.out.pop_front()
     }
 
-    /// When something is due, at the earliest.
+    /// The earliest timeout.
     pub fn next_timeout(&self) -> Option<i64> {
         self.due.first().map(|(at, _)| *at)
     }
@@ -216,7 +216,7 @@ impl Phones {
 
 /// The phones at work, on a thread of their own.
 pub(super) struct PhoneThread {
-    /// Where all of them are called.
+    /// The SIP address of all phones.
     pub local: SocketAddr,
     ends: Arc<AtomicBool>,
     thread: Option<JoinHandle<Result<Vec<RingRecord>, std::io::Error>>>,
@@ -239,7 +239,7 @@ impl PhoneThread {
         Ok(Self { local, ends, thread: Some(thread) })
     }
 
-    /// Ends it and gives every phone that rang, in order.
+    /// Stops the thread and returns the record of every phone that rang, in order.
     ///
     /// # Errors
     /// When the socket failed on the way.
@@ -267,7 +267,7 @@ fn answer(
     while !ends.load(Ordering::Acquire) {
         let wait = phones.next_timeout().map_or(i64::MAX, |at| at - unix_us());
         let wait = Duration::from_micros(u64::try_from(wait).unwrap_or(0));
-        // No wait at all would mean for ever.
+        // A zero timeout would mean no timeout.
         socket.set_read_timeout(Some(wait.clamp(Duration::from_micros(50), WAIT_MAX)))?;
         match socket.recv_from(&mut buffer) {
             Ok((length, peer)) => {
@@ -308,7 +308,7 @@ mod tests {
         )
     }
 
-    /// Plays a script of (ms, what comes; nothing for time that passes), and gives the first lines of what was said.
+    /// Plays a script of (ms, incoming message; empty for passing time), and checks the first lines of the messages sent.
     #[track_caller]
     fn check(script: &[(i64, &str)], said: Expect, rung: Expect) {
         let mut phones = Phones::new("127.0.0.1:9".parse().unwrap(), 7);

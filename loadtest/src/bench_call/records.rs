@@ -17,13 +17,13 @@ use trunkline_runtime::event_log::settings::log_settings;
 use trunkline_runtime::event_log::{KafkaOptions, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 
-/// The broker's setting that makes it stamp every record with its own clock as it appends it. A producer's stamp, which
-/// is the default, is from before the way to the broker.
+/// The broker setting that stamps every record with the broker's clock on append. The default, the producer's timestamp, is from
+/// before the record travels to the broker.
 pub(super) const STAMPS: &str = "log.message.timestamp.type=LogAppendTime";
 /// How long the broker may take for the next record that it has.
 const RECORD_WITHIN: Duration = Duration::from_secs(10);
 
-/// A fact and its times: Unix times in ms, because facts have no more and the broker has no more either.
+/// A fact and its times: Unix times in ms, the resolution of both facts and the broker.
 #[derive(Debug, Clone)]
 pub(super) struct TimedFact<F> {
     /// What it says.
@@ -70,7 +70,7 @@ async fn taken<F: WireFact>(log: &SharedLog, options: &KafkaOptions) -> Result<V
         let stamps = stamps(options, &topic, cell, end).await?;
         let mut reader = FactReader::<F>::open(log, cell, ReadFrom::Start).await.map_err(Failure::new)?;
         let whole = reader.fold_to(end, |delivered| {
-            // What counts is in the log, and everything in the log was stamped.
+            // Every delivered record is in the log, and every record in the log has a timestamp.
             let logged_at = stamps.get(&delivered.position).copied().unwrap_or_default();
             all.extend(delivered.outcome.facts.into_iter().map(|recorded| TimedFact {
                 decided_at: recorded.meta.occurred_at.0,

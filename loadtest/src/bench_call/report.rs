@@ -9,17 +9,17 @@ use super::hops::{Calls, HOPS, OfferTimeline, Spread, spread};
 use super::usage::Appended;
 use super::{Case, Kind, LatencyTarget, STOLEN_PERCENT_MAX};
 
-/// More than this part of the calls failed: then the bench did.
+/// The benchmark fails if more than this fraction of the calls failed.
 const FAILED_SHARE_MAX: f64 = 0.01;
 
-/// A case as a line of JSON: of the quiet rounds the one in the middle, by its p99, and what each came to.
+/// A case as a line of JSON: the median quiet round by p99, and a summary of each round.
 #[derive(Debug, Serialize)]
 pub(super) struct ResultLine<'a> {
     bench: &'static str,
     case: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     bar: Option<LatencyTarget>,
-    /// What each round came to, in the order of their p99; empty when there was one.
+    /// A summary of each round, ordered by p99; empty if there was only one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rounds: Vec<Round>,
     stolen_percent: f64,
@@ -30,7 +30,7 @@ pub(super) struct ResultLine<'a> {
     failed: usize,
     /// Of them, those that were offered more than once; of these only the first offer counts.
     offered_again: usize,
-    /// Calls whose way is known from end to end: what the figures are of.
+    /// Calls with a complete timeline, on which the figures are based.
     measured: usize,
     hops: Vec<Hop>,
     answer_to_ack: Spread,
@@ -47,7 +47,7 @@ pub(super) struct ResultLine<'a> {
 struct Round {
     p50_us: u64,
     p99_us: u64,
-    /// What a hypervisor withheld from this machine meanwhile.
+    /// The CPU steal time during the round.
     stolen_percent: f64,
 }
 
@@ -75,24 +75,24 @@ pub(super) struct Around {
     pub cpu_ms_per_call: BTreeMap<String, f64>,
     /// Appends by service and log.
     pub appends: Vec<Appended>,
-    /// What a hypervisor withheld of the processors' time.
+    /// The CPU steal time, as a share of all CPU time.
     pub stolen_percent: f64,
 }
 
 impl Around {
-    /// Whether the machine was ours.
+    /// Whether the steal time was low enough.
     pub fn quiet(&self) -> bool {
         quiet(self.stolen_percent)
     }
 }
 
-/// Whether so little was withheld that a round is the program's.
+/// Whether the steal time is low enough for a round to measure the program.
 fn quiet(stolen_percent: f64) -> bool {
     stolen_percent <= STOLEN_PERCENT_MAX
 }
 
 impl<'a> ResultLine<'a> {
-    /// Of the calls of a case.
+    /// The result line for the calls of a case.
     pub fn new(
         kind: Kind,
         case: Case,
@@ -131,8 +131,8 @@ impl<'a> ResultLine<'a> {
         }
     }
 
-    /// The round in the middle, for all of a case: its figures are those of one round and fit each other. Quiet ones count, or all when none
-    /// was. It passed if that round did and too many calls failed in none.
+    /// The median round, which represents the case, so that all figures come from one round and are consistent. Only quiet
+    /// rounds count, unless there was none. The case passes if that round passed and no round had too many failed calls.
     pub fn median(mut rounds: Vec<Self>) -> Option<Self> {
         let of = |line: &Self| Round {
             p50_us: line.ours.spread.p50_us,
@@ -148,7 +148,7 @@ impl<'a> ResultLine<'a> {
         if rounds.is_empty() {
             return None;
         }
-        // Of two in the middle the slower.
+        // Of two middle rounds, takes the slower.
         let mut line = rounds.swap_remove(rounds.len() / 2);
         line.pass &= !failing;
         if all.len() > 1 {
@@ -162,7 +162,7 @@ impl<'a> ResultLine<'a> {
         self.pass
     }
 
-    /// In words: shows where the time goes.
+    /// A table that shows where the time goes.
     pub fn table(&self) -> String {
         let mut text = String::new();
         let whole = self.ours.spread;
@@ -221,7 +221,7 @@ impl<'a> ResultLine<'a> {
     }
 }
 
-/// Calls queued a second, to one digit behind the point.
+/// Calls queued per second, to one decimal.
 fn rate(ways: &[OfferTimeline]) -> f64 {
     let began = ways.iter().map(OfferTimeline::began_at);
     let (Some(first), Some(last)) = (began.clone().min(), began.max()) else { return 0.0 };

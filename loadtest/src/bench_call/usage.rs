@@ -9,13 +9,13 @@ use crate::withheld;
 
 const APPENDS: &str = "trunkline_log_append_duration_seconds";
 
-/// CPU time used so far, user and system, in ms, by service. What plays callers is `sipp`, what plays agents `bench`;
-/// `others` is the rest of the machine, with what the kernel does for all: when it is much, so were the figures.
+/// CPU time used so far, user and system, in ms, by service. The callers are `sipp` and the agents `bench`. `others` is the rest
+/// of the machine, including shared kernel work; if it is high, it has inflated the figures.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Cpu(BTreeMap<String, u64>);
 
 impl Cpu {
-    /// Of every process of a cluster, of this one, and of those that this one has started and that have ended.
+    /// Measures every process of a cluster, this process, and its children that have exited.
     pub fn now(cluster: &Cluster) -> Self {
         let mut by_service = BTreeMap::<String, u64>::new();
         for process in &cluster.processes {
@@ -32,7 +32,7 @@ impl Cpu {
         Self(by_service)
     }
 
-    /// What was used since `before`, for each of `parts`, to two digits behind the point.
+    /// The usage since `before`, divided by `parts`, to two decimals.
     pub fn since(&self, before: &Self, parts: f64) -> BTreeMap<String, f64> {
         let used = |(service, now): (&String, &u64)| {
             let ms = now.saturating_sub(before.0.get(service).copied().unwrap_or(0));
@@ -42,10 +42,10 @@ impl Cpu {
     }
 }
 
-/// Of a process, and of its children that have ended.
+/// The CPU time of a process, and of its children that have exited.
 fn cpu_ms(pid: &str) -> [u64; 2] {
     let stat = std::fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
-    // Behind the name in parentheses: state is field 3, utime 14 to cstime 17, in ticks of 10 ms (proc(5)).
+    // After the name in parentheses: state is field 3, utime 14 to cstime 17, in ticks of 10 ms (proc(5)).
     let behind = stat.rsplit_once(')').map_or("", |(_, behind)| behind);
     let ticks: Vec<u64> =
         behind.split_whitespace().skip(11).take(4).filter_map(|it| it.parse().ok()).collect();
@@ -53,7 +53,7 @@ fn cpu_ms(pid: &str) -> [u64; 2] {
     [sum(0), sum(2)]
 }
 
-/// Of all processors.
+/// The busy time of all processors.
 fn busy_ms() -> u64 {
     let ticks = all_ticks();
     // user, nice, system, idle, iowait, irq, softirq, steal (proc(5)).
@@ -72,11 +72,11 @@ impl Stolen {
     /// So far.
     pub fn now() -> Self {
         let ticks = all_ticks();
-        // Behind it stand guests, which user time holds already.
+        // The later fields are guest times, which user time already includes.
         Self(ticks.get(7).copied().unwrap_or(0), ticks.iter().take(8).sum())
     }
 
-    /// Its part in the processors' time since `before`, in percent, to one digit behind the point.
+    /// The steal time's share of all CPU time since `before`, in percent, to one decimal.
     pub fn since(&self, before: &Self) -> f64 {
         let (stolen, all) = (self.0.saturating_sub(before.0), self.1.saturating_sub(before.1));
         (stolen as f64 / all.max(1) as f64 * 1_000.0).round() / 10.0
@@ -92,7 +92,7 @@ pub(super) struct Appends(BTreeMap<(String, String), (f64, f64)>);
 pub(super) struct Appended {
     pub service: String,
     pub log: String,
-    /// Records a call.
+    /// Records per call.
     pub per_call: f64,
     /// From the append to its acknowledgement, as the service measured it.
     pub mean_us: u64,
@@ -108,7 +108,7 @@ impl Appends {
         appends
     }
 
-    /// Takes a process's metrics in.
+    /// Adds a process's metrics.
     fn take(&mut self, service: &str, metrics: &str) {
         for line in metrics.lines() {
             let Some((series, value)) = line.rsplit_once(' ') else { continue };
@@ -126,7 +126,7 @@ impl Appends {
         }
     }
 
-    /// What came since `before`, during so many calls; without what hardly came.
+    /// The appends since `before`, during `call_count` calls; negligible ones are omitted.
     pub fn since(&self, before: &Self, call_count: usize) -> Vec<Appended> {
         let appended = |((service, log), (count, seconds)): (&(String, String), &(f64, f64))| {
             let (count_before, seconds_before) =

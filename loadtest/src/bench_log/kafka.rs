@@ -32,7 +32,7 @@ pub async fn run(brokers: &str, out: &mut (dyn Write + Send)) -> Result<(), Benc
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     let topic_prefix = format!("bench-{}-{}.", std::process::id(), now.as_millis());
     let options = KafkaOptions { topic_prefix, ..KafkaOptions::new(brokers, "bench", 2) };
-    // As safe as these brokers can make it.
+    // The highest replication factor that these brokers allow, up to 3.
     let replicas = u32::try_from(brokers.split(',').count().min(3)).unwrap_or(1);
     let shape = TopicShape {
         replication_factor: replicas,
@@ -53,13 +53,13 @@ async fn measure(
     let log: SharedLog = Arc::new(KafkaLog::open(options.clone()).await?);
     let plain = plain_producer(options)?;
     let topic: Arc<str> = options.topic(LogName::Contacts).into();
-    // A round of each that does not count: connections are made, the broker compiles what it does often.
+    // An unmeasured warm-up round of each: connections are opened, and the broker JIT-compiles its hot paths.
     let mut epoch = 0;
     let (mut ours, mut peers) = ([const { Vec::new() }; 3], [const { Vec::new() }; 3]);
     for round in 0..=ROUNDS {
         for (nth, in_flight) in IN_FLIGHT.into_iter().enumerate() {
             epoch += 1;
-            // They take turns to begin, so that neither always comes after the other's leftovers.
+            // They alternate in going first, so that neither always runs during the other's background work.
             let ours_first = (round + nth) % 2 == 0;
             let peer_before = if ours_first { None } else { Some(sends(&plain, &topic, in_flight).await?) };
             let our = appends(&log, Epoch(epoch), in_flight).await?;
@@ -131,7 +131,7 @@ async fn remove(options: &KafkaOptions) {
     topics.push(options.identity_topic());
     let names: Vec<_> = topics.iter().map(String::as_str).collect();
     if let Ok(client) = client {
-        // What cannot be removed stays with the brokers, under a name that says what it was.
+        // A topic that cannot be deleted stays on the brokers, under a descriptive name.
         let _ = client.delete_topics(&names, &AdminOptions::new()).await;
     }
 }

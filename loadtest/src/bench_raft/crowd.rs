@@ -53,7 +53,7 @@ struct ResultLine<'a> {
     machine: &'a str,
 }
 
-/// Fills a floor, and writes one line of JSON to `out`; gives whether the bar is met.
+/// Sets up the agents, and writes one line of JSON to `out`; returns whether the limits are met.
 ///
 /// # Errors
 /// When the voters do not come up, refuse, or differ after their restarts.

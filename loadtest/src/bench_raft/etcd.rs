@@ -85,7 +85,7 @@ impl Etcd {
         Err(Failure::new("no member of etcd leads"))
     }
 
-    /// The version, as it says itself.
+    /// The version that etcd reports.
     ///
     /// # Errors
     /// When it does not answer.
@@ -135,7 +135,7 @@ fn member(
     command.args(["--initial-cluster", group, "--initial-cluster-state", "new"]);
     command.args(["--initial-cluster-token", TOKEN, "--logger", "zap", "--log-level", "warn"]);
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(File::create(data.join("log"))?);
-    // Only what is said here counts, whatever is set where the bench is run.
+    // Ignores the etcd settings in the benchmark's environment.
     for (variable, _) in std::env::vars_os().filter(|(it, _)| it.to_string_lossy().starts_with("ETCD_")) {
         command.env_remove(variable);
     }
@@ -147,7 +147,7 @@ fn refused(status: Status) -> Failure {
     Failure::new(format!("etcd refused: {status}"))
 }
 
-/// Speaks to one member. Cheap to clone; clones share a connection.
+/// A client of one member. Cheap to clone; clones share a connection.
 #[derive(Clone)]
 pub(super) struct Client(Channel);
 
@@ -155,7 +155,7 @@ impl Client {
     /// One transaction; gives the revision it made, which is that of the key it put.
     ///
     /// # Errors
-    /// When it is refused, or what it compared was otherwise.
+    /// When the transaction is refused, or its comparison fails.
     pub async fn swap(&self, request: TxnRequest) -> Result<i64, Failure> {
         let path = PathAndQuery::from_static("/etcdserverpb.KV/Txn");
         let answer: TxnResponse = self.call(path, request).await.map_err(refused)?;

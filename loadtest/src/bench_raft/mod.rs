@@ -35,7 +35,7 @@ const VOTER_COUNT: usize = 3;
 /// Odd, so that there is a median.
 const ROUNDS: usize = 5;
 const ROUND: Duration = Duration::from_secs(3);
-/// etcd writes to its database behind its answers, every 100 ms: that belongs to its own round.
+/// etcd writes to its database after replying, every 100 ms; this pause keeps that work in its own round.
 const AFTERMATH: Duration = Duration::from_millis(250);
 
 /// The options of a benchmark.
@@ -59,9 +59,9 @@ struct ResultLine<'a> {
     /// At least the peer's throughput, and at most its p99.
     pass: bool,
     measured: &'static str,
-    /// Of the second half of a turn: times alone.
+    /// The durations of the second half of a turn.
     release: Halves,
-    /// CPU time of all three processes, in ms a thousand turns.
+    /// CPU time of all three processes, in ms per thousand turns.
     cpu_ms_per_1000: BTreeMap<&'static str, u64>,
     rounds: usize,
     entry_bytes: Sizes,
@@ -87,8 +87,8 @@ struct Round {
     cpu_ms: u64,
 }
 
-/// Measures, and writes one line of JSON a case to `out`. Ends every process it started, also when it fails or is
-/// interrupted. Gives whether every figure stands beside the peer's.
+/// Runs the benchmark, and writes one line of JSON per case to `out`. Ends every process that it started, also when it fails or
+/// is interrupted. Returns whether every figure is at least as good as the peer's.
 ///
 /// # Errors
 /// When one of the groups does not come up, or refuses.

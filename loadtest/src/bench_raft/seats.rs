@@ -7,11 +7,11 @@ use trunkline_rig::Failure;
 use super::etcd::{Client, compare_and_swap};
 use crate::floor::{Floor, Offer, decided, logged_bytes, token};
 
-/// A place that one thing at a time is reserved at. Each has its own user, so nothing is ever refused.
+/// A resource with at most one reservation at a time. Each has its own task, so no request is refused.
 pub(super) trait Seat: Send + 'static {
     /// Reserves it; durable at a majority when this is over.
     fn reserve(&mut self) -> impl Future<Output = Result<(), Failure>> + Send;
-    /// Gives it back; likewise.
+    /// Releases it; durable at a majority when this returns.
     fn release(&mut self) -> impl Future<Output = Result<(), Failure>> + Send;
 }
 
@@ -77,7 +77,7 @@ impl Sizes {
 pub(super) struct Key {
     client: Client,
     key: Vec<u8>,
-    /// At which it was last written; 0 when it is not there.
+    /// The revision of its last write; 0 if the key does not exist.
     mod_revision: i64,
     /// What is written, so that the transaction has as many bytes as our command.
     held: Vec<u8>,
@@ -113,7 +113,7 @@ impl Seat for Key {
 /// The value with which a transaction on the key has about `size` bytes, once revisions are in the thousands.
 fn filling(key: &[u8], size: usize) -> Vec<u8> {
     let without = compare_and_swap(key, 1 << 14, Vec::new()).encoded_len();
-    // A value that is there has a tag and a length of its own, and lengthens those of what it is in.
+    // A non-empty value adds its own tag and length, and lengthens the enclosing messages.
     let mut value = vec![b'.'; size.saturating_sub(without)];
     while !value.is_empty() && compare_and_swap(key, 1 << 14, value.clone()).encoded_len() > size {
         value.pop();

@@ -1,4 +1,4 @@
-//! Writes a made-up history into the logs of a cluster that has not begun: calls of former agents, all of them over.
+//! Writes a synthetic history into the logs of a cluster that has not started: finished calls of former agents.
 
 use std::collections::VecDeque;
 
@@ -18,7 +18,7 @@ use trunkline_runtime::facts::FactWriter;
 pub const FACTS: u64 = 14;
 /// Calls whose facts are written before routing says that it has read them.
 const BATCH: u64 = 1_000;
-/// Records on their way to the brokers, in each log.
+/// Maximum number of records in flight to the brokers, per log.
 const UNDER_WAY_MAX: usize = 2_000;
 /// Former agents. Each works one of three shifts a day.
 const AGENTS: u64 = 99;
@@ -85,7 +85,7 @@ impl Shifts<'_> {
         self.team.iter().skip(offset).step_by(SHIFTS as usize)
     }
 
-    /// Writes each change of shift up to `at`. Calls that are still talked about end a little later.
+    /// Writes each change of shift up to `at`. Calls in progress end a little later.
     async fn reach(&mut self, at: i64, agents: &mut LogWriter<AgentFact>) -> Result<(), Failure> {
         while BEGIN + self.next * SHIFT_MS <= at {
             let change_at = BEGIN + self.next * SHIFT_MS;
@@ -107,7 +107,7 @@ impl Shifts<'_> {
 /// Writes `count` calls.
 ///
 /// # Errors
-/// When a log takes nothing.
+/// When an append fails.
 pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
     let mut contacts = LogWriter::<ContactFact>::open(log, "media/nod_history", 1).await?;
     let mut routing = LogWriter::<RoutingFact>::open(log, "routing/0", 1).await?;
@@ -157,7 +157,7 @@ pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
     agents.say(at + SHIFT_MS, team.iter().map(signed_out)).await?;
     agents.settle(0).await?;
     routing.settle(0).await?;
-    // Agent-state looks for its last record at its start, behind the last fence. The record names the Raft index that it published.
+    // At start, agent-state looks for its last record after the last fence. The record names the Raft index that it published.
     let mut last = LogWriter::<AgentFact>::open(log, "agents", 2).await?;
     let mut fact = last.pen.write(at + SHIFT_MS, signed_out(&team[0]));
     fact.meta.event_id = EventId::from_name("a0-1-1").map_err(Failure::new)?;

@@ -18,19 +18,19 @@ use trunkline_runtime::event_log::{KafkaLog, SharedLog};
 
 use crate::plan::OPERATOR_KEY;
 
-/// What a start may take.
+/// The time limit for a start.
 const READY_MS_MAX: u64 = 15_000;
 /// By how much an old cluster may need more memory than a young one, in percent.
 const MORE_MEMORY_MAX: u64 = 20;
-/// What the log may keep, in percent of all records.
+/// The share of all records that the log may retain, in percent.
 const KEPT_MAX: u64 = 2;
 /// How long the first fold of everything may take.
 const FOLDED_WITHIN: Duration = Duration::from_secs(3_600);
-/// After this time a process that has started needs the memory that it needs.
+/// After this time a started process's memory use has settled.
 const SETTLED: Duration = Duration::from_secs(30);
 /// Shorter histories have no snapshots, and need none.
 const SNAPSHOTS_FROM: u64 = 1_000_000;
-/// What snapshots are taken of.
+/// The states that have snapshots.
 const SNAPSHOTS: [&str; 5] = ["media-agents", "media-contacts", "routing", "billing", "reporting"];
 /// The file with the number of facts of the old cluster.
 const FACTS: &str = "facts";
@@ -49,7 +49,7 @@ pub struct Options {
     pub again: bool,
 }
 
-/// Prints one line of JSON a service, and one for the whole cluster. Gives whether everything is within its bar.
+/// Prints one line of JSON per service, and one for the whole cluster. Returns whether all limits are met.
 ///
 /// # Errors
 /// When the cluster does not come up.
@@ -71,7 +71,7 @@ pub async fn run(options: Options, out: &mut impl Write) -> Result<bool, Failure
     }
     let ready = start(&cluster, FOLDED_WITHIN).await?;
     tokio::time::sleep(SETTLED).await;
-    // Before anything is asked: the caches of the young cluster are as empty.
+    // Measured before any request, so that the caches are as empty as those of the young cluster.
     let memory = memory(&cluster);
     let after = figures(&cluster).await?;
     let mut pass = true;
@@ -202,7 +202,7 @@ async fn ready(process: &Process, limit: Duration) -> Result<(), Failure> {
     .await?
 }
 
-/// Waits until the brokers keep little; gives how many records there were over all logs, and how many are kept.
+/// Waits until the brokers retain few records; returns the total number of records in all logs, and how many are retained.
 async fn cut(cluster: &Cluster) -> Result<(u64, u64), Failure> {
     let client: BaseConsumer = ClientConfig::new()
         .set("bootstrap.servers", cluster.brokers.addresses())
@@ -287,7 +287,7 @@ fn memory(cluster: &Cluster) -> BTreeMap<String, u64> {
     cluster.processes.iter().filter_map(of).collect()
 }
 
-/// Empties the disk of a process, but for its identity and the votes of a voter.
+/// Empties the disk of a process, except for its identity and a voter's votes.
 fn forget(process: &Process) -> Result<(), Failure> {
     for entry in std::fs::read_dir(&process.data)? {
         let path = entry?.path();

@@ -1,14 +1,14 @@
-//! Whether each caller is heard, and only where it should be: each speaks a tone of its own, each phone sends back what it hears.
+//! Checks that each caller is heard, and only in its own call: each plays its own tone, and each phone echoes what it receives.
 
 use trunkline_rig::tone_share;
 
 use crate::checks::{Check, Findings};
 
-/// A packet is a tone when so much of its power is.
+/// A packet counts as a tone when the tone has this share of its power.
 const TONE_SHARE_MIN: f64 = 0.8;
-/// Of a talk, so long is left out at each end, in ms: packets on their way.
+/// The time excluded at each end of a conversation, in ms, for packets in flight.
 const MARGIN_MS: i64 = 150;
-/// Of a talk's packets so many must be the caller's own tone, in percent.
+/// The minimum percentage of a conversation's packets that must be the caller's own tone.
 const OWN_TONE_PERCENT_MIN: usize = 90;
 
 pub(super) fn checks(findings: &Findings<'_>) -> Vec<Check> {

@@ -10,8 +10,8 @@ use crate::plan::{AGENTS, CYGNUS_TEAM};
 use crate::recount::charged_ms;
 use crate::tariffs::{self, Charges, Piece};
 
-/// An agent's work begins when agent-state has accepted the answer, and ends when media gives the agent back: so much later than on the
-/// phone, in ms, or earlier.
+/// An agent's work begins when agent-state accepts the answer, and ends when media releases the agent. It may differ from the
+/// phone's times by this much, in ms.
 const WORK_OFF_MS_MAX: i64 = 250;
 
 /// Charged, total.
@@ -19,7 +19,7 @@ fn expected(charges: Charges) -> String {
     format!("{} ms charged, {} micros", charges.charged_ms, charges.total_micros)
 }
 
-/// The measured time of each price; it stands on each of its lines.
+/// The measured time of each price; each of the price's lines repeats it.
 fn measured(invoice: &Value) -> BTreeMap<&str, i64> {
     let of_price =
         |line| (text(line, "line_id").split('/').nth(2).unwrap_or_default(), int(line, "measured_ms"));
@@ -81,7 +81,7 @@ fn by_sipps_clock(findings: &Findings<'_>) -> Check {
         .filter(|(index, _)| findings.plan.calls[*index].dialled.company == "cmp_aurora")
         .filter_map(|(_, it)| it.talk.map(|(from, to)| (to - from) / 1_000))
         .collect();
-    // A standstill falls upon the calls that begin or end in it, not upon each; which ones is not known.
+    // A stall affects only the calls that begin or end during it, but which those are is unknown.
     let off = WORK_OFF_MS_MAX + findings.evidence.withheld_ms;
     let steps = |off: i64| -> i64 { told.iter().map(|ms| charged_ms((ms + off).max(0), 6_000, 6_000)).sum() };
     let (least, most) = (steps(-off), steps(off));

@@ -111,7 +111,7 @@ fn failing(findings: &Findings<'_>) -> Vec<String> {
     findings.checks().into_iter().filter(|check| !check.ok).map(|check| check.name).collect()
 }
 
-/// Changes what the cluster said, or what was seen of it, and expects these checks (by their first words) to fail.
+/// Changes the cluster's answers or the observations, and expects these checks (by their first words) to fail.
 #[track_caller]
 fn planted(
     evidence_bug: impl Fn(&mut Evidence),
@@ -164,7 +164,7 @@ fn a_wrong_contact_is_found() {
 
 #[test]
 fn talk_time_that_is_not_sipps_is_found() {
-    // 21 ms more than ACK to BYE: wrong wherever it is looked at.
+    // 21 ms more than ACK to BYE: every check of the talk time must fail.
     let longer = |it: &mut Findings<'_>| {
         let contact = it.history.contacts.values_mut().next().unwrap();
         (contact.talked_ms, contact.talk_between_facts_ms) = (3_021, 3_021);
@@ -206,7 +206,7 @@ fn a_wrong_report_is_found() {
 
 #[test]
 fn a_wrong_invoice_is_found() {
-    // An agent worked for longer than is charged, and callers heard what is not.
+    // An agent worked for longer than is charged, and callers heard prompts that are not charged.
     let longer =
         |it: &mut Findings<'_>| it.history.engagements.values_mut().for_each(|it| it.talk_ms = 6_001);
     planted(|_| {}, longer, &["Aurora's invoice"]);

@@ -36,7 +36,7 @@ const HOUR: i64 = 3_600;
 pub struct Client {
     /// The company.
     pub company: &'static str,
-    /// Its queues; a queue that stands twice gets twice the calls.
+    /// Its queues; a queue that is listed twice gets twice the calls.
     pub queues: &'static [&'static str],
     /// Its wrap-up codes, likewise.
     pub results: &'static [&'static str],
@@ -168,7 +168,7 @@ impl Weeks {
                 Some(agent) => format!("{agent},{wait},{ring},{talk},{hold},{wrap_up},answered,{result}"),
                 None => format!(",{wait},,,,,abandoned,"),
             };
-            // A range that the Bundesnetzagentur keeps free for films.
+            // A range that the Bundesnetzagentur reserves for fiction.
             let caller = format!("+496990009{:03}", chance.below(1_000));
             writeln!(csv, "{nth},{start},{queue},{served},{caller}").map_err(Failure::new)?;
         }

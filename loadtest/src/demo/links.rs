@@ -1,4 +1,4 @@
-//! An address of the portal for each role, which signs its person in once.
+//! A one-time sign-in link to the portal for each role.
 
 use serde_json::json;
 use trunkline_rig::Cluster;

@@ -45,7 +45,7 @@ const RUSH_SECS: u64 = 120;
 const REGISTER_EVERY_SECS: u64 = 1_800;
 /// The mean time between two breaks of one agent.
 const BREAK_EVERY_SECS: u64 = 3_000;
-/// The visitor's agent is called when it has been available for so long, and at most this often.
+/// The visitor's agent is called after being available for this long, and at most this often.
 const VISITOR_IDLE_MS: i64 = 5_000;
 const VISITOR_EVERY_SECS: u64 = 10;
 
@@ -162,7 +162,7 @@ impl Simulation {
 }
 
 impl SimulatedFloor {
-    /// What begins in this second of the demo.
+    /// The activities that begin in this second of the demo.
     fn due(&self, second: u64) -> Vec<LocalBoxFuture<'_, Result<(), Failure>>> {
         let mut due = Vec::new();
         let rush = second % RUSH_EVERY_SECS < RUSH_SECS;

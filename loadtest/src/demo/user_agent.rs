@@ -256,7 +256,7 @@ impl Dialog {
         self.follow(invite);
     }
 
-    /// Sends the audio where a session description says.
+    /// Sends the audio to the address in a session description.
     fn follow(&self, message: &Message<'_>) {
         if let (Some(voice), Some(port)) = (&self.voice, message.audio_port()) {
             voice.send_to(SocketAddr::new(self.peer.ip(), port));

@@ -92,7 +92,7 @@ impl Text {
         Ok(sheets.into_iter().map(sheet).collect())
     }
 
-    /// What may stand between two fields.
+    /// The supported field separators.
     pub const SEPARATORS: [char; 4] = rows::SEPARATORS;
 
     /// The rows that are not empty, each with the number of its line: its fields, or why it cannot be split.
@@ -153,7 +153,7 @@ fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> Result<String, Dec
     };
     let at = error.valid_up_to();
     let line = bytes[..at].iter().filter(|byte| **byte == b'\n').count() + 1;
-    // The word with the byte in question.
+    // Finds the word that contains the invalid byte.
     let in_word = |byte: &u8| byte.is_ascii_alphanumeric() || !byte.is_ascii();
     let from = bytes[..at].iter().rposition(|byte| !in_word(byte)).map_or(0, |before| before + 1);
     let until = bytes[at..].iter().position(|byte| !in_word(byte)).map_or(bytes.len(), |after| at + after);
@@ -167,7 +167,7 @@ fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> Result<String, Dec
     Err((Some(line), reason))
 }
 
-/// UTF-16 without a mark: of nearly every pair of bytes one is zero, always on the same side.
+/// Detects UTF-16 without a byte-order mark: in nearly every pair of bytes one is zero, always on the same side.
 fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
     let pairs = bytes[..bytes.len().min(4_096)].chunks_exact(2);
     let (mut count, mut first, mut second) = (0, 0, 0);
@@ -183,7 +183,7 @@ fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
     }
 }
 
-/// With `\n` alone at the end of lines, and without the marks that stay inside when files are joined.
+/// Normalises line ends to `\n`, and removes the byte-order marks left inside concatenated files.
 fn plain(mut text: String) -> String {
     if text.contains('\r') {
         text = text.replace("\r\n", "\n").replace('\r', "\n");

@@ -4,12 +4,12 @@ use trunkline_model::vocabulary::Millis;
 
 use crate::table::notation::Notation;
 
-/// Why a line is not taken.
+/// Why a line is refused.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum RowError {
     /// It cannot be read; other lines can.
     Unread(String),
-    /// It has two meanings, and so have others like it: the log has to say which.
+    /// The line is ambiguous, and so are others like it: the log's notation must be given.
     TwoMeanings(String),
 }
 
@@ -103,7 +103,7 @@ pub(crate) fn whole(what: &str, text: &str) -> Result<String, RowError> {
     Ok(whole.map_or_else(|| text.to_owned(), |it| (it / 1_000_000_000).to_string()))
 }
 
-/// A time of the clock, as H:MM:SS, also with AM or PM.
+/// Parses a time of day as H:MM:SS, optionally with AM or PM.
 pub(crate) fn clock(what: &str, text: &str) -> Result<Millis, RowError> {
     let wrong = || RowError::Unread(format!("{what}: expected H:MM:SS, found `{text}`"));
     let upper = text.to_ascii_uppercase();
@@ -112,7 +112,7 @@ pub(crate) fn clock(what: &str, text: &str) -> Result<Millis, RowError> {
         (_, Some(time)) => (time.trim_end(), Some(12)),
         _ => (upper.as_str(), None),
     };
-    // A fraction of a second says nothing here.
+    // Fractions of a second are ignored.
     let time = time.split_once('.').map_or(time, |(time, _)| time);
     let parts: Vec<i64> = time.split(':').map(str::parse).collect::<Result<_, _>>().map_err(|_| wrong())?;
     let (hours, minutes, seconds) = match (&parts[..], half) {

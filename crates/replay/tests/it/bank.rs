@@ -1,5 +1,5 @@
-//! A month of a real call centre: what must come out exactly, and how close a replay comes. The first week is replayed, with
-//! `TRUNKLINE_LONG=1` the month.
+//! A month of a real call centre: the figures that must match exactly, and the accuracy of a replay. Replays the first week;
+//! with `TRUNKLINE_LONG=1`, the month.
 use crate::data;
 
 use std::collections::BTreeMap;
@@ -107,11 +107,11 @@ fn a_replay_serves_callers_in_the_discipline_of_the_bank_and_they_wait_about_as_
     );
     assert_eq!((ours.offered, ours.left), (theirs.offered, 0), "every call is offered, and ends");
     none_is_overtaken(&log, &ends);
-    // What a log does not tell is assumed: how close that comes.
+    // The replay relies on assumptions for what the log lacks, so it only has to come close.
     assert!((ours.abandon_rate() - theirs.abandon_rate()).abs() < 0.05);
     assert!((ours.service_level() - theirs.service_level()).abs() < 0.15);
 
-    // What callers can be told as they come is about as likely as it says.
+    // The announced waits are roughly calibrated.
     let all = Calibration::of(told.iter().zip(&ends));
     println!("{all:?}");
     assert!(all.told > ends.len() / 6, "{all:?}");
@@ -140,7 +140,7 @@ fn none_is_overtaken(log: &Log, ends: &[End]) {
     for mut calls in kinds.into_values() {
         calls.sort_unstable_by_key(|(queued, ..)| *queued);
         for (nth, (queued, _, left, _)) in calls.iter().enumerate() {
-            // All that were queued later and answered while this one waited had come before it came itself.
+            // Any call that ranks behind this one and was answered first must have been answered before this one arrived.
             for (later, came, answered_at, answered) in &calls[nth + 1..] {
                 if *later > *left {
                     break;

@@ -1,4 +1,4 @@
-//! One log in the forms in which editors, databases, spreadsheets and rotation leave it: the same day comes out of all.
+//! One log in the formats that editors, databases, spreadsheets and log rotation produce: all must give the same day.
 
 use std::io::Read;
 
@@ -38,7 +38,7 @@ fn read(files: &[Vec<u8>]) -> Result<Log, String> {
     Log::read(&files, 1).map_err(|fault| fault.to_string())
 }
 
-/// Everything that a log tells of a day, in whole seconds.
+/// All figures of a log's day, in whole seconds.
 fn figures(log: &Log) -> String {
     let s = |span: Millis| span.0.div_euclid(1_000);
     let calls = log.day.calls.iter().zip(&log.ends).zip(&log.talks).map(|((call, end), talk)| {
@@ -209,7 +209,7 @@ fn what_is_passed_over_is_counted_and_named_with_its_cause() {
         ]
     );
     assert_eq!(log.unread.lines, 17);
-    // The call of the last was answered all the same; how long it talked is not known.
+    // The last call still counts as answered; its talk time is unknown.
     assert!(figures(&log).starts_with("1650000010 help: PJSIP/21 after 4, talked None\n"));
 }
 

@@ -1,4 +1,4 @@
-//! Asterisk's log: lines that real systems wrote, and each thing that lines can say.
+//! Asterisk's `queue_log`: lines from real systems, and each kind of event.
 use crate::data;
 use crate::forms::log_of;
 
@@ -219,7 +219,7 @@ fn a_member_that_is_added_by_the_name_of_its_telephone_counts_once() {
                 + &answers(600, "Bob"),
             &[("Ann", &[(100, 400)]), ("Bob", &[(500, 900)])],
         ),
-        // A member of the configuration beside a telephone that came later stays itself.
+        // A static member is not matched to a phone that was added later.
         (
             comes(400, "SIP/a1", 900) + &answers(200, "Ann"),
             &[("Ann", &[(202, 210)]), ("SIP/a1", &[(400, 900)])],

@@ -73,7 +73,7 @@ impl Plans {
         found
     }
 
-    /// How many characters of the dialled number a destination knows.
+    /// The length of the dialled number's prefix that a destination matches.
     fn fit(&self, destination: &str, dialled: &str) -> Option<usize> {
         if destination == "*any" {
             return Some(0);

@@ -1,8 +1,8 @@
-//! Queues of which it is known what must come out: Erlang C, Erlang A, and what a second skill is worth.
+//! Queues with known theoretical results: Erlang C, Erlang A, and the value of a second skill.
 //!
-//! The rules of one queue are a dozen lines ([`plain`]), so the core must give every single caller the same as they do: a wrong
-//! order, an idle agent or a lost caller shows in the first calls. That the plain queue is what theory describes is checked
-//! over many more calls, which cost next to nothing. With `TRUNKLINE_LONG=1` the core plays all of them itself.
+//! A reference queue takes a dozen lines ([`plain`]), and the core must give every caller the same outcome as it does: a wrong
+//! order, an idle agent or a lost caller shows in the first calls. The reference is checked against theory over many more calls,
+//! which is cheap. With `TRUNKLINE_LONG=1` the core replays all of them itself.
 use crate::data;
 
 use std::cmp::Reverse;
@@ -16,9 +16,9 @@ use trunkline_replay::{Agent, Call, Day, End, Queue, Shift, play};
 
 const RUNS: u64 = 16;
 const CALLS: usize = 5_000;
-/// The first of them, which find an empty queue, are not counted for theory.
+/// The first calls find an empty queue, and are excluded from the comparison with theory.
 const WARM_UP: usize = 1_000;
-/// So many calls of a case the core plays in the short form.
+/// The number of calls per case that the core replays in the short run.
 const CORE_CALLS: usize = 1_500;
 
 fn long() -> bool {
@@ -65,12 +65,12 @@ impl Case {
         Day { queues: queues.collect(), agents: agents.collect(), calls: calls.collect(), ..Day::default() }
     }
 
-    /// The figures of each run, in their order: waited at all, mean wait, answered in time, gave up.
+    /// The figures of each run, in this order: probability of waiting, mean wait, answered in time, abandoned.
     fn runs(&self, serve: impl Fn(&Day) -> Vec<End>) -> Vec<[f64; 4]> {
         (1..=RUNS).map(|seed| figures(&self.day(seed, CALLS), WARM_UP, &serve)).collect()
     }
 
-    /// The same by the rules of one queue, and in the long form by the core.
+    /// The figures from the reference queue; in the long run, from the core.
     fn served(&self) -> Vec<[f64; 4]> {
         if long() { self.runs(play) } else { self.runs(plain) }
     }
@@ -115,7 +115,7 @@ fn plain(day: &Day) -> Vec<End> {
     day.calls.iter().map(serve).collect()
 }
 
-/// The first caller that fares otherwise than in a plain queue.
+/// The first caller whose outcome differs from that in the reference queue.
 fn odd_one(day: &Day, serve: impl Fn(&Day) -> Vec<End>) -> Option<String> {
     let same = |(ours, theirs): &(End, End)| {
         std::mem::discriminant(ours) == std::mem::discriminant(theirs) && waited(ours) == waited(theirs)
@@ -125,9 +125,9 @@ fn odd_one(day: &Day, serve: impl Fn(&Day) -> Vec<End>) -> Option<String> {
     odd.map(|(nth, (ours, theirs))| format!("call {nth}: {ours:?}, but {theirs:?} in a plain queue"))
 }
 
-/// Student's t with so many degrees of freedom, which 99.9 % of all values stay within: one figure of a thousand would fail by
-/// chance, and as seeds are fixed, none does so now and then.
-/// Abramowitz and Stegun 26.7.5, from the same point of the normal distribution: 2 % too small with 5 degrees, 0.1 % with 15.
+/// The two-sided 99.9 % quantile of Student's t with `freedom` degrees of freedom. One figure in a thousand would fail by
+/// chance, and the seeds are fixed, so no test is flaky. Computed from the normal quantile by Abramowitz and Stegun 26.7.5: 2 %
+/// too small with 5 degrees, 0.1 % with 15.
 fn student_t(freedom: f64) -> f64 {
     let z: f64 = 3.290_527;
     let terms = [
@@ -157,7 +157,7 @@ fn within(what: &str, runs: &[[f64; 4]], figure: usize, theory: f64) {
 
 type Row = BTreeMap<String, f64>;
 
-/// So many rows of a reference table, evenly spread over those that are wanted.
+/// `count` rows of a reference table, evenly spread over those that `wanted` accepts.
 fn some(name: &str, count: usize, wanted: impl Fn(&Row) -> bool) -> Vec<Row> {
     let text = std::fs::read_to_string(data::path(name)).unwrap();
     let mut lines = text.lines().map(|line| line.split(',').map(str::to_owned));
@@ -220,7 +220,7 @@ fn the_core_serves_every_caller_as_a_plain_queue_does() {
         assert!(waiting > CORE_CALLS / 10, "case {nth}: {waiting} callers wait, which says little");
         assert_eq!(odd_one(&day, play), None, "case {nth}");
     }
-    // What the comparison is good for: an agent that is never asked, and the newest first.
+    // The comparison must detect planted bugs: an agent who is never offered a call, and newest-first order.
     let day = cases[1].day(1, CORE_CALLS);
     let idle = |day: &Day| plain(&Day { agents: day.agents[1..].to_vec(), ..day.clone() });
     assert!(odd_one(&day, idle).is_some());

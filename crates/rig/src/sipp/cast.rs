@@ -42,25 +42,25 @@ impl Caller<'_> {
         let scenario = match (self.refused, self.audio_port) {
             (true, _) => REFUSED.to_owned(),
             (false, Some(_)) => CALLER.to_owned(),
-            // What comes is taken by sipp, which drops it.
+            // sipp receives the audio and drops it.
             (false, None) => CALLER.replace("[audio_port]", "[media_port]"),
         };
         Sipp::start(Start { scenario: &scenario, dir, args, server, site: None })
     }
 }
 
-/// An agent's phone, which sends back what it hears.
+/// An agent's phone, which echoes the audio that it receives.
 #[derive(Debug, Clone)]
 pub struct Phone<'a> {
     /// Its user.
     pub user: &'a str,
     /// Its password.
     pub password: &'a str,
-    /// Name and payload type of what it speaks.
+    /// The name and payload type of its codec.
     pub codec: (&'a str, u8),
-    /// What it does with its calls: a line each, as `phone.xml` reads it; behind the last from the first again.
+    /// Its behaviour, one line per call, as `phone.xml` reads it; repeats from the first line after the last.
     pub plan: &'a str,
-    /// The place of its site in [`SITES`](crate::SITES), if it is at one.
+    /// The index of its site in [`SITES`](crate::SITES), if any.
     pub site: Option<usize>,
 }
 
@@ -101,8 +101,8 @@ impl Phone<'_> {
         }
     }
 
-    /// Registers it for an hour, whatever it was before. Tried until the registrar takes it: an agent that was defined a moment ago
-    /// may not have reached it.
+    /// Registers it for an hour, replacing any earlier registration. Retries until the registrar accepts: a newly defined agent
+    /// may not have reached it yet.
     ///
     /// # Errors
     /// When the registrar does not take it.

@@ -1,4 +1,4 @@
-//! Callers and phones, played by sipp: a program that is none of ours.
+//! Callers and phones, played by the third-party program sipp.
 
 mod cast;
 mod messages;
@@ -35,7 +35,7 @@ pub struct Start<'a> {
     pub args: Vec<String>,
     /// Where it calls; empty when it only listens.
     pub server: &'a str,
-    /// The place of its site in [`SITES`](crate::SITES), if it is at one.
+    /// The index of its site in [`SITES`](crate::SITES), if any.
     pub site: Option<usize>,
 }
 
@@ -48,7 +48,7 @@ impl Sipp {
         let Start { scenario, dir, args, server, site } = start;
         std::fs::create_dir_all(dir)?;
         std::fs::write(dir.join("scenario.xml"), scenario)?;
-        // SIP, sipp's own control, and from the fourth on the two streams that it always opens.
+        // Ports for SIP, for sipp's control socket, and from the fourth on for the two media streams that it always opens.
         let ports = Ports::take()?;
         let [port, control, media] = [0, 1, 3].map(|nth| ports.port(nth).to_string());
         let output = std::fs::File::create(dir.join("output.txt"))?;
@@ -76,7 +76,7 @@ impl Sipp {
         Some(status.code().unwrap_or(-1))
     }
 
-    /// Waits for its end and gives its exit code; ends it when it takes longer, and gives -2.
+    /// Waits for it to exit and returns its exit code; on timeout, kills it and returns -2.
     pub async fn ended(&mut self, within: Duration) -> i32 {
         let code = tokio::time::timeout(within, async {
             loop {
@@ -98,7 +98,7 @@ impl Sipp {
     /// Lets a phone finish its calls and end; gives its exit code.
     ///
     /// # Errors
-    /// When it cannot be told.
+    /// When it cannot be signalled.
     pub async fn finish(&mut self) -> Result<i32, Failure> {
         if self.exit_code().is_none() {
             self.signal(Signal::USR1)?;
@@ -116,7 +116,7 @@ impl Sipp {
         timeline(&self.read("timeline.txt"))
     }
 
-    /// Its own errors, and what it printed last.
+    /// Its error log and its last output.
     pub fn last_words(&self) -> String {
         let output = self.read("output.txt");
         let last = output.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default();

@@ -12,11 +12,11 @@ use trunkline_routing_rules::Output;
 
 use super::*;
 
-/// Behind so many, everything that has a bound has reached it.
+/// After this many contacts, every bounded structure is full.
 const FILLING_COUNT: usize = 100_000;
 const ARRIVAL_COUNT: usize = 200_000;
 const ARRIVAL_COUNT_LONG: usize = 1_000_000;
-/// As a media node's forwarder puts them together when many come.
+/// Facts per record, as a media node's forwarder batches them under load.
 const RECORD_FACTS: usize = 500;
 /// Records of the flood between two calls of another company.
 const BETWEEN: usize = 4;

@@ -1,8 +1,8 @@
-//! Where the outside data is.
+//! The location of external test data.
 
 use std::path::PathBuf;
 
-/// A file of the outside data. Fails the test when it is not there.
+/// The path of an external data file. Fails the test if it is missing.
 pub fn path(name: &str) -> PathBuf {
     let root = std::env::var("TRUNKLINE_DATA").unwrap_or_else(|_| "../../../shared/data".to_owned());
     let path = PathBuf::from(root).join(name);
