@@ -127,6 +127,15 @@ test('a visitor and an agent hear each other, through a reload, a second tab and
   await expect(visitor.getByRole('status')).toContainText('The call has ended');
 });
 
+test('a page takes the phone when the page before it releases its lock late', async ({ cluster, signIn }) => {
+  const old = await seatVera(cluster, signIn);
+  const next = await old.context().newPage();
+  await next.goto('/desk');
+  await expect(phoneOf(next)).toContainText('The phone is in another tab');
+  await old.close();
+  await expect(phoneOf(next)).toContainText('Ready in this tab');
+});
+
 test('a call rings, is answered and ends while no gateway answers', async ({ cluster, signIn, phones }) => {
   const agent = await seatVera(cluster, signIn);
   await agent.route('**/v1/**', (route) => route.abort());

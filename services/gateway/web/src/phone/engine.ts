@@ -16,8 +16,8 @@ const RETRY_MS = { soon: 300, soonForMs: 25_000, later: 3000 };
 const SLEPT_MS = 6000;
 /** How long the node keeps the call of a silent browser. */
 const CALL_KEPT_MS = 20_000;
-/** On a reload the old page releases its lock only a moment after the new one has asked. */
-const LOCK_WITHIN_MS = 500;
+/** On a reload the old page releases its lock after the new one has asked: soon, or seconds later on a busy computer. */
+const LOCK_MS = { soon: 500, latest: 15_000 };
 /** Browsers report one change of devices several times. */
 const DEVICES_SETTLE_MS = 300;
 const SILENT_SECONDS = 10;
@@ -79,6 +79,7 @@ export class Engine {
     this.update({ status: 'connecting' });
     if (!window.isSecureContext) return this.end('failed', 'insecure');
     if (!(await this.lock(takeOver))) return this.end('elsewhere');
+    this.update({ status: 'connecting' });
     await this.openDevices();
     if (this.stopped) return;
     navigator.mediaDevices.addEventListener('devicechange', () => this.devicesChanged(), { signal });
@@ -97,9 +98,11 @@ export class Engine {
   /** One tab of a browser has the phone. No other one opens the microphone. */
   private lock(steal: boolean): Promise<boolean> {
     const { signal } = this.running;
-    const options = steal ? { steal } : { signal: AbortSignal.timeout(LOCK_WITHIN_MS) };
+    const options = steal ? { steal } : { signal: AbortSignal.any([signal, AbortSignal.timeout(LOCK_MS.latest)]) };
+    const late = setTimeout(() => this.update({ status: 'elsewhere' }), LOCK_MS.soon);
     return new Promise((resolve) => {
       const hold = () => {
+        clearTimeout(late);
         resolve(!this.stopped);
         return this.stopped ? undefined : new Promise((release) => signal.addEventListener('abort', release));
       };
