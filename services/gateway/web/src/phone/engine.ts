@@ -4,6 +4,7 @@ import { api, body } from '../api/client';
 import { passing, Problem } from '../api/problem';
 import { Headset, hid, pairedHeadset } from './headset';
 import { Link, Unreachable, type Command, type NodeState } from './link';
+import { MuteKeeper } from './mute';
 import { instanceId, preferences } from './preferences';
 import { Sound } from './sound';
 import { OFF, type PhoneState, type Trouble } from './store';
@@ -28,6 +29,7 @@ export class Engine {
 
   private state: PhoneState = OFF;
   private readonly running = new AbortController();
+  private readonly mute = new MuteKeeper();
   private link: Link | undefined;
   private headset: Headset | undefined;
   private connecting = false;
@@ -201,6 +203,7 @@ export class Engine {
     // A call outlasts a short sleep, and its agent is about to go on with it.
     const slept = this.alive && (this.link?.silentMs() ?? 0) > (this.state.call ? CALL_KEPT_MS : SLEPT_MS);
     this.alive = false;
+    if (this.state.call && this.state.muted) this.mute.keep(Date.now());
     // A laptop that wakes up must not be offered calls before its person is back.
     if (slept) return this.end('asleep');
     this.update({ status: 'connecting', quality: undefined });
@@ -218,15 +221,17 @@ export class Engine {
       return this.lost();
     }
     this.alive = true;
+    const muteAgain = this.mute.missing({ call, muted }, Date.now());
     const [before, begins] = [this.state.call, call && call.id !== this.state.call?.id];
     this.update({
       status: registered ? 'ready' : 'connecting',
       trouble: undefined,
       call: call ?? undefined,
-      muted,
+      muted: muted || muteAgain,
       ...(begins && { testing: false }),
       ...(before && !call && { quality: undefined, warning: undefined }),
     });
+    if (muteAgain) this.command((id) => ({ type: 'mute', call: id, on: true }));
     if (begins && (call?.state === 'talking' || preferences().autoAnswer)) {
       this.sound.beep();
       this.answer();
@@ -264,6 +269,7 @@ export class Engine {
   }
 
   setMuted(on: boolean): void {
+    this.mute.forget();
     this.command((call) => ({ type: 'mute', call, on }));
   }
 

@@ -31,9 +31,11 @@ export function Mute({ of: { call, control, browserPhone } }: { of: Line }): Rea
   const t = useText();
   // A headset's button mutes the browser phone itself.
   const muted = Boolean(call?.muted || browserPhone?.muted);
-  const toggle = () => {
-    if (muted) browserPhone?.setMuted(false);
-    return control.mute(!muted);
+  const toggle = async () => {
+    browserPhone?.setMuted(!muted);
+    // The browser phone's own mute outlasts the loss of a media node, and the headset's button can end it.
+    if (!muted && browserPhone?.status === 'ready') return;
+    await control.mute(!muted);
   };
   return (
     <Command title={t('control.mute')} icon="mute" shortcut="Alt+M" pressed={muted} disabled={!call} act={toggle} />
