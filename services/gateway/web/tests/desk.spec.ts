@@ -77,7 +77,7 @@ test('by keyboard alone, a call is answered, muted, held, consulted on and trans
   // Mira is found by her skill. Neither another client's queues nor the chat queue can take this caller.
   await expect(directory.getByRole('listitem')).toHaveText([
     /^Mira LindtAvailable/,
-    /^Refundsno wait1 of 1 agent available/,
+    /^Refundsnone waiting1 of 1 agent available/,
   ]);
   await expectAccessible(vera);
   await vera.keyboard.press('Enter');
