@@ -1,0 +1,1 @@
+import"./store-CygwBKBK.js";export{n as PhoneDock}from"./phone-B_YpweIh.js";
