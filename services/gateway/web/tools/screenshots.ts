@@ -29,7 +29,7 @@ test('the client’s pages', async ({ cluster, signIn }) => {
 });
 
 test('the set-up', async ({ signIn }) => {
-  await save(await signIn('administrator', '/setup/queues'), 'admin');
+  await save(await signIn('administrator', '/setup/queues?id=que_aurora-bookings'), 'admin');
 });
 
 test('the desk', async ({ signIn }) => {
