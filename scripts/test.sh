@@ -119,7 +119,16 @@ build_all() {
     ! grep -q '^warning' "$results/cargo" || { say "there are warnings" && return 1; }
 }
 
-lint_scripts() { shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready; }
+lint_scripts() {
+    local linters
+    linters=$(target)/python-linters
+    shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready || return
+    [[ -d $linters ]] || python3 -m venv "$linters" || return
+    "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
+    "$linters/bin/ruff" check --no-cache chaos/rounds/peers || return
+    # pjsua2 has no type annotations.
+    "$linters/bin/mypy" --cache-dir /dev/null --strict --ignore-missing-imports --allow-subclassing-any chaos/rounds/peers
+}
 lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
 
 # Most tests wait more than they compute, so nextest runs three for each processor. `cargo test` runs one program at a time.
@@ -179,6 +188,7 @@ run_steps() {
     fi
     if wanted scripts; then
         need_command shellcheck shellcheck
+        python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv
         step 'scripts' no_tests lint_scripts
     fi
     if wanted schemas; then need_buf; fi
