@@ -43,7 +43,7 @@ impl DurationSampler {
         Self { rng: Rng(seed), talks, patience, of_all: left(&all, Outcome::GaveUp), exits }
     }
 
-    /// Samples the patience of a caller who was seen to wait `longer_than`.
+    /// Samples a caller's patience, given an observed wait of `longer_than`.
     pub(crate) fn patience(&mut self, kind: &str, longer_than: Millis) -> Option<Millis> {
         let patience = self.patience.get(kind).unwrap_or(&self.of_all);
         patience.draw(longer_than, &mut self.rng)

@@ -70,7 +70,7 @@ impl OneReservation {
                 if taken.and_then(|it| it.token) != Some(*token) {
                     return Err(format!("{token} was accepted and is no live reservation of {agent_id}"));
                 }
-                // A second acceptance is allowed if the first agent waited for a caller who was not reached.
+                // A second acceptance is allowed if the first agent waited and the caller was not reached.
                 if let Some(other) = self.accepted.insert(contact_id.clone(), *token)
                     && (self.lives(contact_id, other) || self.bridged.contains(contact_id))
                 {

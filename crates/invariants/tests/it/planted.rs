@@ -208,7 +208,7 @@ fn a_promise_that_is_forgotten_or_overdone_is_found() {
         println!("{what}");
         check_promise(broken, &then);
     }
-    // A customer who has talked to an agent is not called again.
+    // After a conversation with an agent, the customer is not called again.
     let talks = [(120_000, callback_begun(4, 1)), (121_000, outside_connected(4))];
     check_promise(&[], &talks);
     check_promise(broken, &[&talks[..], &busy(130_000, 2)].concat());

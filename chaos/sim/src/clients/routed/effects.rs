@@ -12,7 +12,7 @@ use super::node::outcome;
 use crate::bug::Bug;
 use crate::turn::{Effect, Phase, Turn};
 
-/// The answer delay of an agent who has already served a contact in the probe.
+/// An agent's answer delay after its first contact in the probe.
 const HESITATES: Millis = Millis(400);
 
 /// A media node under one epoch.
@@ -48,7 +48,7 @@ impl Tenant<'_> {
                 call.handle(now, Input::VoicemailKept { voicemail });
             }
             Output::Dial { leg: LegRef::Agent(offer_id), to: Endpoint::Agent { agent_id, .. }, .. } => {
-                // In the probe, an agent who has already served leaves the call to the others.
+                // In the probe, an agent leaves the call to the others after its first contact.
                 let served = turn.sight.served.contains(&agent_id);
                 call.ring(now + if served { HESITATES } else { Millis::ZERO }, &offer_id, eager, turn.rng);
             }

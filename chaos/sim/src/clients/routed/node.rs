@@ -94,7 +94,7 @@ impl Node {
         self.rang_on.clone().or(talking)
     }
 
-    /// An agent who is still reserved for an absent caller whose phone no longer rings.
+    /// An agent that is still reserved although the caller has left and the phone no longer rings.
     pub(crate) fn keeps_in_vain(&self) -> Option<String> {
         self.kept.clone()
     }
