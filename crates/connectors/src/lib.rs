@@ -1,0 +1,1 @@
+//! Clients of mail servers, messengers and SMS centres.
