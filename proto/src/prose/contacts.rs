@@ -171,14 +171,17 @@ pub(super) fn contact(fact: &Fact) -> String {
             format!("{} listens, {heard}", short(agent_id))
         }
         Fact::ListeningEnded { agent_id, .. } => format!("{} listens no more", short(agent_id)),
-        Fact::LegMeasured { party, agent_id, quality, .. } => format!(
-            "audio of {}: {}, {} of {} packets lost, jitter {} ms",
-            agent_id.as_ref().map_or_else(|| side(*party).to_owned(), short),
-            quality.codec,
-            quality.inbound_lost_count,
-            quality.inbound_expected_count,
-            quality.inbound_jitter_ms.0
-        ),
+        Fact::LegMeasured { party, agent_id, quality, .. } => {
+            let leg = agent_id.as_ref().map_or_else(|| side(*party).to_owned(), short);
+            let (codec, lost, jitter) =
+                (&quality.codec, quality.inbound_lost_count, quality.inbound_jitter_ms.0);
+            match quality.inbound_expected_count {
+                0 => format!("audio of {leg}: {codec}, no packets received"),
+                expected => {
+                    format!("audio of {leg}: {codec}, {lost} of {expected} packets lost, jitter {jitter} ms")
+                }
+            }
+        }
         Fact::ContactEnded { cause, by, sip_status, rtp_received_count, rtp_sent_count, .. } => {
             let cause = words(cause.as_str());
             match sip_status {

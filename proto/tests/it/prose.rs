@@ -3,6 +3,7 @@
 use crate::samples;
 
 use samples::all;
+use trunkline_model::facts::{AnyFact, ContactFact};
 use trunkline_proto::prose::{prose, short};
 
 #[test]
@@ -24,6 +25,14 @@ fn no_line_shows_a_number_a_name_an_address_or_a_secret() {
         }
         assert!(!line.contains('\n') && !line.ends_with('.') && !line.is_empty(), "{name}: {line}");
     }
+}
+
+#[test]
+fn a_leg_without_audio_is_not_said_to_have_lost_nothing() {
+    let (_, mut fact, _) = all().into_iter().find(|(name, ..)| *name == "LegMeasured").unwrap();
+    let AnyFact::Contacts(ContactFact::LegMeasured { quality, .. }) = &mut fact else { panic!("{fact:?}") };
+    (quality.inbound_expected_count, quality.inbound_lost_count) = (0, 0);
+    assert_eq!(prose(&fact), "audio of the caller: PCMA, no packets received");
 }
 
 #[test]
