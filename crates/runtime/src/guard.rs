@@ -120,9 +120,11 @@ impl Platform {
 /// NOT_FOUND, as if the other company were not there.
 pub fn may_ask_about<T>(request: &tonic::Request<T>, company_id: &str) -> Result<(), Status> {
     match request.extensions().get::<Caller>() {
-        Some(caller) if !caller.sees(company_id) => {
-            Err(status_of(RejectionKind::NotFound, "NOT_FOUND", "there is nothing here for this key"))
-        }
+        Some(caller) if !caller.sees(company_id) => Err(status_of(
+            RejectionKind::NotFound,
+            "NOT_FOUND",
+            "this does not exist, or you have no access to it",
+        )),
         _ => Ok(()),
     }
 }
@@ -212,7 +214,7 @@ impl Guard {
             return refuse("the request has no key");
         }
         if !self.following.is_ready() {
-            let reason = "this process does not know the keys now";
+            let reason = "this process cannot check access now";
             return Err(status_of(RejectionKind::Unavailable, "NOT_READY", reason));
         }
         let (keys, now) = (self.keys.read(), self.clock.now());

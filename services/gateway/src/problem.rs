@@ -37,7 +37,7 @@ impl Problem {
         Self::new(
             StatusCode::UNAUTHORIZED,
             "UNAUTHENTICATED",
-            "a known key is needed: Authorization: Bearer <key>",
+            "sign in, or send a known API key as Authorization: Bearer <key>",
         )
     }
 
@@ -46,9 +46,9 @@ impl Problem {
         Self::new(StatusCode::UNAUTHORIZED, "SIGNED_OUT", "this session is over: sign in again")
     }
 
-    /// The single response for everything that a key may not see, whether it exists or not.
+    /// The single response for everything that a client may not see, whether it exists or not.
     pub(crate) fn nothing() -> Self {
-        Self::new(StatusCode::NOT_FOUND, "NOT_FOUND", "there is nothing here for this key")
+        Self::new(StatusCode::NOT_FOUND, "NOT_FOUND", "this does not exist, or you have no access to it")
     }
 
     /// A person is signed in, and the request may come from another site's page.

@@ -122,7 +122,7 @@ fn admitted<'a>(gateway: &'a Gateway, request: &Request<Body>) -> Result<(Princi
         .map_err(|problem| refused(&problem))?;
     match gateway.surface.rpc(request.uri().path()) {
         Some(route) if reach(&visitor.caller, route) != Reach::Nothing => Ok((visitor, route)),
-        _ => Err(Status::unimplemented("there is nothing here for this key")),
+        _ => Err(Status::unimplemented("this does not exist, or you have no access to it")),
     }
 }
 

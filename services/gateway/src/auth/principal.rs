@@ -56,7 +56,7 @@ impl Gateway {
         changes: bool,
     ) -> Result<Principal, Problem> {
         if !self.following.is_ready() {
-            let detail = "the gateway does not know the keys now";
+            let detail = "the gateway cannot check access now";
             return Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, "NOT_READY", detail));
         }
         let (keys, now) = (self.keys.read(), self.platform.clock.now());
