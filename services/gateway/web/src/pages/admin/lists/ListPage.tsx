@@ -57,7 +57,9 @@ export function ListPage({ kind, title, form: Fields }: Props): ReactNode {
             <Kept />
           </Form>
         ) : (
-          revision && <p className="lead quiet">{t(items(kind).length > 0 ? 'setup.choose' : 'setup.first')}</p>
+          revision && (
+            <p className="lead quiet">{items(kind).length > 0 ? t('setup.choose') : t('setup.first', { kind })}</p>
+          )
         )}
       </section>
       <Review />
