@@ -1,6 +1,6 @@
 import './dateRange.css';
 
-import type { CalendarDate, DateValue } from '@internationalized/date';
+import { parseDateTime, type CalendarDate, type CalendarDateTime, type DateValue } from '@internationalized/date';
 import { useState, type ReactNode } from 'react';
 import {
   DateField as Field,
@@ -14,13 +14,16 @@ import {
 import { dateOf } from '../format/time';
 import { useFormats } from '../i18n/text';
 
+/** A field without `label` has an `aria-label` or `aria-labelledby`. */
+type Props<T extends DateValue> = DateFieldProps<T> & { label?: string };
+
 /** A date, or a date and time, in the order of the portal's language. The browser's own field follows the browser's. */
-export function DateField<T extends DateValue>({ label, ...props }: DateFieldProps<T> & { label: string }): ReactNode {
+export function DateField<T extends DateValue>({ label, ...props }: Props<T>): ReactNode {
   const { locale } = useFormats();
   return (
     <I18nProvider locale={locale}>
       <Field className="range" {...props}>
-        <Label>{label}</Label>
+        {label && <Label>{label}</Label>}
         <div className="field date-field">
           <DateInput>{(segment) => <DateSegment segment={segment} />}</DateInput>
         </div>
@@ -29,8 +32,7 @@ export function DateField<T extends DateValue>({ label, ...props }: DateFieldPro
   );
 }
 
-interface DayProps extends Pick<DateFieldProps<DateValue>, 'name' | 'isRequired' | 'isReadOnly'> {
-  label: string;
+interface DayProps extends Pick<Props<DateValue>, 'label' | 'aria-label' | 'name' | 'isRequired' | 'isReadOnly'> {
   /** Days are written as `2026-12-31`. */
   defaultValue?: string | undefined;
   /** Replaces what the field shows whenever it changes. */
@@ -49,4 +51,11 @@ export function DayField({ defaultValue, value, max, onChange, ...props }: DayPr
   };
   if (typed.over !== value) setTyped({ over: value, day: dateOf(value) });
   return <DateField {...props} value={typed.day} maxValue={dateOf(max)} onChange={change} />;
+}
+
+/** A day and a time by this computer's clock, written as `2026-12-31T09:30`; empty for none. */
+export function MinuteField(props: { label: string; value: string; onChange: (value: string) => void }): ReactNode {
+  const { label, value, onChange } = props;
+  const change = (at: CalendarDateTime | null) => onChange(at?.toString().slice(0, 16) ?? '');
+  return <DateField label={label} granularity="minute" value={value ? parseDateTime(value) : null} onChange={change} />;
 }

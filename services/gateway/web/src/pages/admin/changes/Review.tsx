@@ -3,6 +3,7 @@ import { useState, type FormEvent, type ReactNode } from 'react';
 
 import { applyChangeSet, DIRECTORY, type Conflict } from '../../../api/admin/configuration';
 import { useText } from '../../../i18n/text';
+import { MinuteField } from '../../../parts/LazyDateField';
 import { Late } from '../../../parts/Late';
 import { Failed, Refusal } from '../../../parts/Why';
 import { msOf, useSetup } from './context';
@@ -110,14 +111,7 @@ export function Review({ close }: { close?: () => void }): ReactNode {
           <Late of={check.read} />
           {removals.length > 0 && <Confirmation key={removals.map(idOf).join()} of={removals} />}
           <div className="pair">
-            <label>
-              <span className="small quiet">{t('setup.review.at')}</span>
-              <input
-                type="datetime-local"
-                value={effectiveAt}
-                onChange={(event) => setEffectiveAt(event.target.value)}
-              />
-            </label>
+            <MinuteField label={t('setup.review.at')} value={effectiveAt} onChange={setEffectiveAt} />
             <label>
               <span className="small quiet">{t('action.reason')}</span>
               <input name="comment" maxLength={200} autoComplete="off" />

@@ -3,9 +3,10 @@
 import type { ReactNode } from 'react';
 
 import { useFormats, useText } from '../../../i18n/text';
-import { textsOf } from '../changes/edits';
+import { DayField } from '../../../parts/LazyDateField';
+import { textOf, textsOf } from '../changes/edits';
 import { useWords } from '../changes/words';
-import { DraftInput, Problems } from './Fields';
+import { DraftInput, Labelled, Problems, type FieldProps } from './Fields';
 import { Cross } from './Groups';
 import { useBound } from './scope';
 import { daysOf, daysText, minutesOf, WEEKDAYS } from './spans';
@@ -110,16 +111,21 @@ export function DatesField({ k, add, timed }: { k: string; add: string; timed?: 
         const [date = '', hours = ''] = entry.split(' ');
         return (
           <>
-            <input
-              type="date"
-              aria-label={name}
-              value={date}
-              onChange={({ target }) => change(timed ? `${target.value} ${hours}` : target.value)}
-            />
+            <DayField aria-label={name} value={date} onChange={(day = '') => change(timed ? `${day} ${hours}` : day)} />
             {timed && <Times value={hours} name={name} change={(it) => change(`${date} ${it}`)} />}
           </>
         );
       }}
     </Entries>
+  );
+}
+
+export function SingleDateField(props: FieldProps): ReactNode {
+  const bound = useBound(props.k);
+  const label = useWords().label(props.k);
+  return (
+    <Labelled {...props} bound={bound}>
+      {() => <DayField aria-label={label} value={textOf(bound.value)} onChange={bound.set} />}
+    </Labelled>
   );
 }

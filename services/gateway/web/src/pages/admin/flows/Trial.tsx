@@ -4,6 +4,7 @@ import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 import { tryFlow, type TrialEvent } from '../../../api/admin/configuration';
 import { phone } from '../../../format/names';
 import { useText } from '../../../i18n/text';
+import { MinuteField } from '../../../parts/LazyDateField';
 import { Failed } from '../../../parts/Why';
 import { msOf, useSettled, useSetup } from '../changes/context';
 import { Findings } from '../changes/Differences';
@@ -55,14 +56,9 @@ export function Trial({ flow }: { flow: Item }): ReactNode {
             onChange={({ target }) => setTyped({ ...typed, caller: target.value })}
           />
         </label>
-        <label className="entry whole">
-          <span className="caption small quiet">{t('setup.trial.at')}</span>
-          <input
-            type="datetime-local"
-            value={typed.at}
-            onChange={({ target }) => setTyped({ ...typed, at: target.value })}
-          />
-        </label>
+        <div className="whole">
+          <MinuteField label={t('setup.trial.at')} value={typed.at} onChange={(it) => setTyped({ ...typed, at: it })} />
+        </div>
       </div>
       <Failed of={read} />
       <Findings of={read.data?.problems ?? []} className="bad" />

@@ -21,7 +21,7 @@ import {
   type Option,
 } from '../fields/Fields';
 import { ChipsField, More, Rows } from '../fields/Groups';
-import { WeekField } from '../fields/Hours';
+import { SingleDateField, WeekField } from '../fields/Hours';
 import { Part, useBound, usePlace } from '../fields/scope';
 import { QueuesField } from './SmallForms';
 
@@ -119,7 +119,7 @@ export function ContractForm(): ReactNode {
       </p>
       <Problems of={faults} />
       <div className="block pair">
-        {item.change === 'added' && <TextField k="effective_from" type="date" hint={t('setup.contract.now')} />}
+        {item.change === 'added' && <SingleDateField k="effective_from" hint={t('setup.contract.now')} />}
         {version === 1 && item.change === 'added' && (
           <label className="entry">
             <span className="caption small quiet">{t('setup.contract.currency')}</span>

@@ -1,0 +1,22 @@
+/** The date fields, loaded when a page first shows one: they weigh as much as a whole page may. */
+
+import { lazy, Suspense, type ComponentProps, type ReactNode } from 'react';
+
+const Day = lazy(() => import('./DateField').then((it) => ({ default: it.DayField })));
+const Minute = lazy(() => import('./DateField').then((it) => ({ default: it.MinuteField })));
+
+export function DayField(props: ComponentProps<typeof Day>): ReactNode {
+  return (
+    <Suspense>
+      <Day {...props} />
+    </Suspense>
+  );
+}
+
+export function MinuteField(props: ComponentProps<typeof Minute>): ReactNode {
+  return (
+    <Suspense>
+      <Minute {...props} />
+    </Suspense>
+  );
+}
