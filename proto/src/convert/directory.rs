@@ -18,7 +18,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 16 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 17 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -73,6 +73,8 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        // An older reader would let a test company be given a contract.
+        DirectoryFact::CompanyDefined(it) if it.test => 17,
         DirectoryFact::AlertsAcknowledged { .. } => 16,
         DirectoryFact::TeamDefined(_)
         | DirectoryFact::PromptDefined(_)
@@ -190,6 +192,7 @@ message!(Company {
     company_id,
     name,
     cell,
+    test,
     service_level_threshold_ms,
     share,
     terms,

@@ -239,6 +239,8 @@ pub struct Company {
     pub recording_day_count: u32,
     /// Whether deletion of recordings is suspended, whatever their age.
     pub recordings_held: bool,
+    /// Whether it exists for load tests. A test company is never invoiced.
+    pub test: bool,
     /// How it is invoiced. Without it, its months have no invoice.
     pub invoicing: Option<Box<Invoicing>>,
     /// The allowed wrap-up codes; any code is accepted when empty.

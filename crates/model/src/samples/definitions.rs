@@ -57,6 +57,7 @@ pub fn company(name: &str) -> Company {
         contact_day_count: 0,
         recording_day_count: 0,
         recordings_held: false,
+        test: false,
         invoicing: None,
         wrap_up_codes: Vec::new(),
     }

@@ -65,6 +65,7 @@ impl<'a> Check<'a> {
         self.companies();
         self.agreements();
         self.invoicing();
+        self.test_companies();
         self.queues();
         self.flows();
         self.numbers();

@@ -88,6 +88,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         DirectoryFact::CompanyDefined(it) => vec![
             field("name", &it.name),
             field("cell", it.cell),
+            field("test", it.test),
             field("service_level_threshold", span_text(it.service_level_threshold_ms)),
             field("guaranteed_agents", it.share.guaranteed_agent_count),
             field("quota_agents", it.share.quota_agent_count),

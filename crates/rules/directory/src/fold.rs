@@ -178,6 +178,11 @@ impl Directory {
         self.companies.get(company_id.as_str(), at)
     }
 
+    /// Whether the company was defined as a test company, also if it is retired or only planned; `None` for a new one.
+    pub(crate) fn is_test_company(&self, company_id: &CompanyId) -> Option<bool> {
+        self.companies.stated(company_id.as_str()).next().map(|it| it.test)
+    }
+
     /// Whether the contacts of a company wait in a cell. An undefined company counts as being in every cell.
     pub fn is_in_cell(&self, company_id: &CompanyId, cell: Cell, at: Timestamp) -> bool {
         self.company(company_id, at).is_none_or(|company| company.cell == cell)

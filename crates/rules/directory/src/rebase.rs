@@ -67,7 +67,7 @@ carry! {
         pay_rules(each, |it| it.name.clone()),
     }
     Company {
-        company_id, name, cell, service_level_threshold_ms, share, personal_day_count, contact_day_count,
+        company_id, name, cell, test, service_level_threshold_ms, share, personal_day_count, contact_day_count,
         recording_day_count, recordings_held,
         invoicing,
         terms(each, |it| it.name.clone()),

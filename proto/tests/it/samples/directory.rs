@@ -187,6 +187,11 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
             "company cmp_aurora defined, answered within 20 s counts",
         ),
         (
+            "test",
+            DirectoryFact::CompanyDefined(Company { test: true, ..samples::company("load") }),
+            "company cmp_load defined, answered within 20 s counts",
+        ),
+        (
             "sharing",
             DirectoryFact::CompanyDefined(Company {
                 name: "Cobalt Energie".to_owned(),

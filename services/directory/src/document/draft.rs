@@ -76,6 +76,7 @@ fn around(
         contact_day_count: 0,
         recording_day_count: 0,
         recordings_held: false,
+        test: false,
         invoicing: None,
         wrap_up_codes: Vec::new(),
     };

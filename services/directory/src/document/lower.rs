@@ -360,6 +360,7 @@ impl Lower {
             contact_day_count,
             recording_day_count,
             recordings_held,
+            test: node.test,
             invoicing,
             wrap_up_codes: unplaced(self.all(
                 &format!("{at}.wrap_up_codes"),

@@ -218,6 +218,7 @@ fn company(it: &Company) -> Map {
         .text("id", &it.company_id)
         .text("name", &it.name)
         .count("cell", it.cell.0, 0)
+        .flag("test", it.test)
         .text("service_level_threshold", span(it.service_level_threshold_ms))
         .count("guaranteed_agents", it.share.guaranteed_agent_count, 0)
         .count("quota_agents", it.share.quota_agent_count, 0)

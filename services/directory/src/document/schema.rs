@@ -221,6 +221,8 @@ parts! {
         name: Text = NEEDED, "text";
         /// The partition of the logs that its contacts are in. It never changes.
         cell: Option<DocumentSchema> = "0", "number";
+        /// Whether it is a test company, which `trunkline load` may call. It has no contract and is never invoiced. This never changes.
+        test: bool = "false", "`true` or `false`";
         /// A contact answered within this counts for the service level.
         service_level_threshold: Text = NEEDED, "span, at most 1h";
         /// While fewer agents work for it, its contacts come before those of others.

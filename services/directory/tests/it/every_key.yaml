@@ -170,6 +170,7 @@ companies:
         effective_from: 2028-01-01
         prices: [{ name: Calls, measure: contact_time, price: 0.55 EUR per minute }]
         minimum: { amount: 1000 EUR, after_credits: true }
+  - { id: cmp_load, name: Load test, test: true, service_level_threshold: 20s }
 agents:
   - id: agt_niko
     name: Niko

@@ -64,6 +64,29 @@ impl Check<'_> {
         }
     }
 
+    /// A test company has nothing from which an invoice could be made. The flag cannot change: the calls of a load test would be
+    /// charged afterwards, or those of a client never.
+    pub(super) fn test_companies(&mut self) {
+        for placed in &self.wanted.companies {
+            let (path, company) = (&placed.path, &placed.wanted);
+            if self.directory.is_test_company(&company.company_id) == Some(!company.test) {
+                let why = "a company cannot become or cease to be a test company: define one with another id";
+                self.problem(format!("{path}.test"), why);
+            }
+            if !company.test {
+                continue;
+            }
+            if company.invoicing.is_some() {
+                self.problem(format!("{path}.invoicing"), "a test company is never invoiced");
+            }
+            for contract in &self.wanted.contracts {
+                if contract.wanted.contract.company_id == company.company_id {
+                    self.problem(contract.path.clone(), "a test company is never invoiced, so it has no contract");
+                }
+            }
+        }
+    }
+
     pub(super) fn invoicing(&mut self) {
         for placed in &self.wanted.companies {
             let Some(invoicing) = &placed.wanted.invoicing else { continue };

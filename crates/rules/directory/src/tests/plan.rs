@@ -428,3 +428,14 @@ fn money_of_a_contract_is_of_one_currency_and_not_negative() {
         "#]],
     );
 }
+
+#[test]
+fn a_client_cannot_become_a_test_company_and_a_test_company_has_no_contract() {
+    check(
+        |it| it.companies[0].wanted.test = true,
+        expect![[r#"
+            companies[0].test: a company cannot become or cease to be a test company: define one with another id
+            companies[0].contracts[0]: a test company is never invoiced, so it has no contract
+        "#]],
+    );
+}
