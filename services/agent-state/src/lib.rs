@@ -294,6 +294,15 @@ async fn watch(
             }
             let first = state.outbox.first_key_value().map(|(key, _)| key.index);
             let held = state.leases.values().filter(|lease| lease.holding.is_some()).count();
+            let mut vacant = std::collections::BTreeMap::<&str, i64>::new();
+            for (name, lease) in &state.leases {
+                let kind = name.split('/').next().unwrap_or_default();
+                *vacant.entry(kind).or_default() += i64::from(lease.holding.is_none());
+            }
+            // A media node's lease is its own, and stays vacant when the node is removed.
+            for (kind, count) in vacant.into_iter().filter(|(kind, _)| *kind != "media") {
+                telemetry.gauge(names::LEASES_VACANT, &[("kind", kind)]).set(count);
+            }
             (first.map_or(0, |first| standing.applied_index.saturating_sub(first) + 1), held)
         };
         telemetry.gauge(names::OUTBOX_LAG, &[]).set(outbox.cast_signed());

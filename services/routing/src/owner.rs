@@ -27,6 +27,8 @@ use crate::watch::QueuePublisher;
 const ANSWERS_MAX: usize = 1024;
 /// Limit on appends and effects that wait for the disk; at the limit the owner accepts no input.
 const LINE_MAX: usize = 2048;
+/// How often the contacts that wait beside available agents are counted. The count visits every queue with waiting contacts.
+const RECOUNT_EVERY: Duration = Duration::from_secs(10);
 
 /// The lease and the lane of a cell's one writer.
 pub(crate) fn lane_of(cell: Cell) -> String {
@@ -78,6 +80,9 @@ pub(crate) async fn own(
     }
     owner.give(Input::CaughtUp).await?;
     let mut asks = desk.open();
+    let mut unoffered = Waiting { gauge: platform.telemetry.gauge(names::CONTACTS_UNOFFERED, &[]), shown: 0 };
+    let mut recount = tokio::time::interval(RECOUNT_EVERY);
+    recount.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     readiness.owned(cell);
     let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
     tracing::info!(%cell, %epoch, took_ms, "routing is owned");
@@ -101,6 +106,10 @@ pub(crate) async fn own(
             }
             () = owner.teller.due() => {
                 owner.teller.tell(&mut owner.router);
+                continue;
+            }
+            _ = recount.tick(), if owner.waiting.shown > 0 || unoffered.shown > 0 => {
+                unoffered.are(owner.router.unoffered_count());
                 continue;
             }
             Some(ask) = asks.recv() => {

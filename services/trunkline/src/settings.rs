@@ -11,6 +11,7 @@ use trunkline_runtime::event_log::settings::LogSettings;
 use trunkline_runtime::grpc::address_error;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::TelemetryConfig;
+use trunkline_runtime::tls::expiry::CertificateFile;
 use trunkline_runtime::tls::{Tls, TlsConfig};
 
 use crate::Failure;
@@ -232,6 +233,23 @@ pub(crate) struct Config {
 }
 
 impl Config {
+    /// The certificate files that the settings name.
+    pub(crate) fn certificates(&self) -> Vec<CertificateFile> {
+        let tls = |file| (!self.tls.files.as_os_str().is_empty()).then(|| self.tls.files.join(file));
+        let sip = self.media.sip_tls.listen.map(|_| self.media.sip_tls.certificate.clone());
+        let kafka = self.log.client.get("ssl.certificate.location").map(Into::into);
+        let all = [
+            ("service", tls("tls.crt"), false),
+            ("authority", tls("ca.crt"), true),
+            ("sip", sip, false),
+            ("kafka", kafka, false),
+        ];
+        let named = |(name, path, authorities): (_, Option<_>, _)| {
+            Some(CertificateFile { name, path: path?, authorities })
+        };
+        all.into_iter().filter_map(named).collect()
+    }
+
     /// Reads everything a process with these services needs.
     pub(crate) fn read(mut settings: Settings, services: &[Service]) -> Result<Self, ConfigError> {
         let config = Self {

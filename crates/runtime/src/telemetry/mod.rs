@@ -10,6 +10,7 @@ pub mod metrics;
 pub mod names;
 pub mod ops;
 mod otlp;
+mod process;
 mod spans;
 
 use std::collections::BTreeMap;

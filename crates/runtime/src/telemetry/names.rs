@@ -36,6 +36,7 @@ metrics! {
     WEBRTC_PACKETS_DROPPED "trunkline.media.webrtc.packets.dropped" "Packets and TCP connections dropped at the WebRTC port, by reason.";
     // routing
     QUEUE_WAITING "trunkline.routing.contacts.waiting" "Contacts waiting now.";
+    CONTACTS_UNOFFERED "trunkline.routing.contacts.unoffered" "Contacts that wait without an offer in an open queue with available agents.";
     CONTACTS_TURNED_AWAY "trunkline.routing.contacts.turned_away" "Contacts that found their queue full.";
     ROUTING_WAIT "trunkline.routing.wait.duration" "How long contacts waited for an agent.";
     OFFERS_MADE "trunkline.routing.offers.made" "Offers made.";
@@ -47,6 +48,7 @@ metrics! {
     COMMANDS_APPLIED "trunkline.agent_state.commands.applied" "Commands applied, by command and outcome.";
     OUTBOX_LAG "trunkline.agent_state.outbox.lag" "Raft indexes applied and not yet published.";
     LEASES_HELD "trunkline.agent_state.leases.held" "Leases held now.";
+    LEASES_VACANT "trunkline.agent_state.leases.vacant" "Leases that had a holder and have none now, by kind; not those of media nodes.";
     // the event log
     LOG_RECORDS_APPENDED "trunkline.log.records.appended" "Records made durable, by log.";
     LOG_BYTES_APPENDED "trunkline.log.bytes.appended" "Bytes made durable, by log.";
@@ -67,6 +69,10 @@ metrics! {
     // gateway
     HTTP_REQUESTS "trunkline.gateway.requests" "Requests answered, by method and status.";
     HTTP_REQUEST_DURATION "trunkline.gateway.request.duration" "How long requests took, by method.";
+    // every process
+    PROCESS_READY "trunkline.process.ready" "1 while /readyz answers 200, else 0.";
+    COMPONENT_READY "trunkline.component.ready" "1 while a component of the process is ready, else 0, by component.";
+    CERTIFICATE_EXPIRY "trunkline.tls.certificate.expiry_timestamp_seconds" "Unix time at which a certificate expires, by certificate.";
     // the registry itself
     METRICS_SERIES_DROPPED "trunkline.metrics.series.dropped" "Series not kept because there are too many.";
 }

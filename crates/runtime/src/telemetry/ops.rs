@@ -8,7 +8,7 @@ use axum::routing::get;
 use axum::{Json, Router};
 use serde_json::json;
 
-use super::Telemetry;
+use super::{Telemetry, names};
 use crate::health::Health;
 use crate::shutdown::Shutdown;
 
@@ -66,5 +66,13 @@ async fn readyz(State(process): State<Process>) -> impl IntoResponse {
 }
 
 async fn metrics(State(process): State<Process>) -> impl IntoResponse {
-    ([(CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], process.telemetry.metrics().render())
+    let Process { health, telemetry } = process;
+    telemetry.gauge(names::PROCESS_READY, &[]).set(health.ready().into());
+    let reasons = health.reasons();
+    for name in health.names() {
+        let ready = !reasons.iter().any(|(component, _)| component == name);
+        telemetry.gauge(names::COMPONENT_READY, &[("component", name)]).set(ready.into());
+    }
+    let text = [telemetry.metrics().render(), super::process::render()].concat();
+    ([(CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text)
 }

@@ -6,6 +6,8 @@
 
 pub mod callers;
 mod connection;
+pub mod der;
+pub mod expiry;
 mod files;
 
 use std::path::PathBuf;

@@ -43,6 +43,19 @@ async fn readiness_names_every_component_that_is_not_ready_and_why() {
     telemetry.counter(names::ITEMS_RATED, &[]).add(3);
     let (status, body) = get(&address, "/metrics").await;
     assert!(status == 200 && body.contains("trunkline_billing_items_rated_total 3\n"), "{body}");
+    assert!(body.contains("trunkline_process_ready 1\n"), "{body}");
+    fold.not_ready("rebuilds");
+    let (_, body) = get(&address, "/metrics").await;
+    for line in [
+        "trunkline_process_ready 0\n",
+        "trunkline_component_ready{component=\"billing/fold\"} 0\n",
+        "trunkline_component_ready{component=\"billing/lease\"} 1\n",
+        "\nprocess_cpu_seconds_total ",
+        "\nprocess_resident_memory_bytes ",
+        "\nprocess_open_fds ",
+    ] {
+        assert!(body.contains(line), "{line} in {body}");
+    }
     assert_eq!(get(&address, "/nothing").await.0, 404);
     assert!(shutdown.drained(std::time::Duration::from_secs(60)).await.is_empty());
 }

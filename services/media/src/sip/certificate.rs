@@ -9,6 +9,7 @@ use tokio_rustls::rustls::crypto::{
 use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use tokio_rustls::rustls::server::ParsedCertificate;
 use tokio_rustls::rustls::{DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
+use trunkline_runtime::tls::der::{SEQUENCE, contents, elements, tbs_fields};
 
 use super::fields::Uri;
 
@@ -17,7 +18,6 @@ const COMMON_NAME: &[u8] = &[0x55, 0x04, 0x03];
 const SUBJECT_ALT_NAME: &[u8] = &[0x55, 0x1d, 0x11];
 const NAME_CONSTRAINTS: &[u8] = &[0x55, 0x1d, 0x1e];
 /// Tags of DER elements.
-const SEQUENCE: u8 = 0x30;
 const EXTENSIONS: u8 = 0xa3;
 const URI_NAME: u8 = 0x86;
 
@@ -113,26 +113,4 @@ fn extension<'a>(certificate: &'a [u8], id: &[u8]) -> Option<&'a [u8]> {
 fn value_of<'a>(sequence: &'a [u8], id: &[u8]) -> Option<&'a [u8]> {
     let mut parts = contents(sequence);
     if parts.next()? == id { parts.last() } else { None }
-}
-
-fn tbs_fields(certificate: &[u8]) -> impl Iterator<Item = (u8, &[u8])> {
-    contents(certificate).flat_map(contents).take(1).flat_map(elements)
-}
-
-fn contents(der: &[u8]) -> impl Iterator<Item = &[u8]> {
-    elements(der).map(|(_, content)| content)
-}
-
-/// The tag and the content of each DER element in a row.
-fn elements(mut der: &[u8]) -> impl Iterator<Item = (u8, &[u8])> {
-    std::iter::from_fn(move || {
-        let (len, rest) = match der {
-            [_, 0x82, high, low, rest @ ..] => (usize::from(u16::from_be_bytes([*high, *low])), rest),
-            [_, 0x81, len, rest @ ..] | [_, len @ 0..=0x7f, rest @ ..] => (usize::from(*len), rest),
-            _ => return None,
-        };
-        let (tag, (content, rest)) = (der[0], rest.split_at_checked(len)?);
-        der = rest;
-        Some((tag, content))
-    })
 }

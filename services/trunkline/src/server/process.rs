@@ -21,6 +21,7 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{self, Endpoints, Platform};
 use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
+use trunkline_runtime::tls::expiry;
 
 use crate::endpoints::Addresses;
 use crate::server::archive;
@@ -118,6 +119,8 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
     let failed = Failed::default();
     let ops_server = telemetry::ops::serve(ops, health.clone(), telemetry.clone(), ops_stage.clone());
     start(&ops_stage, "ops", &failed, ops_server);
+    ops_stage
+        .spawn("certificates", expiry::watch(config.certificates(), telemetry.clone(), ops_stage.clone()));
     let log_health = health.component("log");
     let (log, cluster) = tokio::select! {
         biased;

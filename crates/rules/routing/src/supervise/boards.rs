@@ -92,6 +92,15 @@ impl Router {
         })
     }
 
+    /// The contacts that wait without an offer in open queues with available agents.
+    pub fn unoffered_count(&self) -> usize {
+        let lines = self.book.lines();
+        let staffed = |id: &&QueueId| self.switched(id, QueueMode::Open) && self.pools.available_in(id) > 0;
+        let unoffered =
+            |id: &QueueId| self.book.waiting_in(id).saturating_sub(lines.offered_count(id)) as usize;
+        lines.queue_ids().filter(staffed).map(unoffered).sum()
+    }
+
     /// How long a contact that comes to a queue now will wait.
     fn expected_next(&self, queue_id: &QueueId, waiting_count: u32) -> Option<ExpectedWait> {
         let offers = self.switched(queue_id, QueueMode::Open);

@@ -122,3 +122,14 @@ fn the_expected_wait_depends_on_the_agents_who_are_there_now() {
     bench.tell_agents(vec![signed_out("anna")]);
     assert_eq!(expected(&bench), None);
 }
+
+#[test]
+fn a_contact_counts_as_unoffered_only_beside_an_available_agent_in_an_open_queue() {
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    bench.queues("c1", &["latin"]);
+    assert_eq!(bench.router.unoffered_count(), 0);
+    bench.comes("anna");
+    assert_eq!(bench.router.unoffered_count(), 1);
+    bench.switch(QUEUE, QueueMode::Paused).unwrap();
+    assert_eq!(bench.router.unoffered_count(), 0);
+}
