@@ -321,13 +321,16 @@ async fn a_call_outlives_its_node_whether_or_not_that_was_the_phone_s_home_too()
         let (mut caller, mut mouth, mut ear, invite) = talk(&mut cluster, &mut phone).await;
         cluster.other.served.abort();
         assert!((&mut cluster.other.served).await.unwrap_err().is_cancelled());
+        if home_dies {
+            // An aborted node keeps its connections, unlike a dead one, and would relay the re-INVITE to the old one.
+            std::mem::replace(&mut phone, on_tcp(&cluster.home).await).disconnect().await;
+        }
         lapse(&cluster.world, &cluster.world.node_id).await;
         caller.peer = cluster.home.sip;
         let again = caller.request(Method::Invite).await;
         mouth.to(&again);
         caller.answer_with(&again, mouth.sdp()).await;
         if home_dies {
-            phone = on_tcp(&cluster.home).await;
             register(&mut phone, FLOW_1, &[]).await;
         }
         let again = phone.request(Method::Invite).await;
