@@ -148,8 +148,7 @@ pub trait RecordStream: Send {
     /// When a record is damaged, when what comes next was deleted, or when the log closes.
     async fn next(&mut self) -> Result<Stored, LogError>;
 
-    /// Sets how soon the reader gets new records; [`Pace::Prompt`] at first. No record is skipped or repeated. A log that notifies
-    /// readers at no cost ignores it.
+    /// Sets how soon the reader gets new records; [`Pace::Prompt`] at first. No record is skipped or repeated.
     fn pace(&mut self, _: Pace) {}
 }
 

@@ -5,18 +5,24 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::frame::{self, HEADER_LEN};
 use super::partition::{Durable, Partition};
 use super::segment::{self, Damage};
-use crate::event_log::{LogError, RecordStream, Stored};
+use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
 /// How much is read at once, in bytes.
 const CHUNK_LEN: u64 = 256 * 1024;
+/// On a busy log, an unhurried reader is woken once in this time.
+const BATCH_INTERVAL: Duration = Duration::from_millis(100);
+/// On a quiet log, it is woken at once this many times: rare wake-ups cost nothing worth a delay.
+const BURST_COUNT: u32 = 50;
 
 /// A place in the files of a partition.
 pub struct Cursor {
@@ -94,23 +100,24 @@ impl Cursor {
         let len = (need as u64).max(CHUNK_LEN).min(limit.saturating_sub(offset)) as usize;
         let read = tokio::task::spawn_blocking(move || {
             let file = file.map_or_else(|| File::open(path).map(Arc::new), Ok)?;
-            let mut bytes = vec![0; len];
-            let mut filled = 0;
-            while filled < len {
-                match file.read_at(&mut bytes[filled..], offset + filled as u64)? {
-                    0 => break,
-                    count => filled += count,
-                }
-            }
-            bytes.truncate(filled);
-            frame::whiten(base, offset, &mut bytes);
+            let bytes = read_window(&file, base, offset, len)?;
             io::Result::Ok((file, bytes))
         });
         let (file, bytes) = read.await.map_err(io::Error::other)??;
         self.file = Some(file);
-        self.window = bytes;
-        self.window_offset = offset;
+        (self.window, self.window_offset) = (bytes, offset);
         Ok(self.window.len() >= need)
+    }
+
+    /// Loads what was written a moment ago, up to `limit`, on this thread: it is in the page cache, and the way to another
+    /// thread and back costs more than the read. Leaves larger amounts and errors to [`Cursor::load`].
+    fn load_fresh(&mut self, limit: u64) {
+        let len = limit.saturating_sub(self.offset);
+        if let Some(file) = self.file.as_ref().filter(|_| len <= CHUNK_LEN)
+            && let Ok(bytes) = read_window(file, self.base, self.offset, len as usize)
+        {
+            (self.window, self.window_offset) = (bytes, self.offset);
+        }
     }
 
     /// Whether no buffered bytes remain after the cursor.
@@ -129,11 +136,29 @@ impl Cursor {
     }
 }
 
+/// Reads `len` bytes of a segment, or as many as it has, and removes their whitening.
+fn read_window(file: &File, base: u64, offset: u64, len: usize) -> io::Result<Vec<u8>> {
+    let mut bytes = vec![0; len];
+    let mut filled = 0;
+    while filled < len {
+        match file.read_at(&mut bytes[filled..], offset + filled as u64)? {
+            0 => break,
+            count => filled += count,
+        }
+    }
+    bytes.truncate(filled);
+    frame::whiten(base, offset, &mut bytes);
+    Ok(bytes)
+}
+
 /// A reader in the writer's process: it sees exactly what is durable.
 pub struct FileStream {
     partition: Arc<Partition>,
     durable: watch::Receiver<Durable>,
     cursor: Cursor,
+    pace: Pace,
+    /// The earliest time at which an unhurried reader looks for new records again.
+    rests_until: Instant,
 }
 
 impl FileStream {
@@ -143,11 +168,28 @@ impl FileStream {
         let Partition { log, cell, ref dir, .. } = *partition;
         let place = partition.locate(next).unwrap_or((0, 0, segment::SEGMENT_HEADER_LEN));
         let cursor = Cursor::new(log, cell, dir.clone(), place);
-        let mut stream = Self { partition, durable, cursor };
+        let mut stream = Self { partition, durable, cursor, pace: Pace::Prompt, rests_until: burst_start() };
         while stream.cursor.next < next {
             stream.next().await?;
         }
         Ok(stream)
+    }
+
+    /// Waits at the end of the partition until it grows or ends, and loads what is new. Cancel-safe.
+    async fn wait(&mut self) {
+        let unhurried = self.pace == Pace::Unhurried;
+        if unhurried && self.rests_until > Instant::now() {
+            sleep_until(self.rests_until).await;
+        }
+        // The sender lives in the partition we hold.
+        let _ = self.durable.changed().await;
+        if unhurried {
+            self.rests_until = self.rests_until.max(burst_start()) + BATCH_INTERVAL;
+        }
+        let durable = *self.durable.borrow();
+        if durable.base == self.cursor.base {
+            self.cursor.load_fresh(durable.end);
+        }
     }
 
     /// The error when retention has deleted the next record.
@@ -161,6 +203,12 @@ impl FileStream {
     }
 }
 
+/// The value of `rests_until` that allows a whole burst.
+fn burst_start() -> Instant {
+    let now = Instant::now();
+    now.checked_sub(BATCH_INTERVAL * BURST_COUNT).unwrap_or(now)
+}
+
 #[async_trait]
 impl RecordStream for FileStream {
     async fn next(&mut self) -> Result<Stored, LogError> {
@@ -170,8 +218,7 @@ impl RecordStream for FileStream {
                 if let Some(error) = self.partition.ended() {
                     return Err(error);
                 }
-                // The sender lives in the partition we hold.
-                let _ = self.durable.changed().await;
+                self.wait().await;
                 continue;
             }
             let limit = if self.cursor.base == durable.base {
@@ -207,5 +254,9 @@ impl RecordStream for FileStream {
                 },
             }
         }
+    }
+
+    fn pace(&mut self, pace: Pace) {
+        self.pace = pace;
     }
 }
