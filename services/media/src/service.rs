@@ -153,6 +153,12 @@ impl Media {
             node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_some())
         });
         let known = Arc::downgrade(&node);
+        node.stack.shed(move |invite, source| {
+            // An agent's call may be a consultation, which belongs to a contact that was taken.
+            let node = known.upgrade().filter(|node| node.sheds_calls());
+            node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_none())
+        });
+        let known = Arc::downgrade(&node);
         node.stack.locate_nodes(move |node_id| {
             let node = known.upgrade()?;
             node.neighbours.lock().address(node_id).map(str::to_owned)

@@ -46,7 +46,7 @@ mod speech;
 #[cfg(test)]
 mod tests;
 
-pub use admission::{Admission, CallLoad, CallerIdentity, admit};
+pub use admission::{Admission, CallLoad, CallerIdentity, RefusalBudget, admit};
 pub use contact::{
     AgentCall, CallControl, CallPhase, CallRole, ConsultationPhase, ConsultationView, Contact,
     ControlContext, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, TONE_MS, TRANSFER_WAIT_MAX,

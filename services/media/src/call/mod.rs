@@ -21,7 +21,7 @@ mod voicemail;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
 use tracing::{error, info, warn};
 use trunkline_media_rules::{Contact, HangUpCause, Input, LegRef, Output, with_dialogs, with_rtp_counts};
 use trunkline_model::facts::{ContactFact, Recorded};
@@ -74,6 +74,8 @@ pub(crate) struct CallStart {
     pub reservation: Option<InheritedReservation>,
     /// Signalled when the contact's first facts are in the log, and all legs of a failed node have answered.
     pub begun: Option<oneshot::Sender<()>>,
+    /// A permit of [`Node::arrivals`].
+    pub arrival: Option<OwnedSemaphorePermit>,
 }
 
 impl CallStart {
@@ -89,6 +91,7 @@ impl CallStart {
             legs: Vec::new(),
             reservation: None,
             begun: None,
+            arrival: None,
         }
     }
 }
@@ -108,7 +111,8 @@ pub(crate) struct CallerId {
 
 /// Starts the task of a contact, which the node can reach from now on.
 pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallStart) {
-    let CallStart { stream, first, at, trace, caller_id, company_id, legs, reservation, begun } = start;
+    let CallStart { stream, first, at, trace, caller_id, company_id, legs, reservation, begun, arrival } =
+        start;
     let (outbox, inbox) = mpsc::channel(INBOX_LEN_MAX);
     let contact_id = stream.contact_id.clone();
     node.insert_contact(contact_id.clone(), company_id, outbox.clone());
@@ -144,7 +148,8 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
     }
     task.watch_caller();
     reservation.into_iter().for_each(|it| task.reservations.inherit(it, task.trace.traceparent()));
-    let (node, ended, task) = (Arc::clone(node), writer.ended.clone(), tokio::spawn(task.run(first)));
+    let (node, ended, task) =
+        (Arc::clone(node), writer.ended.clone(), tokio::spawn(task.run(first, arrival)));
     tokio::spawn(async move {
         if task.await.is_err() {
             // A bug in one contact. This ownership ends, and the next one records the contact's end, with those of
@@ -205,9 +210,9 @@ struct Redial {
 struct Fenced;
 
 impl ContactTask {
-    async fn run(mut self, first: Input) {
+    async fn run(mut self, first: Input, arrival: Option<OwnedSemaphorePermit>) {
         info!(contact_id = %self.stream.contact_id, "contact arrived");
-        if self.serve(first).await.is_err() {
+        if self.serve(first, arrival).await.is_err() {
             warn!(contact_id = %self.stream.contact_id, "ended a contact's calls: this node no longer owns its lane");
             // The next ownership records the contact's end, and finds the voicemail on disk.
             self.keep_voicemail().await;
@@ -218,8 +223,9 @@ impl ContactTask {
         info!(contact_id = %self.stream.contact_id, "contact over");
     }
 
-    async fn serve(&mut self, first: Input) -> Result<(), Fenced> {
+    async fn serve(&mut self, first: Input, arrival: Option<OwnedSemaphorePermit>) -> Result<(), Fenced> {
         self.turn(self.last_at, first).await?;
+        drop(arrival);
         let (ended, clock) = (self.writer.ended.clone(), self.node.platform.clock.clone());
         loop {
             if let Some(begun) = self.begun.take_if(|_| !self.legs.any_resuming()) {

@@ -19,11 +19,9 @@ use crate::sip::privacy::WithheldNumbers;
 use crate::sip::stack::ServerTransaction;
 
 /// Looks up what the contact's first decision needs: the caller, the dialled number's flow and queue, and ports for
-/// the audio.
-pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> CallStart {
+/// the audio. `None` when the call was refused for overload without a contact.
+pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> Option<CallStart> {
     let (invite, at) = (&transaction.request, transaction.arrived_at);
-    let contact_id = node.platform.mint.contact();
-    let trace = Trace::begin(&node.platform.telemetry, &contact_id, "");
     let withheld = withholds(invite);
     let directory = node.directory.read();
     let trunk = numbers::trunk_at(&directory, &node.trunks.lock(), transaction.source.address.ip(), at);
@@ -38,6 +36,15 @@ pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> CallSt
         admit(&directory, identity, flow_id.as_ref(), &|| node.platform.mint.leg(), at);
     let directory_revision = directory.revision();
     drop(directory);
+    let arrival = Arc::clone(&node.arrivals).try_acquire_owned().ok();
+    let full = matches!(&plan, Plan::Serve(service) if !node.admits(&service.company_id));
+    if arrival.is_none() || (full && !node.refusals.lock().take(node.now())) {
+        transaction.responder.respond(Message::response(invite, 503, "trunkline"));
+        return None;
+    }
+    transaction.responder.respond(Message::response(invite, 100, ""));
+    let contact_id = node.platform.mint.contact();
+    let trace = Trace::begin(&node.platform.telemetry, &contact_id, "");
     let withheld_numbers = withheld.then(|| WithheldNumbers::of(invite));
     // Some carriers build the Call-ID from the caller's number.
     let reveals = withheld_numbers.as_ref().is_some_and(|it| it.appear_in(invite.call_id()));
@@ -47,8 +54,7 @@ pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> CallSt
     let mut company_id = None;
     if let Plan::Serve(service) = &mut plan {
         service.ring_ms = Millis(node.config.ring_ms);
-        let opened =
-            if node.admits(&service.company_id) { leg.open_audio(None).map_err(Some) } else { Err(None) };
+        let opened = if full { Err(None) } else { leg.open_audio(None).map_err(Some) };
         match opened {
             Ok(()) => company_id = Some(service.company_id.clone()),
             Err(status) => {
@@ -82,7 +88,7 @@ pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> CallSt
         trace,
         caller_id,
     );
-    CallStart { company_id, legs: vec![(CALLER, leg)], ..start }
+    Some(CallStart { company_id, legs: vec![(CALLER, leg)], arrival, ..start })
 }
 
 /// The caller's number: the identity that a trusted trunk asserts (RFC 3325), else From.

@@ -75,8 +75,9 @@ fn invite(node: &Arc<Node>, transaction: ServerTransaction) {
         // Without `Retry-After`: the carrier may send the next call here.
         return transaction.responder.respond(Message::response(&transaction.request, 503, "trunkline"));
     }
-    transaction.responder.respond(Message::response(&transaction.request, 100, ""));
-    call::start(node, &writer, arrival::arrive(node, transaction));
+    if let Some(start) = arrival::arrive(node, transaction) {
+        call::start(node, &writer, start);
+    }
 }
 
 fn unavailable(request: &Message) -> Message {

@@ -24,11 +24,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
-use tokio::sync::mpsc;
+use tokio::sync::{Semaphore, mpsc};
 use tonic::transport::Channel;
 use tracing::warn;
 use trunkline_directory_rules::Directory;
-use trunkline_media_rules::{HomeDevices, Neighbours, Phones, RoutingOwners, Sites};
+use trunkline_media_rules::{HomeDevices, Neighbours, Phones, RefusalBudget, RoutingOwners, Sites};
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::agent_state_client::AgentStateClient;
@@ -48,6 +48,9 @@ use crate::recording::store::RecordingStore;
 use crate::sip::digest::DigestAuthenticator;
 use crate::sip::stack::Stack;
 use crate::sip::trunks::Trunks;
+
+/// How many calls may wait for their first facts to be durable. When more arrive, the node or its log is overloaded.
+const ARRIVING_COUNT_MAX: usize = 256;
 
 /// The node's addresses for audio of one kind, IPv4 or IPv6.
 #[derive(Debug, Clone, Copy)]
@@ -93,6 +96,9 @@ pub(crate) struct Node {
     pub customers: CrmLookup,
     /// The processes of routing.
     pub routing: Vec<Channel>,
+    /// A call holds a permit from its INVITE until its first facts are durable.
+    pub arrivals: Arc<Semaphore>,
+    pub refusals: Mutex<RefusalBudget>,
     contacts: Mutex<ContactRegistry>,
     /// The contact of each dialog, by Call-ID and our tag.
     dialogs: Mutex<BTreeMap<(String, String), mpsc::Sender<CallMessage>>>,
@@ -148,6 +154,8 @@ impl Node {
             draining: AtomicBool::new(false),
             browsers: browsers::Browsers::default(),
             recordings,
+            arrivals: Arc::new(Semaphore::new(ARRIVING_COUNT_MAX)),
+            refusals: Mutex::default(),
             contacts: Mutex::default(),
             dialogs: Mutex::default(),
             listeners: Mutex::default(),
@@ -214,6 +222,12 @@ impl Node {
     pub fn admits(&self, company_id: &CompanyId) -> bool {
         let shared = self.directory.read().companies(self.now()).nth(1).is_some();
         self.contacts.lock().admits(company_id, self.config.contact_count_max, shared)
+    }
+
+    /// Whether any new call would be refused without a record, so that it need not be read further.
+    pub fn sheds_calls(&self) -> bool {
+        let full = || self.contacts.lock().call_count() >= self.config.contact_count_max;
+        self.arrivals.available_permits() == 0 || (full() && !self.refusals.lock().has_room(self.now()))
     }
 
     pub fn contact(&self, contact_id: &ContactId) -> Option<mpsc::Sender<CallMessage>> {

@@ -56,9 +56,14 @@ impl ContactRegistry {
         self.contacts.len()
     }
 
+    /// The contacts that use capacity.
+    pub fn call_count(&self) -> usize {
+        self.len() - self.detached.len()
+    }
+
     /// As [`CallLoad::admits`].
     pub fn admits(&self, company_id: &CompanyId, capacity: usize, shared: bool) -> bool {
-        self.load.admits(company_id, self.len() - self.detached.len(), capacity, shared)
+        self.load.admits(company_id, self.call_count(), capacity, shared)
     }
 }
 

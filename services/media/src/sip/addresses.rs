@@ -102,12 +102,18 @@ pub(super) async fn bind(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, V
     }
 }
 
+/// Holds a quarter of a second of a flood of INVITEs, among which the BYEs of live calls would otherwise be dropped.
+const RECEIVE_BUFFER_BYTES: usize = 2 << 20;
+
 async fn bind_all(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, Vec<TcpListener>), BindError> {
     let tcp = bind_tcp(ips, port).await?;
     let mut udp = Vec::new();
     for (ip, listener) in ips.iter().zip(&tcp) {
         let address = listener.local_addr().map_err(BindError::at(SocketAddr::new(*ip, port)))?;
-        udp.push(UdpSocket::bind(address).await.map_err(BindError::at(address))?);
+        let socket = UdpSocket::bind(address).await.map_err(BindError::at(address))?;
+        // The system grants at most `net.core.rmem_max`, and a smaller buffer works too.
+        let _ = socket2::SockRef::from(&socket).set_recv_buffer_size(RECEIVE_BUFFER_BYTES);
+        udp.push(socket);
     }
     Ok((udp, tcp))
 }

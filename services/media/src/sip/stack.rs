@@ -38,6 +38,9 @@ const ACK_KEPT_FOR: Duration = Duration::from_secs(32);
 /// for each transaction that may be open, requests other than INVITE are answered 503.
 const FINISHED_FACTOR: usize = 10;
 
+/// The To tag of a 503 that is sent without a transaction.
+const OVERLOADED: &str = "overloaded";
+
 /// The settings of the stack.
 pub struct StackConfig {
     /// The address to listen on, with UDP and TCP on the same port. With port 0 the system chooses.
@@ -138,7 +141,7 @@ impl ClientTransaction {
     }
 }
 
-/// Says whether an INVITE from outside the trunks is admitted.
+/// A test of an INVITE that begins a call.
 type InviteFilter = Box<dyn Fn(&Message, &Peer) -> bool + Send + Sync>;
 
 /// The stack. Clones share the same sockets, which close when the token is cancelled.
@@ -165,6 +168,7 @@ pub(super) struct Shared {
     pub acks: Mutex<BTreeMap<String, (Message, Peer)>>,
     tag_salt: AtomicU64,
     admits: OnceLock<InviteFilter>,
+    sheds: OnceLock<InviteFilter>,
 }
 
 /// How much may be open at the same time.
@@ -223,6 +227,7 @@ impl Stack {
             acks: Mutex::default(),
             tag_salt,
             admits: OnceLock::new(),
+            sheds: OnceLock::new(),
         });
         shared.transactions.accept(&shared, incoming, sender);
         for address in shared.addresses.all() {
@@ -241,6 +246,11 @@ impl Stack {
     pub fn admit(&self, admits: impl Fn(&Message, &Peer) -> bool + Send + Sync + 'static) {
         // It is set once, before the first phone registers.
         let _ = self.0.admits.set(Box::new(admits));
+    }
+
+    /// Refuses the calls for which `sheds` is true with 503, before they cost a transaction. Only the first call has an effect.
+    pub fn shed(&self, sheds: impl Fn(&Message, &Peer) -> bool + Send + Sync + 'static) {
+        let _ = self.0.sheds.set(Box::new(sheds));
     }
 
     /// The address that the stack listens on; the main one of two.
@@ -411,14 +421,26 @@ impl Shared {
                     self.count("invite from outside the trunks");
                     return Some(Message::response(&message, 403, "refused"));
                 }
+                let sheds = || self.sheds.get().is_some_and(|sheds| sheds(&message, source));
+                // A retransmission may belong to a call that was taken.
+                let first = || !self.validator.lock().is_retransmission(&message);
+                match message.to_tag().as_deref() {
+                    None if invites && sheds() && first() => {
+                        self.count(OVERLOADED);
+                        // Without `Retry-After`: the carrier may send the next call here.
+                        return Some(Message::response(&message, 503, OVERLOADED));
+                    }
+                    Some(OVERLOADED) if message.method() == Some(&Method::Ack) => return None,
+                    _ => {}
+                }
                 let new =
                     !matches!(message.method(), None | Some(Method::Ack | Method::Cancel | Method::Bye));
                 let count_max = self.limits.transaction_count_max;
                 let remembers_too_much =
                     !invites && self.transactions.finished_count() >= FINISHED_FACTOR * count_max;
                 if new && (self.transactions.count() >= count_max || remembers_too_much) {
-                    self.count("overloaded");
-                    return Some(Message::response(&message, 503, "overloaded").with("Retry-After", "5"));
+                    self.count(OVERLOADED);
+                    return Some(Message::response(&message, 503, OVERLOADED).with("Retry-After", "5"));
                 }
                 self.transactions.receive(self, message, source).await
             }

@@ -54,7 +54,8 @@ pub enum Verdict {
 /// The validator, with the requests of the last 32 s.
 #[derive(Debug, Default)]
 pub struct MessageValidator {
-    branches: BTreeMap<String, String>,
+    /// The branch of each request, and whether the request came more than once.
+    branches: BTreeMap<String, (String, bool)>,
     order: VecDeque<(Timestamp, String)>,
 }
 
@@ -112,17 +113,27 @@ impl MessageValidator {
                 self.branches.remove(&key);
             }
         }
-        let cseq = message.value("cseq").unwrap_or_default();
-        let key = format!("{}\n{}\n{cseq}", message.call_id(), message.from_tag().unwrap_or_default());
+        let key = request_key(message);
         let via = message.list("via").into_iter().next().unwrap_or_default();
         let branch = fields::param(&via, "branch").unwrap_or(via);
-        if let Some(known) = self.branches.get(&key) {
+        if let Some((known, repeated)) = self.branches.get_mut(&key) {
+            *repeated = true;
             return *known != branch;
         }
         self.order.push_back((now + REMEMBERED_FOR, key.clone()));
-        self.branches.insert(key, branch);
+        self.branches.insert(key, (branch, false));
         false
     }
+
+    /// Whether a request outside a dialog, which has just been admitted, had come before.
+    pub fn is_retransmission(&self, request: &Message) -> bool {
+        self.branches.get(&request_key(request)).is_some_and(|(_, repeated)| *repeated)
+    }
+}
+
+fn request_key(request: &Message) -> String {
+    let cseq = request.value("cseq").unwrap_or_default();
+    format!("{}\n{}\n{cseq}", request.call_id(), request.from_tag().unwrap_or_default())
 }
 
 /// Removes optional white space from the headers that the transaction layer parses: it takes none around `;` and `=`.
