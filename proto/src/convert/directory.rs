@@ -1,5 +1,7 @@
 //! Converts the facts of the directory log and their definitions.
 
+pub(super) mod inbox;
+
 use trunkline_model::facts::CallButton;
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, AudioSamples, BlocklistEntry, Calendar, CallRule, Company, Contract,
@@ -44,6 +46,8 @@ facts! {
     BlocklistEntryDefined(blocklist_entry)
     PersonDefined(person)
     ScriptDefined(script)
+    InboxDefined(inbox)
+    CannedReplyDefined(canned_reply)
     TeamDefined(team)
     PromptDefined(prompt)
 }
@@ -66,6 +70,7 @@ facts! {
 /// credit the top-up; a company has an XML profile or VAT category O; an older reader would ignore these terms. Version 16:
 /// teams, supervisors with limits, alert thresholds, uploaded prompts, comments, and names of flows and calendars; an older
 /// reader would show a limited supervisor everything.
+/// Version 17 has inboxes and canned replies; an older reader does not know these facts.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -75,6 +80,12 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     match fact {
         // An older reader would let a test company be given a contract.
         DirectoryFact::CompanyDefined(it) if it.test => 17,
+        DirectoryFact::InboxDefined(_)
+        | DirectoryFact::CannedReplyDefined(_)
+        | DirectoryFact::DefinitionRetired {
+            kind: DefinitionKind::Inbox | DefinitionKind::CannedReply,
+            ..
+        } => 17,
         DirectoryFact::AlertsAcknowledged { .. } => 16,
         DirectoryFact::TeamDefined(_)
         | DirectoryFact::PromptDefined(_)
@@ -330,7 +341,7 @@ values!(Role as wire::Role [Administrator, Supervisor, Agent, Manager, Reader]);
 
 values!(DefinitionKind as wire::DefinitionKind [
     Operator, Company, Skill, Calendar, Queue, Flow, Number, Agent, Contract, ApiKey, BlocklistEntry,
-    Person, Script, Team, Prompt
+    Person, Script, Team, Prompt, Inbox, CannedReply
 ]);
 
 values!(AlertKind as wire::AlertKind [

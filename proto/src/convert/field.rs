@@ -1,10 +1,10 @@
 //! The form of core types in a field: ids as text, times as milliseconds, an absent value as the empty text.
 
 use trunkline_model::vocabulary::{
-    AgentId, CalendarId, CallerDigest, Cell, CommandId, CompanyId, ContactId, ContractId, Currency, DeviceId,
-    DisputeId, Epoch, EventId, FlowId, InvoiceId, ItemId, LegId, Millis, Money, NodeId, OfferId, OperatorId,
-    PhoneNumber, Position, QueueId, ScriptId, SellerId, SessionId, SiteId, SkillId, TeamId, Timestamp,
-    TrunkId,
+    AgentId, CalendarId, CallerDigest, CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContractId,
+    Currency, DeviceId, DisputeId, Epoch, EventId, FlowId, InboxId, InvoiceId, ItemId, LegId, Millis, Money,
+    NodeId, OfferId, OperatorId, PhoneNumber, Position, QueueId, ScriptId, SellerId, SessionId, SiteId,
+    SkillId, TeamId, Timestamp, TrunkId,
 };
 
 use super::DecodeError;
@@ -66,9 +66,32 @@ macro_rules! ids {
 }
 
 ids!(
-    AgentId, CalendarId, CommandId, CompanyId, ContactId, ContractId, DeviceId, DisputeId, EventId, FlowId,
-    InvoiceId, ItemId, LegId, NodeId, OfferId, OperatorId, QueueId, ScriptId, SellerId, SessionId, SiteId,
-    SkillId, TeamId, TrunkId
+    AgentId,
+    CalendarId,
+    CannedReplyId,
+    InboxId,
+    CommandId,
+    CompanyId,
+    ContactId,
+    ContractId,
+    DeviceId,
+    DisputeId,
+    EventId,
+    FlowId,
+    InvoiceId,
+    ItemId,
+    LegId,
+    NodeId,
+    OfferId,
+    OperatorId,
+    QueueId,
+    ScriptId,
+    SellerId,
+    SessionId,
+    SiteId,
+    SkillId,
+    TeamId,
+    TrunkId
 );
 
 macro_rules! as_they_are {

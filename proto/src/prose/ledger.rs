@@ -98,6 +98,17 @@ pub(super) fn directory(fact: &Fact) -> String {
         Fact::ScriptDefined(it) => {
             format!("script {} of {} defined: {}", short(&it.script_id), short(&it.company_id), it.title)
         }
+        Fact::InboxDefined(it) => {
+            format!(
+                "inbox {} of {} defined: {}",
+                short(&it.inbox_id),
+                short(&it.company_id),
+                words(it.kind().as_str())
+            )
+        }
+        Fact::CannedReplyDefined(it) => {
+            format!("canned reply {} of {} defined", short(&it.reply_id), short(&it.company_id))
+        }
         Fact::TeamDefined(it) => format!("team {} defined", short(&it.team_id)),
         Fact::PromptDefined(it) => {
             format!("{} {} defined", if it.music { "music" } else { "prompt" }, it.name)
@@ -134,6 +145,8 @@ fn retired(kind: DefinitionKind, key: &str) -> String {
         | DefinitionKind::ApiKey
         | DefinitionKind::Team
         | DefinitionKind::Prompt
+        | DefinitionKind::Inbox
+        | DefinitionKind::CannedReply
         | DefinitionKind::Script => key.to_owned(),
     }
 }

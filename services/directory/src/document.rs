@@ -8,6 +8,7 @@ mod draft;
 mod external;
 mod flows;
 mod fragment;
+mod inboxes;
 mod keys;
 mod lower;
 mod numbers;
@@ -49,6 +50,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
         .chain(schema::TERM_PARTS)
         .chain(schema::PARTY_PARTS)
         .chain(schema::FLOW_PARTS)
+        .chain(schema::inbox::PARTS)
 }
 
 /// A parsed document: the desired state, and the source location of each part.

@@ -4,10 +4,12 @@
 //! definitions of a revision are one outcome, which begins with [`DirectoryFact::RevisionApplied`].
 
 mod hours;
+mod inbox;
 mod prompt;
 mod team;
 
 pub use hours::{Calendar, OpenDate, OpeningSpan};
+pub use inbox::*;
 pub use prompt::{AudioSamples, Prompt};
 pub use team::{AlertThresholds, Team};
 
@@ -46,6 +48,8 @@ facts! {
         BlocklistEntryDefined(BlocklistEntry),
         PersonDefined(Person),
         ScriptDefined(Script),
+        InboxDefined(Inbox),
+        CannedReplyDefined(CannedReply),
         TeamDefined(Team),
         PromptDefined(Prompt),
         /// Why the author made the revision that this fact is part of.
@@ -130,13 +134,15 @@ pub enum DefinitionKind {
     BlocklistEntry,
     Person,
     Script,
+    Inbox,
+    CannedReply,
     Team,
     Prompt,
 }
 
 impl DefinitionKind {
     /// Every kind, in declaration order.
-    pub const ALL: [DefinitionKind; 15] = [
+    pub const ALL: [DefinitionKind; 17] = [
         Self::Operator,
         Self::Company,
         Self::Skill,
@@ -150,6 +156,8 @@ impl DefinitionKind {
         Self::BlocklistEntry,
         Self::Person,
         Self::Script,
+        Self::Inbox,
+        Self::CannedReply,
         Self::Team,
         Self::Prompt,
     ];
@@ -170,6 +178,8 @@ impl DefinitionKind {
             Self::BlocklistEntry => "blocklist_entry",
             Self::Person => "person",
             Self::Script => "script",
+            Self::Inbox => "inbox",
+            Self::CannedReply => "canned_reply",
             Self::Team => "team",
             Self::Prompt => "prompt",
         }
@@ -546,6 +556,8 @@ impl DirectoryFact {
             Self::BlocklistEntryDefined(it) => Some((DefinitionKind::BlocklistEntry, it.key())),
             Self::PersonDefined(it) => Some((DefinitionKind::Person, it.login.clone())),
             Self::ScriptDefined(it) => Some((DefinitionKind::Script, it.script_id.to_string())),
+            Self::InboxDefined(it) => Some((DefinitionKind::Inbox, it.inbox_id.to_string())),
+            Self::CannedReplyDefined(it) => Some((DefinitionKind::CannedReply, it.reply_id.to_string())),
             Self::TeamDefined(it) => Some((DefinitionKind::Team, it.team_id.to_string())),
             Self::PromptDefined(it) => Some((DefinitionKind::Prompt, it.name.clone())),
             Self::DefinitionRetired { kind, key } => Some((*kind, key.clone())),

@@ -134,6 +134,8 @@ ids! {
     AgentId "agt";
     /// Business hours and holidays.
     CalendarId "cal";
+    /// A prepared text that agents insert into replies.
+    CannedReplyId "rpl";
     /// A command sent to agent-state; a retry carries the same one.
     CommandId "cmd";
     /// A client company of the operator: the tenant.
@@ -152,6 +154,8 @@ ids! {
     ExportId "exp";
     /// What a contact goes through on arrival.
     FlowId "flw";
+    /// A company's web chat, mailbox, messenger account or SMS number.
+    InboxId "inb";
     /// An issued invoice.
     InvoiceId "inv";
     /// A rated item: a function of the fact or segment it prices.

@@ -3,6 +3,7 @@
 mod contracts;
 mod exits;
 mod external;
+mod inboxes;
 mod invoice_profile;
 mod parties;
 mod pay;
@@ -76,6 +77,7 @@ impl<'a> Check<'a> {
         self.blocklist();
         self.people();
         self.scripts();
+        self.inboxes();
         self.teams();
         self.alerts();
         self.prompts();

@@ -1,5 +1,6 @@
 //! Definitions in words, field by field, for plans.
 
+mod inboxes;
 mod parties;
 mod tariff;
 
@@ -217,6 +218,8 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("subject", &it.subject),
             list("teams", &it.teams),
         ],
+        DirectoryFact::InboxDefined(it) => inboxes::inbox(it),
+        DirectoryFact::CannedReplyDefined(it) => inboxes::canned_reply(it),
         DirectoryFact::ScriptDefined(it) => vec![
             field("title", &it.title),
             field("company", &it.company_id),

@@ -1,8 +1,8 @@
 //! A complete desired configuration, and each part's path in the document that it came from.
 
 use trunkline_model::facts::{
-    Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DirectoryFact, Flow, Number, Operator,
-    Person, Prompt, Queue, Script, Skill, Team,
+    Agent, ApiKey, BlocklistEntry, Calendar, CannedReply, Company, Contract, DirectoryFact, Flow, Inbox,
+    Number, Operator, Person, Prompt, Queue, Script, Skill, Team,
 };
 use trunkline_model::vocabulary::Timestamp;
 
@@ -41,6 +41,8 @@ pub struct DesiredState {
     pub blocklist: Vec<Located<BlocklistEntry>>,
     pub people: Vec<Located<Person>>,
     pub scripts: Vec<Located<Script>>,
+    pub inboxes: Vec<Located<Inbox>>,
+    pub canned_replies: Vec<Located<CannedReply>>,
     pub teams: Vec<Located<Team>>,
     pub prompts: Vec<Located<Prompt>>,
 }
@@ -73,6 +75,8 @@ impl DesiredState {
             blocklist: Vec::new(),
             people: Vec::new(),
             scripts: Vec::new(),
+            inboxes: Vec::new(),
+            canned_replies: Vec::new(),
             teams: Vec::new(),
             prompts: Vec::new(),
         }
@@ -93,6 +97,8 @@ impl DesiredState {
             DirectoryFact::BlocklistEntryDefined(wanted) => self.blocklist.push(Located { path, wanted }),
             DirectoryFact::PersonDefined(wanted) => self.people.push(Located { path, wanted }),
             DirectoryFact::ScriptDefined(wanted) => self.scripts.push(Located { path, wanted }),
+            DirectoryFact::InboxDefined(wanted) => self.inboxes.push(Located { path, wanted }),
+            DirectoryFact::CannedReplyDefined(wanted) => self.canned_replies.push(Located { path, wanted }),
             DirectoryFact::TeamDefined(wanted) => self.teams.push(Located { path, wanted }),
             DirectoryFact::PromptDefined(wanted) => self.prompts.push(Located { path, wanted }),
             DirectoryFact::ContractDefined(contract) => {
@@ -128,6 +134,8 @@ impl DesiredState {
         all(&mut facts, &self.blocklist, DirectoryFact::BlocklistEntryDefined);
         all(&mut facts, &self.people, DirectoryFact::PersonDefined);
         all(&mut facts, &self.scripts, DirectoryFact::ScriptDefined);
+        all(&mut facts, &self.inboxes, DirectoryFact::InboxDefined);
+        all(&mut facts, &self.canned_replies, DirectoryFact::CannedReplyDefined);
         facts
     }
 }

@@ -108,6 +108,8 @@ pub(super) fn good() -> DesiredState {
         )],
         people: Vec::new(),
         scripts: Vec::new(),
+        inboxes: Vec::new(),
+        canned_replies: Vec::new(),
         teams: Vec::new(),
         prompts: Vec::new(),
     }

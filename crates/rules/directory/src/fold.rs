@@ -1,6 +1,7 @@
 //! The fold of the directory log.
 
 mod hash;
+mod inboxes;
 pub(super) mod names;
 mod ownership;
 mod retired;
@@ -14,8 +15,8 @@ use crate::revocations::Revocations;
 use crate::traffic::Traffic;
 use crate::versions::{Table, Versions};
 use trunkline_model::facts::{
-    Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DefinitionKind, DirectoryFact, Flow, Number,
-    Operator, Person, Prompt, Queue, Recorded, Script, Skill, Team, Trunk,
+    Agent, ApiKey, BlocklistEntry, Calendar, CannedReply, Company, Contract, DefinitionKind, DirectoryFact,
+    Flow, Inbox, Number, Operator, Person, Prompt, Queue, Recorded, Script, Skill, Team, Trunk,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
@@ -46,6 +47,8 @@ pub struct Directory {
     blocklist: Table<BlocklistEntry>,
     people: Table<Person>,
     scripts: Table<Script>,
+    inboxes: Table<Inbox>,
+    canned_replies: Table<CannedReply>,
     teams: Table<Team>,
     prompts: Table<Prompt>,
     /// The length of each stored part of audio, by digest.
@@ -127,6 +130,8 @@ impl Directory {
             self.blocklist.next_change_after(at),
             self.people.next_change_after(at),
             self.scripts.next_change_after(at),
+            self.inboxes.next_change_after(at),
+            self.canned_replies.next_change_after(at),
             self.teams.next_change_after(at),
             self.prompts.next_change_after(at),
             contracts.filter(|since| *since > at).min(),
@@ -408,6 +413,8 @@ impl Directory {
             DefinitionKind::BlocklistEntry => owned(&self.blocklist, at),
             DefinitionKind::Person => owned(&self.people, at),
             DefinitionKind::Script => owned(&self.scripts, at),
+            DefinitionKind::Inbox => owned(&self.inboxes, at),
+            DefinitionKind::CannedReply => owned(&self.canned_replies, at),
             DefinitionKind::Team => owned(&self.teams, at),
             DefinitionKind::Prompt => owned(&self.prompts, at),
             DefinitionKind::Contract => self.contract_ids(at).map(ToString::to_string).collect(),
@@ -437,6 +444,10 @@ impl Directory {
             }
             DefinitionKind::Person => self.people.get(key, at).cloned().map(DirectoryFact::PersonDefined),
             DefinitionKind::Script => self.scripts.get(key, at).cloned().map(DirectoryFact::ScriptDefined),
+            DefinitionKind::Inbox => self.inboxes.get(key, at).cloned().map(DirectoryFact::InboxDefined),
+            DefinitionKind::CannedReply => {
+                self.canned_replies.get(key, at).cloned().map(DirectoryFact::CannedReplyDefined)
+            }
             DefinitionKind::Team => self.teams.get(key, at).cloned().map(DirectoryFact::TeamDefined),
             DefinitionKind::Prompt => self.prompts.get(key, at).cloned().map(DirectoryFact::PromptDefined),
             DefinitionKind::Contract => None,
@@ -486,6 +497,8 @@ impl Directory {
             DirectoryFact::BlocklistEntryDefined(it) => self.blocklist.put(key, since, Some(it.clone())),
             DirectoryFact::PersonDefined(it) => self.revocations.define_person(&mut self.people, since, it),
             DirectoryFact::ScriptDefined(it) => self.scripts.put(key, since, Some(it.clone())),
+            DirectoryFact::InboxDefined(it) => self.inboxes.put(key, since, Some(it.clone())),
+            DirectoryFact::CannedReplyDefined(it) => self.canned_replies.put(key, since, Some(it.clone())),
             DirectoryFact::TeamDefined(it) => self.teams.put(key, since, Some(it.clone())),
             DirectoryFact::PromptDefined(it) => self.prompts.put(key, since, Some(it.clone())),
             DirectoryFact::AudioStored { sha256, samples } => {
@@ -520,6 +533,8 @@ impl Directory {
             DefinitionKind::BlocklistEntry => self.blocklist.put(key, since, None),
             DefinitionKind::Person => self.revocations.retire(&mut self.people, key, since),
             DefinitionKind::Script => self.scripts.put(key, since, None),
+            DefinitionKind::Inbox => self.inboxes.put(key, since, None),
+            DefinitionKind::CannedReply => self.canned_replies.put(key, since, None),
             DefinitionKind::Team => self.teams.put(key, since, None),
             DefinitionKind::Prompt => self.prompts.put(key, since, None),
             DefinitionKind::Contract => {
@@ -549,6 +564,8 @@ impl Directory {
         self.blocklist.withdraw(at);
         self.people.withdraw(at);
         self.scripts.withdraw(at);
+        self.inboxes.withdraw(at);
+        self.canned_replies.withdraw(at);
         self.teams.withdraw(at);
         self.prompts.withdraw(at);
         self.contracts.retain(|_, history| {

@@ -241,6 +241,8 @@ impl Directory {
             people: named(self.people(at), |it| format!("person {}", it.login)),
             teams: named(self.teams(at), |it| format!("team {}", it.team_id)),
             prompts: named(self.prompts(at), |it| format!("prompt {}", it.name)),
+            inboxes: named(self.inboxes(at), |it| format!("inbox {}", it.inbox_id)),
+            canned_replies: named(self.canned_replies(at), |it| format!("canned_reply {}", it.reply_id)),
             scripts: named(self.scripts(at), |it| format!("script {}", it.script_id)),
         })
     }

@@ -1,8 +1,8 @@
 //! Rebases a scheduled definition onto changes that were made after it but take effect before it.
 
 use trunkline_model::facts::{
-    Agent, ApiKey, BlocklistEntry, Calendar, Company, Flow, Number, Operator, Person, Prompt, Queue, Script,
-    Skill, Team,
+    Agent, ApiKey, BlocklistEntry, Calendar, CannedReply, Company, Flow, Inbox, Number, Operator, Person,
+    Prompt, Queue, Script, Skill, Team,
 };
 use trunkline_model::vocabulary::QueuePlan;
 
@@ -104,6 +104,11 @@ carry! {
         companies(each, Clone::clone),
         teams(each, Clone::clone),
     }
+    Inbox {
+        inbox_id, company_id, name, queue_id, calendar_id, language, receipt, bot, continue_ms, customer_idle_ms,
+        agent_idle_ms, transport,
+    }
+    CannedReply { reply_id, company_id, title, shortcut, language, text, queues(each, Clone::clone) }
     Script { script_id, company_id, title, text, queues(each, Clone::clone) }
 }
 

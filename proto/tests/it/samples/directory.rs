@@ -7,10 +7,11 @@ use trunkline_model::facts::{
 };
 use trunkline_model::samples;
 use trunkline_model::vocabulary::{
-    Announcement, Asking, Cell, Channel, ChannelRule, CountedWhen, Destination, FlowStep, Millis, NumberOf,
-    QueuePlan, ServiceLevel, Share, StepAction, StepTarget, StepWay, Term, TermMetric, TermPeriod, Treatment,
+    Announcement, Cell, Channel, ChannelRule, CountedWhen, Millis, QueuePlan, ServiceLevel, Share, Term,
+    TermMetric, TermPeriod, Treatment,
 };
 
+use super::flows::flow_steps;
 use super::{
     NOON, Sample, callback, contract_with_terms, euros, exit_key, exits, id, leaving_a_message, letters,
     number, outside, plan, plan_with_last_agent, ringing, tariff_contract, voicemail,
@@ -578,26 +579,4 @@ fn party(name: &str) -> LegalParty {
         contact_phone: "+49 40 5550 100".to_owned(),
         contact_email: "accounts@meridian.example".to_owned(),
     }
-}
-
-/// A step of each kind.
-fn flow_steps() -> Vec<FlowStep> {
-    let asking = || Asking { prompt: "menu".to_owned(), wait_ms: Millis(5_000), tries: 3 };
-    let acts = [
-        StepAction::Say { prompt: "hello".to_owned() },
-        StepAction::Menu(asking()),
-        StepAction::Digits { asking: asking(), count_min: 4, count_max: 10, secret: true },
-        StepAction::Hours { calendar_id: id("cal_berlin") },
-        StepAction::Language { language: "de".to_owned() },
-        StepAction::Priority { by: -5 },
-        StepAction::Number { of: NumberOf::Dialled },
-        StepAction::Lookup { url: "https://crm.example/callers".to_owned(), wait_ms: Millis(2_000) },
-    ];
-    let step = |(index, act)| FlowStep {
-        name: format!("step-{index}"),
-        act,
-        ways: vec![StepWay { when: "1".to_owned(), way: StepTarget::Step(format!("step-{}", index + 1)) }],
-        otherwise: StepTarget::To(Destination::Queue(id("que_aurora"))),
-    };
-    acts.into_iter().enumerate().map(step).collect()
 }

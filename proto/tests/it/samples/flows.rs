@@ -1,7 +1,9 @@
 //! Callers on their way through flows.
 
 use trunkline_model::facts::ContactFact;
-use trunkline_model::vocabulary::{ContactId, PhoneNumber};
+use trunkline_model::vocabulary::{
+    Asking, ContactId, Destination, FlowStep, Millis, NumberOf, PhoneNumber, StepAction, StepTarget, StepWay,
+};
 
 use super::{Sample, id};
 
@@ -104,4 +106,26 @@ pub fn flows() -> Vec<Sample<ContactFact>> {
             "is called by agt_anna for que_sales",
         ),
     ]
+}
+
+/// A step of each kind.
+pub fn flow_steps() -> Vec<FlowStep> {
+    let asking = || Asking { prompt: "menu".to_owned(), wait_ms: Millis(5_000), tries: 3 };
+    let acts = [
+        StepAction::Say { prompt: "hello".to_owned() },
+        StepAction::Menu(asking()),
+        StepAction::Digits { asking: asking(), count_min: 4, count_max: 10, secret: true },
+        StepAction::Hours { calendar_id: id("cal_berlin") },
+        StepAction::Language { language: "de".to_owned() },
+        StepAction::Priority { by: -5 },
+        StepAction::Number { of: NumberOf::Dialled },
+        StepAction::Lookup { url: "https://crm.example/callers".to_owned(), wait_ms: Millis(2_000) },
+    ];
+    let step = |(index, act)| FlowStep {
+        name: format!("step-{index}"),
+        act,
+        ways: vec![StepWay { when: "1".to_owned(), way: StepTarget::Step(format!("step-{}", index + 1)) }],
+        otherwise: StepTarget::To(Destination::Queue(id("que_aurora"))),
+    };
+    acts.into_iter().enumerate().map(step).collect()
 }

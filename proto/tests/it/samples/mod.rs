@@ -19,6 +19,7 @@ mod contacts;
 mod dialogs;
 mod directory;
 mod flows;
+mod inboxes;
 mod recorded;
 mod reports;
 mod routing;
@@ -40,7 +41,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
 
 /// The facts of the directory log.
 pub fn directory() -> Vec<Sample<DirectoryFact>> {
-    [directory::directory(), access::access(), teams::teams(), calls::carriers()].concat()
+    [directory::directory(), access::access(), teams::teams(), inboxes::inboxes(), calls::carriers()].concat()
 }
 
 /// The variant name (empty for a fact's first sample), the fact, and its description, which may change.

@@ -113,6 +113,8 @@ fn around(
         blocklist: Vec::new(),
         people: Vec::new(),
         scripts: Vec::new(),
+        inboxes: Vec::new(),
+        canned_replies: Vec::new(),
         teams: Vec::new(),
         prompts: Vec::new(),
     }

@@ -11,7 +11,7 @@ use super::print::escaped;
 use super::{parse, schema};
 
 /// The keys of a company that hold definitions of their own.
-const NESTED: [&str; 5] = ["queues", "flows", "numbers", "contracts", "scripts"];
+const NESTED: [&str; 7] = ["queues", "flows", "numbers", "contracts", "scripts", "inboxes", "canned_replies"];
 
 /// A definition that was read.
 pub(crate) struct Fragment {
@@ -38,7 +38,9 @@ pub(crate) fn read_fragment(
     let fact = match kind {
         DefinitionKind::Operator => DirectoryFact::OperatorDefined(lower.operator(at, &shape(at, &text)?)),
         DefinitionKind::Company if NESTED.iter().any(|it| keys.contains_key(*it)) => {
-            return Err(refuse("queues, flows, numbers, contracts and scripts have edits of their own"));
+            return Err(refuse(
+                "queues, flows, numbers, contracts, scripts, inboxes and canned replies have edits of their own",
+            ));
         }
         DefinitionKind::Company => DirectoryFact::CompanyDefined(lower.company(at, &shape(at, &text)?)),
         DefinitionKind::Skill => DirectoryFact::SkillDefined(lower.skill(at, &shape(at, &text)?)),
@@ -52,6 +54,10 @@ pub(crate) fn read_fragment(
         }
         DefinitionKind::Script => {
             DirectoryFact::ScriptDefined(lower.script(at, &shape(at, &text)?, company()?))
+        }
+        DefinitionKind::Inbox => DirectoryFact::InboxDefined(lower.inbox(at, &shape(at, &text)?, company()?)),
+        DefinitionKind::CannedReply => {
+            DirectoryFact::CannedReplyDefined(lower.canned_reply(at, &shape(at, &text)?, company()?))
         }
         DefinitionKind::Agent => DirectoryFact::AgentDefined(lower.agent(at, &shape(at, &text)?)),
         DefinitionKind::Person => DirectoryFact::PersonDefined(lower.person(at, &shape(at, &text)?)),

@@ -63,6 +63,8 @@ pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedP
         blocklist: lower.all("blocklist", &document.blocklist, Lower::blocklist_entry),
         people: lower.all("people", &document.people, Lower::person),
         scripts: Vec::new(),
+        inboxes: Vec::new(),
+        canned_replies: Vec::new(),
     };
     for (index, node) in document.companies.iter().enumerate() {
         let path = format!("companies[{index}]");
@@ -80,6 +82,11 @@ pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedP
         wanted
             .scripts
             .extend(lower.all(&under("scripts"), &node.scripts, |it, at, node| it.script(at, node, &id)));
+        wanted
+            .inboxes
+            .extend(lower.all(&under("inboxes"), &node.inboxes, |it, at, node| it.inbox(at, node, &id)));
+        let (path, nodes) = (under("canned_replies"), &node.canned_replies);
+        wanted.canned_replies.extend(lower.all(&path, nodes, |it, at, node| it.canned_reply(at, node, &id)));
         wanted.contracts.extend(
             lower.all(&under("contracts"), &node.contracts, |it, at, node| it.contract(at, node, &id)),
         );

@@ -1,6 +1,7 @@
 //! Writes definitions as a document has them: the inverse of `lower`. Secrets are replaced by `keep_secret`.
 
 mod contract;
+mod inbox;
 mod parties;
 mod queue;
 mod tree;
@@ -41,7 +42,9 @@ pub fn print(wanted: &DesiredState, revision: u64) -> String {
                 .parts("flows", take(id, DefinitionKind::Flow))
                 .parts("numbers", take(id, DefinitionKind::Number))
                 .parts("contracts", take(id, DefinitionKind::Contract))
-                .parts("scripts", take(id, DefinitionKind::Script)),
+                .parts("scripts", take(id, DefinitionKind::Script))
+                .parts("inboxes", take(id, DefinitionKind::Inbox))
+                .parts("canned_replies", take(id, DefinitionKind::CannedReply)),
         );
     }
     let document = Map::default()
@@ -74,6 +77,8 @@ pub(crate) fn company_of(fact: &DirectoryFact) -> Option<&CompanyId> {
         DirectoryFact::NumberDefined(it) => Some(&it.company_id),
         DirectoryFact::ContractDefined(it) => Some(&it.company_id),
         DirectoryFact::ScriptDefined(it) => Some(&it.company_id),
+        DirectoryFact::InboxDefined(it) => Some(&it.company_id),
+        DirectoryFact::CannedReplyDefined(it) => Some(&it.company_id),
         _ => None,
     }
 }
@@ -102,6 +107,8 @@ fn definition(fact: &DirectoryFact, zone: &str) -> Option<Map> {
             .optional("company", it.company_id.as_ref())
             .text("reason", &it.reason),
         DirectoryFact::PersonDefined(it) => person(it),
+        DirectoryFact::InboxDefined(it) => inbox::inbox(it),
+        DirectoryFact::CannedReplyDefined(it) => inbox::canned_reply(it),
         DirectoryFact::ScriptDefined(it) => map
             .text("id", &it.script_id)
             .text("title", &it.title)

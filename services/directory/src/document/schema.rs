@@ -2,6 +2,7 @@
 
 mod contract;
 mod flow;
+pub(super) mod inbox;
 mod parties;
 mod queue;
 mod terms;
@@ -251,6 +252,10 @@ parts! {
         wrap_up_codes: Vec<Spanned<WrapUpCode>> = NOTHING, "list, at most 200";
         /// What agents say and ask, shown while they serve its contacts.
         scripts: Vec<Spanned<Script>> = NOTHING, "list";
+        /// Where its customers write: web chat, mailboxes, messengers, SMS.
+        inboxes: Vec<Spanned<inbox::Inbox>> = NOTHING, "list";
+        /// Prepared texts for agents' replies.
+        canned_replies: Vec<Spanned<inbox::CannedReply>> = NOTHING, "list";
     }
 
     /// A result of a contact.

@@ -91,7 +91,7 @@ surcharges:
         expect![[r#"
             40:15 with a list of `prices` or `fees` there is no `unit` beside it
             42:54 `0.48 EUR each` is not a price: expected as 0.12 EUR per minute, or per hour
-            43:33 `calls` is nothing that is measured: expected one of contact_time, team_time, automated_time, contacts, results, messages, passed_costs
+            43:33 `calls` is nothing that is measured: expected one of contact_time, team_time, automated_time, contacts, results, messages, passed_costs, agent_messages, customer_messages, bot_messages, conversations
             43:47 `1.00 EUR each` is not a price: expected as 0.12 EUR per minute, or per hour
             44:50 `1.00 EUR per minute` is not a price of contacts: expected as 18.00 EUR each, or per 100
             45:71 `5m` is not a count of contacts

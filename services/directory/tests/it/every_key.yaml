@@ -109,6 +109,7 @@ companies:
           - key: "#"
             to: { callback: { prompt: soon, first: caller, attempts: 2, retry: 5m, ring: 20s, within: 2d, hours: 09:00-20:00, trunk: trk_main } }
       - { id: que_rest, name: Everything else, offer_timeout: 20s, wrap_up: 10s, wrap_up_mode: timed_forced }
+      - { id: que_chat, name: Chat, channel: chat, offer_timeout: 30s }
       - { id: que_mail, name: Mail, channel: email, offer_timeout: 1m }
     flows:
       - id: flw_main
@@ -131,6 +132,45 @@ companies:
           - { name: open, hours: cal_bank, on: [{ is: closed, to: { end: closed } }] }
       - { id: flw_survey, queue: que_rest, steps: [{ name: thanks, say: thanks, to: { end: "" } }] }
     numbers: [{ number: "+302105550100", flow: flw_main }]
+    inboxes:
+      - id: inb_site
+        name: Web site
+        queue: que_chat
+        calendar: cal_bank
+        language: el
+        receipt: We will answer shortly.
+        bot: { name: Pythia, url: "https://bot.delphi.example/in", silence: 20s }
+        continue_within: 7d
+        customer_idle: 5m
+        agent_idle: 0s
+        web_chat: { origins: ["https://delphi.example"], identity_required: true, title: Help, greeting: Hello, color: "#0a5c36", offline_inbox: inb_mail }
+      - id: inb_mail
+        name: Mail
+        queue: que_mail
+        email:
+          address: help@delphi.example
+          sender_name: Delphi Bank
+          imap: imaps://mail.delphi.example/INBOX
+          smtp: smtp://mail.delphi.example:587
+          user: help
+          oauth: { token_url: "https://login.delphi.example/token", client_id: trunkline, scope: mail }
+          plus_addressing: true
+          fallback_charset: windows-1253
+          form_senders: [form@delphi.example]
+          signature: "Delphi Bank\nCustomer care"
+      - { id: inb_polled, name: Telegram, queue: que_chat, telegram: {} }
+      - { id: inb_telegram, name: Telegram, queue: que_chat, telegram: { api_url: "https://tg.example", webhook_url: "https://cc.example/a" } }
+      - id: inb_whatsapp
+        name: WhatsApp
+        queue: que_chat
+        whatsapp: { phone_number_id: "0123", api_url: "https://graph.example/v1", templates: [{ name: again, language: el, text: "Hi {{1}}" }] }
+      - id: inb_sms
+        name: SMS
+        queue: que_chat
+        sms: { url: "smpps://smsc.example", account: delphi, sender: "+302105550100", system_type: CC, decimal_receipt_ids: true, webhook_url: "https://cc.example/b" }
+      - { id: inb_app, name: App, queue: que_mail, api: { url: "https://app.delphi.example/in", text_length_max: 500, files: true, window: 2d } }
+    canned_replies:
+      - { id: rpl_hello, title: Greeting, shortcut: hi, language: el, queues: [que_chat], text: "Hello {first_name}" }
     scripts:
       - id: scr_loans
         title: "Loans: first steps"

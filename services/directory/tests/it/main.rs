@@ -14,6 +14,7 @@ mod contracts;
 mod documents;
 mod exits;
 mod import;
+mod inboxes;
 mod parties;
 mod printing;
 mod rules;

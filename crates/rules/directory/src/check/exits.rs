@@ -291,7 +291,7 @@ fn way_between<'a>(ways: &RouteGraph<'a>, from: &'a str, to: &'a str) -> Option<
 }
 
 /// Whether a text is a scheme, a host and perhaps a port. It goes into a Content-Security-Policy as it is.
-fn is_origin(text: &str) -> bool {
+pub(super) fn is_origin(text: &str) -> bool {
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://")).unwrap_or_default();
     (1..=260).contains(&host.len())
         && host.bytes().all(|it| it.is_ascii_alphanumeric() || b".-:".contains(&it))

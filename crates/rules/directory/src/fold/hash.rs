@@ -25,6 +25,11 @@ impl Directory {
         self.scripts.hash_into(&mut hasher);
         self.teams.hash_into(&mut hasher);
         self.prompts.hash_into(&mut hasher);
+        // A directory without them keeps the hash that earlier releases gave it.
+        if self.inboxes.versions().next().is_some() || self.canned_replies.versions().next().is_some() {
+            self.inboxes.hash_into(&mut hasher);
+            self.canned_replies.hash_into(&mut hasher);
+        }
         hasher.debug(&self.contracts);
         if let Some(traffic) = &self.traffic {
             hasher.debug(traffic);

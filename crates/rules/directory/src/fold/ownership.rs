@@ -51,6 +51,8 @@ impl DesiredState {
         merge.table(&mut self.flows, &directory.flows, DirectoryFact::FlowDefined);
         merge.table(&mut self.numbers, &directory.numbers, DirectoryFact::NumberDefined);
         merge.table(&mut self.scripts, &directory.scripts, DirectoryFact::ScriptDefined);
+        merge.table(&mut self.inboxes, &directory.inboxes, DirectoryFact::InboxDefined);
+        merge.table(&mut self.canned_replies, &directory.canned_replies, DirectoryFact::CannedReplyDefined);
         merge.table(&mut self.blocklist, &directory.blocklist, DirectoryFact::BlocklistEntryDefined);
         merge.contracts(&mut self.contracts);
         merge.table(&mut self.agents, &directory.agents, DirectoryFact::AgentDefined);

@@ -1,0 +1,98 @@
+//! Converts inboxes and canned replies.
+
+use trunkline_model::facts::{
+    ApiInbox, CannedReply, EmailInbox, Inbox, InboxBot, InboxKind, InboxTransport, MailOauth, SmsInbox,
+    TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+};
+
+use crate::convert::{DecodeError, Field};
+use crate::directory::v1 as wire;
+
+message!(Inbox {
+    inbox_id,
+    company_id,
+    name,
+    queue_id,
+    calendar_id,
+    language,
+    receipt,
+    bot,
+    continue_ms,
+    customer_idle_ms,
+    agent_idle_ms,
+    transport
+});
+message!(InboxBot { name, url, silence_ms });
+message!(WebChatInbox { origins, identity_required, title, greeting, color, offline_inbox_id });
+message!(EmailInbox {
+    address,
+    sender_name,
+    imap_url,
+    smtp_url,
+    user,
+    oauth,
+    plus_addressing,
+    fallback_charset,
+    form_senders,
+    signature
+});
+message!(MailOauth { token_url, client_id, scope });
+message!(TelegramInbox { api_url, webhook_url });
+message!(WhatsAppInbox { phone_number_id, api_url, templates });
+message!(WhatsAppTemplate { name, language, text });
+repeated!(WhatsAppTemplate);
+message!(SmsInbox { url, account, sender, system_type, decimal_receipt_ids, webhook_url });
+message!(ApiInbox { url, files, window_ms | text_length_max as character_count_max });
+message!(CannedReply { reply_id, company_id, title, shortcut, language, queues, text });
+values!(InboxKind as wire::InboxKind [WebChat, Email, Telegram, WhatsApp, Sms, Api]);
+
+/// The wire number of an inbox kind, for responses.
+pub fn inbox_kind_number(kind: InboxKind) -> i32 {
+    kind.to_wire()
+}
+
+macro_rules! optional {
+    ($($core:ident),*) => {$(
+        impl Field for Option<$core> {
+            type Wire = Option<wire::$core>;
+
+            fn to_wire(&self) -> Self::Wire {
+                self.as_ref().and_then(Field::to_wire)
+            }
+
+            fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
+                wire.map(|it| Field::from_wire(Some(it), field)).transpose()
+            }
+        }
+    )*};
+}
+
+optional!(InboxBot, MailOauth);
+
+impl Field for InboxTransport {
+    type Wire = Option<wire::inbox::Transport>;
+
+    fn to_wire(&self) -> Self::Wire {
+        use wire::inbox::Transport;
+        match self {
+            Self::WebChat(it) => it.to_wire().map(Transport::WebChat),
+            Self::Email(it) => EmailInbox::to_wire(it).map(Transport::Email),
+            Self::Telegram(it) => it.to_wire().map(Transport::Telegram),
+            Self::WhatsApp(it) => it.to_wire().map(Transport::Whatsapp),
+            Self::Sms(it) => it.to_wire().map(Transport::Sms),
+            Self::Api(it) => it.to_wire().map(Transport::Api),
+        }
+    }
+
+    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
+        use wire::inbox::Transport;
+        Ok(match wire.ok_or(DecodeError::UnknownArm { field })? {
+            Transport::WebChat(it) => Self::WebChat(Field::from_wire(Some(it), field)?),
+            Transport::Email(it) => Self::Email(Box::new(EmailInbox::from_wire(Some(it), field)?)),
+            Transport::Telegram(it) => Self::Telegram(Field::from_wire(Some(it), field)?),
+            Transport::Whatsapp(it) => Self::WhatsApp(Field::from_wire(Some(it), field)?),
+            Transport::Sms(it) => Self::Sms(Field::from_wire(Some(it), field)?),
+            Transport::Api(it) => Self::Api(Field::from_wire(Some(it), field)?),
+        })
+    }
+}

@@ -1,0 +1,92 @@
+//! Inboxes of each kind, and a canned reply.
+
+use trunkline_model::facts::{
+    ApiInbox, CannedReply, DirectoryFact, EmailInbox, Inbox, InboxBot, InboxTransport, MailOauth, SmsInbox,
+    TelegramInbox, WebChatInbox, WhatsAppInbox, WhatsAppTemplate,
+};
+use trunkline_model::vocabulary::Millis;
+
+use super::{Sample, id};
+
+fn defined(transport: InboxTransport) -> DirectoryFact {
+    let bot = InboxBot { name: "Ada".into(), url: "https://bot.example".into(), silence_ms: Millis(9_000) };
+    DirectoryFact::InboxDefined(Inbox {
+        calendar_id: Some(id("cal_office")),
+        language: "de".into(),
+        receipt: "Danke".into(),
+        bot: Some(bot),
+        ..Inbox::new(id("inb_help"), id("cmp_aurora"), id("que_help"), transport)
+    })
+}
+
+pub fn inboxes() -> Vec<Sample<DirectoryFact>> {
+    let chat = WebChatInbox {
+        origins: vec!["https://aurora.example".into()],
+        identity_required: true,
+        title: "Help".into(),
+        greeting: "Hello".into(),
+        color: "#112233".into(),
+        offline_inbox_id: Some(id("inb_mail")),
+    };
+    let oauth = MailOauth {
+        token_url: "https://login.example".into(),
+        client_id: "app".into(),
+        scope: "mail".into(),
+    };
+    let mailbox = EmailInbox {
+        address: "help@aurora.example".into(),
+        sender_name: "Aurora".into(),
+        imap_url: "imaps://mail.example".into(),
+        smtp_url: "smtps://mail.example".into(),
+        user: "help".into(),
+        oauth: Some(oauth),
+        plus_addressing: true,
+        fallback_charset: "koi8-r".into(),
+        form_senders: vec!["form@aurora.example".into()],
+        signature: "Aurora".into(),
+    };
+    let (api_url, webhook_url) = ("https://api.example".to_owned(), "https://cc.example/hook".to_owned());
+    let template = WhatsAppTemplate { name: "again".into(), language: "en".into(), text: "Hi {{1}}".into() };
+    let whatsapp =
+        WhatsAppInbox { phone_number_id: "17".into(), api_url: api_url.clone(), templates: vec![template] };
+    let sms = SmsInbox {
+        url: "smpp://smsc.example".into(),
+        account: "aurora".into(),
+        sender: "Aurora".into(),
+        system_type: "CC".into(),
+        decimal_receipt_ids: true,
+        webhook_url: webhook_url.clone(),
+    };
+    let api = ApiInbox { url: api_url.clone(), text_length_max: 500, files: true, window_ms: Millis(60_000) };
+    let reply = CannedReply {
+        reply_id: id("rpl_hello"),
+        company_id: id("cmp_aurora"),
+        title: "Greeting".into(),
+        shortcut: "hi".into(),
+        language: "en".into(),
+        queues: vec![id("que_help")],
+        text: "Hello {first_name}".into(),
+    };
+    let telegram = TelegramInbox { api_url, webhook_url };
+    vec![
+        ("", defined(InboxTransport::WebChat(chat)), "inbox inb_help of cmp_aurora defined: web chat"),
+        (
+            "email",
+            defined(InboxTransport::Email(mailbox.into())),
+            "inbox inb_help of cmp_aurora defined: email",
+        ),
+        (
+            "telegram",
+            defined(InboxTransport::Telegram(telegram)),
+            "inbox inb_help of cmp_aurora defined: telegram",
+        ),
+        (
+            "whatsapp",
+            defined(InboxTransport::WhatsApp(whatsapp)),
+            "inbox inb_help of cmp_aurora defined: whatsapp",
+        ),
+        ("sms", defined(InboxTransport::Sms(sms)), "inbox inb_help of cmp_aurora defined: sms"),
+        ("api", defined(InboxTransport::Api(api)), "inbox inb_help of cmp_aurora defined: api"),
+        ("", DirectoryFact::CannedReplyDefined(reply), "canned reply rpl_hello of cmp_aurora defined"),
+    ]
+}

@@ -1,0 +1,84 @@
+//! Inboxes and canned replies in a configuration document.
+
+use expect_test::expect;
+use trunkline_directory_rules::{ApplyRevision, Directory, plan};
+use trunkline_model::kernel::{Decider, replay};
+
+use crate::common::world::NOW;
+use crate::common::{problems, read};
+
+const EVERY_KEY: &str = include_str!("every_key.yaml");
+
+fn changed(from: &str, to: &str) -> String {
+    assert!(EVERY_KEY.contains(from), "{from}");
+    EVERY_KEY.replacen(from, to, 1)
+}
+
+/// The reasons for refusing the document that it does not have without the change.
+fn refusals(from: &str, to: &str) -> String {
+    let known: Vec<String> = problems(EVERY_KEY).into_iter().map(|it| it.reason).collect();
+    let reasons = problems(&changed(from, to)).into_iter().map(|it| it.reason);
+    reasons.filter(|it| !known.contains(it)).collect::<Vec<_>>().join("; ")
+}
+
+#[test]
+fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
+    let cases = [
+        ("telegram: {} }", "telegram: {}, api: {} }"),
+        (", telegram: {} }", " }"),
+        ("queue: que_chat, telegram: {}", "queue: que_mail, telegram: {}"),
+        ("queue: que_mail, api:", "queue: que_rest, api:"),
+        ("queue: que_mail, api:", "queue: que_none, api:"),
+        ("offline_inbox: inb_mail", "offline_inbox: inb_sms"),
+        ("\"#0a5c36\"", "green"),
+        ("address: help@delphi.example", "address: Help <help@delphi.example>"),
+        ("imaps://mail.delphi.example/INBOX", "imaps://help:hunter2@mail.delphi.example"),
+        ("smtp://mail.delphi.example:587", "mail.delphi.example:587"),
+        ("smtp://mail.delphi.example:587", "smtp://mail.delphi.example:70000"),
+        ("windows-1253", "greek-ish"),
+        ("phone_number_id: \"0123\"", "phone_number_id: \"+30 210\""),
+        ("account: delphi, sender", "account: delphi-bank-of-athens, sender"),
+        ("shortcut: hi", "shortcut: hi there"),
+        ("id: inb_polled", "id: inb_sms"),
+    ];
+    let refused: String = cases.iter().map(|(from, to)| format!("{}\n", refusals(from, to))).collect();
+    expect![[r#"
+        an inbox has exactly one of web_chat, email, telegram, whatsapp, sms, api
+        an inbox has exactly one of web_chat, email, telegram, whatsapp, sms, api
+        que_mail has channel email; this inbox needs chat
+        que_rest has channel voice; this inbox needs chat, email or task
+        cmp_delphi has no queue que_none
+        cmp_delphi has no e-mail inbox inb_sms
+        `green` is not a colour such as #1a73e8
+        `Help <help@delphi.example>` is not an e-mail address
+        a URL holds no user or password: secrets are files
+        expected a URL that begins as smtps://HOST or smtp://HOST
+        expected a URL that begins as smtps://HOST or smtp://HOST
+        `greek-ish` is not a charset such as windows-1251 or koi8-r
+        `+30 210` is not the id of a number at Meta: expected digits
+        expected one line of 1 to 15 bytes
+        a shortcut is one word of at most 32 characters
+        inbox inb_sms is defined twice; see line 168
+    "#]]
+    .assert_eq(&refused);
+}
+
+#[test]
+fn a_plan_names_what_changes_and_an_inbox_keeps_its_kind() {
+    let command = ApplyRevision {
+        wanted: Some(read(EVERY_KEY).wanted),
+        withdraws: None,
+        author: "ada".to_owned(),
+        effective_at: None,
+        base_revision: 0,
+        source_sha256: "d".repeat(64),
+        cell_count: u32::MAX,
+    };
+    let directory: Directory = replay(&Directory::default().decide(NOW, command).unwrap());
+    assert_eq!(directory.canned_reply_version(&"rpl_hello".parse().unwrap(), NOW), Some(1));
+    let planned = |from, to| plan(&directory, &read(&changed(from, to)).wanted, NOW, u32::MAX);
+    let changes = planned("customer_idle: 5m", "customer_idle: 6m").unwrap().changes;
+    assert!(changes.len() == 1 && format!("{changes:?}").contains("customer_idle 5m → 6m"), "{changes:?}");
+    let refused = planned("telegram: {} }", "api: {} }").unwrap_err();
+    assert_eq!(refused[0].reason, "this id has threads of kind telegram at cmp_delphi: choose a new id");
+}
