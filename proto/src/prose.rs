@@ -13,6 +13,7 @@ mod contacts;
 mod ledger;
 mod reports;
 mod routing;
+mod threads;
 
 /// The longest id name that is shown whole, in characters. Generated names are longer; hand-written ones are not.
 const NAME_LEN_MAX: usize = 20;
@@ -27,6 +28,7 @@ pub fn prose(fact: &AnyFact) -> String {
         AnyFact::Billing(fact) => ledger::billing(fact),
         AnyFact::Reports(fact) => reports::report(fact),
         AnyFact::Audit(fact) => audit::audit(fact),
+        AnyFact::Threads(fact) => threads::thread(fact),
     }
 }
 

@@ -10,9 +10,10 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 9 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 10 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
+    ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
     BusinessHoursChecked { contact_id, calendar_id, open }
     LegAnswered { contact_id, leg_id, party, agent_id, dialog }
     PromptStarted { contact_id, prompt }
@@ -78,6 +79,7 @@ fn version_of(fact: &ContactFact) -> u32 {
         ContactFact::LegMeasured { .. } => 9,
         ContactFact::ConsultationRequested { colleague_id: None, .. }
         | ContactFact::ConsultationEnded { agent_id: None, .. } => 9,
+        ContactFact::ContactThreadAssigned { .. } => 10,
         ContactFact::FlowStepTaken { .. }
         | ContactFact::VoicemailBegun { .. }
         | ContactFact::CallPlaced { .. } => 8,

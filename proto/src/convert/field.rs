@@ -2,9 +2,9 @@
 
 use trunkline_model::vocabulary::{
     AgentId, CalendarId, CallerDigest, CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContractId,
-    Currency, DeviceId, DisputeId, Epoch, EventId, FlowId, InboxId, InvoiceId, ItemId, LegId, Millis, Money,
-    NodeId, OfferId, OperatorId, PhoneNumber, Position, QueueId, ScriptId, SellerId, SessionId, SiteId,
-    SkillId, TeamId, Timestamp, TrunkId,
+    Currency, CustomerId, DeviceId, DisputeId, Epoch, EventId, FlowId, InboxId, InvoiceId, ItemId, LegId,
+    MessageId, Millis, Money, NodeId, OfferId, OperatorId, PhoneNumber, Position, QueueId, ScriptId,
+    SellerId, SessionId, SiteId, SkillId, TeamId, ThreadId, Timestamp, TrunkId,
 };
 
 use super::DecodeError;
@@ -93,6 +93,7 @@ ids!(
     TeamId,
     TrunkId
 );
+ids!(CustomerId, MessageId, ThreadId);
 
 macro_rules! as_they_are {
     ($($plain:ty),*) => {$(

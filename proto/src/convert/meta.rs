@@ -33,12 +33,13 @@ pub(super) fn wrong_body<F: LogFact>(body: &Body) -> DecodeError {
         Body::Billing(_) => LogName::Billing,
         Body::Reports(_) => LogName::Reports,
         Body::Audit(_) => LogName::Audit,
+        Body::Threads(_) => LogName::Threads,
     };
     DecodeError::WrongLog { expected: F::LOG, found }
 }
 
 values!(LogName as crate::envelope::v1::Log [
-    Directory, Contacts, Routing, Agents, Billing, Reports, Audit
+    Directory, Contacts, Routing, Agents, Billing, Reports, Audit, Threads
 ]);
 
 mod common {

@@ -33,6 +33,7 @@ mod plan;
 mod price;
 mod reports;
 mod routing;
+mod threads;
 
 pub use agents::release_outcome;
 pub use audit::{action_audited, audit_entry, read_audit_entry};
@@ -49,6 +50,9 @@ use field::{Field, WireEnum};
 use meta::FactBody;
 pub use price::{priced_per, tariff};
 pub use reports::{figures_published, read_figures_published};
+pub use threads::{
+    case_status, case_status_number, delivery_status, delivery_status_number, message_kind_number,
+};
 
 /// The facts of one log, with their wire form.
 pub trait WireFact: LogFact {
@@ -138,5 +142,6 @@ pub fn decode_any(log: LogName, bytes: &[u8]) -> Result<AnyOutcome, DecodeError>
         LogName::Billing => read(bytes, AnyFact::Billing),
         LogName::Reports => read(bytes, AnyFact::Reports),
         LogName::Audit => read(bytes, AnyFact::Audit),
+        LogName::Threads => read(bytes, AnyFact::Threads),
     }
 }

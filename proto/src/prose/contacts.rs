@@ -19,6 +19,9 @@ pub(super) fn contact(fact: &Fact) -> String {
             format!("arrived from {caller} to {dialled} {whose}{forwarded}, on {}", short(node_id))
         }
         Fact::ContactDescribed { about, .. } => format!("is {}", thing(about.channel)),
+        Fact::ContactThreadAssigned { thread_id, inbox_id, message_number, .. } => {
+            format!("belongs to {} at {}, from message {message_number}", short(thread_id), short(inbox_id))
+        }
         Fact::BusinessHoursChecked { calendar_id, open, .. } => {
             format!("{} by {}", if *open { "open" } else { "closed" }, short(calendar_id))
         }

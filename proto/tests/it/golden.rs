@@ -109,14 +109,24 @@ fn audit_facts_keep_their_bytes() {
     check(samples::audit());
 }
 
+#[test]
+fn thread_facts_keep_their_bytes() {
+    check(samples::threads());
+}
+
 /// The conversions match exhaustively, so the arms of the schema are the arms of the core enums.
 #[test]
 fn every_fact_of_the_schema_has_a_sample() {
     let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
     let sampled: BTreeSet<String> = all().iter().map(|(name, ..)| (*name).to_owned()).collect();
     let logs = ["directory.v1.DirectoryFact", "contacts.v1.ContactFact", "routing.v1.RoutingFact"];
-    let more =
-        ["agents.v1.AgentFact", "billing.v1.BillingFact", "reports.v1.ReportFact", "audit.v1.AuditFact"];
+    let more = [
+        "agents.v1.AgentFact",
+        "billing.v1.BillingFact",
+        "reports.v1.ReportFact",
+        "audit.v1.AuditFact",
+        "threads.v1.ThreadFact",
+    ];
     let mut declared = BTreeSet::new();
     for log in logs.into_iter().chain(more) {
         let message = pool.get_message_by_name(&format!("trunkline.{log}")).unwrap();
@@ -146,6 +156,7 @@ fn a_record_of_any_log_reads_the_same_as_through_its_own_type() {
     same(samples::billing(), AnyFact::Billing);
     same(samples::reports(), AnyFact::Reports);
     same(samples::audit(), AnyFact::Audit);
+    same(samples::threads(), AnyFact::Threads);
 }
 
 #[test]

@@ -49,7 +49,7 @@ impl Folds {
                 LogName::Contacts => spawner.spawn::<ContactFact>(cell),
                 LogName::Routing => spawner.spawn::<RoutingFact>(cell),
                 LogName::Billing => spawner.spawn::<BillingFact>(cell),
-                LogName::Reports | LogName::Audit => {}
+                LogName::Reports | LogName::Audit | LogName::Threads => {}
             }
         }
         Self { stop, running }
@@ -89,7 +89,7 @@ pub(crate) fn partitions(log: &SharedLog, config: &ReportingConfig) -> Vec<Parti
         LogName::Directory => *cell == Cell(0),
         // Timesheets cover all cells, so that any process can answer.
         LogName::Agents => true,
-        LogName::Reports | LogName::Audit => false,
+        LogName::Reports | LogName::Audit | LogName::Threads => false,
         _ => config.serves(*cell),
     })
     .collect()

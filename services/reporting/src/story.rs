@@ -133,6 +133,7 @@ fn contact_of(fact: &AnyFact) -> Option<&ContactId> {
         AnyFact::Billing(it) => it.contact(),
         AnyFact::Reports(it) => it.contact(),
         AnyFact::Audit(it) => it.contact(),
+        AnyFact::Threads(it) => it.contact(),
     }
 }
 
@@ -145,6 +146,7 @@ fn name_of(fact: &AnyFact) -> &'static str {
         AnyFact::Billing(it) => it.name(),
         AnyFact::Reports(it) => it.name(),
         AnyFact::Audit(it) => it.name(),
+        AnyFact::Threads(it) => it.name(),
     }
 }
 

@@ -8,7 +8,7 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tonic::{Code, Request, Status};
 use trunkline_model::facts::{FlowOutReason, WayOut};
-use trunkline_model::vocabulary::{Cell, Destination, Epoch, OfferId};
+use trunkline_model::vocabulary::{Cell, Destination, Epoch, NodeId, OfferId};
 use trunkline_proto::agent_state::v1 as agent_state;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::{destination, flow_out_reason};
@@ -118,7 +118,7 @@ impl Effects {
             visit: command.visit,
             device_uri: command.device_uri.clone().unwrap_or_default(),
         };
-        let mut node = self.node(&command.address);
+        let mut node = self.node(&command.node_id, &command.address);
         let (clock, answers) = (self.clock.clone(), self.answers.clone());
         self.spawn(async move {
             let answer = loop {
@@ -148,7 +148,7 @@ impl Effects {
             cell: self.cell.0,
             routing_epoch: self.epoch.0,
         };
-        let mut node = self.node(&command.address);
+        let mut node = self.node(&command.node_id, &command.address);
         self.spawn(async move {
             if let Err(status) = node.cancel_offer(media_request(message, &traceparent)).await {
                 tracing::debug!(offer_id = %command.offer_id, %status, "an offer could not be cancelled");
@@ -176,7 +176,7 @@ impl Effects {
             queue_id,
             to,
         };
-        let mut node = self.node(&command.address);
+        let mut node = self.node(&command.node_id, &command.address);
         self.spawn(async move {
             if let Err(status) = node.turn_away_contact(media_request(message, &traceparent)).await {
                 tracing::debug!(contact_id = %command.contact_id, %status, "a contact could not be turned away");
@@ -210,9 +210,9 @@ impl Effects {
         });
     }
 
-    fn node(&mut self, address: &str) -> MediaServiceClient<tonic::transport::Channel> {
-        let connect =
-            || MediaServiceClient::new(grpc::channel_to(Identity::Media, address, grpc::DEADLINE_DEFAULT));
+    fn node(&mut self, node_id: &NodeId, address: &str) -> MediaServiceClient<tonic::transport::Channel> {
+        let service = if node_id.channels_cell().is_some() { Identity::Channels } else { Identity::Media };
+        let connect = || MediaServiceClient::new(grpc::channel_to(service, address, grpc::DEADLINE_DEFAULT));
         self.nodes.entry(address.to_owned()).or_insert_with(connect).clone()
     }
 }

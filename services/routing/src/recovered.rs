@@ -78,7 +78,11 @@ pub(crate) fn input_of(source: Source) -> Option<Input> {
         Source::Directory(_, it) => Some(Input::Directory { position: it.position, outcome: it.outcome }),
         Source::Agents(cell, it) => Some(Input::Agents { cell, position: it.position, outcome: it.outcome }),
         Source::Contacts(_, it) => Some(Input::Contacts { position: it.position, outcome: it.outcome }),
-        Source::Routing(..) | Source::Billing(..) | Source::Reports(..) | Source::Audit(..) => None,
+        Source::Routing(..)
+        | Source::Billing(..)
+        | Source::Reports(..)
+        | Source::Audit(..)
+        | Source::Threads(..) => None,
     }
 }
 

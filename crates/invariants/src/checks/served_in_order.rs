@@ -233,7 +233,7 @@ fn sorted(required_skills: &[Clause]) -> Vec<Clause> {
 /// The valid reasons for skipping a contact.
 struct Reasons<'a> {
     reoffer: BTreeMap<&'a QueueId, Millis>,
-    leases: BTreeMap<&'a NodeId, Vec<(Timestamp, bool)>>,
+    leases: BTreeMap<NodeId, Vec<(Timestamp, bool)>>,
     /// By contact: when each of its reservations was granted, and released.
     reservations: BTreeMap<&'a ContactId, Vec<(Timestamp, Option<Timestamp>)>>,
 }
@@ -286,8 +286,8 @@ fn reoffer_spans(history: &History) -> BTreeMap<&QueueId, Millis> {
 }
 
 /// When each media node's lease was granted (`true`) or lost, in order.
-fn leases(history: &History) -> BTreeMap<&NodeId, Vec<(Timestamp, bool)>> {
-    let mut leases: BTreeMap<&NodeId, Vec<(Timestamp, bool)>> = BTreeMap::new();
+fn leases(history: &History) -> BTreeMap<NodeId, Vec<(Timestamp, bool)>> {
+    let mut leases: BTreeMap<NodeId, Vec<(Timestamp, bool)>> = BTreeMap::new();
     for seen in history.agent_facts() {
         let (resource, holder, held) = match seen.fact {
             AgentFact::LeaseGranted { resource, holder, .. } => (resource, holder, true),
@@ -295,8 +295,10 @@ fn leases(history: &History) -> BTreeMap<&NodeId, Vec<(Timestamp, bool)>> {
             | AgentFact::LeaseReleased { resource, holder, .. } => (resource, holder, false),
             _ => continue,
         };
-        if resource.strip_prefix("media/") == Some(holder.as_str()) {
-            leases.entry(holder).or_default().push((seen.meta.occurred_at, held));
+        if let Some(node_id) =
+            NodeId::of_lease(resource).filter(|it| it == holder || it.channels_cell().is_some())
+        {
+            leases.entry(node_id).or_default().push((seen.meta.occurred_at, held));
         }
     }
     leases

@@ -1,10 +1,10 @@
-//! The facts of the contacts log, which media writes.
+//! The facts of the contacts log, which media and channels write.
 
 use super::{LogFact, SipDialog};
 use crate::vocabulary::{
     AgentId, CalendarId, CallbackTerms, CallerDigest, Channel, Clause, CompanyId, ContactEndCause, ContactId,
-    Destination, FlowId, Key, LegId, LogName, Millis, MonitorMode, NodeId, OfferId, Owner, Party,
-    PhoneNumber, QueueId, RecordingEnd, Timestamp, TrunkId, Unserved,
+    Destination, FlowId, InboxId, Key, LegId, LogName, Millis, MonitorMode, NodeId, OfferId, Owner, Party,
+    PhoneNumber, QueueId, RecordingEnd, ThreadId, Timestamp, TrunkId, Unserved,
 };
 
 facts! {
@@ -31,6 +31,8 @@ facts! {
         /// The subject of a contact that did not start with a call: a digital contact, or a scheduled callback. Follows its
         /// arrival.
         ContactDescribed { contact_id: ContactId, about: About },
+        /// A digital contact works on a thread, from one of its messages on.
+        ContactThreadAssigned { contact_id: ContactId, thread_id: ThreadId, inbox_id: InboxId, message_number: u64 },
         /// The business hours were looked up.
         BusinessHoursChecked { contact_id: ContactId, calendar_id: CalendarId, open: bool },
         /// A leg was answered: media flows on it. The caller's leg has no agent.

@@ -23,6 +23,7 @@ mod reports;
 mod routing;
 mod saved;
 mod script;
+mod threads;
 mod trunk;
 
 pub use agents::*;
@@ -40,6 +41,7 @@ pub use person::*;
 pub use reports::*;
 pub use routing::*;
 pub use script::*;
+pub use threads::*;
 pub use trunk::*;
 
 use crate::vocabulary::{Cell, ContactId, Epoch, EventId, InputPosition, LogName, Position, Timestamp};
@@ -128,4 +130,6 @@ pub enum AnyFact {
     Reports(ReportFact),
     /// Of the audit log.
     Audit(AuditFact),
+    /// Of the threads log.
+    Threads(ThreadFact),
 }

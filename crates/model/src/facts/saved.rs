@@ -1,8 +1,8 @@
 //! The form that parts of facts have in snapshots and stores.
 
 use super::{
-    About, Activity, FlowOutReason, InvoiceLine, InvoiceLineKind, LineDetails, QueueMode, ReleaseOutcome,
-    ServiceCredit, UsageUnit, WayOut, WorkSpan,
+    About, Activity, CaseStatus, DeliveryStatus, FlowOutReason, InvoiceLine, InvoiceLineKind, LineDetails,
+    MessageKind, QueueMode, ReleaseOutcome, ServiceCredit, UsageUnit, WayOut, WorkSpan,
 };
 use crate::vocabulary::Party;
 
@@ -25,6 +25,9 @@ crate::saved_records! {
 }
 
 crate::saved_choices! {
+    MessageKind { Customer, Automatic, Bulk, Agent, Bot, Receipt, Note }
+    DeliveryStatus { Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read }
+    CaseStatus { Open, Waiting, Solved, Closed }
     QueueMode { Open, Paused, Drained }
     FlowOutReason {
         QueueFull, NobodySignedIn, WaitedTooLong, MediaLost, Drained, Overflowed, QueueDrained, NobodyCan, NobodyReady, ExitKey,

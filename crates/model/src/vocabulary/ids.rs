@@ -3,6 +3,8 @@
 use std::fmt;
 use std::sync::Arc;
 
+use super::Cell;
+
 /// The longest id accepted, in bytes, prefix included.
 pub const ID_LEN_MAX: usize = 64;
 
@@ -144,6 +146,8 @@ ids! {
     ContactId "ctc";
     /// What a client company pays, by version.
     ContractId "ctr";
+    /// A person who writes to one company.
+    CustomerId "cus";
     /// A telephone or desktop an agent is reached at.
     DeviceId "dev";
     /// The objection of a company to something on an invoice.
@@ -162,6 +166,8 @@ ids! {
     ItemId "itm";
     /// One party's connection.
     LegId "leg";
+    /// The stored content of a message or a case.
+    MessageId "msg";
     /// One process's identity for leases: generated at its first start, kept with its data.
     NodeId "nod";
     /// One contact proposed to one agent; also the name of the reservation behind it.
@@ -184,8 +190,32 @@ ids! {
     SkillId "skl";
     /// A group of agents.
     TeamId "tem";
+    /// The messages with one customer at one inbox.
+    ThreadId "thr";
     /// A SIP trunk to the telephone network.
     TrunkId "trk";
+}
+
+impl NodeId {
+    /// The node that holds the digital contacts of a cell. It is whichever process has the lease `channels/<cell>`, so waiting
+    /// contacts and reservations stay valid when a standby takes over.
+    pub fn of_channels(cell: Cell) -> Self {
+        Self::from_name(&format!("channels-{cell}")).expect("a word and a number are of the alphabet of ids")
+    }
+
+    /// The cell, if this is the node of [`NodeId::of_channels`].
+    pub fn channels_cell(&self) -> Option<Cell> {
+        self.as_str().strip_prefix("nod_channels-")?.parse().ok().map(Cell)
+    }
+
+    /// The node whose contacts depend on a lease: that of `media/<node>` or `channels/<cell>`.
+    pub fn of_lease(resource: &str) -> Option<Self> {
+        match resource.split_once('/')? {
+            ("media", node) => Self::parse(node).ok(),
+            ("channels", cell) => cell.parse().ok().map(|cell| Self::of_channels(Cell(cell))),
+            _ => None,
+        }
+    }
 }
 
 impl ContactId {

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-/// The logs. Each has one writing service (see `docs/ARCHITECTURE.md`).
+/// The logs. Each lane of a log has one writer (see `docs/ARCHITECTURE.md`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum LogName {
     /// Written by directory.
     Directory,
-    /// Written by media.
+    /// Written by media and channels, each in its own lanes.
     Contacts,
     /// Written by routing.
     Routing,
@@ -19,11 +19,13 @@ pub enum LogName {
     Reports,
     /// Written by directory.
     Audit,
+    /// Written by channels.
+    Threads,
 }
 
 impl LogName {
     /// Every log, in the order of the flow. The embedded log stores the place in this list, so a new log comes last.
-    pub const ALL: [LogName; 7] = [
+    pub const ALL: [LogName; 8] = [
         LogName::Directory,
         LogName::Contacts,
         LogName::Routing,
@@ -31,6 +33,7 @@ impl LogName {
         LogName::Billing,
         LogName::Reports,
         LogName::Audit,
+        LogName::Threads,
     ];
 
     /// The name used in directories, topics and on the command line.
@@ -43,6 +46,7 @@ impl LogName {
             LogName::Billing => "billing",
             LogName::Reports => "reports",
             LogName::Audit => "audit",
+            LogName::Threads => "threads",
         }
     }
 

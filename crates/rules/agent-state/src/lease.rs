@@ -1,5 +1,6 @@
 //! The owner of a resource, and the epoch that fences the ownership.
 
+use crate::FEATURE_LEVEL_CHANNELS_LEASE;
 use trunkline_model::vocabulary::{Cell, Epoch, NodeId, Timestamp};
 
 /// The lease state of a resource.
@@ -46,12 +47,15 @@ pub(super) fn routing_resource(cell: Cell) -> String {
     format!("routing/{cell}")
 }
 
-/// The resource of a media node.
-pub(super) fn media_resource(node_id: &NodeId) -> String {
-    format!("media/{node_id}")
+/// The resource whose lease a node needs to carry reservations.
+pub(super) fn media_resource(node_id: &NodeId, feature_level: u32) -> String {
+    match node_id.channels_cell().filter(|_| feature_level >= FEATURE_LEVEL_CHANNELS_LEASE) {
+        Some(cell) => format!("channels/{cell}"),
+        None => format!("media/{node_id}"),
+    }
 }
 
-/// The media node of a resource.
-pub(super) fn node_of_resource(resource: &str) -> Option<NodeId> {
-    resource.strip_prefix("media/").and_then(|node| NodeId::parse(node).ok())
+/// The node whose reservations depend on a resource.
+pub(super) fn node_of_resource(resource: &str, feature_level: u32) -> Option<NodeId> {
+    NodeId::of_lease(resource).filter(|node_id| media_resource(node_id, feature_level) == resource)
 }

@@ -34,7 +34,7 @@ use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 /// The highest feature level that this version supports. A rule that changes the outcome of an existing command applies only
 /// from a given level, which a command in the log raises. So a log is replayed under the rules that decided it, and replicas of
 /// two versions never diverge. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 7;
+pub const FEATURE_LEVEL: u32 = 8;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -71,6 +71,9 @@ pub const FEATURE_LEVEL_DRAFTS: u32 = 6;
 
 /// From this level on a call between colleagues makes both not ready.
 pub const FEATURE_LEVEL_INTERNAL_CALLS: u32 = 7;
+
+/// From this level on, the lease `channels/<cell>` carries the reservations of digital contacts, as a media node's lease does for calls.
+pub const FEATURE_LEVEL_CHANNELS_LEASE: u32 = 8;
 
 /// An agent whose presence has not changed for this long is steady.
 pub const STEADY_AFTER: Millis = Millis::from_secs(60);

@@ -8,6 +8,7 @@ use futures::future::{BoxFuture, FutureExt, select_all};
 use serde::{Deserialize, Serialize};
 use trunkline_model::facts::{
     AgentFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, ReportFact, RoutingFact,
+    ThreadFact,
 };
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_proto::convert::WireFact;
@@ -33,6 +34,8 @@ pub enum Input {
     Reports(Cell, Delivered<ReportFact>),
     /// A record of the audit log.
     Audit(Cell, Delivered<AuditFact>),
+    /// A record of the threads log.
+    Threads(Cell, Delivered<ThreadFact>),
 }
 
 /// How far one partition was read, and the state of its lanes there: all that a reader needs to resume.
@@ -121,6 +124,7 @@ enum Reader {
     Billing(Cell, FactReader<BillingFact>),
     Reports(Cell, FactReader<ReportFact>),
     Audit(Cell, FactReader<AuditFact>),
+    Threads(Cell, FactReader<ThreadFact>),
 }
 
 impl Sources {
@@ -139,6 +143,7 @@ impl Sources {
                 LogName::Billing => Reader::Billing(*cell, from.reader(log, *cell).await?),
                 LogName::Reports => Reader::Reports(*cell, from.reader(log, *cell).await?),
                 LogName::Audit => Reader::Audit(*cell, from.reader(log, *cell).await?),
+                LogName::Threads => Reader::Threads(*cell, from.reader(log, *cell).await?),
             });
         }
         Ok(Self { readers, log: log.clone() })
@@ -239,6 +244,10 @@ macro_rules! each {
                 let $input = Input::Audit;
                 $body
             }
+            Reader::Threads($cell, $of) => {
+                let $input = Input::Threads;
+                $body
+            }
         }
     };
 }
@@ -265,6 +274,7 @@ impl Reader {
             Reader::Billing(cell, _) => (LogName::Billing, *cell),
             Reader::Reports(cell, _) => (LogName::Reports, *cell),
             Reader::Audit(cell, _) => (LogName::Audit, *cell),
+            Reader::Threads(cell, _) => (LogName::Threads, *cell),
         }
     }
 

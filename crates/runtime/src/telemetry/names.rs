@@ -34,6 +34,12 @@ metrics! {
     WEBRTC_CONNECTIONS "trunkline.media.webrtc.connections" "WebRTC connections of browsers, set up or being set up.";
     WEBRTC_OFFERS_REFUSED "trunkline.media.webrtc.offers.refused" "Offers of browsers that were refused, by reason.";
     WEBRTC_PACKETS_DROPPED "trunkline.media.webrtc.packets.dropped" "Packets and TCP connections dropped at the WebRTC port, by reason.";
+    // channels
+    DIGITAL_CONTACTS_LIVE "trunkline.channels.contacts.live" "Digital contacts that have not ended, by cell; 0 on a standby.";
+    MESSAGES_ADDED "trunkline.channels.messages.added" "Messages and notes added to threads, by kind.";
+    MESSAGE_STATUSES "trunkline.channels.messages.statuses" "Delivery statuses of outgoing messages, by status.";
+    MESSAGES_QUEUED "trunkline.channels.messages.queued" "Outgoing messages that wait to be sent, by cell; counted up to 10,000.";
+    THREADS_ERASED "trunkline.channels.threads.erased" "Threads whose keys and objects were deleted.";
     // routing
     QUEUE_WAITING "trunkline.routing.contacts.waiting" "Contacts waiting now.";
     CONTACTS_UNOFFERED "trunkline.routing.contacts.unoffered" "Contacts that wait without an offer in an open queue with available agents.";

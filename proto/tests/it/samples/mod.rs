@@ -25,6 +25,7 @@ mod reports;
 mod routing;
 mod tariff;
 mod teams;
+mod threads;
 
 pub use agents::agents;
 pub use audit::audit;
@@ -32,11 +33,19 @@ pub use billing::billing;
 pub use reports::reports;
 pub use routing::routing;
 pub use tariff::{contract_with_terms, tariff_contract};
+pub use threads::threads;
 
 /// The facts of the contacts log.
 pub fn contacts() -> Vec<Sample<ContactFact>> {
-    [contacts::contacts(), flows::flows(), dialogs::dialogs(), calls::handed_on(), recorded::recorded()]
-        .concat()
+    [
+        contacts::contacts(),
+        threads::assigned(),
+        flows::flows(),
+        dialogs::dialogs(),
+        calls::handed_on(),
+        recorded::recorded(),
+    ]
+    .concat()
 }
 
 /// The facts of the directory log.
@@ -223,6 +232,7 @@ pub fn all() -> Vec<(&'static str, AnyFact, &'static str)> {
         of(billing(), AnyFact::Billing),
         of(reports(), AnyFact::Reports),
         of(audit(), AnyFact::Audit),
+        of(threads(), AnyFact::Threads),
     ]
     .concat()
 }

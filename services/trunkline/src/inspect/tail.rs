@@ -4,7 +4,7 @@ use clap::Args;
 use std::io::Write;
 use trunkline_model::facts::{
     AgentFact, AnyFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, Meta, ReportFact,
-    RoutingFact,
+    RoutingFact, ThreadFact,
 };
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_proto::convert::WireFact;
@@ -16,7 +16,7 @@ use crate::{Failure, history};
 
 #[derive(Args)]
 pub(crate) struct TailArgs {
-    /// The log: directory, contacts, routing, agents, billing, reports, audit, or all.
+    /// The log: directory, contacts, routing, agents, billing, reports, audit, threads, or all.
     #[arg(default_value = "all")]
     log: String,
     /// Print only facts of this cell.
@@ -79,6 +79,9 @@ pub(crate) async fn run(args: TailArgs) -> Result<(), Failure> {
                         feed::<ReportFact>(&log, cell, follow, &sender, AnyFact::Reports).await
                     }
                     LogName::Audit => feed::<AuditFact>(&log, cell, follow, &sender, AnyFact::Audit).await,
+                    LogName::Threads => {
+                        feed::<ThreadFact>(&log, cell, follow, &sender, AnyFact::Threads).await
+                    }
                 };
                 if let Err(error) = result {
                     let _ = sender.send(Err(error)).await;

@@ -18,7 +18,7 @@ macro_rules! ids {
 }
 ids!(
     ItemId, SessionId, AgentId, CompanyId, ContactId, DeviceId, EventId, FlowId, LegId, NodeId, OfferId,
-    QueueId, SkillId, TrunkId
+    QueueId, SkillId, TrunkId, CustomerId, InboxId, MessageId, ThreadId
 );
 
 impl Saved for LogName {

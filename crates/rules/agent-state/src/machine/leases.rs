@@ -144,7 +144,7 @@ impl Machine {
     /// Marks a media node's reservations as unconfirmed when its lease begins or ends: the node may have lost its state for
     /// them.
     fn unconfirm_node(&mut self, turn: &mut ApplyContext, resource: &str, at: Timestamp) {
-        let Some(node_id) = node_of_resource(resource) else { return };
+        let Some(node_id) = node_of_resource(resource, self.state.feature_level) else { return };
         let holds = |agent: &&Agent| agent.held().any(|it| it.proven_by(&node_id));
         let agents: Vec<AgentId> =
             self.state.agents.values().filter(holds).map(|it| it.agent_id.clone()).collect();

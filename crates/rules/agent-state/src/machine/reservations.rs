@@ -70,7 +70,7 @@ impl Machine {
         if wish.expires_at > now + RESERVATION_LEN_MAX {
             return Err(Rejection::DeadlineTooFar);
         }
-        let resource = media_resource(&wish.node_id);
+        let resource = media_resource(&wish.node_id, self.state.feature_level);
         if self.state.leases.get(&resource).and_then(Lease::epoch).is_none() {
             return Err(Rejection::StaleEpoch { resource, current: None });
         }
@@ -145,7 +145,7 @@ impl Machine {
     ) -> Reply {
         let now = self.state.now;
         let held = self.live(agent_id, offer_id, token).ok_or(Rejection::NoSuchReservation)?;
-        self.current(&media_resource(node_id), media_epoch)?;
+        self.current(&media_resource(node_id, self.state.feature_level), media_epoch)?;
         match held.unconfirmed_until {
             None if held.node_id() == node_id => return Ok(CommandResult::TakenOver),
             _ if held.node_id() != from_node_id => return Err(Rejection::WrongNode),
@@ -219,7 +219,7 @@ impl Machine {
         if held.node_id() != node_id {
             return Err(Rejection::WrongNode);
         }
-        self.current(&media_resource(node_id), media_epoch)?;
+        self.current(&media_resource(node_id, self.state.feature_level), media_epoch)?;
         Ok(held)
     }
 

@@ -1,4 +1,4 @@
-//! The gRPC addresses of the media nodes, folded from their leases.
+//! The gRPC addresses of the media nodes and of channels, folded from their leases.
 
 use std::collections::BTreeMap;
 
@@ -20,14 +20,16 @@ impl Nodes {
     pub(crate) fn fold(&mut self, fact: &AgentFact) -> bool {
         let before = self.0.len();
         match fact {
-            AgentFact::LeaseGranted { resource, holder, epoch, address, .. } if is_of(resource, holder) => {
-                self.0.insert(holder.clone(), (*epoch, address.clone()));
+            AgentFact::LeaseGranted { resource, holder, epoch, address, .. } => {
+                self.0.extend(node_of(resource, holder).map(|node_id| (node_id, (*epoch, address.clone()))));
             }
             AgentFact::LeaseLapsed { resource, holder, epoch }
-            | AgentFact::LeaseReleased { resource, holder, epoch }
-                if is_of(resource, holder) && self.0.get(holder).is_some_and(|(held, _)| held <= epoch) =>
-            {
-                self.0.remove(holder);
+            | AgentFact::LeaseReleased { resource, holder, epoch } => {
+                if let Some(node_id) = node_of(resource, holder)
+                    && self.0.get(&node_id).is_some_and(|(held, _)| held <= epoch)
+                {
+                    self.0.remove(&node_id);
+                }
             }
             _ => {}
         }
@@ -39,8 +41,9 @@ impl Nodes {
     }
 }
 
-fn is_of(resource: &str, holder: &NodeId) -> bool {
-    resource.strip_prefix("media/") == Some(holder.as_str())
+/// The node that a lease makes reachable. A media node that holds another's lease takes its calls over under its own name.
+fn node_of(resource: &str, holder: &NodeId) -> Option<NodeId> {
+    NodeId::of_lease(resource).filter(|node_id| node_id == holder || node_id.channels_cell().is_some())
 }
 
 trunkline_model::saved_records!(Nodes { 0 });

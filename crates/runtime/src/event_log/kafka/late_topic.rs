@@ -15,7 +15,7 @@ use super::stream::KafkaStream;
 use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
 /// The logs that clusters of earlier releases don't have.
-pub const LATE: [LogName; 2] = [LogName::Reports, LogName::Audit];
+pub const LATE: [LogName; 3] = [LogName::Reports, LogName::Audit, LogName::Threads];
 
 /// The late logs whose topics are not there.
 pub type Missing = BTreeSet<LogName>;

@@ -1,0 +1,200 @@
+//! The facts of the threads log, which channels writes. They hold ids, sizes, times and codes, and no personal data.
+
+use super::LogFact;
+use crate::vocabulary::{
+    AgentId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId, ThreadId, Timestamp,
+};
+
+facts! {
+    /// A fact about a thread, a customer or an inbox.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/threads/v1")]
+    pub enum ThreadFact {
+        /// A thread begins: the messages with one customer at one inbox.
+        ThreadOpened { thread_id: ThreadId, company_id: CompanyId, inbox_id: InboxId, customer_id: CustomerId },
+        /// A message or a note was stored.
+        MessageAdded {
+            thread_id: ThreadId,
+            company_id: CompanyId,
+            inbox_id: InboxId,
+            number: u64,
+            message_id: MessageId,
+            kind: MessageKind,
+            agent_id: Option<AgentId>,
+            sent_at: Timestamp,
+            byte_count: u64,
+            file_count: u32,
+            dedup_digest: String,
+            reference_digests: Vec<String>,
+            canned_reply: String,
+            other_customer_ids: Vec<CustomerId>,
+        },
+        /// The delivery status of an outgoing message changed.
+        MessageStatusChanged {
+            thread_id: ThreadId,
+            company_id: CompanyId,
+            number: u64,
+            status: DeliveryStatus,
+            reason: String,
+            provider_digests: Vec<String>,
+        },
+        /// A case was opened or changed. The fact holds the whole case.
+        CaseChanged {
+            thread_id: ThreadId,
+            company_id: CompanyId,
+            case_number: u64,
+            status: CaseStatus,
+            content_id: MessageId,
+            token_digest: String,
+            agent_id: Option<AgentId>,
+            previous_case_number: u64,
+            due_at: Option<Timestamp>,
+        },
+        /// An agent confirmed that two customers are one person, or undid that.
+        CustomerLinkChanged {
+            customer_id: CustomerId,
+            company_id: CompanyId,
+            other_customer_id: CustomerId,
+            linked: bool,
+            agent_id: AgentId,
+        },
+        /// A customer sent STOP or START.
+        OptOutChanged { customer_id: CustomerId, company_id: CompanyId, inbox_id: InboxId, opted_out: bool },
+        /// An inbox was read up to a position.
+        InboxAdvanced { inbox_id: InboxId, company_id: CompanyId, position: String },
+        /// A thread's messages, files and cases were erased.
+        ThreadErased { thread_id: ThreadId, company_id: CompanyId },
+    }
+
+    /// The company that it belongs to.
+    each company_id: CompanyId;
+}
+
+/// The kind of an entry of a thread.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MessageKind {
+    /// A message that the customer wrote.
+    Customer,
+    /// An incoming automatic reply or bounce. It is filed, and opens no contact.
+    Automatic,
+    /// An incoming automatic message that needs an agent, such as a web form. It gets no receipt and is not billed.
+    Bulk,
+    /// An agent's reply.
+    Agent,
+    /// A bot's reply.
+    Bot,
+    /// The inbox's automatic receipt.
+    Receipt,
+    /// An internal note by an agent, or a bot's summary.
+    Note,
+}
+
+impl MessageKind {
+    /// The word used in metrics, exports and webhooks.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Customer => "customer",
+            Self::Automatic => "automatic",
+            Self::Bulk => "bulk",
+            Self::Agent => "agent",
+            Self::Bot => "bot",
+            Self::Receipt => "receipt",
+            Self::Note => "note",
+        }
+    }
+
+    /// Whether the message goes to the customer.
+    pub const fn is_outgoing(self) -> bool {
+        matches!(self, Self::Agent | Self::Bot | Self::Receipt)
+    }
+
+    /// Whether the message comes from the customer's side and waits for an answer.
+    pub const fn needs_answer(self) -> bool {
+        matches!(self, Self::Customer | Self::Bulk)
+    }
+}
+
+/// How far an outgoing message has come. Providers report out of order, so a status replaces only a smaller one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum DeliveryStatus {
+    /// It waits to be sent.
+    Queued,
+    /// It is being handed to the provider.
+    Sending,
+    /// The provider did not answer, so the message may or may not have been sent.
+    Unconfirmed,
+    /// The provider accepted it.
+    Sent,
+    /// It was refused or bounced.
+    Failed,
+    /// It reached the customer's device.
+    Delivered,
+    /// The customer has read it.
+    Read,
+}
+
+impl DeliveryStatus {
+    /// The word used in metrics, exports and webhooks.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Queued => "queued",
+            Self::Sending => "sending",
+            Self::Unconfirmed => "unconfirmed",
+            Self::Sent => "sent",
+            Self::Failed => "failed",
+            Self::Delivered => "delivered",
+            Self::Read => "read",
+        }
+    }
+}
+
+/// The status of a case.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CaseStatus {
+    /// The company has to act.
+    Open,
+    /// The customer has to act.
+    Waiting,
+    /// It is solved, until the customer writes again.
+    Solved,
+    /// It is final.
+    Closed,
+}
+
+impl CaseStatus {
+    /// The word used in exports and webhooks.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Open => "open",
+            Self::Waiting => "waiting",
+            Self::Solved => "solved",
+            Self::Closed => "closed",
+        }
+    }
+}
+
+impl LogFact for ThreadFact {
+    const LOG: LogName = LogName::Threads;
+
+    fn name(&self) -> &'static str {
+        self.arm()
+    }
+
+    fn stream(&self) -> String {
+        match self {
+            Self::ThreadOpened { thread_id, .. }
+            | Self::MessageAdded { thread_id, .. }
+            | Self::MessageStatusChanged { thread_id, .. }
+            | Self::CaseChanged { thread_id, .. }
+            | Self::ThreadErased { thread_id, .. } => thread_id.to_string(),
+            Self::CustomerLinkChanged { customer_id, .. } | Self::OptOutChanged { customer_id, .. } => {
+                customer_id.to_string()
+            }
+            Self::InboxAdvanced { inbox_id, .. } => inbox_id.to_string(),
+        }
+    }
+
+    fn contact(&self) -> Option<&ContactId> {
+        None
+    }
+}

@@ -1,0 +1,54 @@
+//! Converts the facts of the threads log.
+
+use trunkline_model::facts::{CaseStatus, DeliveryStatus, MessageKind, ThreadFact};
+
+use super::WireEnum;
+use crate::threads::v1 as wire;
+
+facts! {
+    ThreadFact as thread_fact, body Threads, schema version 1;
+    ThreadOpened { thread_id, company_id, inbox_id, customer_id }
+    MessageAdded {
+        thread_id, company_id, inbox_id, number, message_id, kind, agent_id, byte_count, file_count, dedup_digest,
+        reference_digests, canned_reply, other_customer_ids
+        | sent_at as sent_at_ms
+    }
+    MessageStatusChanged { thread_id, company_id, number, status, reason, provider_digests }
+    CaseChanged {
+        thread_id, company_id, case_number, status, content_id, token_digest, agent_id, previous_case_number
+        ; due_at as due_at_ms
+    }
+    CustomerLinkChanged { customer_id, company_id, other_customer_id, linked, agent_id }
+    OptOutChanged { customer_id, company_id, inbox_id, opted_out }
+    InboxAdvanced { inbox_id, company_id, position }
+    ThreadErased { thread_id, company_id }
+}
+
+values!(MessageKind as wire::MessageKind [Customer, Automatic, Bulk, Agent, Bot, Receipt, Note]);
+values!(DeliveryStatus as wire::DeliveryStatus [Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read]);
+values!(CaseStatus as wire::CaseStatus [Open, Waiting, Solved, Closed]);
+
+/// The wire number of a message kind.
+pub fn message_kind_number(kind: MessageKind) -> i32 {
+    kind.to_number()
+}
+
+/// The wire number of a delivery status.
+pub fn delivery_status_number(status: DeliveryStatus) -> i32 {
+    status.to_number()
+}
+
+/// The delivery status of a wire number; `None` when it is unspecified or unknown.
+pub fn delivery_status(number: i32) -> Option<DeliveryStatus> {
+    WireEnum::from_number(number, "status").ok()
+}
+
+/// The wire number of a case status.
+pub fn case_status_number(status: CaseStatus) -> i32 {
+    status.to_number()
+}
+
+/// The case status of a wire number; `None` when it is unspecified or unknown.
+pub fn case_status(number: i32) -> Option<CaseStatus> {
+    WireEnum::from_number(number, "status").ok()
+}

@@ -1,0 +1,107 @@
+use trunkline_model::facts::{CaseStatus, ContactFact, DeliveryStatus, MessageKind, ThreadFact};
+
+use super::{NOON, Sample, id};
+
+pub fn threads() -> Vec<Sample<ThreadFact>> {
+    vec![
+        (
+            "",
+            ThreadFact::ThreadOpened {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                inbox_id: id("inb_site"),
+                customer_id: id("cus_one"),
+            },
+            "opened at inb_site with cus_one",
+        ),
+        (
+            "",
+            ThreadFact::MessageAdded {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                inbox_id: id("inb_site"),
+                number: 2,
+                message_id: id("msg_two"),
+                kind: MessageKind::Agent,
+                agent_id: Some(id("agt_anna")),
+                sent_at: NOON,
+                byte_count: 1_200,
+                file_count: 1,
+                dedup_digest: "5d1c".to_owned(),
+                reference_digests: vec!["90af".to_owned()],
+                canned_reply: "rpl_hello@7".to_owned(),
+                other_customer_ids: vec![id("cus_two")],
+            },
+            "message 2 added: agent, 1200 bytes",
+        ),
+        (
+            "",
+            ThreadFact::MessageStatusChanged {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                number: 2,
+                status: DeliveryStatus::Failed,
+                reason: "window_closed".to_owned(),
+                provider_digests: vec!["77b0".to_owned()],
+            },
+            "message 2 is failed: window_closed",
+        ),
+        (
+            "",
+            ThreadFact::CaseChanged {
+                thread_id: id("thr_one"),
+                company_id: id("cmp_aurora"),
+                case_number: 12,
+                status: CaseStatus::Waiting,
+                content_id: id("msg_case"),
+                token_digest: "c4e1".to_owned(),
+                agent_id: Some(id("agt_anna")),
+                previous_case_number: 9,
+                due_at: Some(NOON),
+            },
+            "case 12 is waiting",
+        ),
+        (
+            "",
+            ThreadFact::CustomerLinkChanged {
+                customer_id: id("cus_one"),
+                company_id: id("cmp_aurora"),
+                other_customer_id: id("cus_two"),
+                linked: true,
+                agent_id: id("agt_anna"),
+            },
+            "linked with cus_two by agt_anna",
+        ),
+        (
+            "",
+            ThreadFact::OptOutChanged {
+                customer_id: id("cus_one"),
+                company_id: id("cmp_aurora"),
+                inbox_id: id("inb_sms"),
+                opted_out: true,
+            },
+            "opted out at inb_sms",
+        ),
+        (
+            "",
+            ThreadFact::InboxAdvanced {
+                inbox_id: id("inb_mail"),
+                company_id: id("cmp_aurora"),
+                position: "17:204".to_owned(),
+            },
+            "read up to 17:204",
+        ),
+        ("", ThreadFact::ThreadErased { thread_id: id("thr_one"), company_id: id("cmp_aurora") }, "erased"),
+    ]
+}
+
+/// The facts of the contacts log that name threads.
+pub fn assigned() -> Vec<Sample<ContactFact>> {
+    let assigned = ContactFact::ContactThreadAssigned {
+        contact_id: id("ctc_one"),
+        thread_id: id("thr_one"),
+        inbox_id: id("inb_site"),
+        message_number: 3,
+    };
+    vec![("", assigned, "belongs to thr_one at inb_site, from message 3")]
+}
