@@ -1,5 +1,5 @@
 {{- if and .Values.tls.enabled .Values.tls.issuer }}
-{{- range $service := list "agent-state" "billing" "directory" "gateway" "media" "reporting" "routing" }}
+{{- range $service := list "agent-state" "billing" "channels" "directory" "gateway" "media" "reporting" "routing" }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

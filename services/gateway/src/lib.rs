@@ -64,6 +64,8 @@ use upstream::Upstreams;
 pub const BODY_BYTES_MAX: usize = 1024 * 1024;
 /// The same for a configuration, which may list thousands of agents.
 const DOCUMENT_BYTES_MAX: usize = 4 * 1024 * 1024;
+/// The largest message of a thread: 10 MB of files in base64, and its text.
+const MESSAGE_WITH_FILES_BYTES_MAX: usize = 15 * 1024 * 1024;
 
 /// Section `gateway`.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

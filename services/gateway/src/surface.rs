@@ -35,6 +35,7 @@ pub enum SurfaceError {
 pub(crate) enum Service {
     AgentState,
     Billing,
+    Channels,
     Directory,
     /// The gateway itself.
     Gateway,
@@ -53,6 +54,7 @@ impl Service {
             // The process that owns the directory owns the audit log too.
             "trunkline.audit.v1" => Some(Service::Directory),
             "trunkline.agreements.v1" | "trunkline.billing.v1" => Some(Service::Billing),
+            "trunkline.channels.v1" => Some(Service::Channels),
             "trunkline.directory.v1" => Some(Service::Directory),
             "trunkline.media.v1" => Some(Service::Media),
             "trunkline.reporting.v1" => Some(Service::Reporting),
@@ -65,6 +67,7 @@ impl Service {
         match self {
             Service::AgentState => "agent-state",
             Service::Billing => "billing",
+            Service::Channels => "channels",
             Service::Directory => "directory",
             Service::Gateway => "gateway",
             Service::Media => "media",
@@ -293,6 +296,8 @@ impl Route {
     pub(crate) fn body_bytes_max(&self) -> usize {
         if self.template.starts_with("/v1/directory") {
             crate::DOCUMENT_BYTES_MAX
+        } else if self.service == Service::Channels && self.rpc.input().get_field_by_name("files").is_some() {
+            crate::MESSAGE_WITH_FILES_BYTES_MAX
         } else {
             crate::BODY_BYTES_MAX
         }

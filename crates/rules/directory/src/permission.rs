@@ -33,6 +33,8 @@ permissions! {
     ReportsRead = "reports.read",
     /// Read a company's contacts, callbacks and list of voicemails.
     ContactsRead = "contacts.read",
+    /// Read the messages, files and cases of threads.
+    ThreadsRead = "threads.read",
     /// Fetch the audio of recordings.
     RecordingsListen = "recordings.listen",
     /// Fetch the audio of voicemails.
@@ -129,6 +131,7 @@ impl Grant {
                 NamesRead,
                 ReportsRead,
                 ContactsRead,
+                ThreadsRead,
                 RecordingsListen,
                 VoicemailsListen,
                 ExportsRead,
@@ -151,6 +154,7 @@ impl Grant {
                     NamesRead,
                     ReportsRead,
                     ContactsRead,
+                    ThreadsRead,
                     RecordingsListen,
                     VoicemailsListen,
                     ExportsRead,
@@ -178,6 +182,7 @@ impl Grant {
                     NamesRead,
                     ReportsRead,
                     ContactsRead,
+                    ThreadsRead,
                     RecordingsListen,
                     VoicemailsListen,
                     ExportsRead,

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::Identity;
-use super::Identity::{AgentState, Billing, Directory, Gateway, Media, Reporting, Routing};
+use super::Identity::{AgentState, Billing, Channels, Directory, Gateway, Media, Reporting, Routing};
 
 /// Methods, and the services that may call them.
 type Row = (&'static [Identity], &'static [&'static str]);
@@ -19,14 +19,15 @@ const TABLE: &[(&str, &[Row])] = &[
         ]),
         // `trunkline apply`, beside directory, asks which of the removed agents are signed in. Media asks whether a supervisor is
         // ready.
-        (&[Gateway, Directory, Media], &["ListAgents"]),
+        (&[Gateway, Channels, Directory, Media], &["ListAgents"]),
         // Media nodes ask which others there are. So does `trunkline sites`, beside directory.
         (&[Gateway, Directory, Media], &["ListLeases"]),
-        (&[Media], &["RegisterDevice", "UnregisterDevice", "AcceptReservation", "HoldReservation", "TakeOverReservation"]),
+        (&[Media], &["RegisterDevice", "UnregisterDevice", "HoldReservation"]),
+        (&[Channels, Media], &["AcceptReservation", "TakeOverReservation"]),
         (&[Media], &["ReportInternalCall"]),
         (&[Routing], &["ReserveAgents"]),
-        (&[Media, Routing], &["ReleaseReservation"]),
-        (&[Billing, Directory, Media, Reporting, Routing], &["AcquireLease", "RenewLease", "ReleaseLease"]),
+        (&[Channels, Media, Routing], &["ReleaseReservation"]),
+        (&[Billing, Channels, Directory, Media, Reporting, Routing], &["AcquireLease", "RenewLease", "ReleaseLease"]),
         (&[AgentState], &["DefineRoster"]),
     ]),
     ("trunkline.agent_state.v1.RaftService", &[
@@ -52,6 +53,24 @@ const TABLE: &[(&str, &[Row])] = &[
             "WithdrawDispute", "GetWorkBalance", "GetBillingState", "ListCosts", "RecordCosts", "GetMargin", "ListSuspendedWork", "ReleaseWork",
             "MarkInvoicePaid", "GetBillingOverview",
         ]),
+    ]),
+    ("trunkline.channels.v1.CustomerDataService", &[
+        (&[Reporting], &["ExportCustomer", "EraseCustomer"]),
+    ]),
+    ("trunkline.channels.v1.DeskService", &[
+        (&[Gateway], &[
+            "WatchWork", "GetDeskThread", "SendReply", "AddNote", "ResendReply", "SignalAgentTyping", "GetDeskFile", "GetDeskHtml",
+            "ListCannedReplies", "GetTimeline", "LinkCustomer", "SaveCase",
+        ]),
+    ]),
+    ("trunkline.channels.v1.ThreadService", &[
+        (&[Gateway], &[
+            "PostMessage", "ReportMessageStatus", "SendBotReply", "HandOverThread", "ResolveThread", "GetThread", "GetThreadFile",
+            "GetThreadHtml", "GetTranscript", "ReviewTranscript", "ListCases",
+        ]),
+    ]),
+    ("trunkline.channels.v1.VisitorService", &[
+        (&[Gateway], &["DescribeChat", "SendVisitorMessage", "WatchVisitorThread", "SignalVisitor", "GetVisitorFile", "GetCaseStatus"]),
     ]),
     ("trunkline.directory.v1.AccessService", &[
         (&[Gateway], &[
@@ -117,11 +136,13 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.reporting.v1.ReportingService", &[
         (&[Gateway], &[
-            "ListIntervals", "GetReport", "ListTerms", "WatchLive", "ListContacts", "GetContact", "ListCallbacks", "ListVoicemails",
+            "ListIntervals", "GetReport", "ListTerms", "WatchLive", "GetContact", "ListCallbacks", "ListVoicemails",
             "GetLiveBoard", "GetStaffing", "GetReportingState", "GetDeskContact",
         ]),
         (&[Gateway], &["ListTransferTargets", "ListAgentQueues", "GetAgentDay", "ListAgentCallbacks"]),
         (&[Gateway], &["GetAudioQuality"]),
+        // A customer's timeline shows calls.
+        (&[Gateway, Channels], &["ListContacts"]),
         // A margin compares charges with the agents' time.
         (&[Gateway, Billing], &["ListTimesheets"]),
     ]),

@@ -78,6 +78,7 @@ impl TlsConfig {
 pub enum Identity {
     AgentState,
     Billing,
+    Channels,
     Directory,
     Gateway,
     Media,
@@ -87,9 +88,10 @@ pub enum Identity {
 
 impl Identity {
     /// All of them.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::AgentState,
         Self::Billing,
+        Self::Channels,
         Self::Directory,
         Self::Gateway,
         Self::Media,
@@ -102,6 +104,7 @@ impl Identity {
         match self {
             Self::AgentState => "agent-state",
             Self::Billing => "billing",
+            Self::Channels => "channels",
             Self::Directory => "directory",
             Self::Gateway => "gateway",
             Self::Media => "media",

@@ -1,6 +1,6 @@
-//! Finds the media nodes by their leases, and asks them one after the other until one answers for the contact.
+//! Finds the media nodes, or the owners of channels, by their leases, and asks them one after the other until one answers for the contact.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
@@ -12,13 +12,13 @@ use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::grpc;
 use trunkline_runtime::tls::Identity;
 
-/// The prefix of their leases' resource names.
-const LANES: &str = "media/";
 /// How long the list of nodes is cached.
 const KNOWN_FOR: Duration = Duration::from_secs(2);
 
 /// The nodes that held a lease at the last lookup.
 pub(crate) struct MediaNodes {
+    /// The service. Its name begins the resource names of its leases.
+    service: Identity,
     agent_state: AgentStateClient,
     time_max: Duration,
     known: Mutex<NodeCache>,
@@ -34,8 +34,8 @@ struct NodeCache {
 
 impl MediaNodes {
     /// Connections to the nodes time out after `time_max`.
-    pub(crate) fn new(agent_state: AgentStateClient, time_max: Duration) -> Self {
-        Self { agent_state, time_max, known: Mutex::default(), count: AtomicU64::new(0) }
+    pub(crate) fn new(service: Identity, agent_state: AgentStateClient, time_max: Duration) -> Self {
+        Self { service, agent_state, time_max, known: Mutex::default(), count: AtomicU64::new(0) }
     }
 
     /// The connections, in order of their addresses.
@@ -44,10 +44,10 @@ impl MediaNodes {
         if known.at.is_none_or(|at| at.elapsed() > KNOWN_FOR) {
             let leases = self.agent_state.list_leases(ListLeasesRequest { stale_ok: true }).await?.leases;
             let mut before = std::mem::take(&mut known.nodes);
-            for address in addresses(leases) {
+            for address in addresses(self.service, leases).collect::<BTreeSet<_>>() {
                 let channel = before
                     .remove(&address)
-                    .unwrap_or_else(|| grpc::channel_to(Identity::Media, &address, self.time_max));
+                    .unwrap_or_else(|| grpc::channel_to(self.service, &address, self.time_max));
                 known.nodes.insert(address, channel);
             }
             known.at = Some(Instant::now());
@@ -83,13 +83,15 @@ impl MediaNodes {
                 Err(status) => return Err(status),
             }
         }
-        Err(away.or(missing).unwrap_or_else(|| Status::unavailable("no media node holds a lease")))
+        let no_lease = || Status::unavailable(format!("no {} node holds a lease", self.service.name()));
+        Err(away.or(missing).unwrap_or_else(no_lease))
     }
 }
 
-fn addresses(leases: Vec<LeaseView>) -> impl Iterator<Item = String> {
-    let media = leases.into_iter().filter(|lease| lease.resource.starts_with(LANES));
-    media.map(|lease| lease.address).filter(|address| !address.is_empty())
+fn addresses(service: Identity, leases: Vec<LeaseView>) -> impl Iterator<Item = String> {
+    let held =
+        leases.into_iter().filter(move |lease| lease.resource.split('/').next() == Some(service.name()));
+    held.map(|lease| lease.address).filter(|address| !address.is_empty())
 }
 
 /// Every index once, starting at one that the name determines (FNV-1a).
@@ -124,6 +126,6 @@ mod tests {
             ..LeaseView::default()
         };
         let leases = vec![lease("media/nod_a", "a:1"), lease("media/nod_b", ""), lease("routing/0", "c:1")];
-        assert_eq!(addresses(leases).collect::<Vec<_>>(), ["a:1"]);
+        assert_eq!(addresses(Identity::Media, leases).collect::<Vec<_>>(), ["a:1"]);
     }
 }

@@ -76,6 +76,7 @@ impl Replicas {
 pub(crate) struct Upstreams {
     services: BTreeMap<Service, Replicas>,
     media: MediaNodes,
+    channels: MediaNodes,
     agent_state: AgentStateClient,
     mint: IdGenerator,
     time_max: Duration,
@@ -104,7 +105,8 @@ impl Upstreams {
             services: services
                 .map(|(service, identity, addresses)| (service, replicas(identity, addresses)))
                 .into(),
-            media: MediaNodes::new(agent_state.clone(), time_max + Duration::from_secs(1)),
+            media: MediaNodes::new(Identity::Media, agent_state.clone(), time_max + Duration::from_secs(1)),
+            channels: MediaNodes::new(Identity::Channels, agent_state.clone(), deadline),
             agent_state,
             mint: platform.mint.clone(),
             time_max,
@@ -141,6 +143,7 @@ impl Upstreams {
                 _ if route.service == Service::Media => {
                     self.media.ask(&subject(&message), attempt, time_max).await
                 }
+                _ if route.service == Service::Channels => self.channels.ask("", attempt, time_max).await,
                 Some(replicas) => replicas.ask(attempt, time_max).await,
                 None => self.agent_state.follow(attempt).await,
             }
@@ -176,6 +179,7 @@ impl Upstreams {
                 _ if route.service == Service::Media => {
                     self.media.ask(&subject(message), attempt, time_max).await
                 }
+                _ if route.service == Service::Channels => self.channels.ask("", attempt, time_max).await,
                 Some(replicas) => replicas.ask(attempt, time_max).await,
                 None => self.agent_state.follow(attempt).await,
             }

@@ -265,7 +265,7 @@ impl ContactService for ContactApi {
         &self,
         request: Request<api::CompleteContactRequest>,
     ) -> Result<Response<api::CompleteContactResponse>, Status> {
-        let api::CompleteContactRequest { contact_id, agent_id } = request.into_inner();
+        let api::CompleteContactRequest { contact_id, agent_id, .. } = request.into_inner();
         self.act(&contact_id, ContactAction::Complete(id(&agent_id)?)).await?;
         Ok(Response::new(api::CompleteContactResponse {}))
     }

@@ -8,6 +8,7 @@ export const ACTIONS: Record<string, MessageId> = {
   signed_out: 'audit.signedOut',
   password_set: 'audit.passwordSet',
   contact_viewed: 'audit.contactViewed',
+  thread_viewed: 'audit.threadViewed',
   call_listened: 'audit.callListened',
   call_taken_over: 'audit.callTakenOver',
   recording_heard: 'audit.recordingHeard',
