@@ -207,7 +207,7 @@ impl Candidate<'_> {
     /// How long to wait after a rejection. A candidate that was told when the lease expires retries then. Before that it polls
     /// only often enough to notice a released lease, because each request is a command that agent-state's replicas write to their
     /// logs.
-    fn pause(&self, refused: &AcquireError) -> Millis {
+    pub(crate) fn pause(&self, refused: &AcquireError) -> Millis {
         let usual = Millis(self.ttl.0 / 6).max(Millis(10));
         let soon = match refused {
             AcquireError::Held { left: Some(left), .. } => (*left).max(PAUSE_SOON),

@@ -18,8 +18,10 @@ use std::time::Duration;
 use tokio::time::Instant;
 use trunkline_model::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 
+use super::placement::CellRole;
 use crate::agent_state_client::AgentStateClient;
 use crate::error_chain;
+use crate::grpc::reason_of;
 use crate::lease::{AcquireError, Candidate, ExpiryPolicy, Lease, LeaseError, Tenure};
 use crate::platform::Platform;
 use crate::shutdown::Shutdown;
@@ -123,6 +125,24 @@ pub async fn hold<S, B, R, E>(
     seat: &OwnerSpec,
     shutdown: &Shutdown,
     idle: impl Fn(IdleReason),
+    stand_by: impl FnMut() -> B,
+    tenure: impl FnMut(Grant, S) -> R,
+) where
+    S: Standby,
+    B: Future<Output = Result<S, S::Error>>,
+    R: Future<Output = Result<(), E>>,
+    E: Error,
+{
+    hold_as(platform, seat, None, shutdown, idle, stand_by, tenure).await;
+}
+
+/// As [`hold`]. With a `role`, the process holds the lease only while its cell is assigned here.
+pub(super) async fn hold_as<S, B, R, E>(
+    platform: &Platform,
+    seat: &OwnerSpec,
+    role: Option<&CellRole>,
+    shutdown: &Shutdown,
+    idle: impl Fn(IdleReason),
     mut stand_by: impl FnMut() -> B,
     mut tenure: impl FnMut(Grant, S) -> R,
 ) where
@@ -132,7 +152,7 @@ pub async fn hold<S, B, R, E>(
     E: Error,
 {
     let client = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
-    let holder = Holder { platform, client: &client, seat, shutdown, idle: &idle };
+    let holder = Holder { platform, client: &client, seat, role, shutdown, idle: &idle };
     let (mut failing, mut after_standby, mut after_tenure) = (false, Backoff::new(), Backoff::new());
     loop {
         if !failing {
@@ -171,7 +191,7 @@ pub async fn hold<S, B, R, E>(
                 after_tenure.forget_after(began.elapsed());
                 match ended {
                     TenureEnd::ShuttingDown => return,
-                    TenureEnd::LeaseLost => continue,
+                    TenureEnd::LeaseLost | TenureEnd::HandedOver => continue,
                     TenureEnd::Failed(reason) => reason,
                 }
             }
@@ -189,6 +209,7 @@ struct Holder<'a, I> {
     platform: &'a Platform,
     client: &'a AgentStateClient,
     seat: &'a OwnerSpec,
+    role: Option<&'a CellRole>,
     shutdown: &'a Shutdown,
     idle: &'a I,
 }
@@ -206,6 +227,7 @@ enum StandbyResult<S: Standby> {
 enum TenureEnd {
     ShuttingDown,
     LeaseLost,
+    HandedOver,
     Failed(String),
 }
 
@@ -224,7 +246,16 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
             ttl: *ttl,
             doubt: ExpiryPolicy::Ends,
         };
-        let mut asking = pin!(candidate.wait(self.shutdown, |denied| (self.idle)(self.idle_because(denied))));
+        let mut asking = pin!(async {
+            let Some(role) = self.role else {
+                return candidate.wait(self.shutdown, |denied| (self.idle)(self.idle_because(denied))).await;
+            };
+            tokio::select! {
+                biased;
+                () = self.shutdown.begun() => Err(LeaseError::ShuttingDown { resource: resource.clone() }),
+                answer = self.ask_when_assigned(&candidate, role) => answer,
+            }
+        });
         loop {
             tokio::select! {
                 biased;
@@ -240,6 +271,42 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
                     return StandbyResult::FoldFailed(error);
                 },
             }
+        }
+    }
+
+    /// Asks for the lease whenever the cell is assigned here. A change of the assignment interrupts no request: a lease that was
+    /// granted unnoticed would leave the cell without an owner until it lapses.
+    async fn ask_when_assigned(
+        &self,
+        candidate: &Candidate<'_>,
+        role: &CellRole,
+    ) -> Result<Lease, LeaseError> {
+        let (resource, mut logged) = (&self.seat.resource, false);
+        loop {
+            let elsewhere =
+                |owner| IdleReason::OwnedElsewhere { resource: resource.clone(), owner: Some(owner) };
+            role.assigned(|owner| (self.idle)(elsewhere(owner))).await;
+            let denied = match candidate.ask().await {
+                Ok(lease) => return Ok(lease),
+                // Agent-state may learn of an added cell a moment later than this process.
+                Err(AcquireError::Never(source)) if reason_of(&source) != Some("UNKNOWN_CELL") => {
+                    return Err(LeaseError::Refused { resource: resource.clone(), source });
+                }
+                Err(denied) => denied,
+            };
+            if !std::mem::replace(&mut logged, true) {
+                tracing::info!(resource, reason = %denied, "waits for lease");
+            }
+            (self.idle)(self.idle_because(&denied));
+            self.platform.clock.sleep(candidate.pause(&denied)).await;
+        }
+    }
+
+    /// Resolves when the cell is assigned to another process.
+    async fn revoked(&self) {
+        match self.role {
+            Some(role) => role.revoked().await,
+            None => std::future::pending().await,
         }
     }
 
@@ -288,6 +355,10 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
             () = lease.lost() => {
                 self.restarts("lease lost");
                 return TenureEnd::LeaseLost;
+            }
+            () = self.revoked() => {
+                tracing::info!(resource = self.seat.resource, "hands the cell over to another process");
+                TenureEnd::HandedOver
             }
             ended = tenure(grant, standby) => match ended {
                 Ok(()) => {

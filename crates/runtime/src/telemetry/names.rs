@@ -67,6 +67,7 @@ metrics! {
     ARCHIVE_FAILURES "trunkline.log.archive.failures" "Rounds of the archive after which a log was not archived.";
     // hosts
     OWNER_RESTARTS "trunkline.host.owner.restarts" "Times an owner began again from its lease, by resource kind and reason.";
+    CELLS_OWNED "trunkline.host.cells.owned" "Cells that this process owns, by resource kind.";
     FOLD_POSITION "trunkline.host.fold.position" "The last position folded, by service, log and cell.";
     FACTS_FOLDED "trunkline.host.facts.folded" "Facts folded, by service and log.";
     // billing and reporting

@@ -20,8 +20,8 @@ const TABLE: &[(&str, &[Row])] = &[
         // `trunkline apply`, beside directory, asks which of the removed agents are signed in. Media asks whether a supervisor is
         // ready.
         (&[Gateway, Channels, Directory, Media], &["ListAgents"]),
-        // Media nodes ask which others there are. So does `trunkline sites`, beside directory.
-        (&[Gateway, Directory, Media], &["ListLeases"]),
+        // Processes find each other, and share the cells, by their leases.
+        (&[AgentState, Billing, Channels, Directory, Gateway, Media, Reporting, Routing], &["ListLeases"]),
         (&[Media], &["RegisterDevice", "UnregisterDevice", "HoldReservation"]),
         (&[Channels, Media], &["AcceptReservation", "TakeOverReservation"]),
         (&[Media], &["ReportInternalCall"]),

@@ -28,7 +28,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, names};
 
 /// Long enough for any machine; reached only when a test fails.
-const PATIENCE: Duration = Duration::from_secs(60);
+pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
 fn log(data: &std::path::Path) -> SharedLog {
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(data, "test", 1)).unwrap();
@@ -112,16 +112,16 @@ enum TenureError {
     Log(#[from] trunkline_runtime::event_log::LogError),
 }
 
-struct Scene {
+pub(crate) struct Scene {
     fake: Fake,
-    platform: Platform,
+    pub(crate) platform: Platform,
     seat: OwnerSpec,
     shutdown: Shutdown,
     _data: tempfile::TempDir,
 }
 
 impl Scene {
-    fn new(clock: Clock) -> Self {
+    pub(crate) fn new(clock: Clock) -> Self {
         let data = tempfile::tempdir().unwrap();
         let fake = Fake::default();
         let platform = Platform {

@@ -16,6 +16,7 @@ mod health;
 mod host;
 mod lease;
 mod names;
+mod placement;
 mod reasons;
 mod silent_servers;
 mod spool;

@@ -188,6 +188,19 @@ macro_rules! fake {
                 Ok(Response::new(ReleaseLeaseResponse {}))
             }
 
+            async fn list_leases(
+                &self,
+                _: Request<ListLeasesRequest>,
+            ) -> Result<Response<ListLeasesResponse>, Status> {
+                let view = |(resource, (holder, _)): (&String, &(String, u64))| LeaseView {
+                    resource: resource.clone(),
+                    holder: holder.clone(),
+                    ..LeaseView::default()
+                };
+                let leases = self.state().leases.iter().map(view).collect();
+                Ok(Response::new(ListLeasesResponse { leases, ..ListLeasesResponse::default() }))
+            }
+
             async fn go_ready(
                 &self,
                 request: Request<GoReadyRequest>,
@@ -216,7 +229,6 @@ fake! {
     request_wrap_up RequestWrapUpRequest RequestWrapUpResponse;
     extend_wrap_up ExtendWrapUpRequest ExtendWrapUpResponse;
     list_agents ListAgentsRequest ListAgentsResponse;
-    list_leases ListLeasesRequest ListLeasesResponse;
     register_device RegisterDeviceRequest RegisterDeviceResponse;
     unregister_device UnregisterDeviceRequest UnregisterDeviceResponse;
     define_roster DefineRosterRequest DefineRosterResponse;
