@@ -14,6 +14,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::health::Component;
+use trunkline_runtime::host::cells;
 use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::codes::Codes;
@@ -208,7 +209,7 @@ impl Leading {
             .await?;
         let mut lines = DeviceOwners::default();
         loop {
-            let now = self.consensus.clocks().now();
+            let (now, cell_count) = (self.consensus.clocks().now(), self.log.cell_count());
             self.codes.learn(&directory, now);
             let (settled, finishing) = self.define(&directory, &mut lines, now).await;
             let wake = if settled { directory.next_change_after(now) } else { Some(now) };
@@ -218,6 +219,8 @@ impl Leading {
                     delivered?.outcome.facts.iter().for_each(|fact| directory.fold(fact));
                 }
                 () = self.one_finished(&finishing) => {}
+                // The directory may have put agents into an added cell before this voter learnt of it.
+                _ = cells::added(&self.log, cell_count) => {}
                 () = self.consensus.clocks().sleep_until(wake) => if !settled { tokio::time::sleep(PAUSE).await },
             }
         }

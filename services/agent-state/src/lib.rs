@@ -129,7 +129,7 @@ pub async fn run_by(
         codes: codes.clone(),
         mint: platform.mint.clone(),
         telemetry: platform.telemetry.clone(),
-        cell_count: platform.log.cell_count(),
+        log: platform.log.clone(),
         shutdown: shutdown.clone(),
     };
     let service = AgentStateServiceServer::new(service);

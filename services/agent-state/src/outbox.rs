@@ -86,8 +86,15 @@ impl Outbox {
     /// # Errors
     /// [`LogError::Fenced`] when a newer leader has it already.
     pub async fn open(log: &SharedLog, epoch: Epoch) -> Result<Self, OutboxError> {
-        let mut cells = BTreeMap::new();
-        for cell in (0..log.cell_count()).map(Cell) {
+        let mut outbox = Self { log: log.clone(), cells: BTreeMap::new() };
+        outbox.open_cells(epoch).await?;
+        Ok(outbox)
+    }
+
+    /// Takes the lane in the cells where this leader does not have it yet.
+    async fn open_cells(&mut self, epoch: Epoch) -> Result<(), OutboxError> {
+        let Self { log, cells } = self;
+        for cell in (cells.len() as u32..log.cell_count()).map(Cell) {
             let (writer, fence) = FactWriter::<AgentFact>::open(log, cell, LANE, epoch).await?;
             let through = match tail::last(log, fenced(cell, epoch, fence)).await? {
                 Some(stored) => index_in(cell, &stored)?,
@@ -99,7 +106,7 @@ impl Outbox {
             }
             cells.insert(cell, Published { writer, through, last: None });
         }
-        Ok(Self { log: log.clone(), cells })
+        Ok(())
     }
 
     /// Begins a new epoch in the cells where this one has lasted for `every` records.
@@ -168,6 +175,10 @@ impl Outbox {
         leading: &Leading,
         taken: &[(OutboxKey, OutboxFact)],
     ) -> Result<(), OutboxError> {
+        if taken.iter().any(|(_, waiting)| !self.cells.contains_key(&waiting.cell)) {
+            // A cell was added.
+            self.open_cells(leading.new_epoch().await?).await?;
+        }
         let mut durable = Vec::new();
         let mut outcomes: BTreeMap<(u64, Cell), Outcome<AgentFact>> = BTreeMap::new();
         for (key, waiting) in taken {

@@ -10,6 +10,7 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateService;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_runtime::agent_state_client::{AGAIN_AFTER_KEY, LEADER_KEY, OVERLOADED};
+use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
@@ -31,8 +32,8 @@ pub struct Service {
     pub telemetry: Telemetry,
     /// The wrap-up codes.
     pub codes: Codes,
-    /// How many cells the logs have.
-    pub cell_count: u32,
+    /// Tells how many cells there are.
+    pub log: SharedLog,
     /// Ends the streams.
     pub shutdown: Shutdown,
 }
@@ -60,8 +61,8 @@ impl Service {
         let traceparent = span.as_ref().map_or(traceparent, |span| span.traceparent());
         let logged = api::LoggedCommand { proposed_at_ms, traceparent, action: Some(action) };
         let command = convert::command(logged.clone())?;
-        if convert::highest_cell(&command.action).0 >= self.cell_count {
-            let message = format!("the logs have {} cells", self.cell_count);
+        if convert::highest_cell(&command.action).0 >= self.log.cell_count() {
+            let message = format!("the logs have {} cells", self.log.cell_count());
             return Err(status_of(RejectionKind::InvalidArgument, "UNKNOWN_CELL", message));
         }
         if command.action.feature_level() > self.consensus.feature_level() {

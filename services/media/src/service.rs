@@ -21,6 +21,7 @@ use trunkline_proto::media::v1::sip_relay_service_server::SipRelayServiceServer;
 use trunkline_proto::media::v1::voicemail_service_server::VoicemailServiceServer;
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::error_chain;
+use trunkline_runtime::host::cells;
 use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
@@ -357,6 +358,14 @@ async fn own(
                     "lost its lease".clone_into(&mut why);
                     break;
                 }
+                opened = Box::pin(async {
+                    cells::added(&node.platform.log, writer.cell_count()).await;
+                    recovery::open_added_cells(node, &lease, &writer).await
+                }) => if let Err(error) = opened {
+                    warn!(error = error_chain(&error), "could not open the lane in an added cell");
+                    "could not open its lane in an added cell: asks for its lease again".clone_into(&mut why);
+                    break;
+                },
                 // Agent-state could not be asked to renew the lease. A new leader of agent-state may still renew it,
                 // and until then no other node can take this lane.
                 () = tenure.becomes(!valid) => {

@@ -15,6 +15,8 @@ use crate::Failure;
 const PAUSE: Duration = Duration::from_secs(1);
 /// The interval of the log's health check.
 const LOOK: Duration = Duration::from_millis(500);
+/// How often a process looks for added cells.
+const CELLS_EVERY: Duration = Duration::from_secs(2);
 /// A record may wait for its acknowledgement this long before the log counts as stalled.
 const STALLED_AFTER: Duration = Duration::from_millis(1_500);
 
@@ -50,13 +52,22 @@ impl OpenLog {
     /// `goes_on` is whether every service here can answer its clients without the log. An unavailable log is then only a health
     /// remark, not an outage.
     pub(crate) async fn watch(self, component: Component, goes_on: bool) {
-        let Self::Kafka(log) = self else {
-            component.ready();
-            return;
+        let log = match self {
+            Self::Kafka(log) => log,
+            Self::Embedded(log) => {
+                component.ready();
+                return add_requested_cells(log).await;
+            }
         };
+        let mut counted_at = Instant::now();
         let mut since: Option<Instant> = None;
         loop {
             let trouble = log.trouble(STALLED_AFTER).await;
+            if trouble.is_none() && counted_at.elapsed() >= CELLS_EVERY {
+                counted_at = Instant::now();
+                // If the brokers have just gone away, the next check reports it.
+                drop(log.add_new_cells().await);
+            }
             match (&trouble, since) {
                 (Some(reason), None) => {
                     tracing::warn!(reason, "the event log is away");
@@ -79,7 +90,19 @@ impl OpenLog {
     }
 }
 
-/// Opens or creates the embedded log of a data directory; also returns which cluster it belongs to.
+/// Adds the cells that `trunkline topics create` asks for. Never ends.
+async fn add_requested_cells(log: Arc<EmbeddedLog>) {
+    loop {
+        tokio::time::sleep(CELLS_EVERY).await;
+        let log = log.clone();
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || log.add_requested_cells()).await {
+            tracing::error!(error = trunkline_runtime::error_chain(&error), "could not add cells");
+        }
+    }
+}
+
+/// Opens or creates the embedded log of a data directory, with the cells that it has or those of the settings, whichever are more.
+/// Also returns which cluster it belongs to.
 pub(crate) fn open_embedded(
     data: &Path,
     section: &LogSettings,
@@ -89,7 +112,9 @@ pub(crate) fn open_embedded(
     let dir = data.join(LOG_DIR);
     let cluster =
         EmbeddedLog::cluster_of(&dir).map_err(failed)?.unwrap_or_else(|| format!("cls_{}", mint.name()));
-    let (log, report) = EmbeddedLog::open(section.embedded(data, cluster.clone())).map_err(failed)?;
+    let mut options = section.embedded(data, cluster.clone());
+    options.cells = options.cells.max(EmbeddedLog::cells_of(&dir).map_err(failed)?.unwrap_or(0));
+    let (log, report) = EmbeddedLog::open(options).map_err(failed)?;
     for partition in report.torn() {
         let (name, cell, torn) = (partition.log, partition.cell, &partition.torn);
         tracing::info!(log = %name, %cell, ?torn, "cut off the unfinished end of a partition");

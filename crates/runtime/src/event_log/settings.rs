@@ -38,7 +38,7 @@ pub enum LogKind {
 pub struct LogSettings {
     /// `embedded` or `kafka`.
     pub kind: LogKind,
-    /// Partitions of each log.
+    /// The least number of cells, the partitions of each log. A process uses all that the log has.
     pub cells: u32,
     /// Embedded: the maximum segment size, in bytes.
     pub segment_bytes: u64,

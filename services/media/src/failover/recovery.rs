@@ -12,6 +12,7 @@ use tracing::info;
 use trunkline_model::facts::{AgentFact, ContactFact, Outcome, ReleaseOutcome};
 use trunkline_model::vocabulary::{Cell, ContactId, LogName};
 use trunkline_runtime::event_log::LogError;
+use trunkline_runtime::host::sources::Marks;
 use trunkline_runtime::lease::Lease;
 use trunkline_runtime::snapshots;
 use trunkline_runtime::spool::{SpoolError, SpooledWriter};
@@ -69,6 +70,25 @@ pub(crate) async fn begin(
             Err(error)
         }
     }
+}
+
+/// Opens the lane in the cells that were added since `writer` began, under its lease.
+///
+/// # Errors
+/// When the log cannot be read or written, or another node has fenced the lane there.
+pub(crate) async fn open_added_cells(
+    node: &Node,
+    lease: &Lease,
+    writer: &LeasedWriter,
+) -> Result<(), SpoolError> {
+    let (log, lane) = (&node.platform.log, lane(node));
+    for cell in (writer.cell_count()..log.cell_count()).map(Cell) {
+        let (added, fence) = SpooledWriter::open(log, &node.spool, cell, &lane, lease.epoch).await?;
+        let mut reader = Marks::default().reader::<ContactFact>(log, cell).await?;
+        added.catch_up(&mut reader, fence, drop).await?;
+        writer.add_lane(added);
+    }
+    Ok(())
 }
 
 /// The contacts recovered from an earlier tenure.

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use futures::future::join_all;
+use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tracing::error;
 use trunkline_media_rules::LiveContacts;
@@ -13,6 +14,7 @@ use trunkline_model::vocabulary::{Cell, Epoch};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, Pace};
 use trunkline_runtime::facts::{FactReader, FactWriter};
+use trunkline_runtime::host::cells::each_cell;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots;
 
@@ -23,7 +25,7 @@ use crate::node::inbox::CallMessage;
 
 /// The followers of all cells.
 #[derive(Clone)]
-pub(crate) struct Standby(Vec<mpsc::Sender<Fence>>);
+pub(crate) struct Standby(Arc<Mutex<Vec<mpsc::Sender<Fence>>>>);
 
 /// A request to fence a lane and return the contacts that its owner had.
 struct Fence {
@@ -35,11 +37,12 @@ struct Fence {
 impl Standby {
     /// Begins to follow every cell.
     pub fn begin(node: &Arc<Node>, followers: &Shutdown) -> Self {
-        let cells = (0..node.platform.log.cell_count()).map(Cell);
-        let follow = |cell| {
+        let standby = Self(Arc::default());
+        let (known, all, group) = (Arc::clone(node), standby.clone(), followers.clone());
+        each_cell(&node.platform.log, followers, move |cell| {
             let (fences, asked) = mpsc::channel(4);
-            let (node, shutdown) = (Arc::clone(node), followers.clone());
-            followers.spawn("media standby", async move {
+            let (node, shutdown) = (Arc::clone(&known), group.clone());
+            group.spawn("media standby", async move {
                 if let Err(error) = follow(&node, cell, asked, &shutdown).await
                     && !shutdown.is_begun()
                 {
@@ -47,9 +50,9 @@ impl Standby {
                     error!(%cell, error, "could not go on reading a log: this node takes no calls over from others");
                 }
             });
-            fences
-        };
-        Self(cells.map(follow).collect())
+            all.0.lock().push(fences);
+        });
+        standby
     }
 
     /// Fences a lane in every cell under `epoch`, whose lease this node holds. Returns the contacts that were live
@@ -70,7 +73,8 @@ impl Standby {
                 }
             }
         };
-        join_all(self.0.iter().map(ask)).await.into_iter().flatten().collect()
+        let cells = self.0.lock().clone();
+        join_all(cells.iter().map(ask)).await.into_iter().flatten().collect()
     }
 }
 

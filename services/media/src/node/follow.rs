@@ -10,6 +10,7 @@ use trunkline_model::vocabulary::{Cell, NodeId};
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::health::Component;
+use trunkline_runtime::host::cells::each_added_cell;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots;
 use trunkline_runtime::spool::SpoolState;
@@ -42,7 +43,8 @@ pub(crate) async fn logs(
     let (known, marks) = snapshots::begin::<KnownAgents>(log, Cell(0)).await;
     *node.phones.write() = known.phones;
     *node.routing_owners.lock() = known.owners;
-    for cell in (0..log.cell_count()).map(Cell) {
+    let cell_count = log.cell_count();
+    for cell in (0..cell_count).map(Cell) {
         let mut agents = marks.reader::<AgentFact>(log, cell).await?;
         agents.fold_to_end(|delivered| drop(fold_agents(node, &delivered.outcome))).await?;
         // No call waits for this log: an offer says where the agent is called, and a new routing owner's commands
@@ -51,6 +53,19 @@ pub(crate) async fn logs(
         let follower = follow_agents(Arc::clone(node), agents, followers.clone(), gone.clone());
         followers.spawn("media agents fold", follower);
     }
+    let (node, gone, group) = (Arc::clone(node), gone.clone(), followers.clone());
+    each_added_cell(log, cell_count, followers, move |cell| {
+        let (node, gone, shutdown) = (Arc::clone(&node), gone.clone(), group.clone());
+        group.spawn("media agents fold", async move {
+            match FactReader::<AgentFact>::open(&node.platform.log, cell, ReadFrom::Start).await {
+                Ok(mut agents) => {
+                    agents.pace(Pace::Unhurried);
+                    follow_agents(node, agents, shutdown, gone).await;
+                }
+                Err(error) => stop(&node, "agents", &error, &shutdown),
+            }
+        });
+    });
     Ok(())
 }
 

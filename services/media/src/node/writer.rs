@@ -25,7 +25,7 @@ const HELD_MAX: Duration = Duration::from_millis(20);
 /// Writes this node's facts under its lease.
 pub(crate) struct LeasedWriter {
     /// One lane for each cell, in order.
-    lanes: Vec<Lane>,
+    lanes: RwLock<Vec<Arc<Lane>>>,
     /// Cancelled when this writer ends. Nothing more is recorded then, and every contact under it ends.
     pub ended: CancellationToken,
     tenure: RwLock<Tenure>,
@@ -62,22 +62,43 @@ impl PausedWriter {
         writer.moved.write().extend(moved);
         *writer.tenure.write() = lease.tenure();
         writer.epoch.send_replace(lease.epoch);
-        lanes.into_iter().zip(writers).for_each(|(mut lane, writer)| *lane = writer);
+        let mut writers = writers.into_iter();
+        lanes.into_iter().zip(&mut writers).for_each(|(mut lane, writer)| *lane = writer);
+        writers.for_each(|added| writer.add_lane(added));
         writer
     }
 }
 
 impl LeasedWriter {
     pub fn new(lease: &Lease, writers: Vec<SpooledWriter<ContactFact>>) -> Self {
-        let lane =
-            |writer| Lane { writer: Arc::new(tokio::sync::RwLock::new(writer)), held: Mutex::default() };
-        Self {
-            lanes: writers.into_iter().map(lane).collect(),
+        let leased = Self {
+            lanes: RwLock::default(),
             ended: CancellationToken::new(),
             tenure: RwLock::new(lease.tenure()),
             epoch: watch::Sender::new(lease.epoch),
             moved: RwLock::default(),
-        }
+        };
+        writers.into_iter().for_each(|writer| leased.add_lane(writer));
+        leased
+    }
+
+    /// Adds the lane of the next cell.
+    pub fn add_lane(&self, writer: SpooledWriter<ContactFact>) {
+        let lane = Lane { writer: Arc::new(tokio::sync::RwLock::new(writer)), held: Mutex::default() };
+        self.lanes.write().push(Arc::new(lane));
+    }
+
+    /// The number of cells that have a lane.
+    pub fn cell_count(&self) -> u32 {
+        self.lanes.read().len() as u32
+    }
+
+    fn lane(&self, cell: Cell) -> Option<Arc<Lane>> {
+        self.lanes.read().get(cell.0 as usize).cloned()
+    }
+
+    fn lanes(&self) -> Vec<Arc<Lane>> {
+        self.lanes.read().clone()
     }
 
     /// Whether the lease is valid. While agent-state cannot be asked, the lease is in doubt: live contacts go on, and no
@@ -94,7 +115,7 @@ impl LeasedWriter {
     /// Waits until everything sent is durable, and ends the writers. What is not in the log stays in the spool.
     pub async fn pause(self: &Arc<Self>) -> PausedWriter {
         let mut lanes = Vec::new();
-        for lane in &self.lanes {
+        for lane in self.lanes() {
             let writer = Arc::clone(&lane.writer).write_owned().await;
             writer.end().await;
             lanes.push(writer);
@@ -108,7 +129,7 @@ impl LeasedWriter {
     /// # Errors
     /// When the facts cannot be made durable. This writer ends then.
     pub async fn record(&self, cell: Cell, facts: Vec<Recorded<ContactFact>>) -> Result<(), SpoolError> {
-        let appended = match self.lanes.get(cell.0 as usize) {
+        let appended = match self.lane(cell) {
             Some(lane) => lane.append(facts, &self.moved).await,
             None => Err(LogError::UnknownPartition { log: LogName::Contacts, cell }.into()),
         };
@@ -125,7 +146,7 @@ impl LeasedWriter {
     /// Records deferrable facts with the next record, or alone after [`HELD_MAX`]. They come before everything that
     /// is recorded after this call.
     pub async fn note(self: &Arc<Self>, cell: Cell, facts: Vec<Recorded<ContactFact>>) {
-        let Some(lane) = self.lanes.get(cell.0 as usize) else { return };
+        let Some(lane) = self.lane(cell) else { return };
         let first = {
             let mut held = lane.held.lock().await;
             let first = held.is_empty();
@@ -146,7 +167,7 @@ impl LeasedWriter {
     /// Ends this writer, and returns when it writes nothing more. The next writer drains the spool.
     pub async fn end(&self) {
         self.ended.cancel();
-        for lane in &self.lanes {
+        for lane in self.lanes() {
             lane.writer.read().await.end().await;
         }
     }

@@ -1,20 +1,23 @@
 //! `trunkline topics`: creates or checks the logs of a data directory or the topics on Kafka.
 
-use std::path::PathBuf;
-use std::time::Duration;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand};
 use serde_json::json;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::kafka::{Finding, TopicShape, check, create};
-use trunkline_runtime::event_log::settings::{LogKind, LogSettings, log_settings};
-use trunkline_runtime::event_log::{KafkaLog, KafkaOpenError, SharedLog, whole};
+use trunkline_runtime::event_log::settings::{LOG_DIR, LogKind, LogSettings, log_settings};
+use trunkline_runtime::event_log::{EmbeddedLog, KafkaLog, KafkaOpenError, OpenError, SharedLog, whole};
 use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::endpoints::DATA_DIR;
 use crate::history::open_to_read;
 use crate::{Failure, logs, table};
+
+/// How long a running process may take to add cells to its embedded log.
+const ADDED_WITHIN: Duration = Duration::from_secs(60);
 
 #[derive(Args)]
 pub(crate) struct TopicsArgs {
@@ -38,9 +41,8 @@ pub(crate) struct TopicsArgs {
 
 #[derive(Subcommand)]
 enum Action {
-    /// Create the logs. In a data directory, the command creates logs with the given number of cells or adds
-    /// cells, and refuses logs that have more. On Kafka, it creates the missing topics for the cluster in
-    /// `log.cluster`, or for a new cluster, whose name it prints.
+    /// Create the logs, or add cells to them, also while the cluster runs. Cells cannot be removed. On Kafka, the command
+    /// creates the missing topics for the cluster in `log.cluster`, or for a new cluster, whose name it prints.
     Create {
         /// The number of cells in each log. Default: `log.cells`.
         #[arg(long)]
@@ -93,12 +95,37 @@ pub(crate) async fn run(args: TopicsArgs) -> Result<(), Failure> {
 }
 
 async fn embedded(args: &TopicsArgs, section: &LogSettings) -> Result<(), Failure> {
-    if matches!(args.action, Action::Create { .. }) {
-        let mint = IdGenerator::system(Clock::system());
-        logs::open_embedded(&args.data, section, &mint).map(drop)?;
+    if let Action::Create { cells } = args.action {
+        create_embedded(&args.data, section, cells.is_some()).await?;
     }
     let log = open_to_read(section, &args.data).await?;
     ends(&log, None, &[], args.json).await
+}
+
+/// Creates the embedded log or adds cells to it. While a process writes the log, that process adds them.
+async fn create_embedded(data: &Path, section: &LogSettings, named: bool) -> Result<(), Failure> {
+    let (dir, failed) = (data.join(LOG_DIR), |error: OpenError| Failure::world(error.to_string()));
+    let found = EmbeddedLog::cells_of(&dir).map_err(failed)?.unwrap_or(0);
+    if named && found > section.cells {
+        return Err(failed(OpenError::FewerCells { dir, found, expected: section.cells }));
+    }
+    if !EmbeddedLog::in_use(&dir) {
+        return logs::open_embedded(data, section, &IdGenerator::system(Clock::system())).map(drop);
+    }
+    if found < section.cells {
+        EmbeddedLog::request_cells(&dir, section.cells).map_err(failed)?;
+    }
+    let until = Instant::now() + ADDED_WITHIN;
+    while EmbeddedLog::cells_of(&dir).map_err(failed)? < Some(section.cells) {
+        if Instant::now() > until {
+            return Err(Failure::world(format!(
+                "the process that writes {} has not added the cells: see its log",
+                dir.display()
+            )));
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+    Ok(())
 }
 
 async fn kafka(args: &TopicsArgs, mut section: LogSettings) -> Result<(), Failure> {

@@ -70,6 +70,7 @@ impl SnapshotProgress {
 
     /// Takes every snapshot that is due; one after the other, so that one state at a time is in memory.
     async fn round(&mut self, log: &SharedLog, count: u64) -> Vec<Outcome> {
+        self.cells.resize_with(log.cell_count() as usize, Default::default);
         let mut outcomes = vec![one::<KnownAgents>(log, Cell(0), &mut self.agents, count).await];
         for (cell, [routing, contacts]) in (0..).map(Cell).zip(&mut self.cells) {
             outcomes.push(one::<RecoveredRouter>(log, cell, routing, count).await);

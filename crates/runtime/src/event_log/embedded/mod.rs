@@ -1,7 +1,7 @@
 //! The embedded log: segments of checksummed frames in a directory, one writer thread for each partition, group commit.
 //!
 //! ```text
-//! <dir>/LOCK  CLUSTER
+//! <dir>/LOCK  CLUSTER  [CELLS_REQUESTED]
 //! <dir>/<log>/<cell>/<position of the first record, 20 digits>.seg   [BEGIN] [QUARANTINED]
 //! ```
 //! What is absent: an acknowledgement before the `fdatasync` of its record, a second try of a failed sync, a reader
@@ -27,7 +27,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 
 use async_trait::async_trait;
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 #[cfg(feature = "fault-injection")]
@@ -41,6 +41,9 @@ use self::partition::Partition;
 use self::stream::FileStream;
 use self::writer::Writer;
 use super::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream};
+
+/// The file in which another process asks the writing one for more cells.
+const CELLS_REQUESTED: &str = "CELLS_REQUESTED";
 
 /// How a data directory is opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -99,9 +102,9 @@ impl EmbeddedOptions {
 
 /// The log in a directory of this machine.
 pub struct EmbeddedLog {
-    cells: u32,
-    /// By log, then cell.
-    partitions: Vec<Arc<Partition>>,
+    options: EmbeddedOptions,
+    /// By cell, then log. Cells are only added.
+    partitions: RwLock<Vec<Arc<Partition>>>,
     threads: Mutex<Vec<JoinHandle<()>>>,
     lock: Mutex<Option<File>>,
 }
@@ -148,13 +151,14 @@ impl EmbeddedLog {
             sync_dir(dir)?;
             expected.write(dir)?;
         }
+        partitions.sort_by_key(|partition| partition.cell);
         let log = Self {
-            cells: options.cells,
-            partitions,
+            options,
+            partitions: RwLock::new(partitions),
             threads: Mutex::default(),
             lock: Mutex::new(Some(lock)),
         };
-        log.start_writers()?;
+        log.start_writers(&log.partitions())?;
         Ok((log, report))
     }
 
@@ -174,16 +178,69 @@ impl EmbeddedLog {
         Ok(Identity::read(dir)?.map(|identity| identity.cluster))
     }
 
+    /// The number of cells in a directory; `None` when there is no log in it yet.
+    ///
+    /// # Errors
+    /// When that cannot be read.
+    pub fn cells_of(dir: &Path) -> Result<Option<u32>, OpenError> {
+        Ok(Identity::read(dir)?.map(|identity| identity.cells))
+    }
+
+    /// Whether a process has a directory open for writing.
+    pub fn in_use(dir: &Path) -> bool {
+        matches!(open::take_lock(dir).inspect(open::let_go), Err(OpenError::Locked { .. }))
+    }
+
+    /// Asks the process that writes a directory to have so many cells; see [`EmbeddedLog::add_requested_cells`].
+    ///
+    /// # Errors
+    /// When the request cannot be written.
+    pub fn request_cells(dir: &Path, cells: u32) -> Result<(), OpenError> {
+        let path = dir.join(CELLS_REQUESTED);
+        crate::files::write_atomically(&path, format!("{cells}\n")).map_err(io_error("write", &path))
+    }
+
+    /// Adds the cells that [`EmbeddedLog::request_cells`] asked for, if any, and removes the request. Blocks.
+    ///
+    /// # Errors
+    /// When their files cannot be made. The log keeps the cells that it has.
+    pub fn add_requested_cells(&self) -> Result<(), OpenError> {
+        let (dir, path) = (&self.options.dir, self.options.dir.join(CELLS_REQUESTED));
+        let Ok(text) = std::fs::read_to_string(&path) else { return Ok(()) };
+        // Held throughout, so that the log cannot close meanwhile.
+        let lock = self.lock.lock();
+        std::fs::remove_file(&path).map_err(io_error("remove", &path))?;
+        let (before, cells) = (self.cell_count(), text.trim().parse().unwrap_or(0));
+        if lock.is_none() || cells <= before {
+            return Ok(());
+        }
+        let mut added = Vec::new();
+        for cell in (before..cells).map(Cell) {
+            for log in LogName::ALL {
+                added.push(Arc::new(open::partition(&self.options, log, cell, true)?.0));
+                sync_dir(&dir.join(log.as_str()))?;
+            }
+        }
+        Identity { cluster: self.options.cluster.clone(), cells, logs: LogName::ALL.to_vec() }.write(dir)?;
+        self.partitions.write().extend(added.iter().cloned());
+        self.start_writers(&added)
+    }
+
+    fn partitions(&self) -> Vec<Arc<Partition>> {
+        self.partitions.read().clone()
+    }
+
     /// Refuses further appends, makes the accepted ones durable, and unlocks the directory. Readers get [`LogError::Closed`] after
     /// the last record. Dropping does the same.
     pub fn close(&self) {
-        self.partitions.iter().for_each(|partition| partition.close());
-        self.join();
+        let mut lock = self.lock.lock();
+        self.partitions().iter().for_each(|partition| partition.close());
+        self.join(&mut lock);
     }
 
-    fn start_writers(&self) -> Result<(), OpenError> {
+    fn start_writers(&self, partitions: &[Arc<Partition>]) -> Result<(), OpenError> {
         let mut threads = self.threads.lock();
-        for partition in self.partitions.iter().filter(|partition| partition.ended().is_none()) {
+        for partition in partitions.iter().filter(|partition| partition.ended().is_none()) {
             let writer = Writer::open(partition.clone())
                 .map_err(io_error("open the last segment in", &partition.dir))?;
             let thread = std::thread::Builder::new()
@@ -195,31 +252,28 @@ impl EmbeddedLog {
         Ok(())
     }
 
-    fn join(&self) {
+    fn join(&self, lock: &mut Option<File>) {
         let threads = std::mem::take(&mut *self.threads.lock());
         for thread in threads {
             // A writer that panicked has resolved its tickets by dropping them.
             let _ = thread.join();
         }
-        for partition in self.partitions.iter().filter(|partition| partition.ended().is_none()) {
+        for partition in self.partitions().iter().filter(|partition| partition.ended().is_none()) {
             partition.end(LogError::Closed { log: partition.log, cell: partition.cell });
         }
-        if let Some(lock) = self.lock.lock().take() {
+        if let Some(lock) = lock.take() {
             open::let_go(&lock);
         }
     }
 
-    fn partition(&self, log: LogName, cell: Cell) -> Result<&Arc<Partition>, LogError> {
+    fn partition(&self, log: LogName, cell: Cell) -> Result<Arc<Partition>, LogError> {
         let unknown = LogError::UnknownPartition { log, cell };
-        if cell.0 >= self.cells {
-            return Err(unknown);
-        }
         let number = LogName::ALL.iter().position(|each| *each == log).ok_or(unknown.clone())?;
-        self.partitions.get(number * self.cells as usize + cell.0 as usize).ok_or(unknown)
+        self.partitions.read().get(cell.0 as usize * LogName::ALL.len() + number).cloned().ok_or(unknown)
     }
 
     /// A partition that can be read: what is durable stays readable unless it is damaged.
-    fn readable(&self, log: LogName, cell: Cell) -> Result<&Arc<Partition>, LogError> {
+    fn readable(&self, log: LogName, cell: Cell) -> Result<Arc<Partition>, LogError> {
         let partition = self.partition(log, cell)?;
         match partition.ended() {
             Some(error @ LogError::Quarantined { .. }) => Err(error),
@@ -235,17 +289,29 @@ impl EmbeddedLog {
     /// # Panics
     /// When there is no such partition.
     #[allow(clippy::unwrap_used, reason = "for tests")]
-    pub fn faults(&self, log: LogName, cell: Cell) -> &Faults {
-        &self.partition(log, cell).unwrap().disk.faults
+    pub fn faults(&self, log: LogName, cell: Cell) -> impl std::ops::Deref<Target = Faults> + use<> {
+        FaultsOf(self.partition(log, cell).unwrap())
     }
 
     /// Ends as a killed process would: pending appends are lost, and the lock is released.
     pub fn crash(&self) {
-        for partition in &self.partitions {
+        for partition in self.partitions() {
             partition.end(LogError::Closed { log: partition.log, cell: partition.cell });
             partition.disk.faults.resume();
         }
-        self.join();
+        self.join(&mut self.lock.lock());
+    }
+}
+
+#[cfg(feature = "fault-injection")]
+struct FaultsOf(Arc<Partition>);
+
+#[cfg(feature = "fault-injection")]
+impl std::ops::Deref for FaultsOf {
+    type Target = Faults;
+
+    fn deref(&self) -> &Faults {
+        &self.0.disk.faults
     }
 }
 
@@ -271,7 +337,7 @@ impl EventLog for EmbeddedLog {
         cell: Cell,
         from: ReadFrom,
     ) -> Result<Box<dyn RecordStream>, LogError> {
-        let partition = self.readable(log, cell)?.clone();
+        let partition = self.readable(log, cell)?;
         let begin = partition.begin();
         let next = match from {
             ReadFrom::Start => begin,
@@ -296,13 +362,13 @@ impl EventLog for EmbeddedLog {
 
     /// Deletes whole segments, so some records before `through` may stay.
     async fn forget(&self, log: LogName, cell: Cell, through: Position) -> Result<(), LogError> {
-        let partition = self.readable(log, cell)?.clone();
+        let partition = self.readable(log, cell)?;
         let failed = |reason: String| LogError::Io { log, cell, action: "delete old segments", reason };
         let deleted = tokio::task::spawn_blocking(move || partition.forget(through.0)).await;
         deleted.map_err(|error| failed(error.to_string()))?.map_err(|error| failed(error.to_string()))
     }
 
     fn cell_count(&self) -> u32 {
-        self.cells
+        (self.partitions.read().len() / LogName::ALL.len()) as u32
     }
 }

@@ -23,6 +23,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use parking_lot::RwLock;
 use tokio::sync::watch;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
@@ -92,8 +93,9 @@ pub enum KafkaOpenError {
 pub struct KafkaLog {
     options: Arc<KafkaOptions>,
     asker: MetadataClient,
-    /// By log, then cell.
-    partitions: Arc<Vec<Arc<Partition>>>,
+    spare: Arc<SpareProducer>,
+    /// By cell, then log. Cells are only added.
+    partitions: Arc<RwLock<Vec<Arc<Partition>>>>,
     /// The logs of later releases whose topics are not there.
     missing: watch::Sender<Missing>,
     closed: watch::Sender<bool>,
@@ -102,14 +104,15 @@ pub struct KafkaLog {
 impl KafkaLog {
     /// Reaches the brokers, and checks that the topics are there, as they must be, and of this cluster.
     /// [`create`] makes them. Topics that came with later releases than the others may be missing: see
-    /// [`KafkaLog::add_late_topics`].
+    /// [`KafkaLog::add_late_topics`]. The log has as many cells as its topics have partitions, at least those of the options.
     ///
     /// # Errors
     /// See [`KafkaOpenError`]; [`KafkaOpenError::Unreachable`] after [`KafkaOptions::answer_deadline`], and may be tried
     /// again.
-    pub async fn open(options: KafkaOptions) -> Result<Self, KafkaOpenError> {
+    pub async fn open(mut options: KafkaOptions) -> Result<Self, KafkaOpenError> {
         options.check()?;
         let asker = MetadataClient::new(&options)?;
+        options.cells = topics::cell_count(&options, &asker.metadata(&options).await?);
         let findings = topics::examine(&options, &asker, None).await?;
         if findings.iter().any(|finding| finding.grave) {
             return Err(KafkaOpenError::WrongTopics { findings });
@@ -117,13 +120,7 @@ impl KafkaLog {
         identity::verify(&options, &asker).await?;
         let options = Arc::new(options);
         let spare = Arc::new(SpareProducer::new(options.clone()).map_err(client::client_error)?);
-        let cells = (0..options.cells).map(Cell);
-        let partitions: Vec<_> = LogName::ALL
-            .into_iter()
-            .flat_map(|log| cells.clone().map(move |cell| (log, cell)))
-            .map(|(log, cell)| Arc::new(Partition::new(log, cell, options.clone(), spare.clone())))
-            .collect();
-        let partitions = Arc::new(partitions);
+        let partitions = Arc::default();
         tokio::spawn(expire(Arc::downgrade(&partitions), options.append_deadline));
         // The only remaining findings are that these topics are missing.
         let lacking = |log: &LogName| findings.iter().any(|it| it.topic == options.topic(*log));
@@ -133,7 +130,31 @@ impl KafkaLog {
             let (missing, closed) = (missing.clone(), closed.subscribe());
             tokio::spawn(late_topic::seek(options.clone(), asker.clone(), missing, closed));
         }
-        Ok(Self { options, asker, partitions, missing, closed })
+        let log = Self { options, asker, spare, partitions, missing, closed };
+        log.grow(log.options.cells);
+        Ok(log)
+    }
+
+    /// Opens the cells for which every topic has got a partition since.
+    ///
+    /// # Errors
+    /// When no broker answers.
+    pub async fn add_new_cells(&self) -> Result<(), KafkaOpenError> {
+        let metadata = self.asker.metadata(&self.options).await?;
+        self.grow(topics::cell_count(&self.options, &metadata));
+        Ok(())
+    }
+
+    fn grow(&self, cell_count: u32) {
+        let mut partitions = self.partitions.write();
+        for cell in ((partitions.len() / LogName::ALL.len()) as u32..cell_count).map(Cell) {
+            let open = |log| Arc::new(Partition::new(log, cell, self.options.clone(), self.spare.clone()));
+            partitions.extend(LogName::ALL.map(open));
+        }
+    }
+
+    fn partitions(&self) -> Vec<Arc<Partition>> {
+        self.partitions.read().clone()
     }
 
     /// Creates the topics that came with later releases than the others, with the replicas and the retention that the others
@@ -166,7 +187,7 @@ impl KafkaLog {
     /// Why nothing can be written or read now; `None` when no problem is known. An unacknowledged record counts as stalled after
     /// `stalled_after`. Probes a broker, which takes two seconds when none answers.
     pub async fn trouble(&self, stalled_after: Duration) -> Option<String> {
-        for partition in self.partitions.iter() {
+        for partition in self.partitions() {
             if let Some(waits) = partition.oldest_wait().filter(|waits| *waits >= stalled_after) {
                 let (log, cell) = partition.name();
                 let since = waits.as_secs_f64();
@@ -188,18 +209,15 @@ impl KafkaLog {
     /// Refuses new appends, waits up to five seconds for pending acknowledgements, and ends the readers with
     /// [`LogError::Closed`]. Dropping does the same. Blocks.
     pub fn close(&self) {
-        self.partitions.iter().for_each(Partition::begin_close);
-        self.partitions.iter().for_each(|partition| partition.finish_close());
+        self.partitions().iter().for_each(Partition::begin_close);
+        self.partitions().iter().for_each(|partition| partition.finish_close());
         self.closed.send_replace(true);
     }
 
-    fn partition(&self, log: LogName, cell: Cell) -> Result<&Arc<Partition>, LogError> {
+    fn partition(&self, log: LogName, cell: Cell) -> Result<Arc<Partition>, LogError> {
         let unknown = LogError::UnknownPartition { log, cell };
-        if cell.0 >= self.options.cells {
-            return Err(unknown);
-        }
         let number = LogName::ALL.iter().position(|each| *each == log).ok_or(unknown.clone())?;
-        self.partitions.get(number * self.options.cells as usize + cell.0 as usize).ok_or(unknown)
+        self.partitions.read().get(cell.0 as usize * LogName::ALL.len() + number).cloned().ok_or(unknown)
     }
 
     /// The first offset kept and the one after the last. Waits while no broker answers, as a reader does, so a fold that starts in
@@ -247,17 +265,18 @@ impl KafkaLog {
 
     /// Ends as a killed process would: pending appends are lost.
     pub fn crash(&self) {
-        self.partitions.iter().for_each(|partition| partition.crash());
+        self.partitions().iter().for_each(|partition| partition.crash());
         self.closed.send_replace(true);
     }
 }
 
 /// Fails overdue appends, for as long as the log is open.
-async fn expire(partitions: Weak<Vec<Arc<Partition>>>, deadline: Duration) {
+async fn expire(partitions: Weak<RwLock<Vec<Arc<Partition>>>>, deadline: Duration) {
     let pause = (deadline / 20).clamp(Duration::from_millis(20), Duration::from_millis(500));
     loop {
         tokio::time::sleep(pause).await;
         let Some(partitions) = partitions.upgrade() else { return };
+        let partitions = partitions.read().clone();
         partitions.iter().for_each(|partition| partition.expire());
     }
 }
@@ -324,6 +343,6 @@ impl EventLog for KafkaLog {
     }
 
     fn cell_count(&self) -> u32 {
-        self.options.cells
+        (self.partitions.read().len() / LogName::ALL.len()) as u32
     }
 }

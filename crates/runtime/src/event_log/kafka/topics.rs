@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::{Duration, Instant};
 
-use rdkafka::admin::{AdminClient, AdminOptions, NewTopic, ResourceSpecifier, TopicReplication};
+use rdkafka::admin::{
+    AdminClient, AdminOptions, NewPartitions, NewTopic, ResourceSpecifier, TopicReplication,
+};
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 use rdkafka::metadata::Metadata;
 use rdkafka::{Offset, TopicPartitionList};
@@ -66,8 +68,8 @@ struct TopicDescription {
     config: BTreeMap<String, String>,
 }
 
-/// Makes the topics that are missing, claims them for the cluster of the options, and checks all of them.
-/// Topics that are there stay as they are.
+/// Makes the topics that are missing, claims them for the cluster of the options, adds the partitions that are missing, and
+/// checks all topics. The settings of existing topics stay as they are.
 ///
 /// # Errors
 /// When the brokers cannot be reached or refuse, or the topics belong to another cluster.
@@ -75,14 +77,18 @@ pub async fn create(options: &KafkaOptions, shape: &TopicShape) -> Result<Vec<Fi
     options.check()?;
     let asker = MetadataClient::new(options)?;
     let there = asker.metadata(options).await?;
+    let options = &KafkaOptions { cells: cell_count(options, &there), ..options.clone() };
     let wanted = topics(options);
     let missing: Vec<_> =
         wanted.iter().filter(|(name, _)| there.topics().iter().all(|topic| topic.name() != name)).collect();
     if !missing.is_empty() {
         make(options, shape, &missing).await?;
-        settle(options, &asker, &wanted).await?;
+        settle(options, &asker, &missing.into_iter().cloned().collect::<Vec<_>>()).await?;
     }
+    // Before partitions are added, which cannot be undone: the topics may be another cluster's.
     identity::claim(options, &asker).await?;
+    add_partitions(options, &there, &wanted).await?;
+    settle(options, &asker, &wanted).await?;
     examine(options, &asker, Some(shape)).await
 }
 
@@ -99,6 +105,39 @@ pub async fn check(options: &KafkaOptions, shape: &TopicShape) -> Result<Vec<Fin
         identity::verify(options, &asker).await?;
     }
     Ok(findings)
+}
+
+/// The number of cells: the partitions that every log's topic has, and at least those of the options.
+pub fn cell_count(options: &KafkaOptions, there: &Metadata) -> u32 {
+    let names = LogName::ALL.map(|log| options.topic(log));
+    let ours = there.topics().iter().filter(|topic| names.iter().any(|name| name == topic.name()));
+    let fewest = ours.map(|topic| topic.partitions().len()).min().unwrap_or(0);
+    u32::try_from(fewest).unwrap_or(0).max(options.cells)
+}
+
+/// Adds partitions to the topics that have fewer than they need.
+async fn add_partitions(
+    options: &KafkaOptions,
+    there: &Metadata,
+    wanted: &[(String, u32)],
+) -> Result<(), KafkaOpenError> {
+    let too_few = |name: &str, count: u32| {
+        there.topics().iter().any(|topic| topic.name() == name && topic.partitions().len() < count as usize)
+    };
+    let short = wanted.iter().filter(|(name, count)| too_few(name, *count));
+    let new: Vec<_> = short.map(|(name, count)| NewPartitions::new(name, *count as usize)).collect();
+    if new.is_empty() {
+        return Ok(());
+    }
+    let client = admin(options)?;
+    let added = client.create_partitions(&new, &admin_options(options)).await.map_err(client_error)?;
+    // `InvalidPartitions`: another process has added them concurrently.
+    match added.into_iter().filter_map(Result::err).find(|(_, code)| *code != Code::InvalidPartitions) {
+        None => Ok(()),
+        Some((topic, code)) => Err(KafkaOpenError::Client {
+            reason: format!("could not add partitions to topic {topic}: {code}"),
+        }),
+    }
 }
 
 /// The name of every topic, with its partitions.
@@ -157,7 +196,7 @@ pub async fn add_late(
         let reason = "the other topics are gone".to_owned();
         return Err(KafkaOpenError::Client { reason });
     };
-    let late = (options.topic(log), options.cells);
+    let late = (options.topic(log), options.cells.max(sibling.partitions as u32));
     if sibling.config.is_empty() {
         let reason =
             "the settings of the other topics are unknown without the right to DescribeConfigs".to_owned();
@@ -192,11 +231,12 @@ async fn settle(
     let until = Instant::now() + options.answer_deadline;
     loop {
         let there = asker.metadata(options).await?;
-        let led = |name: &str| {
+        let led = |name: &str, count: u32| {
             let topic = there.topics().iter().find(|topic| topic.name() == name);
+            let topic = topic.filter(|topic| topic.partitions().len() >= count as usize);
             topic.is_some_and(|topic| topic.partitions().iter().all(|partition| partition.leader() >= 0))
         };
-        let Some((waits, _)) = wanted.iter().find(|(name, _)| !led(name)) else { return Ok(()) };
+        let Some((waits, _)) = wanted.iter().find(|(name, count)| !led(name, *count)) else { return Ok(()) };
         if Instant::now() > until {
             let reason = format!("topic {waits} was created and has no leader yet");
             return Err(KafkaOpenError::Client { reason });
@@ -247,14 +287,10 @@ fn necessities(
     if found.partitions < partitions {
         say(
             true,
-            format!("has {} partitions, fewer than the {partitions} it needs; add some", found.partitions),
-        );
-    }
-    if found.partitions > partitions {
-        let more = "so records of cells that are not served may stand in it; name as many cells";
-        say(
-            true,
-            format!("has {} partitions, more than the {partitions} expected, {more}", found.partitions),
+            format!(
+                "has {} partitions, fewer than the {partitions} it needs; `trunkline topics create` adds them",
+                found.partitions
+            ),
         );
     }
     if let Some(policy) = found.config.get("cleanup.policy").filter(|policy| *policy != "delete") {
@@ -418,7 +454,7 @@ mod tests {
     #[test]
     fn every_fault_of_a_topic_is_named() {
         says(&found(1, 3, &[]), &[(true, "has 1 partitions, fewer than the 4")]);
-        says(&found(8, 3, &[]), &[(true, "has 8 partitions, more than the 4")]);
+        says(&found(8, 3, &[]), &[]);
         says(&found(4, 3, &[("cleanup.policy", "compact,delete")]), &[(true, "compaction removes records")]);
         says(&found(4, 3, &[("max.message.bytes", "1048588")]), &[(true, "max.message.bytes 1048588")]);
         says(&found(4, 3, &[("min.insync.replicas", "4")]), &[(true, "nothing can be written")]);

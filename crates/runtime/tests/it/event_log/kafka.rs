@@ -15,10 +15,11 @@ use crate::event_log::contract::{
 };
 use async_trait::async_trait;
 use kafka_support::{ALONE, admin, broker, open, options, remove_topics};
-use rdkafka::admin::{AdminOptions, AlterConfig, NewPartitions, ResourceSpecifier};
+use rdkafka::admin::{AdminOptions, AlterConfig, ResourceSpecifier};
 use rdkafka::producer::{FutureProducer, FutureRecord};
 use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_runtime::event_log::EventLog;
 use trunkline_runtime::event_log::kafka::{Finding, TopicShape, check, create};
 use trunkline_runtime::event_log::{KafkaLog, KafkaOpenError, KafkaOptions, LogError, ReadFrom, SharedLog};
 
@@ -216,17 +217,21 @@ async fn remove(options: &KafkaOptions, topic: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs TRUNKLINE_KAFKA"]
-async fn a_topic_with_too_few_or_too_many_partitions_is_refused() {
+async fn too_few_partitions_are_refused_and_added_ones_become_cells_of_an_open_log() {
     let options = options(&broker(), 2);
-    drop(open(&options, &ALONE).await);
+    let log = open(&options, &ALONE).await;
     let four = KafkaOptions { cells: 4, ..options.clone() };
     let words = wrong(&four).await;
     assert!(words.contains("contacts has 2 partitions, fewer than the 4 it needs"), "{words}");
-    let topics = LogName::ALL.map(|log| options.topic(log));
-    let more: Vec<_> = topics.iter().map(|topic| NewPartitions::new(topic, 4)).collect();
-    admin(&options.brokers).create_partitions(&more, &AdminOptions::new()).await.unwrap();
-    refused_for(&options, "contacts has 4 partitions, more than the 2 expected").await;
-    KafkaLog::open(four).await.unwrap();
+    assert_eq!(create(&four, &ALONE).await.unwrap(), []);
+    within_a_minute(async {
+        while log.cell_count() < 4 {
+            log.add_new_cells().await.unwrap();
+        }
+    })
+    .await;
+    assert_eq!(log.end(LogName::Contacts, Cell(3)).await, Ok(None));
+    assert_eq!(KafkaLog::open(options.clone()).await.unwrap().cell_count(), 4, "whatever the settings say");
     remove_topics(&options).await;
 }
 
