@@ -20,6 +20,7 @@ pub mod id_generator;
 pub mod keys;
 pub mod lease;
 pub mod network;
+pub mod owners;
 pub mod password;
 pub mod platform;
 pub mod session_token;

@@ -42,11 +42,11 @@ pub struct Platform {
 pub struct Endpoints {
     /// Every voter of agent-state.
     pub agent_state: Vec<String>,
-    /// Directory.
+    /// Directory; with commas between the addresses of several processes, like reporting and billing.
     pub directory: String,
     /// Every owner and standby of routing.
     pub routing: Vec<String>,
-    /// Reporting; with commas between the addresses where processes share the cells.
+    /// Reporting.
     pub reporting: String,
     /// Billing.
     pub billing: String,

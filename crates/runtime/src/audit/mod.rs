@@ -14,7 +14,6 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tonic::Request;
-use tonic::transport::Channel;
 use trunkline_model::facts::AuditEntry;
 use trunkline_proto::audit::v1::WriteAuditEntriesRequest;
 use trunkline_proto::audit::v1::audit_service_client::AuditServiceClient;
@@ -22,9 +21,10 @@ use trunkline_proto::convert::audit_entry;
 
 pub use self::entry::{describe_call, describe_changes};
 use self::notes::Notes;
+use crate::agent_state_client::AgentStateClient;
 use crate::clock::Clock;
 use crate::error_chain;
-use crate::grpc;
+use crate::owners::{self, Owners};
 use crate::platform::Platform;
 use crate::shutdown::Shutdown;
 use crate::telemetry::{Gauge, names};
@@ -55,6 +55,7 @@ pub struct AuditTrail(Arc<Shared>);
 struct Shared {
     source: String,
     clock: Clock,
+    agent_state: AgentStateClient,
     notes: Mutex<Notes>,
     news: Notify,
     waiting: Gauge,
@@ -74,6 +75,7 @@ impl AuditTrail {
         Self(Arc::new(Shared {
             source,
             clock: platform.clock.clone(),
+            agent_state: AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone()),
             notes: Mutex::new(notes),
             news: Notify::new(),
             waiting,
@@ -110,8 +112,8 @@ impl AuditTrail {
 
     /// Sends entries to directory until shutdown begins, and then once more.
     pub async fn carry(self, directory: String, shutdown: Shutdown) {
-        let client =
-            AuditServiceClient::new(grpc::channel_to(Identity::Directory, &directory, SEND_TIME_MAX));
+        let (configured, agent_state) = (owners::addresses(&directory), Some(self.0.agent_state.clone()));
+        let client = Owners::new(Identity::Directory, "directory", configured, agent_state, SEND_TIME_MAX);
         let mut failed_count = 0;
         loop {
             let sent = tokio::select! {
@@ -146,23 +148,20 @@ impl AuditTrail {
     }
 
     /// Sends the next batch and returns its size.
-    async fn send(&self, client: &AuditServiceClient<Channel>, time_max: Duration) -> Result<usize, String> {
+    async fn send(&self, client: &Owners, time_max: Duration) -> Result<usize, String> {
         let entries = self.with_notes(|notes| notes.next(BATCH));
         if entries.is_empty() {
             return Ok(0);
         }
         let count = entries.len();
-        let entries = entries.iter().filter_map(audit_entry).collect();
-        let mut request = Request::new(WriteAuditEntriesRequest { entries });
-        request.set_timeout(time_max);
-        let written = tokio::time::timeout(time_max, client.clone().write_audit_entries(request)).await;
-        match written {
-            Ok(Ok(_)) => {
-                self.with_notes(|notes| notes.sent(count));
-                Ok(count)
-            }
-            Ok(Err(status)) => Err(error_chain(&status)),
-            Err(_) => Err("no answer in time".to_owned()),
-        }
+        let message = WriteAuditEntriesRequest { entries: entries.iter().filter_map(audit_entry).collect() };
+        let written = client.ask(None, time_max, |channel, left| {
+            let mut request = Request::new(message.clone());
+            request.set_timeout(left);
+            async move { AuditServiceClient::new(channel).write_audit_entries(request).await }
+        });
+        Box::pin(written).await.map_err(|status| error_chain(&status))?;
+        self.with_notes(|notes| notes.sent(count));
+        Ok(count)
     }
 }

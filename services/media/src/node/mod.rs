@@ -25,13 +25,13 @@ use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{Semaphore, mpsc};
-use tonic::transport::Channel;
 use tracing::warn;
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{HomeDevices, Neighbours, Phones, RefusalBudget, RoutingOwners, Sites};
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::owners::Owners;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::spool::{Spool, SpoolOptions};
 use trunkline_runtime::telemetry::names;
@@ -95,7 +95,7 @@ pub(crate) struct Node {
     /// The companies' CRM lookups.
     pub customers: CrmLookup,
     /// The processes of routing.
-    pub routing: Vec<Channel>,
+    pub routing: Owners,
     /// A call holds a permit from its INVITE until its first facts are durable.
     pub arrivals: Arc<Semaphore>,
     pub refusals: Mutex<RefusalBudget>,
@@ -135,7 +135,7 @@ impl Node {
             started_at: platform.clock.now(),
             spool: Spool::new(spool, &platform.telemetry),
             customers: CrmLookup::new(allowed, config.lookup_token_dir.clone()),
-            routing: queue_position::channels(&platform.endpoints.routing),
+            routing: queue_position::routing(&platform, &agent_state),
             sites: Mutex::new(Sites::new(config.site.clone())),
             config,
             platform,

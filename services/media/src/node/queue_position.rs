@@ -4,10 +4,12 @@ use std::time::Duration;
 
 use tonic::Request;
 use tonic::transport::Channel;
-use trunkline_model::vocabulary::{ContactId, Millis};
+use trunkline_model::vocabulary::{Cell, ContactId, Millis};
 use trunkline_proto::routing::v1::ExplainContactRequest;
 use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
-use trunkline_runtime::grpc::channel_to;
+use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::owners::{Owners, select_cell};
+use trunkline_runtime::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
 use crate::node::Node;
@@ -25,22 +27,22 @@ pub(crate) struct Waiting {
 }
 
 /// The processes of routing. Connections are made when they are first needed.
-pub(crate) fn channels(addresses: &[String]) -> Vec<Channel> {
-    addresses.iter().map(|it| channel_to(Identity::Routing, it, ASK_TIME_MAX)).collect()
+pub(crate) fn routing(platform: &Platform, agent_state: &AgentStateClient) -> Owners {
+    let (configured, agent_state) = (platform.endpoints.routing.clone(), Some(agent_state.clone()));
+    Owners::new(Identity::Routing, "routing", configured, agent_state, ASK_TIME_MAX)
 }
 
 impl Node {
     /// A contact's current position and wait. `None` when routing does not answer, or does not know the contact.
     pub async fn waiting(&self, contact_id: &ContactId) -> Option<Waiting> {
-        let asked = self.routing.iter().map(|channel| async move {
-            let request = Request::new(ExplainContactRequest { contact_id: contact_id.to_string() });
-            RoutingServiceClient::new(channel.clone()).explain_contact(request).await.map_err(drop)
-        });
-        // One process owns the cell of the contact; the others refuse.
-        let asked: Vec<_> = asked.map(Box::pin).collect();
-        let told = async { futures::future::select_ok(asked).await.ok() };
-        let (told, _) = tokio::time::timeout(ASK_TIME_MAX, told).await.ok().flatten()?;
-        let told = told.into_inner();
+        let ask = |cell: Cell, channel: Channel, _: Duration| {
+            let mut request = Request::new(ExplainContactRequest { contact_id: contact_id.to_string() });
+            select_cell(&mut request, cell);
+            async move { RoutingServiceClient::new(channel).explain_contact(request).await }
+        };
+        self.routing.expect_cells(self.platform.log.cell_count());
+        let told = Box::pin(self.routing.ask_any_cell(ASK_TIME_MAX, ask));
+        let told = tokio::time::timeout(ASK_TIME_MAX, told).await.ok()?.ok()?;
         let expected_ms = told.expected_wait.map(|it| Millis(it.p80_ms));
         Some(Waiting { place: told.place, expected_ms })
     }
