@@ -20,18 +20,18 @@ mod watch;
 use std::net::TcpListener;
 
 use tonic::service::Routes;
-use trunkline_model::vocabulary::Cell;
 use trunkline_proto::routing::v1::routing_service_server::RoutingServiceServer;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::host::owner::{OwnerSpec, hold};
+use trunkline_runtime::host::cells::each_cell;
+use trunkline_runtime::host::placement::Placement;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::RoutingConfig;
 use crate::readiness::Readiness;
 pub use crate::recovered::RecoveredRouter;
-use crate::service::{OwnerHandle, RoutingApi};
-use crate::standby::WarmStandby;
+use crate::service::{OwnerHandles, RoutingApi};
+use crate::standby::{LastTakeOver, WarmStandby};
 
 /// Why routing ended without being asked to.
 #[derive(Debug, thiserror::Error)]
@@ -41,7 +41,7 @@ pub enum RoutingError {
     Serve(#[from] ServeError),
 }
 
-/// Runs routing until shutdown: answers on `listener`, owns every cell whose lease it gets, stands by for the others.
+/// Runs routing until shutdown: answers on `listener`, owns its share of the cells, and stands by for the others.
 ///
 /// Ready once every cell has caught up: either it is owned here and its logs were read to their end as of the take-over, or it
 /// is owned by another node and its logs were folded here to their end as of the start of the standby.
@@ -56,26 +56,27 @@ pub async fn run(
 ) -> Result<(), RoutingError> {
     let platform = platform.for_service("routing");
     let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-    let cells = || (0..platform.log.cell_count()).map(Cell);
-    let readiness = Readiness::new(platform.health.component("routing"), cells());
-    let mut desks = Vec::new();
-    for cell in cells() {
-        let (desk, readiness) = (OwnerHandle::default(), readiness.clone());
-        desks.push(desk.clone());
-        let seat =
-            OwnerSpec { resource: owner::lane_of(cell), address: address.clone(), ttl: config.lease_ttl() };
-        let (platform, group) = (platform.clone(), shutdown.clone());
-        shutdown.spawn("routing/owner", async move {
-            let idle = |idle| readiness.idle(cell, idle);
-            let stand_by = || WarmStandby::begin(&platform, cell);
-            hold(&platform, &seat, &group, idle, stand_by, |grant, warm| {
-                // Boxed because the future contains the router.
-                Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &desk))
-            })
-            .await;
-        });
-    }
-    let routes = Routes::new(RoutingServiceServer::new(RoutingApi::new(desks)));
+    let readiness = Readiness::new(platform.health.component("routing"));
+    let placement = Placement::join(&platform, "routing", &address, config.lease_ttl(), &shutdown);
+    let handles = OwnerHandles::default();
+    each_cell(&platform.log, &shutdown, {
+        let (platform, handles, group) = (platform.clone(), handles.clone(), shutdown.clone());
+        move |cell| {
+            readiness.not_ready(cell, "starting".to_owned());
+            let (platform, placement, readiness) = (platform.clone(), placement.clone(), readiness.clone());
+            let handle = handles.of(cell);
+            group.spawn("routing/owner", async move {
+                let last = LastTakeOver::default();
+                let idle = |idle| readiness.idle(cell, idle);
+                // Boxed because the futures contain the router.
+                let stand_by = || Box::pin(WarmStandby::begin(&platform, cell, last.clone()));
+                let tenure =
+                    |grant, warm| Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &handle));
+                Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
+            });
+        }
+    });
+    let routes = Routes::new(RoutingServiceServer::new(RoutingApi::new(handles, platform.log.clone())));
     platform.serve(listener, routes, &shutdown).await?;
     Ok(())
 }

@@ -28,10 +28,8 @@ enum State {
 
 impl Readiness {
     /// No cell has reported yet.
-    pub(crate) fn new(component: Component, cells: impl Iterator<Item = Cell>) -> Self {
-        let starting = |cell| (cell, State::NotReady("starting".to_owned()));
-        let cells = Mutex::new(cells.map(starting).collect());
-        Self(Arc::new(Shared { component, cells }))
+    pub(crate) fn new(component: Component) -> Self {
+        Self(Arc::new(Shared { component, cells: Mutex::default() }))
     }
 
     /// The cell is owned here and its router makes decisions.
@@ -83,7 +81,8 @@ mod tests {
     #[test]
     fn one_cell_that_is_not_ready_speaks_for_all_and_then_one_that_stands_by() {
         let health = Health::new();
-        let readiness = Readiness::new(health.component("routing"), (0..2).map(Cell));
+        let readiness = Readiness::new(health.component("routing"));
+        readiness.not_ready(Cell(1), "starting".to_owned());
         let elsewhere = || IdleReason::OwnedElsewhere { resource: "routing/1".to_owned(), owner: None };
         readiness.owned(Cell(0));
         assert!(!health.ready(), "the other has not spoken");

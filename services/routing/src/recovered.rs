@@ -1,12 +1,14 @@
 //! The state that a new owner recovers for a cell: folded from the logs, with a snapshot.
 
+use std::collections::BTreeSet;
+
 use trunkline_model::facts::{Outcome, RoutingFact};
 use trunkline_model::kernel::{Engine, Projection};
 use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
 use trunkline_routing_rules::{Input, Router};
 use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::host::sources::{Input as Source, Sources};
+use trunkline_runtime::host::sources::Input as Source;
 use trunkline_runtime::snapshots::{Fold, ReadLimit};
 
 use crate::trace::Contexts;
@@ -47,9 +49,9 @@ impl Fold for RecoveredRouter {
         Self { router: Router::new(cell), contexts: Contexts::default() }
     }
 
-    fn sources(log: &SharedLog, cell: Cell) -> Vec<(LogName, Cell)> {
+    fn sources(_: &SharedLog, cell: Cell) -> Vec<(LogName, Cell)> {
         let mut sources = vec![(LogName::Routing, cell), (LogName::Contacts, cell)];
-        sources.extend(Sources::all_cells(log, &[LogName::Agents]));
+        sources.extend(agents_partitions(cell));
         sources
     }
 
@@ -70,6 +72,11 @@ impl Fold for RecoveredRouter {
             _ => ReadLimit::End,
         }
     }
+}
+
+/// The partitions of the agents log that a cell's router reads: its own, and the first, which has the leases of media nodes.
+pub(crate) fn agents_partitions(cell: Cell) -> impl Iterator<Item = (LogName, Cell)> {
+    BTreeSet::from([Cell(0), cell]).into_iter().map(|cell| (LogName::Agents, cell))
 }
 
 /// The router input for a record; `None` for a log that is not one of its input logs.

@@ -1,22 +1,26 @@
 //! Answers requests about queues and contacts, from the state of the owner.
 
+use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::pin::Pin;
 use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::Stream;
+use futures::{Stream, StreamExt};
 use parking_lot::Mutex;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 use tonic::{Request, Response, Status};
 use trunkline_model::facts::QueueMode;
-use trunkline_model::vocabulary::{CompanyId, ContactId, Millis};
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Millis};
 use trunkline_proto::routing::v1 as pb;
 use trunkline_proto::routing::v1::routing_service_server::RoutingService;
 use trunkline_routing_rules::{OrderRefused, Router, SupervisorAction, SupervisorCommand};
+use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::host::cells;
+use trunkline_runtime::owners::{OTHER_CELL, not_owned, queues, selected_cell, with_cell_count};
 
 use crate::watch::Watched;
 use crate::{views, watch};
@@ -73,8 +77,6 @@ impl OwnerHandle {
     }
 
     async fn ask<T>(&self, ask: impl FnOnce(oneshot::Sender<T>) -> QueueQuery) -> Result<T, Status> {
-        let not_owned =
-            || status_of(RejectionKind::Unavailable, "NOT_OWNED", "the partition has no owner here now");
         let sender = self.0.lock().clone().ok_or_else(not_owned)?;
         let (reply, answer) = oneshot::channel();
         sender.try_send(ask(reply)).map_err(|refused| match refused {
@@ -95,6 +97,16 @@ impl OwnerHandle {
     }
 }
 
+/// The request channels of all cells. Cheap to clone.
+#[derive(Clone, Default)]
+pub(crate) struct OwnerHandles(Arc<Mutex<BTreeMap<Cell, OwnerHandle>>>);
+
+impl OwnerHandles {
+    pub(crate) fn of(&self, cell: Cell) -> OwnerHandle {
+        self.0.lock().entry(cell).or_default().clone()
+    }
+}
+
 fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
     let malformed =
         |error: T::Err| status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", error.to_string());
@@ -103,7 +115,7 @@ fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
 
 fn order_refused(why: &OrderRefused) -> Status {
     let (kind, code) = match why {
-        OrderRefused::NotOwned => (RejectionKind::Unavailable, "NOT_OWNED"),
+        OrderRefused::NotOwned => (RejectionKind::FailedPrecondition, OTHER_CELL),
         OrderRefused::NotWaiting(_) => (RejectionKind::NotFound, "NOT_WAITING"),
         OrderRefused::UnknownQueue(_) => (RejectionKind::NotFound, "UNKNOWN_QUEUE"),
         OrderRefused::NoRoom(_) => (RejectionKind::FailedPrecondition, "NO_ROOM"),
@@ -119,33 +131,90 @@ fn order_refused(why: &OrderRefused) -> Status {
 }
 
 /// Answers `trunkline.routing.v1.RoutingService`.
-pub(crate) struct RoutingApi(Vec<OwnerHandle>);
+///
+/// A request that [selects a cell](selected_cell) is answered for that cell alone; clients ask the owner of each. Any other request
+/// is answered for all cells, as far as this process owns them.
+pub(crate) struct RoutingApi {
+    handles: OwnerHandles,
+    log: SharedLog,
+}
 
 impl RoutingApi {
-    pub(crate) fn new(desks: Vec<OwnerHandle>) -> Self {
-        Self(desks)
+    pub(crate) fn new(handles: OwnerHandles, log: SharedLog) -> Self {
+        Self { handles, log }
     }
 
-    /// Sends a supervisor command to the owner of the partition that it concerns.
-    async fn order(&self, what: SupervisorAction, author: String, reason: String) -> Result<u32, Status> {
-        let order = SupervisorCommand { what, author, reason };
-        let (mut refused, mut away) = (None, None);
-        for desk in &self.0 {
-            let order = order.clone();
-            match desk.ask(|reply| QueueQuery::Order(order, reply)).await {
-                Ok(Ok(count)) => return Ok(count),
-                // The command may concern another partition.
-                Ok(Err(why @ (OrderRefused::NotWaiting(_) | OrderRefused::NotOwned))) => {
-                    refused = Some(order_refused(&why))
-                }
-                Ok(Err(why)) => return Err(order_refused(&why)),
-                Err(status) => away = Some(status),
-            }
+    /// A request's message, and the owners that are to answer it.
+    fn open<T>(&self, request: Request<T>) -> (T, Vec<OwnerHandle>) {
+        let selected = selected_cell(&request);
+        let cells = (0..self.log.cell_count()).map(Cell).filter(|cell| selected.is_none_or(|it| it == *cell));
+        let mut owners: Vec<_> = cells.map(|cell| self.handles.of(cell)).collect();
+        if owners.is_empty() {
+            // This process has not learnt of the cell yet.
+            owners.push(OwnerHandle::default());
         }
-        Err(away.or(refused).unwrap_or_else(|| {
-            status_of(RejectionKind::Unavailable, "NOT_OWNED", "no partition has its owner here")
-        }))
+        (request.into_inner(), owners)
     }
+
+    fn answer<T>(&self, answer: Result<T, Status>) -> Result<Response<T>, Status> {
+        with_cell_count(answer, self.log.cell_count())
+    }
+}
+
+/// Sends a supervisor command to the owner of the cell that it concerns.
+async fn order(
+    owners: &[OwnerHandle],
+    what: SupervisorAction,
+    author: String,
+    reason: String,
+) -> Result<u32, Status> {
+    let order = SupervisorCommand { what, author, reason };
+    let (mut refused, mut away) = (None, None);
+    for owner in owners {
+        let order = order.clone();
+        match owner.ask(|reply| QueueQuery::Order(order, reply)).await {
+            Ok(Ok(count)) => return Ok(count),
+            // The command may concern another cell.
+            Ok(Err(why @ (OrderRefused::NotWaiting(_) | OrderRefused::NotOwned))) => {
+                refused = Some(order_refused(&why));
+            }
+            Ok(Err(why)) => return Err(order_refused(&why)),
+            Err(status) => away = Some(status),
+        }
+    }
+    Err(away.or(refused).unwrap_or_else(not_owned))
+}
+
+async fn list(
+    owners: &[OwnerHandle],
+    company_id: Option<CompanyId>,
+) -> Result<pb::ListQueuesResponse, Status> {
+    let mut listed = Vec::new();
+    for owner in owners {
+        let company_id = company_id.clone();
+        listed.extend(owner.ask(|reply| QueueQuery::Queues(company_id, reply)).await?);
+    }
+    Ok(pb::ListQueuesResponse { queues: queues::merge(listed) })
+}
+
+async fn explain(
+    owners: &[OwnerHandle],
+    contact_id: ContactId,
+) -> Result<pb::ExplainContactResponse, Status> {
+    let mut refused = None;
+    for owner in owners {
+        let asked = contact_id.clone();
+        match owner.ask(|reply| QueueQuery::Explain(asked, reply)).await {
+            Ok(Some(explained)) => return Ok(explained),
+            Ok(None) => {}
+            // The contact may wait in a cell that another process owns.
+            Err(status) => refused = Some(status),
+        }
+    }
+    Err(refused.unwrap_or_else(|| {
+        let message = format!("contact {contact_id} waits in no queue");
+        status_of(RejectionKind::NotFound, "NOT_WAITING", message)
+    }))
 }
 
 /// How long a contact waits for one agent when the request does not say.
@@ -161,107 +230,106 @@ impl RoutingService for RoutingApi {
         &self,
         request: Request<pb::ReplanQueueRequest>,
     ) -> Result<Response<pb::ReplanQueueResponse>, Status> {
-        let pb::ReplanQueueRequest { queue_id, author, reason } = request.into_inner();
-        let contact_count = self.order(SupervisorAction::Replan(id(&queue_id)?), author, reason).await?;
-        Ok(Response::new(pb::ReplanQueueResponse { contact_count }))
+        let (pb::ReplanQueueRequest { queue_id, author, reason }, owners) = self.open(request);
+        let done = order(&owners, SupervisorAction::Replan(id(&queue_id)?), author, reason).await;
+        self.answer(done.map(|contact_count| pb::ReplanQueueResponse { contact_count }))
     }
 
     async fn pause_queue(
         &self,
         request: Request<pb::PauseQueueRequest>,
     ) -> Result<Response<pb::PauseQueueResponse>, Status> {
-        let pb::PauseQueueRequest { queue_id, author, reason } = request.into_inner();
-        self.order(SupervisorAction::Switch(id(&queue_id)?, QueueMode::Paused), author, reason).await?;
-        Ok(Response::new(pb::PauseQueueResponse {}))
+        let (pb::PauseQueueRequest { queue_id, author, reason }, owners) = self.open(request);
+        let done =
+            order(&owners, SupervisorAction::Switch(id(&queue_id)?, QueueMode::Paused), author, reason).await;
+        self.answer(done.map(|_| pb::PauseQueueResponse {}))
     }
 
     async fn drain_queue(
         &self,
         request: Request<pb::DrainQueueRequest>,
     ) -> Result<Response<pb::DrainQueueResponse>, Status> {
-        let pb::DrainQueueRequest { queue_id, author, reason } = request.into_inner();
-        self.order(SupervisorAction::Switch(id(&queue_id)?, QueueMode::Drained), author, reason).await?;
-        Ok(Response::new(pb::DrainQueueResponse {}))
+        let (pb::DrainQueueRequest { queue_id, author, reason }, owners) = self.open(request);
+        let done =
+            order(&owners, SupervisorAction::Switch(id(&queue_id)?, QueueMode::Drained), author, reason)
+                .await;
+        self.answer(done.map(|_| pb::DrainQueueResponse {}))
     }
 
     async fn resume_queue(
         &self,
         request: Request<pb::ResumeQueueRequest>,
     ) -> Result<Response<pb::ResumeQueueResponse>, Status> {
-        let pb::ResumeQueueRequest { queue_id, author, reason } = request.into_inner();
-        self.order(SupervisorAction::Switch(id(&queue_id)?, QueueMode::Open), author, reason).await?;
-        Ok(Response::new(pb::ResumeQueueResponse {}))
+        let (pb::ResumeQueueRequest { queue_id, author, reason }, owners) = self.open(request);
+        let done =
+            order(&owners, SupervisorAction::Switch(id(&queue_id)?, QueueMode::Open), author, reason).await;
+        self.answer(done.map(|_| pb::ResumeQueueResponse {}))
     }
 
     async fn reprioritise_contact(
         &self,
         request: Request<pb::ReprioritiseContactRequest>,
     ) -> Result<Response<pb::ReprioritiseContactResponse>, Status> {
-        let pb::ReprioritiseContactRequest { contact_id, priority, author, reason } = request.into_inner();
-        self.order(SupervisorAction::Reprioritise(id(&contact_id)?, priority), author, reason).await?;
-        Ok(Response::new(pb::ReprioritiseContactResponse {}))
+        let (pb::ReprioritiseContactRequest { contact_id, priority, author, reason }, owners) =
+            self.open(request);
+        let done =
+            order(&owners, SupervisorAction::Reprioritise(id(&contact_id)?, priority), author, reason).await;
+        self.answer(done.map(|_| pb::ReprioritiseContactResponse {}))
     }
 
     async fn move_contact(
         &self,
         request: Request<pb::MoveContactRequest>,
     ) -> Result<Response<pb::MoveContactResponse>, Status> {
-        let pb::MoveContactRequest { contact_id, queue_id, author, reason } = request.into_inner();
-        self.order(SupervisorAction::Move(id(&contact_id)?, id(&queue_id)?), author, reason).await?;
-        Ok(Response::new(pb::MoveContactResponse {}))
+        let (pb::MoveContactRequest { contact_id, queue_id, author, reason }, owners) = self.open(request);
+        let done =
+            order(&owners, SupervisorAction::Move(id(&contact_id)?, id(&queue_id)?), author, reason).await;
+        self.answer(done.map(|_| pb::MoveContactResponse {}))
     }
 
     async fn want_agent(
         &self,
         request: Request<pb::WantAgentRequest>,
     ) -> Result<Response<pb::WantAgentResponse>, Status> {
-        let it = request.into_inner();
+        let (it, owners) = self.open(request);
         let what = SupervisorAction::Want {
             contact_id: id(&it.contact_id)?,
             agent_id: id(&it.agent_id)?,
             for_ms: wanted_for(it.for_ms),
             wait_if_busy: it.wait_if_busy,
         };
-        self.order(what, it.author, it.reason).await?;
-        Ok(Response::new(pb::WantAgentResponse {}))
+        let done = order(&owners, what, it.author, it.reason).await;
+        self.answer(done.map(|_| pb::WantAgentResponse {}))
     }
 
     async fn push_contact(
         &self,
         request: Request<pb::PushContactRequest>,
     ) -> Result<Response<pb::PushContactResponse>, Status> {
-        let it = request.into_inner();
+        let (it, owners) = self.open(request);
         let (contact_id, agent_id) = (id(&it.contact_id)?, id(&it.agent_id)?);
         let what = SupervisorAction::Push { contact_id, agent_id, for_ms: wanted_for(it.for_ms) };
-        self.order(what, it.author, it.reason).await?;
-        Ok(Response::new(pb::PushContactResponse {}))
+        let done = order(&owners, what, it.author, it.reason).await;
+        self.answer(done.map(|_| pb::PushContactResponse {}))
     }
 
     async fn pull_contact(
         &self,
         request: Request<pb::PullContactRequest>,
     ) -> Result<Response<pb::PullContactResponse>, Status> {
-        let pb::PullContactRequest { contact_id, agent_id, author, reason } = request.into_inner();
+        let (pb::PullContactRequest { contact_id, agent_id, author, reason }, owners) = self.open(request);
         let what = SupervisorAction::Pull { contact_id: id(&contact_id)?, agent_id: id(&agent_id)? };
-        self.order(what, author, reason).await?;
-        Ok(Response::new(pb::PullContactResponse {}))
+        let done = order(&owners, what, author, reason).await;
+        self.answer(done.map(|_| pb::PullContactResponse {}))
     }
 
     async fn list_queues(
         &self,
         request: Request<pb::ListQueuesRequest>,
     ) -> Result<Response<pb::ListQueuesResponse>, Status> {
-        let company_id = match request.into_inner().company_id {
-            text if text.is_empty() => None,
-            text => Some(id::<CompanyId>(&text)?),
-        };
-        let mut queues = Vec::new();
-        for desk in &self.0 {
-            let company_id = company_id.clone();
-            queues.extend(desk.ask(|reply| QueueQuery::Queues(company_id, reply)).await?);
-        }
-        queues.sort_by(|a, b| a.queue_id.cmp(&b.queue_id));
-        Ok(Response::new(pb::ListQueuesResponse { queues }))
+        let (pb::ListQueuesRequest { company_id }, owners) = self.open(request);
+        let company_id = if company_id.is_empty() { None } else { Some(id(&company_id)?) };
+        self.answer(list(&owners, company_id).await)
     }
 
     type WatchQueuesStream = Pin<Box<dyn Stream<Item = Result<pb::WatchQueuesResponse, Status>> + Send>>;
@@ -270,32 +338,22 @@ impl RoutingService for RoutingApi {
         &self,
         request: Request<pb::WatchQueuesRequest>,
     ) -> Result<Response<Self::WatchQueuesStream>, Status> {
-        let mut cells = Vec::new();
-        for desk in &self.0 {
-            cells.push(desk.ask(QueueQuery::Watch).await?);
+        let (log, cell_count) = (self.log.clone(), self.log.cell_count());
+        let (request, owners) = self.open(request);
+        let mut watched = Vec::new();
+        for owner in &owners {
+            watched.push(owner.ask(QueueQuery::Watch).await?);
         }
-        Ok(Response::new(Box::pin(watch::stream(cells, request.into_inner())?)))
+        // The stream ends when a cell is added, so that its client asks for that one too.
+        let added = async move { cells::added(&log, cell_count).await };
+        with_cell_count(Ok(watch::stream(watched, request)?.take_until(added).boxed()), cell_count)
     }
 
     async fn explain_contact(
         &self,
         request: Request<pb::ExplainContactRequest>,
     ) -> Result<Response<pb::ExplainContactResponse>, Status> {
-        let contact_id = ContactId::parse(&request.into_inner().contact_id)
-            .map_err(|error| status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", error.to_string()))?;
-        let mut refused = None;
-        for desk in &self.0 {
-            let asked = contact_id.clone();
-            match desk.ask(|reply| QueueQuery::Explain(asked, reply)).await {
-                Ok(Some(explained)) => return Ok(Response::new(explained)),
-                Ok(None) => {}
-                // The contact may wait in a partition that another process owns.
-                Err(status) => refused = Some(status),
-            }
-        }
-        Err(refused.unwrap_or_else(|| {
-            let message = format!("contact {contact_id} waits in no queue");
-            status_of(RejectionKind::NotFound, "NOT_WAITING", message)
-        }))
+        let (pb::ExplainContactRequest { contact_id }, owners) = self.open(request);
+        self.answer(explain(&owners, id(&contact_id)?).await)
     }
 }

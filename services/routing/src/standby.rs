@@ -6,20 +6,23 @@
 //! are the ones to decide on.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use trunkline_model::facts::{ContactFact, Delivered, RoutingFact};
+use trunkline_model::kernel::{restored, saved};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_routing_rules::{Input, Router};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{LogError, Pace, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::host::owner::Standby;
-use trunkline_runtime::host::sources::{Input as Source, Sources};
+use trunkline_runtime::host::sources::{Input as Source, Mark, Marks, Sources};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::snapshots;
 use trunkline_runtime::telemetry::Telemetry;
 
-use crate::recovered::{RecoveredRouter, input_of};
+use crate::recovered::{RecoveredRouter, agents_partitions, input_of};
 use crate::trace::Traces;
 
 /// Records of the contacts log that a standby buffers for its takeover. At this limit it stops reading the contacts log until the
@@ -36,6 +39,32 @@ pub(crate) struct WarmStandby {
     own: FactReader<RoutingFact>,
     feeds: Feeds,
     state: Folded,
+    last: LastTakeOver,
+}
+
+/// The snapshot that this process took when it last took a cell over. An owner's router cannot become a standby again, because it
+/// may have decisions that the log lacks. So the next standby starts here, also in a cluster without an archive. Cheap to clone.
+#[derive(Clone, Default)]
+pub(crate) struct LastTakeOver(Arc<Mutex<Option<MemorySnapshot>>>);
+
+struct MemorySnapshot {
+    state: Vec<u8>,
+    marks: Marks,
+    backlog: VecDeque<Delivered<ContactFact>>,
+}
+
+impl LastTakeOver {
+    /// The snapshot's content, unless the archive's snapshot with these marks is newer.
+    fn unless_older(
+        &self,
+        cell: Cell,
+        archived: &Marks,
+    ) -> Option<(RecoveredRouter, Marks, VecDeque<Delivered<ContactFact>>)> {
+        let own = |marks: &Marks| marks.0.get(&(LogName::Routing, cell)).map(|mark| mark.position);
+        let last = self.0.lock();
+        let last = last.as_ref().filter(|it| own(&it.marks) > own(archived))?;
+        Some((restored(&last.state)?, last.marks.clone(), last.backlog.clone()))
+    }
 }
 
 /// The state with which a new owner starts.
@@ -70,19 +99,28 @@ impl WarmStandby {
     ///
     /// # Errors
     /// When one cannot be read.
-    pub(crate) async fn begin(platform: &Platform, cell: Cell) -> Result<Self, LogError> {
-        Self::keeping(platform, cell, BACKLOG_MAX).await
+    pub(crate) async fn begin(platform: &Platform, cell: Cell, last: LastTakeOver) -> Result<Self, LogError> {
+        let begun = Self::keeping(platform, cell, last.clone(), BACKLOG_MAX).await;
+        if let Err(LogError::NoSuchPosition { .. } | LogError::Gone { .. } | LogError::Gap { .. }) = begun {
+            // The snapshot does not fit the log any more.
+            *last.0.lock() = None;
+        }
+        begun
     }
 
     /// As [`WarmStandby::begin`], with a limit on the buffered records of the contacts log.
     pub(crate) async fn keeping(
         platform: &Platform,
         cell: Cell,
+        last: LastTakeOver,
         backlog_max: usize,
     ) -> Result<Self, LogError> {
         let log = &platform.log;
-        let others = Sources::all_cells(log, &[LogName::Directory, LogName::Agents]);
+        let others: Vec<_> =
+            [(LogName::Directory, Cell(0))].into_iter().chain(agents_partitions(cell)).collect();
         let (known, marks) = snapshots::begin::<RecoveredRouter>(log, cell).await;
+        let (known, marks, backlog) =
+            last.unless_older(cell, &marks).unwrap_or((known, marks, VecDeque::new()));
         let mut warm = Self {
             clock: platform.clock.clone(),
             telemetry: platform.telemetry.clone(),
@@ -93,7 +131,8 @@ impl WarmStandby {
                 contacts: marks.reader(log, cell).await?,
                 others: Sources::open(log, &others, &marks).await?,
             },
-            state: Folded { cell, known, backlog: VecDeque::new(), backlog_max },
+            state: Folded { cell, known, backlog, backlog_max },
+            last,
         };
         let Self { clock, own, state, .. } = &mut warm;
         own.fold_to_end(|record| state.own(clock, record)).await?;
@@ -117,6 +156,7 @@ impl WarmStandby {
         let Self { clock, own, state, .. } = &mut self;
         own.catch_up(writer, fence, |record| state.own(clock, record)).await?;
         let contacts_end = self.catch_up_feeds().await?;
+        *self.last.0.lock() = Some(self.snapshot());
         let Self { telemetry, feeds, state: Folded { known, backlog, .. }, .. } = self;
         Ok(TakenOver {
             router: known.router,
@@ -125,6 +165,23 @@ impl WarmStandby {
             feeds,
             contacts_end,
         })
+    }
+
+    fn snapshot(&self) -> MemorySnapshot {
+        let mut marks = self.feeds.others.marks();
+        // A saved router has no directory.
+        marks.0.remove(&(LogName::Directory, Cell(0)));
+        let (own, contacts) = (&self.own, &self.feeds.contacts);
+        let read = [
+            (LogName::Routing, own.position(), own.fence()),
+            (LogName::Contacts, contacts.position(), contacts.fence()),
+        ];
+        for (log, position, fence) in read {
+            marks
+                .0
+                .extend(position.map(|position| ((log, self.cell), Mark { position, fence: fence.clone() })));
+        }
+        MemorySnapshot { state: saved(&self.state.known), marks, backlog: self.state.backlog.clone() }
     }
 
     fn pace(&mut self, pace: Pace) {

@@ -10,7 +10,10 @@ use trunkline_model::vocabulary::*;
 use trunkline_routing_rules::{Input, Output, Router};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::archive::{Archive, Folder};
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, LogError, ReadFrom, WholeLog};
+use trunkline_runtime::event_log::{
+    AppendTicket, EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom, Record, RecordStream,
+    SharedLog, WholeLog,
+};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::host::owner::Standby;
@@ -21,7 +24,7 @@ use trunkline_runtime::telemetry::Telemetry;
 
 use crate::owner::lane_of;
 use crate::recovered::RecoveredRouter;
-use crate::standby::{TakenOver, WarmStandby};
+use crate::standby::{LastTakeOver, TakenOver, WarmStandby};
 
 const CELL: Cell = Cell(0);
 
@@ -84,7 +87,7 @@ impl Scene {
     }
 
     async fn standby(&self) -> WarmStandby {
-        WarmStandby::begin(&self.platform, CELL).await.unwrap()
+        WarmStandby::begin(&self.platform, CELL, LastTakeOver::default()).await.unwrap()
     }
 
     async fn take_over(&self, warm: WarmStandby, epoch: u64) -> Result<TakenOver, LogError> {
@@ -163,7 +166,7 @@ async fn a_standby_that_may_keep_no_more_reads_on_when_some_were_consumed_and_a_
     let mut scene = Scene::new().await;
     let mut owner = scene.own(10).await;
     scene.come(5).await;
-    let mut warm = WarmStandby::keeping(&scene.platform, CELL, 2).await.unwrap();
+    let mut warm = WarmStandby::keeping(&scene.platform, CELL, LastTakeOver::default(), 2).await.unwrap();
     assert_eq!(warm.backlog_len(), 2);
     owner.consume(3).await;
     // Each that is known to be consumed makes room for the next.
@@ -270,4 +273,54 @@ async fn the_snapshot_of_another_log_is_passed_over() {
     std::fs::create_dir_all(snapshot(&scene).parent().unwrap()).unwrap();
     std::fs::copy(snapshot(&other), snapshot(&scene)).unwrap();
     assert_eq!(waiting(scene.standby().await.router()).len(), 5);
+}
+
+#[tokio::test]
+async fn after_a_lost_lease_a_standby_begins_where_its_process_took_over() {
+    let (mut scene, last) = (Scene::new().await, LastTakeOver::default());
+    scene.come(6).await;
+    scene.own(1).await.consume(4).await;
+    let warm = WarmStandby::begin(&scene.platform, CELL, last.clone()).await.unwrap();
+    drop(scene.take_over(warm, 2).await.unwrap());
+    scene.come(3).await;
+
+    // This log refuses every reader that starts before the take-over.
+    let expected = scene.standby().await;
+    let log = Arc::new(FromSnapshotOnly(scene.platform.log.clone()));
+    let platform = Platform { log, ..scene.platform.clone() };
+    assert!(WarmStandby::begin(&platform, CELL, LastTakeOver::default()).await.is_err());
+    let again = WarmStandby::begin(&platform, CELL, last).await.unwrap();
+    let known = |warm: &WarmStandby| (warm.router().state_hash(), warm.backlog_len());
+    assert_eq!(known(&again), known(&expected));
+    assert_eq!(known(&again).1, 5);
+}
+
+/// A log whose contacts and routing logs cannot be read from their beginnings.
+struct FromSnapshotOnly(SharedLog);
+
+#[tonic::async_trait]
+impl EventLog for FromSnapshotOnly {
+    fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError> {
+        self.0.append(log, cell, record)
+    }
+
+    async fn read(
+        &self,
+        log: LogName,
+        cell: Cell,
+        from: ReadFrom,
+    ) -> Result<Box<dyn RecordStream>, LogError> {
+        if from == ReadFrom::Start && matches!(log, LogName::Contacts | LogName::Routing) {
+            return Err(LogError::Closed { log, cell });
+        }
+        self.0.read(log, cell, from).await
+    }
+
+    async fn end(&self, log: LogName, cell: Cell) -> Result<Option<Position>, LogError> {
+        self.0.end(log, cell).await
+    }
+
+    fn cell_count(&self) -> u32 {
+        self.0.cell_count()
+    }
 }

@@ -19,6 +19,7 @@ use trunkline_model::vocabulary::{Epoch, QueueId};
 use trunkline_proto::routing::v1 as pb;
 use trunkline_routing_rules::Router;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::owners::not_owned;
 
 use crate::views;
 
@@ -58,7 +59,9 @@ impl PublishedQueues {
         let known = || self.queues.keys().cloned();
         let queue_ids = changed.unwrap_or_else(|| router.queue_ids().into_iter().chain(known()).collect());
         for queue_id in queue_ids {
-            let view = views::queue(router, &queue_id);
+            // The queue of a company that has moved to another cell stays here while contacts wait in it.
+            let here = |it: &pb::QueueView| it.waiting_count > 0 || router.has_queue(&queue_id);
+            let view = views::queue(router, &queue_id).filter(here);
             let before = self.queues.get(&queue_id).and_then(|(_, view)| view.as_ref());
             if before != view.as_ref() {
                 self.queues.insert(queue_id, (version, view));
@@ -206,8 +209,7 @@ impl Watcher {
             tokio::select! {
                 biased;
                 changed = changed => if changed.is_err() {
-                    let message = "the partition has no owner here any more";
-                    return Err(status_of(RejectionKind::Unavailable, "NOT_OWNED", message));
+                    return Err(not_owned());
                 },
                 () = tokio::time::sleep_until(alive_at) => {
                     return Ok(pb::WatchQueuesResponse { position: self.position(), ..Default::default() });

@@ -75,6 +75,12 @@ impl Router {
         defined.chain(self.book.lines().queue_ids()).cloned().collect()
     }
 
+    /// Whether a queue is defined, and its company is in this cell.
+    pub fn has_queue(&self, queue_id: &QueueId) -> bool {
+        let queue = self.directory.queue(queue_id, self.now);
+        queue.is_some_and(|it| self.directory.is_in_cell(&it.company_id, self.cell, self.now))
+    }
+
     /// A queue's live view; `None` if it is not defined and no contact waits there.
     pub fn queue_board(&self, queue_id: &QueueId) -> Option<QueueBoard<'_>> {
         let queue = self.directory.queue(queue_id, self.now);
