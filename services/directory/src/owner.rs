@@ -13,7 +13,7 @@ use trunkline_runtime::event_log::{LogError, ReadFrom};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc::{self, Refusal, RejectionKind};
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
+use trunkline_runtime::host::owner::{Grant, IdleReason, OwnerSpec, Standby, hold};
 use trunkline_runtime::keys::Keys;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::session_token::PassKind;
@@ -31,7 +31,7 @@ const CELL: Cell = Cell(0);
 /// The most audio that is ever uploaded, in bytes: four hours. Every service reads past it at its start.
 const AUDIO_BYTES_MAX: usize = 4 * 3_600 * 16_000;
 
-/// Owns the directory whenever no other process does, until shutdown begins.
+/// Owns the directory whenever no other process does, and stands by otherwise, until shutdown begins.
 pub(crate) async fn run(
     platform: &Platform,
     ttl: Millis,
@@ -44,25 +44,51 @@ pub(crate) async fn run(
     // Each tenure begins and ends with the request channel closed: only an owner answers requests.
     let idle = |idle: IdleReason| {
         gate.close();
-        health.not_ready(idle.to_string());
+        match idle {
+            IdleReason::NotReady(reason) => health.not_ready(reason),
+            IdleReason::OwnedElsewhere { .. } => health.ready_with(format!("stands by: {idle}")),
+        }
     };
-    hold(platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| {
-        own(platform, grant.epoch, gate, &health)
-    })
-    .await;
+    let tenure = |grant: Grant, standby| Box::pin(own(platform, grant.epoch, standby, gate, &health));
+    Box::pin(hold(platform, &seat, shutdown, idle, || DirectoryStandby::begin(platform), tenure)).await;
     gate.close();
+}
+
+/// The directory log, folded while another process owns it.
+struct DirectoryStandby {
+    reader: FactReader<DirectoryFact>,
+    state: Box<State>,
+}
+
+impl DirectoryStandby {
+    async fn begin(platform: &Platform) -> Result<Self, LogError> {
+        let mut reader = FactReader::open(&platform.log, CELL, ReadFrom::Start).await?;
+        let mut state = Box::<State>::default();
+        reader.fold_to_end(|delivered| state.fold(&delivered.outcome)).await?;
+        Ok(Self { reader, state })
+    }
+}
+
+impl Standby for DirectoryStandby {
+    type Error = LogError;
+
+    async fn step(&mut self) -> Result<(), LogError> {
+        let delivered = self.reader.next().await?;
+        self.state.fold(&delivered.outcome);
+        Ok(())
+    }
 }
 
 async fn own(
     platform: &Platform,
     epoch: Epoch,
+    standby: DirectoryStandby,
     gate: &OwnerHandle,
     health: &Component,
 ) -> Result<(), LogError> {
     health.not_ready("folds the directory log");
     let (writer, fence) = FactWriter::open(&platform.log, CELL, LANE, epoch).await?;
-    let mut reader = FactReader::open(&platform.log, CELL, ReadFrom::Start).await?;
-    let mut state = State::default();
+    let (mut reader, mut state) = (standby.reader, *standby.state);
     reader.catch_up(&writer, fence, |delivered| state.fold(&delivered.outcome)).await?;
     tracing::info!(revision = state.directory().revision(), %epoch, "directory is owned");
     let mut owner = Owner { platform, writer, reader, state };
