@@ -33,7 +33,7 @@ use http::{HeaderValue, Request};
 use parking_lot::Mutex;
 use prost_reflect::DynamicMessage;
 use serde::Deserialize;
-use tonic::{Status, Streaming};
+use tonic::Status;
 use trunkline_model::vocabulary::{LogName, Millis};
 use trunkline_runtime::audit::AuditTrail;
 use trunkline_runtime::config::within;
@@ -58,7 +58,7 @@ use auth::supervision::{self, Admitted, SupervisorScopes};
 use directory_copy::DirectoryCopy;
 use floor::FloorCache;
 use surface::{Route, Service};
-use upstream::Upstreams;
+use upstream::{Messages, Upstreams};
 
 /// The largest request body taken, in bytes.
 pub const BODY_BYTES_MAX: usize = 1024 * 1024;
@@ -231,7 +231,7 @@ impl Gateway {
         route: &Route,
         request: &mut DynamicMessage,
         traceparent: &str,
-    ) -> Result<Streaming<DynamicMessage>, Status> {
+    ) -> Result<Messages, Status> {
         if let Some(scope) = &visitor.scope {
             supervision::admit(&self.upstreams, scope, route, request).await?;
         }
@@ -274,7 +274,11 @@ pub async fn run(
     let providers: Result<Vec<_>, _> = config.providers.iter().map(provider).collect();
     let gateway = Arc::new(Gateway {
         openapi: Bytes::from(api::openapi::document(&surface).to_string()),
-        upstreams: Arc::new(Upstreams::new(&platform, Duration::from_millis(config.request_ms_max))),
+        upstreams: Arc::new(Upstreams::new(
+            &platform,
+            keys.clone(),
+            Duration::from_millis(config.request_ms_max),
+        )),
         surface,
         keys,
         following,

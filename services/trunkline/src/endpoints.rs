@@ -1,11 +1,21 @@
-//! The addresses of a process, which it writes into its data directory.
+//! The addresses of a process, which it writes into its data directory, and a command's way to a service.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime::config::ConfigError;
+use trunkline_runtime::event_log::settings::settings;
+use trunkline_runtime::grpc::{address_error, channel_to, channel_with_deadline};
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::owners::{OwnerChannel, Owners, addresses};
+use trunkline_runtime::tls::{Identity, TlsConfig};
 
 use crate::Failure;
+use crate::settings::{EndpointsSection, identify};
 
 /// The file's name under the data directory.
 const FILE: &str = "endpoints.json";
@@ -71,5 +81,91 @@ impl Addresses {
     /// The gRPC address of a service.
     pub(crate) fn service(&self, name: &str) -> Result<String, Failure> {
         self.grpc.get(name).cloned().ok_or_else(|| Failure::world(format!("no address of service {name}")))
+    }
+}
+
+/// The processes of a service, as a command reaches them.
+pub(crate) struct Target {
+    /// The addresses that are asked first, for messages.
+    pub address: String,
+    pub owners: Owners,
+    time_max: Duration,
+}
+
+impl Target {
+    /// Only `server` if it is named; it may be a gateway. Otherwise as [`Target::find`].
+    pub(crate) fn of(
+        service: Identity,
+        server: Option<&String>,
+        (data, config): (&Path, Option<&Path>),
+        time_max: Duration,
+    ) -> Result<Self, Failure> {
+        match server {
+            Some(server) => Self::new(service, vec![server.clone()], Some(server.clone()), &[], time_max),
+            None => Self::find(service, &[], (data, config), time_max),
+        }
+    }
+
+    /// The `named` processes. Without any: the process that runs on the data directory, those in the settings, and those that hold
+    /// the service's leases.
+    pub(crate) fn find(
+        service: Identity,
+        named: &[String],
+        (data, config): (&Path, Option<&Path>),
+        time_max: Duration,
+    ) -> Result<Self, Failure> {
+        let usage = |error: ConfigError| Failure::usage(error.to_string());
+        let mut settings = settings(data, config).map_err(usage)?;
+        let endpoints = settings.section("endpoints", |_: &EndpointsSection| Ok(())).map_err(usage)?;
+        identify(&settings.section("tls", TlsConfig::check).map_err(usage)?)?;
+        if !named.is_empty() {
+            return Self::new(service, named.to_vec(), None, &[], time_max);
+        }
+        let running = Addresses::read(data);
+        let here = |name: &str| running.as_ref().ok().and_then(|it| it.grpc.get(name).cloned());
+        let own = here(service.name());
+        let configured = match service {
+            Identity::Billing => addresses(&endpoints.billing),
+            Identity::Directory => addresses(&endpoints.directory),
+            Identity::Reporting => addresses(&endpoints.reporting),
+            _ => endpoints.routing,
+        };
+        let configured: Vec<String> = own.iter().cloned().chain(configured).collect();
+        let voters: Vec<String> = endpoints.agent_state.into_iter().chain(here("agent-state")).collect();
+        if configured.is_empty() && voters.is_empty() {
+            running?.service(service.name())?;
+        }
+        Self::new(service, configured, own, &voters, time_max)
+    }
+
+    /// `plain` is an address that takes connections without a certificate.
+    fn new(
+        service: Identity,
+        configured: Vec<String>,
+        plain: Option<String>,
+        voters: &[String],
+        time_max: Duration,
+    ) -> Result<Self, Failure> {
+        if let Some(problem) = configured.iter().find_map(|address| address_error(address)) {
+            return Err(Failure::usage(format!("could not ask {}: {problem}", service.name())));
+        }
+        let address = configured.first().cloned().unwrap_or_else(|| "the address in its lease".to_owned());
+        let agent_state =
+            (!voters.is_empty()).then(|| AgentStateClient::new(voters, IdGenerator::system(Clock::system())));
+        let connect = move |address: &str| match plain.as_deref() == Some(address) {
+            true => channel_with_deadline(address, time_max),
+            false => channel_to(service, address, time_max),
+        };
+        let kind = if service == Identity::Reporting { "reports" } else { service.name() };
+        Ok(Self {
+            address,
+            owners: Owners::connecting(service, kind, configured, agent_state, connect),
+            time_max,
+        })
+    }
+
+    /// A channel for a generated client.
+    pub(crate) fn channel(&self) -> OwnerChannel {
+        self.owners.channel(self.time_max)
     }
 }

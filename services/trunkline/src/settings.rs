@@ -140,11 +140,11 @@ impl ListenSection {
 pub(crate) struct EndpointsSection {
     /// Every voter of agent-state, as `host:port`.
     pub agent_state: Vec<String>,
-    /// Billing.
+    /// Billing. Several addresses have commas between them. Further processes are found by their leases.
     pub billing: String,
-    /// Directory.
+    /// Directory, likewise.
     pub directory: String,
-    /// Reporting. Several addresses with commas between them, where processes share the cells.
+    /// Reporting, likewise.
     pub reporting: String,
     /// Every owner and standby of routing.
     pub routing: Vec<String>,
@@ -155,9 +155,14 @@ impl EndpointsSection {
         let lists = [("agent_state", &self.agent_state), ("routing", &self.routing)];
         let lists = lists.into_iter().flat_map(|(key, list)| list.iter().map(move |address| (key, address)));
         let lists = lists.map(|(key, address)| (key, address.as_str()));
-        let single = [("billing", self.billing.as_str()), ("directory", &self.directory)];
-        let shared = self.reporting.split(',').map(|address| ("reporting", address.trim()));
-        let single = single.into_iter().chain(shared).filter(|(_, address)| !address.is_empty());
+        let single = [
+            ("billing", self.billing.as_str()),
+            ("directory", &self.directory),
+            ("reporting", &self.reporting),
+        ];
+        let single =
+            single.into_iter().flat_map(|(key, list)| list.split(',').map(move |it| (key, it.trim())));
+        let single = single.filter(|(_, address)| !address.is_empty());
         for (key, address) in lists.chain(single) {
             if let Some(problem) = address_error(address) {
                 return Err(format!("{key}: {problem}"));

@@ -49,17 +49,9 @@ impl VoterArgs {
         Self { data: data.to_owned(), config: None, voters: Vec::new(), key: KeyArgs::default() }
     }
 
-    /// The data directory that was named.
-    pub(crate) fn data(&self) -> &Path {
-        &self.data
-    }
-
-    /// Where directory answers, if the settings say so.
-    pub(crate) fn directory(&self) -> Result<Option<String>, Failure> {
-        let usage = |error: trunkline_runtime::config::ConfigError| Failure::usage(error.to_string());
-        let mut settings = settings(&self.data, self.config.as_deref()).map_err(usage)?;
-        let endpoints = settings.section("endpoints", |_: &EndpointsSection| Ok(())).map_err(usage)?;
-        Ok(Some(endpoints.directory).filter(|address| !address.is_empty()))
+    /// The data directory and the file of settings that were named.
+    pub(crate) fn settings(&self) -> (&Path, Option<&Path>) {
+        (&self.data, self.config.as_deref())
     }
 
     /// The name of the cluster and where its voters answer.

@@ -12,7 +12,6 @@ use futures::stream::unfold;
 use http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use http::{HeaderMap, HeaderValue};
 use prost_reflect::{DynamicMessage, Kind, ReflectMessage, Value};
-use tonic::Streaming;
 
 use crate::Gateway;
 use crate::api::stream_guard::StreamItem;
@@ -20,6 +19,7 @@ use crate::api::{stream_guard, transcode};
 use crate::auth::principal::Principal;
 use crate::problem::Problem;
 use crate::surface::Route;
+use crate::upstream::Messages;
 
 /// The header that a reconnecting client sends.
 const LAST_EVENT_ID: &str = "last-event-id";
@@ -54,7 +54,7 @@ pub(crate) fn response(
     gateway: &Arc<Gateway>,
     route: &Route,
     visitor: Principal,
-    messages: Streaming<DynamicMessage>,
+    messages: Messages,
 ) -> Response {
     let (service, visitor) = (route.service.name(), Arc::new(visitor));
     let gateway = Arc::clone(gateway);

@@ -15,11 +15,12 @@ use http::header::{
 };
 use http::{HeaderName, HeaderValue, StatusCode};
 use prost_reflect::{DynamicMessage, FieldDescriptor, Value};
-use tonic::{Status, Streaming};
+use tonic::Status;
 
 use crate::Gateway;
 use crate::problem::Problem;
 use crate::surface::Route;
+use crate::upstream::Messages;
 
 /// The answer with a file. A file that breaks off is shorter than its `Content-Length`, so that no client takes it for whole.
 ///
@@ -29,7 +30,7 @@ pub(crate) async fn response(
     gateway: &Arc<Gateway>,
     route: &Route,
     content: &FieldDescriptor,
-    mut messages: Streaming<DynamicMessage>,
+    mut messages: Messages,
 ) -> Result<Response, Problem> {
     let service = route.service.name();
     let first =

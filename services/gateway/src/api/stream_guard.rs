@@ -5,13 +5,14 @@ use std::time::Duration;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use prost_reflect::DynamicMessage;
-use tonic::{Status, Streaming};
+use tonic::Status;
 use trunkline_runtime::keys::Caller;
 use trunkline_runtime::session_token::PassKind;
 
 use crate::Gateway;
 use crate::auth::principal::Principal;
 use crate::auth::supervision;
+use crate::upstream::Messages;
 
 /// How often an idle stream checks that its client is still authorised.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -35,11 +36,7 @@ enum AccessCheck {
 }
 
 /// The next message of a client's stream.
-pub(crate) async fn next(
-    gateway: &Gateway,
-    visitor: &Principal,
-    messages: &mut Streaming<DynamicMessage>,
-) -> StreamItem {
+pub(crate) async fn next(gateway: &Gateway, visitor: &Principal, messages: &mut Messages) -> StreamItem {
     loop {
         let next = tokio::select! {
             biased;

@@ -1,21 +1,24 @@
 //! The connections to the services behind the gateway.
 
 pub(crate) mod codec;
+mod exports;
 mod floor;
 pub(crate) mod media_nodes;
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use futures::StreamExt;
+use futures::stream::BoxStream;
 use http::HeaderValue;
 use http::header::AUTHORIZATION;
-use prost_reflect::{DynamicMessage, Kind, ReflectMessage, Value};
+use prost_reflect::{DynamicMessage, Kind, MessageDescriptor, ReflectMessage, Value};
 use tonic::client::Grpc;
 use tonic::codegen::http::uri::PathAndQuery;
 use tonic::metadata::MetadataValue;
 use tonic::transport::Channel;
-use tonic::{Code, Request, Response, Status, Streaming};
+use tonic::{Request, Response, Status, Streaming};
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
 use trunkline_proto::directory::v1::access_service_client::AccessServiceClient;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_proto::directory::v1::{AdmitPersonRequest, EndPassRequest, SetPasswordRequest};
@@ -23,94 +26,127 @@ use trunkline_proto::media::v1::ConnectVisitorRequest;
 use trunkline_proto::media::v1::phone_service_client::PhoneServiceClient;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{GetReportRequest, GetReportResponse};
+use trunkline_proto::routing::v1::{ListQueuesRequest, WatchQueuesRequest};
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::audit::AUDITED;
-use trunkline_runtime::grpc::{self, MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
-use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
+use trunkline_runtime::host::projection::Shared;
+use trunkline_runtime::owners::queues::QueueClient;
+use trunkline_runtime::owners::{Owners, addresses, select_cell};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::session_token::SessionToken;
 use trunkline_runtime::telemetry;
 use trunkline_runtime::tls::Identity;
 
+use crate::directory_copy::DirectoryCopy;
 use crate::surface::{Route, Service};
 use crate::upstream::codec::DynamicCodec;
+use crate::upstream::exports::Reach;
 use crate::upstream::media_nodes::MediaNodes;
 
 /// The field that makes a retry recognisable.
 const COMMAND_ID: &str = "command_id";
 
-/// The processes of one service, and which of them answered last.
-struct Replicas {
-    channels: Vec<Channel>,
-    last: AtomicUsize,
-}
+/// The messages of a stream from a service.
+pub(crate) struct Messages(BoxStream<'static, Result<DynamicMessage, Status>>);
 
-impl Replicas {
-    /// Asks the replica that answered last; while replicas are unavailable, tries the others in turn, each once.
-    async fn ask<A, F>(
-        &self,
-        attempt: impl Fn(Channel, Duration) -> F,
-        time_max: Duration,
-    ) -> Result<A, Status>
-    where
-        F: Future<Output = Result<Response<A>, Status>>,
-    {
-        let first = self.last.load(Ordering::Relaxed);
-        let mut refused = Status::unavailable("no address of the service is known");
-        for place in (first..).take(self.channels.len()).map(|place| place % self.channels.len()) {
-            match attempt(self.channels[place].clone(), time_max).await {
-                Ok(answer) => {
-                    self.last.store(place, Ordering::Relaxed);
-                    return Ok(answer.into_inner());
-                }
-                // The instance is down, or is a standby.
-                Err(status) if status.code() == Code::Unavailable => refused = status,
-                Err(status) => return Err(status),
-            }
-        }
-        Err(refused)
+impl Messages {
+    /// The next message; `None` at the end. Cancel-safe.
+    pub(crate) async fn message(&mut self) -> Result<Option<DynamicMessage>, Status> {
+        self.0.next().await.transpose()
     }
 }
 
 /// Connections to every service.
 pub(crate) struct Upstreams {
-    services: BTreeMap<Service, Replicas>,
+    services: BTreeMap<Service, Owners>,
     media: MediaNodes,
     channels: MediaNodes,
     agent_state: AgentStateClient,
-    mint: IdGenerator,
+    directory: Shared<DirectoryCopy>,
+    platform: Platform,
     time_max: Duration,
 }
 
 impl Upstreams {
-    pub(crate) fn new(platform: &Platform, time_max: Duration) -> Self {
+    pub(crate) fn new(platform: &Platform, directory: Shared<DirectoryCopy>, time_max: Duration) -> Self {
         let endpoints = &platform.endpoints;
-        let one = std::slice::from_ref;
-        let reporting: Vec<String> = endpoints.reporting.split(',').map(|it| it.trim().to_owned()).collect();
         let services = [
-            (Service::Billing, Identity::Billing, one(&endpoints.billing)),
-            (Service::Directory, Identity::Directory, one(&endpoints.directory)),
-            (Service::Reporting, Identity::Reporting, reporting.as_slice()),
-            (Service::Routing, Identity::Routing, endpoints.routing.as_slice()),
+            (Service::Billing, Identity::Billing, "billing", addresses(&endpoints.billing)),
+            (Service::Directory, Identity::Directory, "directory", addresses(&endpoints.directory)),
+            (Service::Reporting, Identity::Reporting, "reports", addresses(&endpoints.reporting)),
+            (Service::Routing, Identity::Routing, "routing", endpoints.routing.clone()),
         ];
         // Our own deadline expires first, so that the error is the same whichever side notices.
         let deadline = time_max.max(REQUEST_TIME_MAX) + Duration::from_secs(1);
-        let replicas = |identity, addresses: &[String]| Replicas {
-            channels: addresses.iter().map(|it| grpc::channel_to(identity, it, deadline)).collect(),
-            last: AtomicUsize::new(0),
-        };
         let agent_state =
             AgentStateClient::new(&endpoints.agent_state, platform.mint.clone()).with_time_max(time_max);
+        let services = services.map(|(service, identity, kind, configured)| {
+            (service, Owners::new(identity, kind, configured, Some(agent_state.clone()), deadline))
+        });
         Self {
-            services: services
-                .map(|(service, identity, addresses)| (service, replicas(identity, addresses)))
-                .into(),
+            services: services.into(),
             media: MediaNodes::new(Identity::Media, agent_state.clone(), time_max + Duration::from_secs(1)),
             channels: MediaNodes::new(Identity::Channels, agent_state.clone(), deadline),
             agent_state,
-            mint: platform.mint.clone(),
+            directory,
+            platform: platform.clone(),
             time_max,
         }
+    }
+
+    /// The processes of a service that has owners.
+    fn owners(&self, service: Service) -> Result<&Owners, Status> {
+        let owners =
+            self.services.get(&service).ok_or_else(|| Status::internal("the service has no owners"))?;
+        owners.expect_cells(self.platform.log.cell_count());
+        Ok(owners)
+    }
+
+    /// The cell of a company, or else of an agent; `None` when the directory has neither.
+    fn cell_of(&self, company_id: &str, agent_id: &str) -> Option<Cell> {
+        let (copy, now) = (self.directory.read(), self.platform.clock.now());
+        let directory = copy.directory();
+        let company =
+            CompanyId::parse(company_id).ok().and_then(|it| Some(directory.last_company(&it, now)?.cell));
+        company.or_else(|| Some(directory.last_agent(&AgentId::parse(agent_id).ok()?, now)?.cell))
+    }
+
+    /// Asks routing about the queues of all cells, on behalf of a client.
+    fn queue_client(&self, traceparent: &str, key: Option<&HeaderValue>) -> Result<QueueClient, Status> {
+        let mut request = Request::new(());
+        telemetry::inject(&mut request, traceparent);
+        show(&mut request, key);
+        let owners = self.owners(Service::Routing)?.clone();
+        Ok(QueueClient { owners, metadata: request.into_parts().0, time_max: self.time_max })
+    }
+
+    /// Sends a request to the one process that is to answer it.
+    async fn ask<A, F>(
+        &self,
+        route: &Route,
+        message: &DynamicMessage,
+        attempt: impl Fn(Channel, Duration) -> F,
+    ) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let time_max = self.time_max(route.long_running);
+        if route.service == Service::Media {
+            return self.media.ask(&subject(message), attempt, time_max).await;
+        }
+        if route.service == Service::Channels {
+            return self.channels.ask("", attempt, time_max).await;
+        }
+        if !self.services.contains_key(&route.service) {
+            return self.agent_state.follow(attempt).await;
+        }
+        let owners = self.owners(route.service)?;
+        if exports::reach(route) == Reach::Keeper {
+            return owners.ask_until_found(time_max, attempt).await;
+        }
+        let cell = self.cell_of(&text(message, "company_id"), &text(message, "agent_id"));
+        owners.ask(cell, time_max, attempt).await
     }
 
     /// Calls the service of a route, at most for the time a request has.
@@ -128,9 +164,12 @@ impl Upstreams {
         self.name_command(&mut message);
         let path = format!("/{}/{}", route.rpc.parent_service().full_name(), route.rpc.name());
         let path = PathAndQuery::try_from(path).map_err(|error| Status::internal(error.to_string()))?;
-        let attempt = |channel: Channel, time_max: Duration| {
+        let attempt = |cell: Option<Cell>, channel: Channel, time_max: Duration| {
             let mut request = Request::new(message.clone());
             request.set_timeout(time_max);
+            if let Some(cell) = cell {
+                select_cell(&mut request, cell);
+            }
             telemetry::inject(&mut request, traceparent);
             show(&mut request, key);
             if route.audited.is_some() {
@@ -138,16 +177,24 @@ impl Upstreams {
             }
             unary(channel, request, path.clone(), DynamicCodec::decoding(route.rpc.output()))
         };
-        let call = async {
-            match self.services.get(&route.service) {
-                _ if route.service == Service::Media => {
-                    self.media.ask(&subject(&message), attempt, time_max).await
+        let call = Box::pin(async {
+            let anywhere = |channel: Channel, left: Duration| attempt(None, channel, left);
+            match route.service {
+                Service::Routing if route.rpc.name() == "ListQueues" => {
+                    let request = ListQueuesRequest { company_id: text(&message, "company_id") };
+                    dynamic(route.rpc.output(), &self.queue_client(traceparent, key)?.list(request).await?)
                 }
-                _ if route.service == Service::Channels => self.channels.ask("", attempt, time_max).await,
-                Some(replicas) => replicas.ask(attempt, time_max).await,
-                None => self.agent_state.follow(attempt).await,
+                Service::Routing => {
+                    let in_cell =
+                        |cell: Cell, channel: Channel, left: Duration| attempt(Some(cell), channel, left);
+                    self.owners(route.service)?.ask_any_cell(time_max, in_cell).await
+                }
+                _ if exports::reach(route) == Reach::All => {
+                    Ok(exports::join(route, self.owners(route.service)?.ask_all(time_max, anywhere).await?))
+                }
+                _ => self.ask(route, &message, anywhere).await,
             }
-        };
+        });
         match tokio::time::timeout(time_max, call).await {
             Ok(answer) => answer,
             Err(_) => Err(Status::deadline_exceeded("no answer in time")),
@@ -164,7 +211,7 @@ impl Upstreams {
         message: &DynamicMessage,
         traceparent: &str,
         key: Option<&HeaderValue>,
-    ) -> Result<Streaming<DynamicMessage>, Status> {
+    ) -> Result<Messages, Status> {
         let time_max = self.time_max(route.long_running);
         let path = format!("/{}/{}", route.rpc.parent_service().full_name(), route.rpc.name());
         let path = PathAndQuery::try_from(path).map_err(|error| Status::internal(error.to_string()))?;
@@ -174,16 +221,16 @@ impl Upstreams {
             show(&mut request, key);
             streaming(channel, request, path.clone(), DynamicCodec::decoding(route.rpc.output()))
         };
-        let opened = async {
-            match self.services.get(&route.service) {
-                _ if route.service == Service::Media => {
-                    self.media.ask(&subject(message), attempt, time_max).await
-                }
-                _ if route.service == Service::Channels => self.channels.ask("", attempt, time_max).await,
-                Some(replicas) => replicas.ask(attempt, time_max).await,
-                None => self.agent_state.follow(attempt).await,
+        let opened = Box::pin(async {
+            if route.service != Service::Routing {
+                return Ok(Messages(self.ask(route, message, attempt).await?.boxed()));
             }
-        };
+            let (company_id, after_position) = (text(message, "company_id"), text(message, "after_position"));
+            let watching =
+                self.queue_client(traceparent, key)?.watch(WatchQueuesRequest { company_id, after_position });
+            let output = route.rpc.output();
+            Ok(Messages(watching.await?.map(move |answer| dynamic(output.clone(), &answer?)).boxed()))
+        });
         match tokio::time::timeout(time_max, opened).await {
             Ok(answer) => answer,
             Err(_) => Err(Status::deadline_exceeded("no answer in time")),
@@ -257,11 +304,7 @@ impl Upstreams {
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
-        let Some(directory) = self.services.get(&Service::Directory) else {
-            return Err(Status::unavailable("no address of the directory is known"));
-        };
-        let asked = tokio::time::timeout(self.time_max, directory.ask(ask, self.time_max)).await;
-        asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
+        Box::pin(self.owners(Service::Directory)?.ask(None, self.time_max, ask)).await
     }
 
     /// Asks reporting for a report on behalf of a client.
@@ -273,9 +316,6 @@ impl Upstreams {
         report: &GetReportRequest,
         key: Option<&HeaderValue>,
     ) -> Result<GetReportResponse, Status> {
-        let Some(reporting) = self.services.get(&Service::Reporting) else {
-            return Err(Status::unavailable("no address of reporting is known"));
-        };
         let ask = |channel: Channel, time_max: Duration| {
             let mut request = Request::new(report.clone());
             request.set_timeout(time_max);
@@ -284,9 +324,8 @@ impl Upstreams {
                 ReportingServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
             async move { client.get_report(request).await }
         };
-        let time_max = self.time_max(true);
-        let asked = tokio::time::timeout(time_max, reporting.ask(ask, time_max)).await;
-        asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
+        let cell = self.cell_of(&report.company_id, "");
+        Box::pin(self.owners(Service::Reporting)?.ask(cell, self.time_max(true), ask)).await
     }
 
     /// How long a call may take. A long-running one gets as long as a service works on any request.
@@ -298,7 +337,7 @@ impl Upstreams {
     fn name_command(&self, message: &mut DynamicMessage) {
         let Some(field) = message.descriptor().get_field_by_name(COMMAND_ID) else { return };
         if field.kind() == Kind::String && !message.has_field(&field) {
-            message.set_field(&field, Value::String(self.mint.command().to_string()));
+            message.set_field(&field, Value::String(self.platform.mint.command().to_string()));
         }
     }
 }
@@ -313,9 +352,20 @@ fn show<T>(request: &mut Request<T>, key: Option<&HeaderValue>) {
 
 /// The subject of a request: a contact, or the reference that a new one is to have.
 fn subject(message: &DynamicMessage) -> String {
-    let text = |field| message.get_field_by_name(field).and_then(|value| value.as_str().map(str::to_owned));
-    let named = ["contact_id", "reference"].into_iter().filter_map(text).find(|text| !text.is_empty());
-    named.unwrap_or_default()
+    let mut named = ["contact_id", "reference"].into_iter().map(|field| text(message, field));
+    named.find(|text| !text.is_empty()).unwrap_or_default()
+}
+
+/// A text field of a message; empty when it has none.
+fn text(message: &DynamicMessage, field: &str) -> String {
+    message.get_field_by_name(field).and_then(|value| value.as_str().map(str::to_owned)).unwrap_or_default()
+}
+
+/// An answer of a generated client, as the output of a route.
+fn dynamic(output: MessageDescriptor, answer: &impl prost::Message) -> Result<DynamicMessage, Status> {
+    let mut message = DynamicMessage::new(output);
+    message.transcode_from(answer).map_err(|error| Status::internal(error.to_string()))?;
+    Ok(message)
 }
 
 async fn streaming(

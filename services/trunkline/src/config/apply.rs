@@ -8,14 +8,15 @@ use std::path::PathBuf;
 
 use clap::Args;
 use tonic::service::interceptor::InterceptedService;
-use tonic::transport::Channel;
 use trunkline_directory::document::{Document, PlacedProblem};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_runtime::grpc;
+use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime::tls::Identity;
 
 use crate::config::check::{SoundArgs, place, read, unheard};
-use crate::endpoints::{Addresses, DATA_DIR};
+use crate::endpoints::{Addresses, DATA_DIR, Target};
 use crate::key::{Key, KeyArgs};
 use crate::{Failure, table};
 
@@ -72,7 +73,8 @@ pub(crate) struct ApplyArgs {
 /// The cluster that is asked.
 struct Cluster {
     address: String,
-    client: DirectoryServiceClient<InterceptedService<Channel, Key>>,
+    channel: OwnerChannel,
+    client: DirectoryServiceClient<InterceptedService<OwnerChannel, Key>>,
     key: Key,
     author: String,
     sounds: SoundArgs,
@@ -110,25 +112,22 @@ impl Cluster {
     fn of(args: &mut ApplyArgs) -> Result<Self, Failure> {
         let author = author(args.author.as_ref());
         let mut sounds = std::mem::take(&mut args.sounds);
-        let address = match &args.server {
-            Some(address) => address.clone(),
-            None => {
-                let addresses = Addresses::read(&args.data)?;
-                if sounds.prompt_dir.is_none() {
-                    (sounds.prompt_dir, sounds.music_dir) =
-                        (addresses.prompt_dir.clone(), addresses.music_dir.clone());
-                }
-                addresses.service("directory")?
-            }
-        };
-        if let Some(problem) = trunkline_runtime::grpc::address_error(&address) {
-            return Err(Failure::usage(format!("could not ask directory: {problem}")));
+        if args.server.is_none()
+            && sounds.prompt_dir.is_none()
+            && let Ok(addresses) = Addresses::read(&args.data)
+        {
+            (sounds.prompt_dir, sounds.music_dir) = (addresses.prompt_dir, addresses.music_dir);
         }
-        let key = args.key.read()?;
         // A document of thousands of agents takes longer than other requests.
-        let channel = grpc::channel_with_deadline(&address, grpc::REQUEST_TIME_MAX);
-        let client = DirectoryServiceClient::with_interceptor(channel, key.clone());
-        Ok(Self { address, client, key, author, sounds })
+        let directory = Target::of(
+            Identity::Directory,
+            args.server.as_ref(),
+            (&args.data, None),
+            grpc::REQUEST_TIME_MAX,
+        )?;
+        let (channel, key) = (directory.channel(), args.key.read()?);
+        let client = DirectoryServiceClient::with_interceptor(channel.clone(), key.clone());
+        Ok(Self { address: directory.address, channel, client, key, author, sounds })
     }
 
     async fn apply(

@@ -7,10 +7,11 @@ use clap::Args;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::configuration_service_client::ConfigurationServiceClient;
 use trunkline_runtime::grpc;
+use trunkline_runtime::tls::Identity;
 
 use crate::Failure;
 use crate::config::apply::{as_json, refused, rendered};
-use crate::endpoints::{Addresses, DATA_DIR};
+use crate::endpoints::{DATA_DIR, Target};
 use crate::key::KeyArgs;
 
 /// A revision lists each definition before and after, which is several times the size of a document.
@@ -38,16 +39,11 @@ pub(crate) struct GetArgs {
 }
 
 pub(crate) async fn run(args: GetArgs) -> Result<(), Failure> {
-    let address = match &args.server {
-        Some(address) => address.clone(),
-        None => Addresses::read(&args.data)?.service("directory")?,
-    };
-    if let Some(problem) = grpc::address_error(&address) {
-        return Err(Failure::usage(format!("could not ask directory: {problem}")));
-    }
-    let client = ConfigurationServiceClient::with_interceptor(grpc::channel(&address), args.key.read()?);
+    let directory =
+        Target::of(Identity::Directory, args.server.as_ref(), (&args.data, None), grpc::DEADLINE_DEFAULT)?;
+    let client = ConfigurationServiceClient::with_interceptor(directory.channel(), args.key.read()?);
     let mut client = client.max_decoding_message_size(ANSWER_BYTES_MAX);
-    let failed = |status: tonic::Status| refused(&address, &status);
+    let failed = |status: tonic::Status| refused(&directory.address, &status);
     let mut text = String::new();
     match (args.history, args.revision) {
         (false, revision) => {

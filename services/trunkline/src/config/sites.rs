@@ -7,16 +7,17 @@ use clap::{Args, Subcommand};
 use futures::future::join_all;
 use serde_json::json;
 use tonic::service::interceptor::InterceptedService;
-use tonic::transport::Channel;
 use trunkline_media::describe_node;
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::traffic_service_client::TrafficServiceClient;
 use trunkline_proto::media::v1::DescribeNodeResponse;
-use trunkline_runtime::grpc::{address_error, channel};
+use trunkline_runtime::grpc::DEADLINE_DEFAULT;
+use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime::tls::Identity;
 
 use crate::config::apply::author;
-use crate::endpoints::Addresses;
+use crate::endpoints::Target;
 use crate::key::Key;
 use crate::live::span;
 use crate::raft::voters_by_site;
@@ -103,21 +104,13 @@ fn share(text: &str) -> Result<pb::SiteShare, String> {
     Ok(pb::SiteShare { site: site.to_owned(), percent })
 }
 
-type Client = TrafficServiceClient<InterceptedService<Channel, Key>>;
+type Client = TrafficServiceClient<InterceptedService<OwnerChannel, Key>>;
 
 impl ClusterArgs {
     fn directory(&self) -> Result<Client, Failure> {
-        let address = match &self.server {
-            Some(address) => address.clone(),
-            None => match self.group.directory()? {
-                Some(address) => address,
-                None => Addresses::read(self.group.data())?.service("directory")?,
-            },
-        };
-        if let Some(problem) = address_error(&address) {
-            return Err(Failure::usage(format!("could not ask directory: {problem}")));
-        }
-        Ok(TrafficServiceClient::with_interceptor(channel(&address), self.group.read()?.key))
+        let directory =
+            Target::of(Identity::Directory, self.server.as_ref(), self.group.settings(), DEADLINE_DEFAULT)?;
+        Ok(TrafficServiceClient::with_interceptor(directory.channel(), self.group.read()?.key))
     }
 }
 

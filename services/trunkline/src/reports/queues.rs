@@ -3,30 +3,30 @@
 
 mod board;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
 use serde_json::json;
 use tokio::sync::watch;
+use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
-use tonic::{Code, Request, Status};
-use trunkline_model::vocabulary::Timestamp;
+use tonic::{Request, Status};
+use trunkline_model::vocabulary::{Cell, Timestamp};
 use trunkline_proto::routing::v1 as api;
 use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::settings::settings;
-use trunkline_runtime::grpc::{address_error, channel_to};
-use trunkline_runtime::tls::{Identity, TlsConfig};
+use trunkline_runtime::owners::queues::QueueClient;
+use trunkline_runtime::owners::select_cell;
+use trunkline_runtime::tls::Identity;
 
 use self::board::Board;
-use crate::endpoints::{Addresses, DATA_DIR};
+use crate::endpoints::{DATA_DIR, Target};
 use crate::live::{self, span};
-use crate::settings::{EndpointsSection, identify};
 use crate::{Failure, table};
 
 /// How long one look may take.
-const ASK_TIME_MAX: Duration = Duration::from_secs(3);
+const ASK_TIME_MAX: Duration = Duration::from_secs(5);
 
 #[derive(Args)]
 pub(crate) struct QueuesArgs {
@@ -55,16 +55,16 @@ pub(crate) struct QueuesArgs {
 
 /// Shows the queues once, or on a terminal as they change, until Ctrl-C.
 pub(crate) async fn run(args: QueuesArgs) -> Result<(), Failure> {
-    let nodes = Nodes(
-        addresses(&args.data, args.config.as_deref(), &args.routing)?
-            .iter()
-            .map(|it| channel_to(Identity::Routing, it, ASK_TIME_MAX))
-            .collect(),
-    );
+    let routing =
+        Target::find(Identity::Routing, &args.routing, (&args.data, args.config.as_deref()), ASK_TIME_MAX)?;
+    let nodes = QueueClient { owners: routing.owners, metadata: MetadataMap::new(), time_max: ASK_TIME_MAX };
     if let Some(contact_id) = args.explain {
-        let request = api::ExplainContactRequest { contact_id };
-        let explained =
-            nodes.ask(async |node| node.explain_contact(Request::new(request.clone())).await).await;
+        let explain = |cell: Cell, channel: Channel, _: Duration| {
+            let mut request = Request::new(api::ExplainContactRequest { contact_id: contact_id.clone() });
+            select_cell(&mut request, cell);
+            async move { RoutingServiceClient::new(channel).explain_contact(request).await }
+        };
+        let explained = nodes.owners.ask_any_cell(ASK_TIME_MAX, explain).await;
         let explained = explained.map_err(|status| failure("explain the contact", &status))?;
         match args.json {
             true => println!("{}", explained_as_json(&explained)),
@@ -74,7 +74,7 @@ pub(crate) async fn run(args: QueuesArgs) -> Result<(), Failure> {
     }
     if args.json || live::once(args.once) {
         let request = api::ListQueuesRequest { company_id: args.company };
-        let listed = nodes.ask(async |node| node.list_queues(Request::new(request.clone())).await).await;
+        let listed = Box::pin(nodes.list(request)).await;
         let listed = listed.map_err(|status| failure("list the queues", &status))?;
         match args.json {
             true => println!("{}", as_json(&listed)),
@@ -87,7 +87,7 @@ pub(crate) async fn run(args: QueuesArgs) -> Result<(), Failure> {
     tokio::select! {
         biased;
         () = shown => {}
-        never = board::keep(&nodes, &args.company, kept) => match never {},
+        never = Box::pin(board::keep(&nodes, &args.company, kept)) => match never {},
     }
     Ok(())
 }
@@ -98,49 +98,6 @@ fn followed(board: &Board, now: Timestamp) -> String {
     match &board.broken {
         None => seen,
         Some(status) => format!("{seen}{}\n", failure("follow the queues", status).message),
-    }
-}
-
-/// Where routing answers: at the addresses named here, or else where the settings say.
-pub(crate) fn addresses(
-    data: &Path,
-    config: Option<&Path>,
-    named: &[String],
-) -> Result<Vec<String>, Failure> {
-    let usage = |error: trunkline_runtime::config::ConfigError| Failure::usage(error.to_string());
-    let mut settings = settings(data, config).map_err(usage)?;
-    let endpoints = settings.section("endpoints", |_: &EndpointsSection| Ok(())).map_err(usage)?;
-    identify(&settings.section("tls", TlsConfig::check).map_err(usage)?)?;
-    let addresses = match [named.to_vec(), endpoints.routing].into_iter().find(|it| !it.is_empty()) {
-        Some(addresses) => addresses,
-        None => vec![Addresses::read(data)?.service("routing")?],
-    };
-    match addresses.iter().find_map(|address| address_error(address)) {
-        Some(problem) => Err(Failure::usage(format!("could not ask routing: {problem}"))),
-        None => Ok(addresses),
-    }
-}
-
-/// Owners and standbys.
-struct Nodes(Vec<Channel>);
-
-impl Nodes {
-    /// The answer of the first that owns what is asked for.
-    async fn ask<T>(
-        &self,
-        attempt: impl AsyncFn(&mut RoutingServiceClient<Channel>) -> Result<tonic::Response<T>, Status>,
-    ) -> Result<T, Status> {
-        let mut refused = Status::unavailable("no routing node is named");
-        for channel in &self.0 {
-            match attempt(&mut RoutingServiceClient::new(channel.clone())).await {
-                Ok(answer) => return Ok(answer.into_inner()),
-                Err(status) if status.code() == Code::InvalidArgument => return Err(status),
-                // A node that owns it and says no knows better than one that does not own it.
-                Err(status) if refused.code() != Code::NotFound => refused = status,
-                Err(_) => {}
-            }
-        }
-        Err(refused)
     }
 }
 

@@ -8,9 +8,10 @@ use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceCl
 use trunkline_proto::reporting::v1::{
     Figures, GetReportRequest, GetReportResponse, ListTermsRequest, Metric, ReportRow, TermState, TermValue,
 };
-use trunkline_runtime::grpc::{REQUEST_TIME_MAX, address_error, channel_with_deadline};
+use trunkline_runtime::grpc::REQUEST_TIME_MAX;
+use trunkline_runtime::tls::Identity;
 
-use crate::endpoints::{Addresses, DATA_DIR};
+use crate::endpoints::{DATA_DIR, Target};
 use crate::live::span;
 use crate::{Failure, table};
 
@@ -77,15 +78,10 @@ impl By {
 }
 
 pub(crate) async fn run(args: ReportArgs) -> Result<(), Failure> {
-    let address = match &args.server {
-        Some(address) => address.clone(),
-        None => Addresses::read(&args.data)?.service("reporting")?,
-    };
-    if let Some(problem) = address_error(&address) {
-        return Err(Failure::usage(format!("could not ask reporting: {problem}")));
-    }
     // A whole month may take a busy service longer than other requests do.
-    let mut client = ReportingServiceClient::new(channel_with_deadline(&address, REQUEST_TIME_MAX));
+    let reporting =
+        Target::of(Identity::Reporting, args.server.as_ref(), (&args.data, None), REQUEST_TIME_MAX)?;
+    let (address, mut client) = (&reporting.address, ReportingServiceClient::new(reporting.channel()));
     let (step, by) = args.by.asks();
     let request = GetReportRequest {
         company_id: args.company.clone(),

@@ -10,17 +10,18 @@ use clap::{Args, Subcommand};
 use tonic::metadata::MetadataValue;
 use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
-use tonic::transport::Channel;
 use trunkline_proto::billing::v1::billing_service_client::BillingServiceClient;
 use trunkline_proto::billing::v1::{
     GetInvoiceRequest, GetRunningInvoiceRequest, Invoice, InvoiceFormat, InvoiceKind, InvoiceState,
     ListInvoicesRequest,
 };
 use trunkline_runtime::audit::AUTHOR;
-use trunkline_runtime::grpc::{REQUEST_TIME_MAX, address_error, channel_with_deadline};
+use trunkline_runtime::grpc::REQUEST_TIME_MAX;
+use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime::tls::Identity;
 
 use crate::Failure;
-use crate::endpoints::{Addresses, DATA_DIR};
+use crate::endpoints::{DATA_DIR, Target};
 
 /// How an invoice begins that has no number: it is not issued.
 const PREVIEW: &str = "preview";
@@ -152,7 +153,7 @@ pub(crate) async fn run(args: InvoiceArgs) -> Result<(), Failure> {
 /// Billing, which answers.
 pub(crate) struct Billing {
     address: String,
-    pub client: BillingServiceClient<InterceptedService<Channel, LoginName>>,
+    pub client: BillingServiceClient<InterceptedService<OwnerChannel, LoginName>>,
 }
 
 /// Names the user of the command in each request, for the audit log.
@@ -169,19 +170,11 @@ impl Interceptor for LoginName {
 
 impl Billing {
     pub fn find(server: &Server) -> Result<Self, Failure> {
-        let address = match &server.server {
-            Some(address) => address.clone(),
-            None => Addresses::read(&server.data)?.service("billing")?,
-        };
-        if let Some(problem) = address_error(&address) {
-            return Err(Failure::usage(format!("could not ask billing: {problem}")));
-        }
         // A whole month may take a busy service longer than other requests do.
-        let client = BillingServiceClient::with_interceptor(
-            channel_with_deadline(&address, REQUEST_TIME_MAX),
-            LoginName,
-        );
-        Ok(Self { address, client })
+        let billing =
+            Target::of(Identity::Billing, server.server.as_ref(), (&server.data, None), REQUEST_TIME_MAX)?;
+        let client = BillingServiceClient::with_interceptor(billing.channel(), LoginName);
+        Ok(Self { address: billing.address, client })
     }
 
     pub fn refused(&self, status: &tonic::Status) -> Failure {

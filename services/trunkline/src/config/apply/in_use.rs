@@ -3,20 +3,21 @@
 use std::path::Path;
 use std::time::Duration;
 
+use tonic::service::Interceptor;
 use tonic::transport::Channel;
-use tonic::{Response, Status};
+use tonic::{Request, Response, Status};
 use trunkline_proto::agent_state::v1 as agents;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_proto::common::v1::Channel as Medium;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::routing::v1 as routing;
-use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::grpc::{channel_to, channel_with_deadline};
+use trunkline_runtime::owners::queues::QueueClient;
 use trunkline_runtime::tls::Identity;
 
 use crate::Failure;
+use crate::endpoints::Target;
 use crate::key::Key;
-use crate::reports::queues;
 use crate::voters::VoterArgs;
 
 /// How long one service may take to answer.
@@ -57,16 +58,13 @@ fn gone(change: &pb::Change, kind: &str) -> bool {
 }
 
 async fn waiting(server: Option<&String>, data: &Path, key: &Key) -> Result<Vec<routing::QueueView>, String> {
-    let connect = connect(server, Identity::Routing);
-    let addresses = match server {
-        Some(server) => vec![server.clone()],
-        None => queues::addresses(data, None, &[]).map_err(|failure| failure.message)?,
-    };
-    let ask = async |node: Channel| {
-        let request = routing::ListQueuesRequest::default();
-        RoutingServiceClient::with_interceptor(node, key.clone()).list_queues(request).await
-    };
-    first(&addresses, connect, ask).await.map(|listed| listed.queues)
+    let routing =
+        Target::of(Identity::Routing, server, (data, None), ASK_TIME_MAX).map_err(|it| it.message)?;
+    let with_key = key.clone().call(Request::new(())).map_err(|status| status.message().to_owned())?;
+    let client =
+        QueueClient { owners: routing.owners, metadata: with_key.into_parts().0, time_max: ASK_TIME_MAX };
+    let listed = Box::pin(client.list(routing::ListQueuesRequest::default())).await;
+    listed.map(|it| it.queues).map_err(|status| unanswered(&routing.address, &status))
 }
 
 async fn at_work(server: Option<&String>, data: &Path, key: &Key) -> Result<Vec<agents::AgentView>, String> {
@@ -101,13 +99,17 @@ async fn first<T>(
     for address in addresses {
         match ask(connect(address)).await {
             Ok(answer) => return Ok(answer.into_inner()),
-            Err(status) if status.code() == tonic::Code::Unimplemented => {
-                why = format!("{address} answers for other services only");
-            }
-            Err(status) => why = format!("{address}: {}", status.message()),
+            Err(status) => why = unanswered(address, &status),
         }
     }
     Err(why)
+}
+
+fn unanswered(address: &str, status: &Status) -> String {
+    match status.code() {
+        tonic::Code::Unimplemented => format!("{address} answers for other services only"),
+        _ => format!("{address}: {}", status.message()),
+    }
 }
 
 /// The notices about what is in use, in the order of the changes.

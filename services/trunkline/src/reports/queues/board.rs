@@ -4,11 +4,12 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
+use futures::StreamExt;
+use futures::stream::BoxStream;
 use tokio::sync::watch;
-use tonic::{Request, Status, Streaming};
+use tonic::Status;
 use trunkline_proto::routing::v1 as api;
-
-use super::Nodes;
+use trunkline_runtime::owners::queues::QueueClient;
 
 /// The delay before a broken stream is reopened.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -67,11 +68,11 @@ impl Board {
 }
 
 /// Keeps a board of a company's queues, or of all, up to date.
-pub(super) async fn keep(nodes: &Nodes, company_id: &str, board: watch::Sender<Board>) -> Infallible {
+pub(super) async fn keep(nodes: &QueueClient, company_id: &str, board: watch::Sender<Board>) -> Infallible {
     loop {
         let after_position = board.borrow().position.clone();
         let asked = api::WatchQueuesRequest { company_id: company_id.to_owned(), after_position };
-        let broke = match nodes.ask(async |node| node.watch_queues(Request::new(asked.clone())).await).await {
+        let broke = match nodes.clone().watch(asked).await {
             Ok(messages) => follow(messages, &board).await,
             Err(status) => status,
         };
@@ -81,9 +82,12 @@ pub(super) async fn keep(nodes: &Nodes, company_id: &str, board: watch::Sender<B
 }
 
 /// Applies a stream's messages; returns why it ended.
-async fn follow(mut messages: Streaming<api::WatchQueuesResponse>, board: &watch::Sender<Board>) -> Status {
+async fn follow(
+    mut messages: BoxStream<'static, Result<api::WatchQueuesResponse, Status>>,
+    board: &watch::Sender<Board>,
+) -> Status {
     loop {
-        match messages.message().await {
+        match messages.next().await.transpose() {
             Ok(Some(message)) => drop(board.send_if_modified(|board| board.take(message))),
             Ok(None) => return Status::unavailable("the owner of the queues ended the stream"),
             Err(status) => return status,
