@@ -1,7 +1,7 @@
 //! Converts the facts of the contacts log.
 
 use trunkline_model::facts::{
-    About, CallFailure, ContactFact, FlowOutReason, LegQuality, OfferFailure, SipDialog,
+    About, CallFailure, ContactFact, FlowOutReason, LegQuality, MessageAuthor, OfferFailure, SipDialog,
 };
 use trunkline_model::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
 
@@ -14,6 +14,9 @@ facts! {
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
+    ContactMessageAdded {
+        contact_id, company_id, queue_id, channel, thread_id, message_number, author, agent_id, first_reply
+    }
     BusinessHoursChecked { contact_id, calendar_id, open }
     LegAnswered { contact_id, leg_id, party, agent_id, dialog }
     PromptStarted { contact_id, prompt }
@@ -74,8 +77,10 @@ facts! {
 /// reader before it would let a recording go on for ever. Version 8: callers take IVR steps, agents call customers, and the start of
 /// a voicemail is a fact. A reader before it does not know those facts. Version 9: the audio quality of legs is measured, and agents
 /// consult queues. A reader before it would refuse a consultation without a colleague.
+/// Version 10: digital contacts have messages. A reader before it does not know this fact.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::ContactMessageAdded { .. } => 10,
         ContactFact::LegMeasured { .. } => 9,
         ContactFact::ConsultationRequested { colleague_id: None, .. }
         | ContactFact::ConsultationEnded { agent_id: None, .. } => 9,
@@ -190,6 +195,7 @@ impl Field for Option<Box<SipDialog>> {
     }
 }
 
+values!(MessageAuthor as crate::common::v1::MessageAuthor [Customer, Agent, Bot]);
 values!(Party as wire::Party [Caller, Agent, System, Outside]);
 values!(ContactEndCause as wire::ContactEndCause [
     Completed, Abandoned, LeftInFlow, Closed, Blocked, UnknownNumber, Overloaded, FlowedOut, MediaLost, Drained,

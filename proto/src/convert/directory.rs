@@ -2,13 +2,13 @@
 
 pub(super) mod inbox;
 
-use trunkline_model::facts::CallButton;
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, AudioSamples, BlocklistEntry, Calendar, CallRule, Company, Contract,
     DefinitionKind, DirectoryFact, Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate,
     OpeningSpan, Operator, Person, PricedPer, Prompt, Queue, Rewrite, Role, Script, SiteShare, Skill, Tariff,
     Team, Trunk, WrapUpCode, WrapUpMode,
 };
+use trunkline_model::facts::{Bitrix24, Bitrix24User, CallButton, Webhook};
 use trunkline_model::vocabulary::{
     AlertKind, Announcement, Channel, ChannelRule, CountedWhen, LEVEL_MAX, Millis, QueuePlan, RecordingRule,
     ServiceLevel, Share, SkillLevel, Term, TermMetric, TermPeriod, Timestamp, Treatment,
@@ -71,10 +71,13 @@ facts! {
 /// teams, supervisors with limits, alert thresholds, uploaded prompts, comments, and names of flows and calendars; an older
 /// reader would show a limited supervisor everything.
 /// Version 17 has inboxes and canned replies; an older reader does not know these facts.
+/// Version 17 also has webhooks, screen pops, terms on response times and prices per message.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
         |it: &Trunk| it.number_plan.is_none() && it.user.is_empty() && !it.registers && it.weight == 0;
+    let digital_term = |it: &Term| it.metric.response().is_some() || it.metric == TermMetric::DigitalShare;
+    let prices_messages = |it: &Tariff| it.prices.iter().any(|it| it.measure.of_threads());
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
@@ -86,6 +89,11 @@ fn version_of(fact: &DirectoryFact) -> u32 {
             kind: DefinitionKind::Inbox | DefinitionKind::CannedReply,
             ..
         } => 17,
+        DirectoryFact::CompanyDefined(it) if !it.webhooks.is_empty() || it.terms.iter().any(digital_term) => {
+            17
+        }
+        DirectoryFact::QueueDefined(it) if !it.screen_pop.is_empty() => 17,
+        DirectoryFact::ContractDefined(it) if it.tariff.as_deref().is_some_and(prices_messages) => 17,
         DirectoryFact::AlertsAcknowledged { .. } => 16,
         DirectoryFact::TeamDefined(_)
         | DirectoryFact::PromptDefined(_)
@@ -212,8 +220,27 @@ message!(Company {
     recording_day_count,
     recordings_held,
     invoicing,
+    webhooks,
     wrap_up_codes
 });
+message!(Webhook { webhook_id, name, url, events, personal_data, bitrix24 });
+repeated!(Webhook);
+message!(Bitrix24 { default_user_number, users, creates_leads });
+message!(Bitrix24User { agent_id, user_number });
+repeated!(Bitrix24User);
+
+impl Field for Option<Bitrix24> {
+    type Wire = Option<wire::Bitrix24>;
+
+    fn to_wire(&self) -> Self::Wire {
+        self.as_ref().and_then(Field::to_wire)
+    }
+
+    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
+        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
+    }
+}
+
 message!(WrapUpCode { code, meaning });
 repeated!(WrapUpCode);
 message!(Script { script_id, company_id, queues, title, text });
@@ -232,7 +259,9 @@ message!(Term {
 repeated!(Term);
 message!(ServiceLevel { threshold_ms, short_ms, abandons, flow_outs, callbacks });
 values!(TermMetric as wire::TermMetric [
-    ServiceLevel, IntervalsKept, Abandonment, AverageSpeedOfAnswer, AverageHandlingTime, LongestWait
+    ServiceLevel, IntervalsKept, Abandonment, AverageSpeedOfAnswer, AverageHandlingTime, LongestWait,
+    FirstResponseInTime, NextResponseInTime, ResolutionInTime, AverageFirstResponseTime, AverageNextResponseTime,
+    AverageResolutionTime, DigitalShare
 ]);
 values!(TermPeriod as wire::TermPeriod [Day, Week, Month, Quarter]);
 values!(CountedWhen as wire::CountedWhen [Entered, Left, Ended]);
@@ -255,6 +284,7 @@ message!(Queue {
     waiting_count_max,
     miss_count_max,
     reoffer_after_ms,
+    screen_pop,
     wrap_up_mode,
     wrap_up_code_required,
     wrap_up_extension_ms_max,

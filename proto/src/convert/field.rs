@@ -4,7 +4,7 @@ use trunkline_model::vocabulary::{
     AgentId, CalendarId, CallerDigest, CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContractId,
     Currency, CustomerId, DeviceId, DisputeId, Epoch, EventId, FlowId, InboxId, InvoiceId, ItemId, LegId,
     MessageId, Millis, Money, NodeId, OfferId, OperatorId, PhoneNumber, Position, QueueId, ScriptId,
-    SellerId, SessionId, SiteId, SkillId, TeamId, ThreadId, Timestamp, TrunkId,
+    SellerId, SessionId, SiteId, SkillId, TeamId, ThreadId, Timestamp, TrunkId, WebhookId,
 };
 
 use super::DecodeError;
@@ -91,7 +91,8 @@ ids!(
     SiteId,
     SkillId,
     TeamId,
-    TrunkId
+    TrunkId,
+    WebhookId
 );
 ids!(CustomerId, MessageId, ThreadId);
 

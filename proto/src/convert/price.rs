@@ -69,7 +69,8 @@ message!(Credit {
 repeated!(Credit);
 
 values!(Measure as wire::Measure [
-    ContactTime, TeamTime, AutomatedTime, Contacts, Results, Messages, Passed
+    ContactTime, TeamTime, AutomatedTime, Contacts, Results, Messages, Passed, AgentMessages, CustomerMessages,
+    BotMessages, Conversations
 ]);
 values!(Activity as common::Activity [
     Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused

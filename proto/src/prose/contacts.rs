@@ -173,6 +173,10 @@ pub(super) fn contact(fact: &Fact) -> String {
             };
             format!("{} listens, {heard}", short(agent_id))
         }
+        Fact::ContactMessageAdded { message_number, author, agent_id, .. } => {
+            let writer = agent_id.as_ref().map_or_else(|| format!("the {}", author.as_str()), short);
+            format!("message {message_number} written by {writer}")
+        }
         Fact::ListeningEnded { agent_id, .. } => format!("{} listens no more", short(agent_id)),
         Fact::LegMeasured { party, agent_id, quality, .. } => {
             let leg = agent_id.as_ref().map_or_else(|| side(*party).to_owned(), short);

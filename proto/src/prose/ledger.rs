@@ -183,6 +183,9 @@ pub(super) fn billing(fact: &BillingFact) -> String {
             let all = spans.iter().map(|it| it.to.since(it.from)).sum();
             format!("work of {} measured for {}", seconds(all), short(company_id))
         }
+        BillingFact::MessageCounted { company_id, author, .. } => {
+            format!("{} message counted for {}", author.as_str(), short(company_id))
+        }
         BillingFact::CostRecorded { company_id, cost, .. } => {
             let rate = cost
                 .exchange

@@ -64,6 +64,7 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.agent_state.v1.RaftMemberView.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.TransferLeadershipResponse.address", "where a process of ours answers"),
     ("trunkline.directory.v1.FlowStep.name", "a step, not a person"),
+    ("trunkline.directory.v1.Webhook.name", "an endpoint, not a person"),
     ("trunkline.billing.v1.InvoiceLine.name", "a line, not a person"),
     ("trunkline.billing.v1.CostEntry.price_name", "what a contract calls it"),
     ("trunkline.billing.v1.GetRunningInvoiceResponse.company_name", "a company, not a person"),

@@ -21,6 +21,7 @@ mod schema;
 mod secrets;
 mod terms;
 mod text;
+mod webhooks;
 
 use std::collections::BTreeMap;
 
@@ -48,6 +49,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
     parts
         .chain(schema::CONTRACT_PARTS)
         .chain(schema::TERM_PARTS)
+        .chain(schema::WEBHOOK_PARTS)
         .chain(schema::PARTY_PARTS)
         .chain(schema::FLOW_PARTS)
         .chain(schema::inbox::PARTS)

@@ -1,6 +1,6 @@
 //! The facts of the billing log, which billing writes.
 
-use super::{Activity, IssuedDocument, LogFact, PassedCost, RatedItem};
+use super::{Activity, IssuedDocument, LogFact, MessageAuthor, PassedCost, RatedItem};
 use crate::vocabulary::{
     AgentId, Channel, CompanyId, ContactId, ContractId, Currency, DisputeId, EventId, InvoiceId, ItemId,
     LogName, Millis, Money, QueueId, SessionId, Timestamp,
@@ -72,6 +72,18 @@ facts! {
             causes: Vec<EventId>,
             /// The contact's channel; a call unless it is a digital contact.
             channel: Channel,
+        },
+        /// A message was counted for a company whose tariff has a price for it.
+        MessageCounted {
+            item_id: ItemId,
+            company_id: CompanyId,
+            contact_id: ContactId,
+            queue_id: QueueId,
+            channel: Channel,
+            author: MessageAuthor,
+            first_reply: bool,
+            occurred_at: Timestamp,
+            causes: Vec<EventId>,
         },
         /// A pass-through cost was recorded for the company. The item id is derived from the cost's reference, so recording it
         /// again gives the same item.
@@ -179,6 +191,7 @@ impl BillingFact {
             Self::UsageRated { .. }
             | Self::UsageUnrated { .. }
             | Self::WorkMeasured { .. }
+            | Self::MessageCounted { .. }
             | Self::CostRecorded { .. }
             | Self::WorkReleased { .. } => true,
             Self::InvoiceIssued { .. }

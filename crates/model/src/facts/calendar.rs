@@ -4,7 +4,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use crate::facts::Calendar;
-use crate::vocabulary::Timestamp;
+use crate::vocabulary::{Millis, Timestamp};
 
 /// Why business hours cannot be looked up.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -79,6 +79,52 @@ impl Calendar {
             i32::from(span.weekday) == i32::from(weekday) && within(span.from_minute, span.to_minute)
         }))
     }
+
+    /// How long it is open from one instant to another: the business time between them.
+    ///
+    /// # Errors
+    /// As [`Calendar::open_at`].
+    pub fn open_between(&self, from: Timestamp, to: Timestamp) -> Result<Millis, CalendarError> {
+        let zone = time_zone(&self.time_zone)?;
+        let outside = |_| CalendarError::Date(format!("{} ms", from.0));
+        let date_of =
+            |at: Timestamp| jiff::Timestamp::from_millisecond(at.0).map(|it| zone.to_datetime(it).date());
+        let (mut date, last) = (date_of(from).map_err(outside)?, date_of(to).map_err(outside)?);
+        // Spans may overlap, so each begins no earlier than the end of what was counted.
+        let (mut open, mut counted_to) = (Millis::ZERO, from);
+        while date <= last {
+            let instant = |minute: u16| {
+                let wall = date.at(0, 0, 0, 0).checked_add(jiff::SignedDuration::from_mins(minute.into()))?;
+                zone.to_timestamp(wall).map(|it| Timestamp(it.as_millisecond()))
+            };
+            for (from_minute, to_minute) in self.spans_on(date) {
+                let begin = instant(from_minute).map_err(outside)?.max(counted_to);
+                let end = instant(to_minute).map_err(outside)?.min(to);
+                if begin < end {
+                    (open, counted_to) = (open + end.since(begin), end);
+                }
+            }
+            date = date.tomorrow().map_err(outside)?;
+        }
+        Ok(open)
+    }
+
+    /// The open spans of a local day in minutes, by their start.
+    fn spans_on(&self, date: Date) -> Vec<(u16, u16)> {
+        let day = date.to_string();
+        if self.closed_dates.contains(&day) {
+            return Vec::new();
+        }
+        let own = self.open_dates.iter().filter(|it| it.date == day);
+        let mut spans: Vec<_> = own.map(|it| (it.from_minute, it.to_minute)).collect();
+        if spans.is_empty() {
+            let weekday = i32::from(date.weekday().to_monday_one_offset());
+            let weekly = self.open.iter().filter(|it| i32::from(it.weekday) == weekday);
+            spans.extend(weekly.map(|it| (it.from_minute, it.to_minute)));
+        }
+        spans.sort_unstable();
+        spans
+    }
 }
 
 #[cfg(test)]
@@ -127,6 +173,27 @@ mod tests {
         for (instant, open) in rows {
             let at = Timestamp(instant.parse::<jiff::Timestamp>().unwrap().as_millisecond());
             assert_eq!(calendar.open_at(at), Ok(*open), "{instant} in {}", calendar.time_zone);
+        }
+    }
+
+    #[test]
+    fn business_time_leaves_out_nights_weekends_and_holidays() {
+        let at = |text: &str| Timestamp(text.parse::<jiff::Timestamp>().unwrap().as_millisecond());
+        let hours = [(5, 540, 1020), (5, 960, 1080), (1, 540, 1020), (2, 540, 1020), (7, 0, 1440)];
+        let calendar = calendar("Europe/Berlin", &hours, &["2026-01-11", "2026-01-12"]);
+        for (from, to, minutes) in [
+            ("2026-01-09T10:00+01:00", "2026-01-09T10:30+01:00", 30),
+            ("2026-01-09T06:00+01:00", "2026-01-09T23:00+01:00", 540),
+            ("2026-01-09T17:30+01:00", "2026-01-13T09:10+01:00", 40),
+            ("2026-01-10T09:00+01:00", "2026-01-10T12:00+01:00", 0),
+            // The Sunday on which the clocks go back has 25 hours.
+            ("2026-10-24T12:00+02:00", "2026-10-26T08:00+01:00", 1_500),
+        ] {
+            assert_eq!(
+                calendar.open_between(at(from), at(to)),
+                Ok(Millis::from_secs(minutes * 60)),
+                "{from}"
+            );
         }
     }
 

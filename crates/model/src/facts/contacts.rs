@@ -33,6 +33,18 @@ facts! {
         ContactDescribed { contact_id: ContactId, about: About },
         /// A digital contact works on a thread, from one of its messages on.
         ContactThreadAssigned { contact_id: ContactId, thread_id: ThreadId, inbox_id: InboxId, message_number: u64 },
+        /// A customer, an agent or a bot wrote a message. Notes, receipts and automatic mail have no such fact.
+        ContactMessageAdded {
+            contact_id: ContactId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            channel: Channel,
+            thread_id: String,
+            message_number: u64,
+            author: MessageAuthor,
+            agent_id: Option<AgentId>,
+            first_reply: bool,
+        },
         /// The business hours were looked up.
         BusinessHoursChecked { contact_id: ContactId, calendar_id: CalendarId, open: bool },
         /// A leg was answered: media flows on it. The caller's leg has no agent.
@@ -345,6 +357,28 @@ pub struct About {
     pub link: String,
     /// The person or program that opened it.
     pub author: String,
+}
+
+/// The writer of a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MessageAuthor {
+    /// The customer.
+    Customer,
+    /// An agent.
+    Agent,
+    /// The bot of an inbox.
+    Bot,
+}
+
+impl MessageAuthor {
+    /// The name in the API.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Customer => "customer",
+            Self::Agent => "agent",
+            Self::Bot => "bot",
+        }
+    }
 }
 
 /// What RTP and RTCP say about a leg. Inbound is from the party to the media node.

@@ -175,11 +175,19 @@ pub enum Measure {
     Messages,
     /// Pass-through amounts of money, such as a carrier's bill.
     Passed,
+    /// Messages that agents sent to customers.
+    AgentMessages,
+    /// Messages that customers wrote.
+    CustomerMessages,
+    /// Messages that bots sent to customers.
+    BotMessages,
+    /// Threads in which an agent replied, each once.
+    Conversations,
 }
 
 impl Measure {
     /// Every measure, in declaration order.
-    pub const ALL: [Measure; 7] = [
+    pub const ALL: [Measure; 11] = [
         Self::ContactTime,
         Self::TeamTime,
         Self::AutomatedTime,
@@ -187,6 +195,10 @@ impl Measure {
         Self::Results,
         Self::Messages,
         Self::Passed,
+        Self::AgentMessages,
+        Self::CustomerMessages,
+        Self::BotMessages,
+        Self::Conversations,
     ];
 
     /// The word used in documents.
@@ -199,12 +211,21 @@ impl Measure {
             Self::Results => "results",
             Self::Messages => "messages",
             Self::Passed => "passed_costs",
+            Self::AgentMessages => "agent_messages",
+            Self::CustomerMessages => "customer_messages",
+            Self::BotMessages => "bot_messages",
+            Self::Conversations => "conversations",
         }
     }
 
     /// Whether it is measured in milliseconds; else in pieces.
     pub const fn timed(self) -> bool {
         matches!(self, Self::ContactTime | Self::TeamTime | Self::AutomatedTime)
+    }
+
+    /// Whether it is counted from the messages of threads, and not from agents' work.
+    pub const fn of_threads(self) -> bool {
+        matches!(self, Self::AgentMessages | Self::CustomerMessages | Self::BotMessages | Self::Conversations)
     }
 
     /// The activities that are charged when the contract names none.

@@ -6,12 +6,16 @@
 mod hours;
 mod inbox;
 mod prompt;
+mod screen_pop;
 mod team;
+mod webhook;
 
 pub use hours::{Calendar, OpenDate, OpeningSpan};
 pub use inbox::*;
 pub use prompt::{AudioSamples, Prompt};
+pub use screen_pop::{ScreenPop, ScreenPopError, ScreenPopVariable};
 pub use team::{AlertThresholds, Team};
+pub use webhook::{Bitrix24, Bitrix24User, EventType, Webhook};
 
 use super::{
     ApiKey, CallRule, Contract, Invoicing, LogFact, NumberZone, PayRule, Person, Script, Seller, Trunk,
@@ -255,6 +259,8 @@ pub struct Company {
     pub invoicing: Option<Box<Invoicing>>,
     /// The allowed wrap-up codes; any code is accepted when empty.
     pub wrap_up_codes: Vec<WrapUpCode>,
+    /// The endpoints to which its events are sent.
+    pub webhooks: Vec<Webhook>,
 }
 
 /// Something an agent can do.
@@ -309,6 +315,8 @@ pub struct Queue {
     pub announcements: Vec<Announcement>,
     /// Whether conversations are recorded.
     pub recording: RecordingRule,
+    /// The [`ScreenPop`] template of the page that opens when an agent answers; empty for none.
+    pub screen_pop: String,
     /// When the floor raises alerts about it.
     pub alerts: AlertThresholds,
 }
@@ -350,6 +358,7 @@ impl Queue {
             service_level_threshold_ms: Millis::ZERO,
             announcements: Vec::new(),
             recording: RecordingRule::Never,
+            screen_pop: String::new(),
             alerts: AlertThresholds::default(),
         }
     }

@@ -60,6 +60,7 @@ pub fn company(name: &str) -> Company {
         test: false,
         invoicing: None,
         wrap_up_codes: Vec::new(),
+        webhooks: Vec::new(),
     }
 }
 

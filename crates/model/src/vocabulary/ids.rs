@@ -194,6 +194,8 @@ ids! {
     ThreadId "thr";
     /// A SIP trunk to the telephone network.
     TrunkId "trk";
+    /// An endpoint to which a company's events are sent.
+    WebhookId "whk";
 }
 
 impl NodeId {

@@ -47,5 +47,5 @@ pub use queue::wanted::{
     CallerDigest, LastAgent, Owner, REMEMBERED_MAX, WANTED_MS_MAX, WantedAgent, WantedBecause,
 };
 pub use recording::{MonitorMode, RecordingEnd, RecordingRule};
-pub use term::{CountedWhen, ServiceLevel, Term, TermMetric, TermPeriod, Treatment};
+pub use term::{CountedWhen, ResponseKind, ServiceLevel, Term, TermMetric, TermPeriod, Treatment};
 pub use time::{Millis, Timestamp};

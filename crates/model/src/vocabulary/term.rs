@@ -60,17 +60,38 @@ pub enum TermMetric {
     AverageHandlingTime,
     /// The longest wait of any visit.
     LongestWait,
+    /// The share of contacts whose first message an agent answered within the threshold.
+    FirstResponseInTime,
+    /// The share of customers' later messages that an agent answered within the threshold.
+    NextResponseInTime,
+    /// The share of digital contacts that were completed within the threshold.
+    ResolutionInTime,
+    /// The mean time until an agent's first reply.
+    AverageFirstResponseTime,
+    /// The mean time until an agent's later replies.
+    AverageNextResponseTime,
+    /// The mean time until a digital contact is completed.
+    AverageResolutionTime,
+    /// The share of chats and e-mails among calls, chats and e-mails.
+    DigitalShare,
 }
 
 impl TermMetric {
     /// Every metric, in declaration order.
-    pub const ALL: [TermMetric; 6] = [
+    pub const ALL: [TermMetric; 13] = [
         Self::ServiceLevel,
         Self::IntervalsKept,
         Self::Abandonment,
         Self::AverageSpeedOfAnswer,
         Self::AverageHandlingTime,
         Self::LongestWait,
+        Self::FirstResponseInTime,
+        Self::NextResponseInTime,
+        Self::ResolutionInTime,
+        Self::AverageFirstResponseTime,
+        Self::AverageNextResponseTime,
+        Self::AverageResolutionTime,
+        Self::DigitalShare,
     ];
 
     /// The word used in documents and reports.
@@ -82,17 +103,71 @@ impl TermMetric {
             Self::AverageSpeedOfAnswer => "average_speed_of_answer",
             Self::AverageHandlingTime => "average_handling_time",
             Self::LongestWait => "longest_wait",
+            Self::FirstResponseInTime => "first_response_in_time",
+            Self::NextResponseInTime => "next_response_in_time",
+            Self::ResolutionInTime => "resolution_in_time",
+            Self::AverageFirstResponseTime => "average_first_response_time",
+            Self::AverageNextResponseTime => "average_next_response_time",
+            Self::AverageResolutionTime => "average_resolution_time",
+            Self::DigitalShare => "digital_share",
         }
     }
 
     /// Whether it is a share; else it is a time.
     pub const fn share(self) -> bool {
-        matches!(self, Self::ServiceLevel | Self::IntervalsKept | Self::Abandonment)
+        self.more_is_better() || matches!(self, Self::Abandonment)
     }
 
     /// Whether more is better: the target is then a minimum, else a maximum.
     pub const fn more_is_better(self) -> bool {
-        matches!(self, Self::ServiceLevel | Self::IntervalsKept)
+        self.has_threshold() || matches!(self, Self::DigitalShare)
+    }
+
+    /// Whether it is the share of something that happened within a threshold.
+    pub const fn has_threshold(self) -> bool {
+        matches!(
+            self,
+            Self::ServiceLevel
+                | Self::IntervalsKept
+                | Self::FirstResponseInTime
+                | Self::NextResponseInTime
+                | Self::ResolutionInTime
+        )
+    }
+
+    /// The response time that it is about, if any.
+    pub const fn response(self) -> Option<ResponseKind> {
+        match self {
+            Self::FirstResponseInTime | Self::AverageFirstResponseTime => Some(ResponseKind::First),
+            Self::NextResponseInTime | Self::AverageNextResponseTime => Some(ResponseKind::Next),
+            Self::ResolutionInTime | Self::AverageResolutionTime => Some(ResponseKind::Resolution),
+            _ => None,
+        }
+    }
+}
+
+/// What the customer of a digital contact waits for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ResponseKind {
+    /// The first reply of an agent.
+    First,
+    /// A later reply.
+    Next,
+    /// The completion of the contact.
+    Resolution,
+}
+
+impl ResponseKind {
+    /// Every kind. Stored rows hold a position in this list, so new kinds go at the end.
+    pub const ALL: [Self; 3] = [Self::First, Self::Next, Self::Resolution];
+
+    /// The name in the API.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::First => "first_response",
+            Self::Next => "next_response",
+            Self::Resolution => "resolution",
+        }
     }
 }
 

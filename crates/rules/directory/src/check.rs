@@ -4,6 +4,7 @@ mod contracts;
 mod exits;
 mod external;
 mod inboxes;
+mod integrations;
 mod invoice_profile;
 mod parties;
 mod pay;
@@ -77,6 +78,7 @@ impl<'a> Check<'a> {
         self.blocklist();
         self.people();
         self.scripts();
+        self.integrations();
         self.inboxes();
         self.teams();
         self.alerts();

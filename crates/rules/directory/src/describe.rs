@@ -99,6 +99,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("retention", retention_text(it)),
             optional("invoicing", it.invoicing.as_deref().map(parties::invoicing_text)),
             list("wrap_up_codes", &it.wrap_up_codes.iter().map(code_text).collect::<Vec<_>>()),
+            list("webhooks", &it.webhooks.iter().map(parties::webhook_text).collect::<Vec<_>>()),
         ],
         DirectoryFact::SkillDefined(it) => vec![field("name", &it.name)],
         DirectoryFact::TeamDefined(it) => vec![field("name", &it.name)],
@@ -145,6 +146,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("service_level_threshold", span_text(it.service_level_threshold_ms)),
             list("exits", &it.plan.exits.iter().map(exit_text).collect::<Vec<_>>()),
             field("recording", it.recording.as_str()),
+            field("screen_pop", &it.screen_pop),
             list("announcements", &it.announcements.iter().map(announcement_text).collect::<Vec<_>>()),
             field("alerts", alerts_text(&it.alerts)),
         ],
@@ -305,7 +307,7 @@ fn term_text(it: &Term) -> String {
             preset => format!(" by {preset}"),
         });
     }
-    if defined && level.threshold_ms > Millis::ZERO {
+    if it.metric.has_threshold() && level.threshold_ms > Millis::ZERO {
         text.push_str(&format!(" within {}", span_text(level.threshold_ms)));
     }
     if level.short_ms > Millis::ZERO {

@@ -72,6 +72,7 @@ carry! {
         invoicing,
         terms(each, |it| it.name.clone()),
         wrap_up_codes(each, |it| it.code.clone()),
+        webhooks(each, |it| it.webhook_id.clone()),
     }
     Skill { skill_id, name }
     Team { team_id, name }
@@ -85,7 +86,7 @@ carry! {
         queue_id, company_id, name, required_skills, priority, offer_timeout_ms, wrap_up_ms, wait_ms_max,
         waiting_count_max, miss_count_max, reoffer_after_ms, wrap_up_mode, wrap_up_code_required,
         wrap_up_extension_ms_max, miss_reason, miss_return_ms, service_level_threshold_ms, announcements, recording,
-        alerts, plan(parts),
+        alerts, screen_pop, plan(parts),
     }
     QueuePlan {
         tier, head_start_ms, ageing, steps, selection, ring, last_agent, pullable, channel,

@@ -20,6 +20,7 @@ mod dialogs;
 mod directory;
 mod flows;
 mod inboxes;
+mod messages;
 mod recorded;
 mod reports;
 mod routing;
@@ -29,7 +30,6 @@ mod threads;
 
 pub use agents::agents;
 pub use audit::audit;
-pub use billing::billing;
 pub use reports::reports;
 pub use routing::routing;
 pub use tariff::{contract_with_terms, tariff_contract};
@@ -44,13 +44,27 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
         dialogs::dialogs(),
         calls::handed_on(),
         recorded::recorded(),
+        messages::added(),
     ]
     .concat()
 }
 
+/// The facts of the billing log.
+pub fn billing() -> Vec<Sample<trunkline_model::facts::BillingFact>> {
+    [billing::billing(), messages::counted()].concat()
+}
+
 /// The facts of the directory log.
 pub fn directory() -> Vec<Sample<DirectoryFact>> {
-    [directory::directory(), access::access(), teams::teams(), inboxes::inboxes(), calls::carriers()].concat()
+    [
+        directory::directory(),
+        access::access(),
+        teams::teams(),
+        inboxes::inboxes(),
+        calls::carriers(),
+        messages::integrations(),
+    ]
+    .concat()
 }
 
 /// The variant name (empty for a fact's first sample), the fact, and its description, which may change.

@@ -79,6 +79,7 @@ fn around(
         test: false,
         invoicing: None,
         wrap_up_codes: Vec::new(),
+        webhooks: Vec::new(),
     };
     let queues = tariff.into_iter().flat_map(|it| &it.prices).flat_map(|it| &it.queues);
     let agent_id = "agt_one".parse().expect("a prefix and plain letters are an id");

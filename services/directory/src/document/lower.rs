@@ -369,6 +369,7 @@ impl Lower {
             recordings_held,
             test: node.test,
             invoicing,
+            webhooks: unplaced(self.all(&format!("{at}.webhooks"), &node.webhooks, Self::webhook)),
             wrap_up_codes: unplaced(self.all(
                 &format!("{at}.wrap_up_codes"),
                 &node.wrap_up_codes,
@@ -418,6 +419,7 @@ impl Lower {
                 Self::announcement,
             )),
             alerts: self.alerts(at, node.alerts.as_ref()),
+            screen_pop: self.optional_text(at, "screen_pop", node.screen_pop.as_ref()),
             recording: self
                 .word(at, "recording", node.recording.as_ref(), &RecordingRule::ALL, |it| it.as_str()),
         }

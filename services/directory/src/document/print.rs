@@ -12,7 +12,7 @@ use serde_json::Value;
 use trunkline_directory_rules::{DesiredState, percent_text};
 use trunkline_model::facts::{
     Agent, AlertThresholds, BlocklistEntry, Calendar, Company, DefinitionKind, DirectoryFact, Operator,
-    Person, Rewrite, Trunk,
+    Person, Rewrite, Trunk, Webhook,
 };
 use trunkline_model::vocabulary::{CompanyId, CountedWhen, PhoneNumber, ServiceLevel, Term, TermMetric};
 
@@ -235,6 +235,27 @@ fn company(it: &Company) -> Map {
         .filled("retention", retention)
         .part("invoicing", it.invoicing.as_deref().map(|invoicing| parties::invoicing(invoicing, &it.name)))
         .parts("wrap_up_codes", codes)
+        .parts("webhooks", it.webhooks.iter().map(webhook))
+}
+
+fn webhook(it: &Webhook) -> Map {
+    let bitrix24 = it.bitrix24.as_ref().map(|portal| {
+        let users = portal.users.iter();
+        Map::default()
+            .number("default_user", portal.default_user_number)
+            .parts(
+                "users",
+                users.map(|it| Map::default().text("agent", &it.agent_id).number("user", it.user_number)),
+            )
+            .flag("create_leads", portal.creates_leads)
+    });
+    Map::default()
+        .text("id", &it.webhook_id)
+        .nonempty("name", &it.name)
+        .text("url", &it.url)
+        .texts("events", &it.events)
+        .flag("personal_data", it.personal_data)
+        .part("bitrix24", bitrix24)
 }
 
 fn term(it: &Term) -> Map {

@@ -6,6 +6,7 @@ pub(super) mod inbox;
 mod parties;
 mod queue;
 mod terms;
+mod webhook;
 
 use serde_saphyr::Spanned;
 
@@ -22,6 +23,7 @@ pub(super) use queue::{
 };
 
 pub(super) use terms::{PARTS as TERM_PARTS, Retention, Term};
+pub(super) use webhook::{Bitrix24, Bitrix24User, PARTS as WEBHOOK_PARTS, Webhook};
 
 pub(super) type Text = Spanned<String>;
 pub(super) type DocumentSchema = Spanned<i64>;
@@ -250,6 +252,8 @@ parts! {
         contracts: Vec<Spanned<Contract>> = NOTHING, "list";
         /// The results that agents record for a contact. Without it, any code is accepted.
         wrap_up_codes: Vec<Spanned<WrapUpCode>> = NOTHING, "list, at most 200";
+        /// The endpoints to which its events are sent.
+        webhooks: Vec<Spanned<Webhook>> = NOTHING, "list, at most 10";
         /// What agents say and ask, shown while they serve its contacts.
         scripts: Vec<Spanned<Script>> = NOTHING, "list";
         /// Where its customers write: web chat, mailboxes, messengers, SMS.

@@ -84,7 +84,7 @@ impl Lower {
         let short = node.short_abandons.as_ref().filter(|_| metric != TermMetric::Abandonment);
         for (key, node) in [
             ("definition", node.definition.as_ref()),
-            ("threshold", node.threshold.as_ref()),
+            ("threshold", node.threshold.as_ref().filter(|_| !metric.has_threshold())),
             ("short_abandons", short),
             ("abandons", node.abandons.as_ref()),
             ("flow_outs", node.flow_outs.as_ref()),

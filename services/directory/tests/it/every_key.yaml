@@ -71,7 +71,13 @@ companies:
       - { name: Steady, metric: intervals_kept, target: 70 %, interval_target: 75 %, period: week, definition: cisco_positive }
       - { name: Lost, metric: abandonment, target: 4.5 %, period: day, short_abandons: 5s }
       - { name: AHT, metric: average_handling_time, target: 5m30s, period: quarter }
+      - { name: Replies, metric: first_response_in_time, target: 90 %, threshold: 4h, period: month }
     wrap_up_codes: [{ code: sold, meaning: Loan sold }, { code: other }]
+    webhooks:
+      - { id: whk_crm, name: CRM, url: "https://crm.example/events", events: [contact.ended], personal_data: true }
+      - id: whk_portal
+        url: https://bank.bitrix24.example/rest/1/
+        bitrix24: { default_user: 1, users: [{ agent: agt_eleni, user: 7 }], create_leads: true }
     queues:
       - id: que_loans
         name: Loans
@@ -100,6 +106,7 @@ companies:
         pullable: true
         service_level_threshold: 40s
         recording: always
+        screen_pop: "https://crm.example/find?phone={caller}"
         alerts: { wait: 30s }
         announcements: [{ after: 15s, every: 1m, prompt: hold-on }]
         exits:

@@ -81,7 +81,10 @@ impl Check<'_> {
             }
             for contract in &self.wanted.contracts {
                 if contract.wanted.contract.company_id == company.company_id {
-                    self.problem(contract.path.clone(), "a test company is never invoiced, so it has no contract");
+                    self.problem(
+                        contract.path.clone(),
+                        "a test company is never invoiced, so it has no contract",
+                    );
                 }
             }
         }

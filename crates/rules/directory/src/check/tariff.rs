@@ -76,6 +76,12 @@ impl Check<'_> {
                 "a price of results needs `wrap_up_codes`: which results are meant",
             );
         }
+        if price.measure.of_threads() && (!price.wrap_up_codes.is_empty() || price.short_ms > Millis::ZERO) {
+            let measure = price.measure.as_str();
+            let reason =
+                format!("{measure} are counted as they are written: leave `wrap_up_codes` and `short` out");
+            self.problem(path.to_owned(), reason);
+        }
         let of_contacts = !matches!(price.measure, Measure::TeamTime | Measure::Passed);
         let restricted = !price.queues.is_empty() || !price.wrap_up_codes.is_empty();
         if restricted && !of_contacts {

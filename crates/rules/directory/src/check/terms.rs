@@ -51,6 +51,12 @@ impl Check<'_> {
         if term.metric == TermMetric::IntervalsKept {
             self.share_of_all(format!("{at}.interval_target"), term.interval_basis_points, 1);
         }
+        let in_time = term.metric.response().is_some() && term.metric.share();
+        if in_time && term.service_level.threshold_ms == Millis::ZERO {
+            let reason =
+                format!("{} needs `threshold`: the longest time that is in time", term.metric.as_str());
+            self.problem(at, reason);
+        }
         self.span(format!("{at}.threshold"), term.service_level.threshold_ms, Millis::ZERO, WEEK);
         self.span(format!("{at}.short_abandons"), term.service_level.short_ms, Millis::ZERO, HOUR);
         for (index, queue_id) in term.queues.iter().enumerate() {

@@ -66,3 +66,22 @@ pub(super) fn invoicing_text(it: &Invoicing) -> String {
         it.language
     )
 }
+
+pub(super) fn webhook_text(it: &trunkline_model::facts::Webhook) -> String {
+    let name = if it.name.is_empty() { String::new() } else { format!(" ({})", it.name) };
+    let what = match &it.bitrix24 {
+        Some(portal) => {
+            let users = portal.users.iter().map(|it| format!(", {} as user {}", it.agent_id, it.user_number));
+            let leads = if portal.creates_leads { ", with leads" } else { "" };
+            format!(
+                "Bitrix24 calls for user {}{}{leads}",
+                portal.default_user_number,
+                users.collect::<String>()
+            )
+        }
+        None if it.events.is_empty() => "all events".to_owned(),
+        None => it.events.join(" and "),
+    };
+    let personal = if it.personal_data { " with personal data" } else { "" };
+    format!("{}{name}: {what}{personal} to {}", it.webhook_id, it.url)
+}

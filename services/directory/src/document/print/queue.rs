@@ -62,6 +62,7 @@ pub(super) fn queue(it: &Queue) -> Map {
         .parts("exits", plan.exits.iter().map(exit))
         .span("service_level_threshold", it.service_level_threshold_ms, 0)
         .word("recording", it.recording.as_str(), "never")
+        .nonempty("screen_pop", &it.screen_pop)
         .parts("announcements", announcements)
         .filled("alerts", alerts(&it.alerts))
 }

@@ -53,8 +53,8 @@ parts! {
         name: Text = NEEDED, "text";
         /// What is counted: the time that agents spent on contacts; the time of the agents with this `team_company`; the time of
         /// callers with menus and announcements; contacts; contacts with certain wrap-up codes; digital contacts; costs that the
-        /// operator records.
-        measure: Text = NEEDED, "`contact_time`, `team_time`, `automated_time`, `contacts`, `results`, `messages` or `passed_costs`";
+        /// operator records; messages of agents, of customers or of bots; threads in which an agent replied.
+        measure: Text = NEEDED, "`contact_time`, `team_time`, `automated_time`, `contacts`, `results`, `messages`, `passed_costs`, `agent_messages`, `customer_messages`, `bot_messages` or `conversations`";
         /// The price. Of time per minute or hour; else for each, or for a package of several. Not for passed costs.
         price: Option<Text> = NOTHING, "`0.48 EUR per minute`, `18.00 EUR each` or `5.00 EUR per 100`";
         /// Only contacts of these queues.

@@ -11,19 +11,23 @@ parts! {
         /// What is measured. `service_level`: the share of contacts that are served in time; `intervals_kept`: the share of
         /// quarter-hours in which the service level reaches `interval_target`; `abandonment`: the share of callers who give up;
         /// `average_speed_of_answer`: the mean wait of answered contacts; `average_handling_time`: the mean of their talk, hold and
-        /// wrap-up; `longest_wait`: of all contacts.
-        metric: Text = NEEDED, "`service_level`, `intervals_kept`, `abandonment`, `average_speed_of_answer`, `average_handling_time` or `longest_wait`";
-        /// The least that keeps the term for `service_level` and `intervals_kept`, else the most.
+        /// wrap-up; `longest_wait`: of all contacts. Of digital contacts, `first_response_in_time`, `next_response_in_time` and
+        /// `resolution_in_time`: the share within `threshold`; `average_first_response_time`, `average_next_response_time` and
+        /// `average_resolution_time`: the mean. `digital_share`: the share of chats and e-mails.
+        metric: Text = NEEDED, "`service_level`, `intervals_kept`, `abandonment`, `average_speed_of_answer`, `average_handling_time`, `longest_wait`, `first_response_in_time`, `next_response_in_time`, `resolution_in_time`, `average_first_response_time`, `average_next_response_time`, `average_resolution_time` or `digital_share`";
+        /// The least that keeps the term for a share other than `abandonment`, else the most.
         target: Text = NEEDED, "`80 %`; of a time a span";
         /// Over what it is measured, by the operator's clock.
         period: Text = NEEDED, "`day`, `week`, `month` or `quarter`";
         /// The queues that it is about. Without it, all of the company.
         queues: Vec<Text> = NOTHING, "list of `que_…`";
-        /// Only contacts that come within these hours count. Without it, all do.
+        /// Only contacts that come within these hours count. Without it, all do. Response and resolution times count every
+        /// contact, and their clocks run only within these hours.
         calendar: Option<Text> = NOTHING, "`cal_…`";
         /// Which contacts are served in time: the definition of a product, which the next five keys may change.
         definition: Option<Text> = "genesys", "`asterisk_perf`, `asterisk_perf2`, `cisco_ignored`, `cisco_negative`, `cisco_positive`, `genesys`, `genesys_no_short`, `genesys_flow_outs`, `genesys_no_abandons`, `amazon_connect` or `of_entered`";
-        /// The longest wait that is in time. Without it, the `service_level_threshold` of the queue or company.
+        /// The longest wait that is in time. Without it, the `service_level_threshold` of the queue or company; the
+        /// metrics `…_in_time` need it.
         threshold: Option<Text> = NOTHING, "span, at most 168h";
         /// Callers who give up sooner don't count; 0s when all do. Also for `abandonment`.
         short_abandons: Option<Text> = NOTHING, "span, at most 1h";

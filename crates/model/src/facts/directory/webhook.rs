@@ -1,0 +1,124 @@
+//! Webhooks: the endpoints to which a company's events are sent, and the types of those events.
+
+use crate::vocabulary::{AgentId, WebhookId};
+
+/// An endpoint for a company's events. Its secret is a file, never part of the definition.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Webhook {
+    /// Its id.
+    pub webhook_id: WebhookId,
+    /// Its name; may be empty.
+    pub name: String,
+    /// Where events are posted; for Bitrix24, the portal's REST address without the code.
+    pub url: String,
+    /// The names of the [`EventType`]s that are sent; all when empty. Texts, so that new types need no new schema version.
+    pub events: Vec<String>,
+    /// Whether numbers, addresses and texts are added at delivery.
+    pub personal_data: bool,
+    /// When present, calls are reported to a Bitrix24 portal instead of being posted as events.
+    pub bitrix24: Option<Bitrix24>,
+}
+
+/// The settings of the Bitrix24 connector.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Bitrix24 {
+    /// The portal's user for missed calls, and for agents that are not in `users`.
+    pub default_user_number: u32,
+    /// The agents' users in the portal.
+    pub users: Vec<Bitrix24User>,
+    /// Whether the portal creates a lead for an unknown number.
+    pub creates_leads: bool,
+}
+
+/// An agent's user in a Bitrix24 portal.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Bitrix24User {
+    /// The agent.
+    pub agent_id: AgentId,
+    /// The user's id in the portal.
+    pub user_number: u32,
+}
+
+impl Webhook {
+    /// An endpoint for all events, without personal data.
+    pub fn new(webhook_id: WebhookId, url: &str) -> Self {
+        Self {
+            webhook_id,
+            name: String::new(),
+            url: url.to_owned(),
+            events: Vec::new(),
+            personal_data: false,
+            bitrix24: None,
+        }
+    }
+
+    /// Whether events of a type are delivered to it.
+    pub fn wants(&self, event_type: EventType) -> bool {
+        match self.bitrix24 {
+            Some(_) => matches!(event_type, EventType::ContactConnected | EventType::ContactEnded),
+            None => self.events.is_empty() || self.events.iter().any(|it| it == event_type.as_str()),
+        }
+    }
+}
+
+/// The type of a public event.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum EventType {
+    /// A call arrived, or a digital contact was opened.
+    ContactCreated,
+    /// A contact entered a queue.
+    ContactQueued,
+    /// An agent answered.
+    ContactConnected,
+    /// An agent transferred the contact.
+    ContactTransferred,
+    /// The customer left while waiting.
+    ContactAbandoned,
+    /// A contact is over.
+    ContactEnded,
+    /// A caller left a voicemail.
+    VoicemailReceived,
+    /// A customer wrote a message.
+    MessageReceived,
+    /// An agent or a bot replied.
+    MessageSent,
+    /// A case was opened or changed.
+    CaseChanged,
+}
+
+impl EventType {
+    /// Every type.
+    pub const ALL: &[Self] = &[
+        Self::ContactCreated,
+        Self::ContactQueued,
+        Self::ContactConnected,
+        Self::ContactTransferred,
+        Self::ContactAbandoned,
+        Self::ContactEnded,
+        Self::VoicemailReceived,
+        Self::MessageReceived,
+        Self::MessageSent,
+        Self::CaseChanged,
+    ];
+
+    /// The name in payloads and documents.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::ContactCreated => "contact.created",
+            Self::ContactQueued => "contact.queued",
+            Self::ContactConnected => "contact.connected",
+            Self::ContactTransferred => "contact.transferred",
+            Self::ContactAbandoned => "contact.abandoned",
+            Self::ContactEnded => "contact.ended",
+            Self::VoicemailReceived => "voicemail.received",
+            Self::MessageReceived => "message.received",
+            Self::MessageSent => "message.sent",
+            Self::CaseChanged => "case.changed",
+        }
+    }
+
+    /// The type of that name.
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|it| it.as_str() == name)
+    }
+}

@@ -1,0 +1,67 @@
+//! Messages of digital contacts, their prices, and the integrations of a company.
+
+use trunkline_model::facts::{
+    BillingFact, Bitrix24, Bitrix24User, Company, ContactFact, DirectoryFact, MessageAuthor, Queue, Webhook,
+};
+use trunkline_model::samples;
+use trunkline_model::vocabulary::Channel;
+
+use super::{NOON, Sample, id};
+
+pub fn added() -> Vec<Sample<ContactFact>> {
+    let fact = ContactFact::ContactMessageAdded {
+        contact_id: id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8"),
+        company_id: id("cmp_aurora"),
+        queue_id: id("que_chat"),
+        channel: Channel::Chat,
+        thread_id: "thr_1".to_owned(),
+        message_number: 2,
+        author: MessageAuthor::Agent,
+        agent_id: Some(id("agt_anna")),
+        first_reply: true,
+    };
+    vec![("", fact, "message 2 written by agt_anna")]
+}
+
+pub fn counted() -> Vec<Sample<BillingFact>> {
+    let fact = BillingFact::MessageCounted {
+        item_id: id("itm_m-01jnf9h3zqv7e0w1m2x4k5t6r8-2"),
+        company_id: id("cmp_aurora"),
+        contact_id: id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8"),
+        queue_id: id("que_chat"),
+        channel: Channel::Chat,
+        author: MessageAuthor::Agent,
+        first_reply: true,
+        occurred_at: NOON,
+        causes: vec![id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-6")],
+    };
+    vec![("", fact, "agent message counted for cmp_aurora")]
+}
+
+pub fn integrations() -> Vec<Sample<DirectoryFact>> {
+    let events = Webhook {
+        name: "CRM".to_owned(),
+        events: vec!["contact.ended".to_owned()],
+        personal_data: true,
+        ..Webhook::new(id("whk_crm"), "https://crm.example/events")
+    };
+    let users = vec![Bitrix24User { agent_id: id("agt_anna"), user_number: 7 }];
+    let portal = Webhook {
+        bitrix24: Some(Bitrix24 { default_user_number: 1, users, creates_leads: true }),
+        ..Webhook::new(id("whk_portal"), "https://portal.example/rest/1/")
+    };
+    let company = Company { webhooks: vec![events, portal], ..samples::company("aurora") };
+    let queue = Queue { screen_pop: "https://crm.example/{caller}".to_owned(), ..samples::queue("aurora") };
+    vec![
+        (
+            "webhooks",
+            DirectoryFact::CompanyDefined(company),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
+            "screen_pop",
+            DirectoryFact::QueueDefined(queue),
+            "queue que_aurora of cmp_aurora defined: priority 0, rings 15 s, wraps up 0 s",
+        ),
+    ]
+}
