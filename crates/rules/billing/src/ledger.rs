@@ -161,7 +161,9 @@ impl Ledger {
                 let (company_id, reason, causes) = (company_id.clone(), reason.clone(), causes.clone());
                 self.unrated.insert(item_id.clone(), UnratedItem { company_id, reason, causes });
             }
-            BillingFact::WorkMeasured { item_id, .. } | BillingFact::CostRecorded { item_id, .. }
+            BillingFact::WorkMeasured { item_id, .. }
+            | BillingFact::MessageCounted { item_id, .. }
+            | BillingFact::CostRecorded { item_id, .. }
                 if !self.priced(item_id) =>
             {
                 let Some(work) = MeasuredWork::of(fact) else { return };
@@ -193,6 +195,7 @@ impl Ledger {
             BillingFact::UsageRated { .. }
             | BillingFact::WorkReleased { .. }
             | BillingFact::WorkMeasured { .. }
+            | BillingFact::MessageCounted { .. }
             | BillingFact::CostRecorded { .. }
             | BillingFact::UsageUnrated { .. }
             | BillingFact::InvoiceIssued { .. }

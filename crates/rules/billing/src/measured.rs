@@ -11,6 +11,7 @@ use crate::tariff::surcharge::{Surcharges, WHOLE};
 use crate::tariff::usage::{Usage, UsageKind};
 use crate::term_results::Service;
 use crate::terms::Terms;
+use crate::work::message::CountedMessage;
 use trunkline_model::facts::{
     Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, LineDetails, Measure, PassedCost, Price,
     Tariff, WorkSpan,
@@ -20,7 +21,7 @@ use trunkline_model::vocabulary::{
     Timestamp, percent,
 };
 
-/// A measured piece of work, or a cost that was recorded.
+/// A measured piece of work, a message, or a cost that was recorded.
 #[derive(Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "field meanings stand at `BillingFact::WorkMeasured`")]
 pub struct MeasuredWork {
@@ -38,6 +39,8 @@ pub struct MeasuredWork {
     pub channel: Channel,
     /// Set only for a cost.
     pub cost: Option<Box<PassedCost>>,
+    /// Set only for a message.
+    pub message: Option<CountedMessage>,
 }
 
 /// Digests, including those on issued invoices, hash this text. Fields added later therefore appear only when set.
@@ -60,6 +63,9 @@ impl fmt::Debug for MeasuredWork {
         }
         if let Some(cost) = &self.cost {
             text.field("cost", cost);
+        }
+        if let Some(message) = &self.message {
+            text.field("message", message);
         }
         text.finish()
     }
@@ -96,6 +102,7 @@ impl MeasuredWork {
                 causes,
                 channel,
                 cost: None,
+                message: None,
             }),
             BillingFact::CostRecorded { item_id, company_id, cost, occurred_at } => Some(Self {
                 item_id,
@@ -111,6 +118,33 @@ impl MeasuredWork {
                 causes: Vec::new(),
                 channel: Channel::Voice,
                 cost: Some(cost),
+                message: None,
+            }),
+            BillingFact::MessageCounted {
+                item_id,
+                company_id,
+                contact_id,
+                queue_id,
+                channel,
+                author,
+                first_reply,
+                occurred_at,
+                causes,
+            } => Some(Self {
+                item_id,
+                company_id,
+                contact_id: Some(contact_id),
+                agent_id: None,
+                session_id: None,
+                queue_id: Some(queue_id),
+                wrap_up_code: String::new(),
+                spans: Vec::new(),
+                began_at: occurred_at,
+                ended_at: occurred_at,
+                causes,
+                channel,
+                cost: None,
+                message: Some(CountedMessage { author, first_reply }),
             }),
             _ => None,
         }
@@ -123,23 +157,27 @@ impl MeasuredWork {
 
     /// Whether this is no work but a queue visit that ended with its media node.
     pub(super) fn is_lost_wait(&self) -> bool {
-        self.contact_id.is_some() && self.agent_id.is_none() && self.cost.is_none() && self.spans.is_empty()
+        self.contact_id.is_some()
+            && self.agent_id.is_none()
+            && self.message.is_none()
+            && self.spans.is_empty()
     }
 
     pub(super) fn usage(&self) -> Usage {
         Usage {
             name: self.item_id.to_string(),
-            kind: match (&self.cost, &self.contact_id, &self.agent_id) {
+            kind: match (&self.cost, self.message, &self.contact_id, &self.agent_id) {
+                (_, Some(message), ..) => UsageKind::ThreadMessage(message),
                 (Some(cost), ..) => UsageKind::Passed {
                     price: cost.price_name.clone(),
                     value: cost.value().unwrap_or(Exact::ZERO),
                     currency: cost.charged_in(),
                 },
-                (None, Some(_), Some(_)) if self.channel != Channel::Voice => UsageKind::Written,
-                (None, Some(_), agent_id) => {
+                (None, None, Some(_), Some(_)) if self.channel != Channel::Voice => UsageKind::Written,
+                (None, None, Some(_), agent_id) => {
                     UsageKind::Contact { served: agent_id.is_some() && !self.only_rang() }
                 }
-                (None, None, _) => UsageKind::Session,
+                (None, None, None, _) => UsageKind::Session,
             },
             at: self.began_at,
             queue_id: self.queue_id.clone(),

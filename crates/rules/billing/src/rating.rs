@@ -68,9 +68,23 @@ fn rated(work: &Work, unit: UsageUnit, part: &Part<'_>, billed_ms: Millis) -> Bi
 }
 
 /// The part as a tariff needs it. A conversation is contained in the agent's work, which has more detail, so only the latter is
-/// measured. A caller's time without an agent is measured if a price counts it.
+/// measured. A message, or a caller's time without an agent, is measured if a price counts it.
 fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
-    let prices = part.contract.tariff.iter().flat_map(|it| &it.prices);
+    let mut prices = part.contract.tariff.iter().flat_map(|it| &it.prices);
+    if let Some(message) = work.message {
+        let counted = BillingFact::MessageCounted {
+            item_id: part.item_id.clone(),
+            company_id: part.company_id.clone(),
+            contact_id: work.contact_id.clone()?,
+            queue_id: work.queue_id.clone()?,
+            channel: work.channel,
+            author: message.author,
+            first_reply: message.first_reply,
+            occurred_at: part.occurred_at,
+            causes: work.causes.clone(),
+        };
+        return prices.any(|it| message.counts_for(it.measure)).then_some(counted);
+    }
     let mut counted = prices.flat_map(|it| &it.activities);
     let measured = match work.unit {
         Some(unit) => unit != UsageUnit::TalkTime,

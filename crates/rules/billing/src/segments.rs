@@ -32,7 +32,7 @@ pub(super) fn with_margin((from, to): (Timestamp, Timestamp)) -> (Timestamp, Tim
 }
 
 /// The work of a company that a tariff prices in a period. Each inner list is priced as one: the segments of a contact in
-/// the order in which they began, or a single segment, session or cost.
+/// the order in which they began, or a single segment, message, session or cost.
 pub(super) fn usage_by_contact(
     books: &[&Ledger],
     company_id: &CompanyId,
@@ -45,7 +45,10 @@ pub(super) fn usage_by_contact(
     work.sort_by_key(|&it| (&it.contact_id, it.began_at, &it.item_id));
     work.dedup_by_key(|it| &it.item_id);
     let in_period = |it: &&MeasuredWork| it.began_at < period.1 && period.0 <= it.ended_at;
-    let mut all = Vec::new();
+    let (messages, work): (Vec<&MeasuredWork>, Vec<_>) =
+        work.into_iter().partition(|it| it.message.is_some());
+    let mut all: Vec<Vec<Usage>> =
+        messages.into_iter().filter(in_period).map(|it| vec![it.usage()]).collect();
     for segments in work.chunk_by(|one, next| one.contact_id.is_some() && one.contact_id == next.contact_id) {
         let (lost_waits, segments): (Vec<&MeasuredWork>, Vec<_>) =
             segments.iter().copied().partition(|it| it.is_lost_wait());

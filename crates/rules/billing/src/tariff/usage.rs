@@ -1,5 +1,6 @@
 //! The usage that tariffs price, with its durations: a contact, a shift, messages or a cost.
 
+use crate::work::message::CountedMessage;
 use trunkline_model::facts::{Measure, Price, Tariff, WorkSpan};
 use trunkline_model::vocabulary::{Currency, Exact, QueueId, Timestamp};
 
@@ -30,6 +31,8 @@ pub enum UsageKind {
     },
     /// A chat, e-mail or task that an agent served.
     Written,
+    /// One message of a thread.
+    ThreadMessage(CountedMessage),
     /// A session of an agent in the company's team.
     Session,
     /// A number of messages, charged by the named price.
@@ -96,6 +99,7 @@ impl Usage {
             }
             (UsageKind::Contact { served }, Measure::Contacts | Measure::Results) => *served,
             (UsageKind::Written, Measure::Contacts | Measure::Results | Measure::Messages) => true,
+            (UsageKind::ThreadMessage(message), measure) => message.counts_for(measure),
             (UsageKind::Session, Measure::TeamTime) => true,
             (UsageKind::Messages { price: name, .. }, Measure::Messages)
             | (UsageKind::Passed { price: name, .. }, Measure::Passed) => *name == price.name,

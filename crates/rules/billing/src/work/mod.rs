@@ -7,11 +7,13 @@
 
 pub(crate) mod busy;
 pub(crate) mod caller_time;
+pub(crate) mod message;
 pub(crate) mod talks;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::work::busy::{Busy, Day};
+use crate::work::message::CountedMessage;
 use trunkline_model::facts::{
     Activity, AgentFact, Meta, Outcome, Recorded, ReleaseOutcome, UsageUnit, WorkSpan,
 };
@@ -46,6 +48,8 @@ pub struct Work {
     pub wrap_up_code: String,
     /// The contact's channel; a call if there is no contact.
     pub channel: Channel,
+    /// Set only for a message, which takes no time.
+    pub message: Option<CountedMessage>,
     /// When it began.
     pub began_at: Timestamp,
     /// When it ended.
@@ -76,7 +80,7 @@ pub enum Contradiction {
 impl Work {
     /// Whether this is no work but a queue visit that ended with its media node (see `talks.rs`).
     pub fn is_lost_wait(&self) -> bool {
-        self.unit.is_none() && self.activities.is_empty()
+        self.unit.is_none() && self.activities.is_empty() && self.message.is_none()
     }
 
     /// How much of its time is between two instants.
@@ -236,6 +240,7 @@ impl Engagement {
             queue_id: Some(self.queue_id.clone()),
             wrap_up_code: self.wrap_up_code.clone(),
             channel: self.channel,
+            message: None,
             began_at: accepted.at,
             ended_at: last.occurred_at,
             causes: causes(&spans),
@@ -441,6 +446,7 @@ fn session_work(
         queue_id: None,
         wrap_up_code: String::new(),
         channel: Channel::Voice,
+        message: None,
         began_at: ended_at,
         ended_at,
         causes,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::work::caller_time::CallerTime;
-use crate::work::{Contradiction, Mark, Work, bounds, causes, item_id, measure};
+use crate::work::{Contradiction, Mark, Work, bounds, causes, item_id, measure, message};
 use trunkline_model::facts::{ContactFact, FlowOutReason, Meta, Recorded, UsageUnit};
 use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, OfferId};
 
@@ -69,6 +69,7 @@ impl Talks {
                 reason: FlowOutReason::MediaLost,
                 ..
             } => lost_wait(contact_id, company_id, *visit, *waited_ms, &event.meta).into_iter().collect(),
+            ContactFact::ContactMessageAdded { .. } => message::work_of(event).into_iter().collect(),
             ContactFact::ContactEnded { .. } => {
                 let ended = self.live.remove(contact_id).unwrap_or_default();
                 let open = ended.talks.iter();
@@ -97,6 +98,7 @@ fn talked(contact_id: &ContactId, offer_id: &OfferId, talk: &Talk, end: &Meta) -
         queue_id: None,
         wrap_up_code: String::new(),
         channel: Channel::Voice,
+        message: None,
         began_at: talk.began.at,
         ended_at: ended.at,
         causes: causes(&span),
@@ -128,6 +130,7 @@ fn lost_wait(
         queue_id: None,
         wrap_up_code: String::new(),
         channel: Channel::Voice,
+        message: None,
         began_at,
         ended_at,
         causes: vec![end.event_id.clone()],
@@ -155,6 +158,7 @@ fn unmeasured_talk(
         queue_id: None,
         wrap_up_code: String::new(),
         channel: Channel::Voice,
+        message: None,
         began_at: end.occurred_at,
         ended_at: end.occurred_at,
         causes: vec![end.event_id.clone()],

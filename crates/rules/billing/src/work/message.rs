@@ -1,0 +1,63 @@
+//! The messages of digital contacts, as prices per message and per conversation count them.
+
+use crate::work::{Work, item_id};
+use trunkline_model::facts::{ContactFact, Measure, MessageAuthor, Recorded};
+use trunkline_model::vocabulary::Millis;
+
+/// What a price needs to know of a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct CountedMessage {
+    /// Its writer.
+    pub author: MessageAuthor,
+    /// Whether it is the first message of an agent in its thread.
+    pub first_reply: bool,
+}
+
+impl CountedMessage {
+    /// Whether a measure counts it.
+    pub(crate) fn counts_for(self, measure: Measure) -> bool {
+        match (measure, self.author) {
+            (Measure::AgentMessages, MessageAuthor::Agent)
+            | (Measure::CustomerMessages, MessageAuthor::Customer)
+            | (Measure::BotMessages, MessageAuthor::Bot) => true,
+            (Measure::Conversations, MessageAuthor::Agent) => self.first_reply,
+            _ => false,
+        }
+    }
+}
+
+/// The message of a fact, as work without duration. Each message is an item, so it falls into its own month and contract version.
+pub(super) fn work_of(event: &Recorded<ContactFact>) -> Option<Work> {
+    let ContactFact::ContactMessageAdded {
+        contact_id,
+        company_id,
+        queue_id,
+        channel,
+        message_number,
+        author,
+        first_reply,
+        ..
+    } = &event.fact
+    else {
+        return None;
+    };
+    Some(Work {
+        item_id: item_id('m', &format!("{contact_id}-{message_number}"))?,
+        unit: None,
+        company_id: Some(company_id.clone()),
+        agent_id: None,
+        contact_id: Some(contact_id.clone()),
+        session_id: None,
+        measured: Ok(Millis::ZERO),
+        spans: Vec::new(),
+        activities: Vec::new(),
+        queue_id: Some(queue_id.clone()),
+        wrap_up_code: String::new(),
+        channel: *channel,
+        message: Some(CountedMessage { author: *author, first_reply: *first_reply }),
+        began_at: event.meta.occurred_at,
+        ended_at: event.meta.occurred_at,
+        causes: vec![event.meta.event_id.clone()],
+        traceparent: event.meta.traceparent.clone(),
+    })
+}
