@@ -67,6 +67,7 @@ fn contact(n: u64, count: u64, rng: &mut Rng) -> ContactRecord {
         channel: Channel::Voice,
         about: None,
         promised: None,
+        messages: Default::default(),
         offers: conversations.iter().map(|it| it.offer_id.clone()).collect(),
         history: ContactHistory {
             queues: vec![QueueSegment {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::handling::{ContactHandlings, Handling};
+use crate::responses::MessageHistory;
 use trunkline_model::contact::{ContactHistory, QueueEntry};
 use trunkline_model::facts::{About, ContactFact, Recorded};
 use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};
@@ -36,6 +37,8 @@ pub struct ContactRecord {
     pub promised: Option<PromisedCallback>,
     /// Its origin and segments.
     pub history: ContactHistory,
+    /// Its messages. They name no customer, so they stay when personal data is erased.
+    pub messages: MessageHistory,
     /// The offers that alerted or were tried.
     pub offers: BTreeSet<OfferId>,
     /// The message that its caller left.
@@ -101,6 +104,7 @@ impl ContactRecord {
             about: None,
             promised: None,
             history: ContactHistory::default(),
+            messages: MessageHistory::default(),
             offers: BTreeSet::new(),
             voicemail: None,
             end: None,
@@ -222,6 +226,9 @@ impl Projection for Contacts {
                     queue_id: Some(queue_id.clone()),
                     attempt_count: 0,
                 });
+            }
+            ContactFact::ContactMessageAdded { author, agent_id, .. } => {
+                record.messages.add(at, *author, agent_id.as_ref());
             }
             ContactFact::OutsideConnected { .. } => record.promised = None,
             ContactFact::CallbackBegun { attempt, .. } => {

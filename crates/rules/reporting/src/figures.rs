@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use crate::intervals::VisitCounts;
 use crate::measured::VisitExit;
 use crate::planning::service_level::{Formula, Tally};
+use crate::responses::ResponseTotals;
 use crate::scope::{Counted, Scope, WaitKind};
 use crate::visits::CountedVisit;
 use crate::work::Work;
 use trunkline_model::facts::FlowOutReason;
-use trunkline_model::vocabulary::{Millis, ServiceLevel};
+use trunkline_model::vocabulary::{Channel, Millis, ServiceLevel};
 
 /// Callers who abandon sooner than this are short abandons, unless a definition has its own limit.
 pub const SHORT_ABANDON: Millis = Millis::from_secs(5);
@@ -44,6 +45,12 @@ pub struct Figures {
     pub work: Work,
     /// The part of it that belongs to callbacks.
     pub called_back: Work,
+    /// The part of it that belongs to finished contacts. Averages are taken from it: a call in progress has no handle time yet.
+    pub finished: Work,
+    /// The offered contacts, in the order of [`Channel::ALL`].
+    pub channels: [VisitCounts; Channel::ALL.len()],
+    /// The response times, in the order of `ResponseKind::ALL`.
+    pub responses: [ResponseTotals; 3],
     answered_waits: Vec<u32>,
     abandoned_waits: Vec<u32>,
 }
@@ -87,6 +94,8 @@ impl Figures {
     pub fn add(&mut self, counted: &Counted) {
         let it = &counted.wait;
         self.work.merge(&counted.work);
+        self.finished.merge(&counted.finished_work());
+        it.responses.iter().for_each(|time| self.responses[time.kind as usize].add(time));
         if counted.kind == WaitKind::Callback {
             self.called_back.merge(&counted.work);
         }
@@ -97,6 +106,7 @@ impl Figures {
             WaitKind::Outbound => return count(&mut self.outbound, it.leaving),
             WaitKind::Offered => count(&mut self.visits, it.leaving),
         }
+        count(&mut self.channels[it.channel as usize], it.leaving);
         if let Some(reason) = counted.reason {
             *self.left.entry(reason).or_default() += 1;
         }
@@ -146,6 +156,9 @@ impl Figures {
         self.wait_ms_max = self.wait_ms_max.max(other.wait_ms_max);
         self.work.merge(&other.work);
         self.called_back.merge(&other.called_back);
+        self.finished.merge(&other.finished);
+        self.channels.iter_mut().zip(&other.channels).for_each(|(own, other)| own.merge(other));
+        self.responses.iter_mut().zip(&other.responses).for_each(|(own, other)| own.merge(other));
         self.answered_waits.extend(&other.answered_waits);
         self.abandoned_waits.extend(&other.abandoned_waits);
     }
@@ -193,7 +206,7 @@ impl Figures {
         };
         let VisitCounts { entered, answered, abandoned, flowed_out, .. } = self.visits;
         let short = self.tally.abandoned_short;
-        let (work, handled, held) = (self.work, self.work.handled_count, self.work.held_count);
+        let (work, handled, held) = (self.finished, self.finished.handled_count, self.finished.held_count);
         let all_waits = self.answered_wait_ms + self.abandoned_wait_ms + self.other_wait_ms;
         let presets = Formula::ALL.into_iter().zip(ServiceLevel::PRESETS);
         let mut metrics: Vec<Metric> = presets
@@ -215,8 +228,14 @@ impl Figures {
             time("average_hold_time", "of_held", work.hold_ms, held),
             time("average_hold_time", "of_handled", work.hold_ms, handled),
             time("average_wrap_up_time", "of_handled", work.wrap_up_ms, handled),
-            share("transfer_rate", "of_handled", work.transferred_count, handled),
+            share("transfer_rate", "of_handled", self.work.transferred_count, self.work.handled_count),
         ]);
+        let names = ["average_first_response_time", "average_next_response_time", "average_resolution_time"];
+        let responses = names.into_iter().zip(&self.responses);
+        metrics
+            .extend(responses.map(|(name, it)| time(name, "answered", it.total_ms(), it.answered_count())));
+        let [voice, chat, email, _] = self.channels.map(|it| it.entered);
+        metrics.push(share("digital_share", "without_tasks", chat + email, voice + chat + email));
         metrics
     }
 }

@@ -10,11 +10,12 @@ use std::collections::BTreeMap;
 use crate::contacts::Contacts;
 use crate::definitions::Definitions;
 use crate::figures::Figures;
+use crate::responses::ResponseTotals;
 use crate::scope::Scope;
 use crate::timesheet::Agents;
 use crate::visits::stays;
 use crate::work::Work;
-use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
+use trunkline_model::vocabulary::{Channel, CompanyId, Millis, QueueId, Timestamp};
 
 /// The width of a cell. Local hours and days are unions of cells.
 pub const INTERVAL: Millis = Millis::from_secs(900);
@@ -79,6 +80,10 @@ pub struct IntervalCell {
     pub work: Work,
     /// The part of it that belongs to callbacks.
     pub callback_work: Work,
+    /// The offered contacts, in the order of [`Channel::ALL`].
+    pub channels: [VisitCounts; Channel::ALL.len()],
+    /// The response times, in the order of `ResponseKind::ALL`.
+    pub responses: [ResponseTotals; 3],
 }
 
 impl IntervalCell {
@@ -99,6 +104,8 @@ impl IntervalCell {
             wait_ms_max: figures.wait_ms_max,
             work: *work,
             callback_work: *called_back,
+            channels: figures.channels,
+            responses: figures.responses.clone(),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! One visit as reports measure it: the input of every figure of a period.
 
-use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
+use crate::responses::ResponseTime;
+use trunkline_model::vocabulary::{AgentId, Channel, Millis, QueueId, Timestamp};
 
 /// How a visit left its queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,6 +41,12 @@ pub struct Measured {
     pub wrap_up_ms: Millis,
     /// The threshold in force for its queue when it came.
     pub threshold_ms: Millis,
+    /// Whether an agent is still on the line or in wrap-up, so that the handle time is not known yet.
+    pub in_progress: bool,
+    /// The contact's channel.
+    pub channel: Channel,
+    /// The response times that ended during the visit or the work that followed it; of the last visit, also those that go on.
+    pub responses: Vec<ResponseTime>,
 }
 
 impl Measured {
@@ -56,6 +63,9 @@ impl Measured {
             hold_ms: Millis::ZERO,
             wrap_up_ms: Millis::ZERO,
             threshold_ms: Millis::ZERO,
+            in_progress: false,
+            channel: Channel::Voice,
+            responses: Vec::new(),
         }
     }
 

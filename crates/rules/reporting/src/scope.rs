@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use crate::measured::{Measured, VisitExit};
+use crate::responses::ResponseTime;
 use crate::visits::CountedVisit;
 use crate::work::Work;
 use trunkline_model::contact::QueueEntry;
@@ -93,7 +94,11 @@ impl<'a> Scope<'a> {
                 earlier.merge(&work);
                 counted.work.merge(&work);
             }
+            let own = |it: &&ResponseTime| self.agent_id.is_none() || self.agent_id == it.agent_id.as_ref();
+            counted.wait.responses.extend(stay.measured.responses.iter().filter(own).cloned());
         }
+        // A transferred contact has one handle time, which is known when its last agent has finished.
+        all.iter_mut().flatten().for_each(|it| it.wait.in_progress = earlier.unfinished_count > 0);
         all.into_iter().flatten().filter(|it| it.wait_in_scope || it.work != Work::default())
     }
 
@@ -114,16 +119,20 @@ impl<'a> Scope<'a> {
             let own = Scope { queues: self.queues, agent_id: Some(agent_id) };
             own.count(stays).for_each(|it| each(Some(agent_id), it));
         }
-        for unanswered in self.count(stays).filter(|it| it.wait_in_scope && it.wait.agent_id.is_none()) {
+        for mut unanswered in self.count(stays).filter(|it| it.wait_in_scope && it.wait.agent_id.is_none()) {
+            unanswered.wait.responses.retain(|it| it.agent_id.is_none());
             each(None, Counted { work: Work::default(), ..unanswered });
         }
     }
 
-    /// The wait by which agreed terms judge a contact, with the handle time of all agents that it led to.
+    /// The wait by which agreed terms judge a contact, with the handle time and the responses of all agents that it led to.
     pub fn offered(self, stays: &[CountedVisit]) -> Option<Measured> {
         let mut counted = self.count(stays);
-        let Counted { wait, mut work, .. } = counted.next().filter(|it| it.kind == WaitKind::Offered)?;
-        counted.filter(|it| it.kind == WaitKind::Requeued).for_each(|it| work.merge(&it.work));
+        let Counted { mut wait, mut work, .. } = counted.next().filter(|it| it.kind == WaitKind::Offered)?;
+        for again in counted.filter(|it| it.kind == WaitKind::Requeued) {
+            work.merge(&again.work);
+            wait.responses.extend(again.wait.responses);
+        }
         Some(Measured { talk_ms: work.talk_ms, hold_ms: work.hold_ms, wrap_up_ms: work.wrap_up_ms, ..wait })
     }
 
@@ -140,11 +149,16 @@ impl Counted {
     fn begin(kind: WaitKind, stay: &CountedVisit) -> Self {
         Self {
             kind,
-            wait: stay.measured.clone(),
+            wait: Measured { responses: Vec::new(), ..stay.measured.clone() },
             reason: stay.reason,
             wait_in_scope: true,
             work: Work::default(),
         }
+    }
+
+    /// The work that averages of handle time count: none while the contact is in progress.
+    pub fn finished_work(&self) -> Work {
+        if self.wait.in_progress { Work::default() } else { self.work }
     }
 
     fn extend(&mut self, stay: &CountedVisit) -> &mut Self {

@@ -3,6 +3,7 @@
 use crate::contacts::ContactRecord;
 use crate::handling::{ContactHandlings, Handling, HandlingIndex};
 use crate::measured::{Measured, VisitExit};
+use crate::responses::response_times;
 use crate::work::Work;
 use trunkline_model::contact::{QueueEntry, QueueOutcome, QueueSegment};
 use trunkline_model::facts::FlowOutReason;
@@ -45,6 +46,11 @@ pub fn stays_with(record: &ContactRecord, handlings: &ContactHandlings, now: Tim
             add_unconnected(&mut stays, agent_id, handling);
         }
     }
+    for time in response_times(record, now) {
+        if let Some(stay) = stays.iter_mut().rfind(|it| it.measured.entered_at <= time.to) {
+            stay.measured.responses.push(time);
+        }
+    }
     stays
 }
 
@@ -52,6 +58,7 @@ fn stay(record: &ContactRecord, segment: &QueueSegment, now: Timestamp) -> Count
     let mut measured = Measured {
         left_at: segment.exit.as_ref().map_or(now.max(segment.entered_at), |exit| exit.at),
         ended_at: record.end.map_or(now, |end| end.at),
+        channel: record.channel,
         ..Measured::begun(segment.queue_id.clone(), segment.entered_at)
     };
     let mut reason = None;

@@ -25,6 +25,8 @@ pub struct Work {
     pub consulted_count: u64,
     /// Contacts with hold.
     pub held_count: u64,
+    /// Segments whose agent is still on the line or in wrap-up.
+    pub unfinished_count: u64,
 }
 
 impl Work {
@@ -61,6 +63,9 @@ impl Work {
             transferred_count: u64::from(segment.transferred),
             consulted_count: u64::from(!segment.role.handles()),
             held_count: u64::from(hold_ms > Millis::ZERO),
+            unfinished_count: u64::from(
+                segment.ended_at.is_none() || handling.wrap_up.is_some_and(|it| it.ended_at.is_none()),
+            ),
         }
     }
 
@@ -86,6 +91,7 @@ impl Work {
         self.transferred_count += other.transferred_count;
         self.consulted_count += other.consulted_count;
         self.held_count += other.held_count;
+        self.unfinished_count += other.unfinished_count;
     }
 
     /// This work without the counts that `earlier` work for the same contact has already.

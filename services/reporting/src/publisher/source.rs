@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use trunkline_model::facts::Figure;
 use trunkline_model::vocabulary::{
-    Cell, CompanyId, ContactId, InputPosition, LogName, QueueId, ServiceLevel, Timestamp,
+    Cell, CompanyId, ContactId, InputPosition, LogName, QueueId, ResponseKind, ServiceLevel, TermMetric,
+    Timestamp,
 };
 use trunkline_reporting_rules::{
     ContactRecord, Counted, CountedVisit, Definitions, Figures, Measurement, Metric, Scope, Span, TermMeter,
@@ -203,5 +204,12 @@ fn named(figures: &Figures) -> Vec<(&'static str, u64, u64)> {
     ];
     let metrics = figures.metrics().into_iter().filter(|it| published.contains(&(it.name, it.variant)));
     named.extend(metrics.map(|Metric { name, numerator, denominator, .. }| (name, numerator, denominator)));
+    // Only with messages: a period that was published without these figures must not get them as a correction.
+    if figures.responses[ResponseKind::First as usize].answered_count() > 0 {
+        let of_messages =
+            |name: &str| TermMetric::ALL.iter().any(|it| it.as_str() == name && it.response().is_some());
+        let metrics = figures.metrics().into_iter().filter(|it| of_messages(it.name));
+        named.extend(metrics.map(|it| (it.name, it.numerator, it.denominator)));
+    }
     named
 }

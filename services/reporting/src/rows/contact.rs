@@ -6,7 +6,7 @@ use trunkline_model::kernel::{restored, saved};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::convert;
-use trunkline_reporting_rules::{ContactEnd, ContactRecord, LeftVoicemail, PromisedCallback};
+use trunkline_reporting_rules::{ContactEnd, ContactRecord, LeftVoicemail, MessageHistory, PromisedCallback};
 
 use super::RowError;
 use super::contact_v6::{self, ConversationRow, VisitRow};
@@ -48,6 +48,9 @@ pub struct ContactRow {
     /// `conversations` and `called_back`.
     #[prost(bytes = "vec", tag = "16")]
     history: Vec<u8>,
+    /// The messages in their `Saved` form; empty without any, as before version 8.
+    #[prost(bytes = "vec", tag = "30")]
+    messages: Vec<u8>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -113,6 +116,7 @@ impl From<&ContactRecord> for ContactRow {
             arrived_at: it.arrived_at.0,
             called_back: false,
             history: saved(&(it.channel, it.history.clone())),
+            messages: if it.messages == MessageHistory::default() { Vec::new() } else { saved(&it.messages) },
             about: it.about.as_ref().and_then(convert::about),
             promised: it.promised.as_ref().map(|it| PromisedRow {
                 due_at: it.due_at.0,
@@ -168,6 +172,10 @@ impl TryFrom<ContactRow> for ContactRecord {
             about,
             promised: row.promised.map(PromisedCallback::try_from).transpose()?,
             history,
+            messages: match row.messages.as_slice() {
+                [] => MessageHistory::default(),
+                bytes => restored(bytes).ok_or(RowError::Field("messages"))?,
+            },
             offers: row.offers.iter().map(|it| it.parse()).collect::<Result<_, _>>()?,
             voicemail: row.voicemail.map(LeftVoicemail::try_from).transpose()?,
             end: row.end.map(ContactEnd::try_from).transpose()?,

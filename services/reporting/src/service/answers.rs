@@ -1,12 +1,12 @@
 //! Puts records, figures and cells into answers.
 
 use trunkline_model::contact::{AgentSegment, QueueSegment};
-use trunkline_model::vocabulary::PhoneNumber;
+use trunkline_model::vocabulary::{Channel, PhoneNumber, ResponseKind};
 use trunkline_proto::convert;
 use trunkline_proto::reporting::v1 as api;
 use trunkline_reporting_rules::{
-    ContactHandlings, ContactRecord, Figures, IntervalCell as Cell, LeftVoicemail, WAIT_BOUNDS_SECS, Work,
-    stays_with,
+    ContactHandlings, ContactRecord, Figures, IntervalCell as Cell, LeftVoicemail, ResponseTotals,
+    VisitCounts, WAIT_BOUNDS_SECS, Work, response_times, stays_with,
 };
 
 use crate::rows::party_word;
@@ -52,6 +52,8 @@ pub(super) fn figures_answer(it: &Figures) -> api::Figures {
         abandoned_short_count: it.tally.abandoned_short,
         percentiles: percentiles.collect(),
         waits: waits.collect(),
+        responses: responses(&it.responses),
+        channels: channels(&it.channels),
         metrics: it
             .metrics()
             .into_iter()
@@ -64,6 +66,35 @@ pub(super) fn figures_answer(it: &Figures) -> api::Figures {
             })
             .collect(),
     }
+}
+
+fn responses(totals: &[ResponseTotals]) -> Vec<api::ResponseFigures> {
+    let measured = ResponseKind::ALL
+        .into_iter()
+        .zip(totals)
+        .filter(|(_, it)| it.answered_count() + it.unanswered_count > 0);
+    let answer = |(kind, it): (ResponseKind, &ResponseTotals)| {
+        let (median, longest) = it.median_and_longest();
+        api::ResponseFigures {
+            kind: kind.as_str().to_owned(),
+            answered_count: it.answered_count(),
+            unanswered_count: it.unanswered_count,
+            total_ms: it.total_ms().0,
+            median_ms: median.0,
+            longest_ms: longest.0,
+        }
+    };
+    measured.map(answer).collect()
+}
+
+fn channels(counts: &[VisitCounts]) -> Vec<api::ChannelCount> {
+    let used = Channel::ALL.into_iter().zip(counts).filter(|(_, it)| it.entered > 0);
+    let answer = |(channel, it): (Channel, &VisitCounts)| api::ChannelCount {
+        channel: channel.as_str().to_owned(),
+        entered_count: it.entered,
+        answered_count: it.answered,
+    };
+    used.map(answer).collect()
 }
 
 pub(super) fn cell_answer(cell: &Cell) -> api::IntervalCell {
@@ -93,6 +124,8 @@ pub(super) fn cell_answer(cell: &Cell) -> api::IntervalCell {
         outbound_answered_count: cell.outbound.answered,
         handled_count: cell.work.handled_count,
         transferred_count: cell.work.transferred_count,
+        responses: responses(&cell.responses),
+        channels: channels(&cell.channels),
     }
 }
 
@@ -147,7 +180,23 @@ pub fn record_answer(record: &ContactRecord, handlings: &ContactHandlings) -> ap
         hold_ms: work.hold_ms.0,
         wrap_up_ms: work.wrap_up_ms.0,
         transfer_count: u32::try_from(work.transferred_count).unwrap_or(u32::MAX),
+        responses: answered_responses(record),
+        customer_message_count: record.messages.customer_count,
+        agent_message_count: record.messages.agent_count,
+        bot_message_count: record.messages.bot_count,
     }
+}
+
+fn answered_responses(record: &ContactRecord) -> Vec<api::ResponseTime> {
+    let answered = response_times(record, record.arrived_at).into_iter().filter(|it| it.answered);
+    answered
+        .map(|it| api::ResponseTime {
+            kind: it.kind.as_str().to_owned(),
+            from_ms: it.from.0,
+            duration_ms: it.duration_ms().0,
+            agent_id: it.agent_id.as_ref().map(ToString::to_string).unwrap_or_default(),
+        })
+        .collect()
 }
 
 fn flow_out_reason(it: &QueueSegment) -> String {

@@ -195,10 +195,11 @@ fn expected_wait(queue: &LiveQueue, today: Option<&Figures>, agent_count: u64) -
     if queue.waiting_count == 0 && queue.ready_agent_count > 0 {
         return Millis::ZERO;
     }
-    let Some(today) = today.filter(|it| it.work.handled_count > 0 && agent_count > 0) else {
+    let Some(today) = today.filter(|it| it.finished.handled_count > 0 && agent_count > 0) else {
         return Millis::ZERO;
     };
-    let handling = today.work.total_ms().0 / i64::try_from(today.work.handled_count).unwrap_or(i64::MAX);
+    let handling =
+        today.finished.total_ms().0 / i64::try_from(today.finished.handled_count).unwrap_or(i64::MAX);
     Millis(handling * (i64::from(queue.waiting_count) + 1) / i64::try_from(agent_count).unwrap_or(i64::MAX))
 }
 

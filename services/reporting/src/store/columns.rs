@@ -14,6 +14,8 @@ pub const GONE: u8 = u8::MAX;
 
 /// The last byte of a [`WorkLine`], which no [`StayLine`] has.
 pub const WORK: u8 = 0x40;
+/// The last byte of a [`ResponseLine`], which no [`StayLine`] has.
+pub const RESPONSE: u8 = 0x41;
 
 /// The outcome code of an answered contact.
 pub const ANSWERED: u8 = 0;
@@ -85,6 +87,27 @@ pub struct WorkLine {
     pub wrap_up: u32,
     /// Whether the agent handled, transferred, assisted and held, each 0 or 1.
     pub counts: [u8; 4],
+}
+
+/// A response time in the preceding visit. It is stored among the stays, and has their width.
+///
+/// Every digital contact has at least its resolution, so these rows also say the channel.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct ResponseLine {
+    /// The line of its contact.
+    pub line: u32,
+    /// The agent that ended the wait.
+    pub agent: u32,
+    /// The position of its kind in `ResponseKind::ALL`.
+    pub kind: u32,
+    /// The position of the contact's channel in `Channel::ALL`.
+    pub channel: u32,
+    /// When the wait began: milliseconds since the beginning of the contact's day.
+    pub from: u32,
+    /// How long it took.
+    pub duration: u32,
+    /// Whether it ended with an answer.
+    pub answered: bool,
 }
 
 /// A numeric key for a wrap-up code; zero for none. Codes may be free text, so the name table would grow without bound.
@@ -181,6 +204,27 @@ impl Row for WorkLine {
             dialling: number(row, 5),
             wrap_up: number(row, 6),
             counts: number(row, 7).to_le_bytes(),
+        }
+    }
+}
+
+impl Row for ResponseLine {
+    const WIDTH: usize = StayLine::WIDTH;
+
+    fn put(&self, rows: &mut Vec<u8>) {
+        let Self { line, agent, kind, channel, from, duration, answered } = *self;
+        put(rows, &[line, agent, kind, channel, from, duration, u32::from(answered), 0, 0, 0], RESPONSE);
+    }
+
+    fn get(row: &[u8]) -> Self {
+        Self {
+            line: number(row, 0),
+            agent: number(row, 1),
+            kind: number(row, 2),
+            channel: number(row, 3),
+            from: number(row, 4),
+            duration: number(row, 5),
+            answered: number(row, 6) != 0,
         }
     }
 }

@@ -1,18 +1,20 @@
 //! The column of visits: how a contact's [`Stay`]s become rows, and how they are read back.
 //!
 //! A visit is one [`StayLine`]. Unless the agent that answered handled it alone, one [`WorkLine`] for each agent segment
-//! follows. The rows of a contact are adjacent. Rows of store version 6 have no entry and no work lines.
+//! follows, and then one [`ResponseLine`] for each response time. The rows of a contact are adjacent. Rows of store version 6 have no entry and no work lines.
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::FlowOutReason;
-use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, Millis, QueueId, Timestamp};
-use trunkline_reporting_rules::{CountedVisit, Measured, VisitExit, Work};
+use trunkline_model::vocabulary::{
+    AgentId, Channel, CompanyId, IdError, Millis, QueueId, ResponseKind, Timestamp,
+};
+use trunkline_reporting_rules::{CountedVisit, Measured, ResponseTime, VisitExit, Work};
 
 use super::chunks::short;
-use super::columns::{GONE, Row as _, StayLine, WORK, WorkLine};
+use super::columns::{GONE, RESPONSE, ResponseLine, Row as _, StayLine, WORK, WorkLine};
 use super::names::Names;
 use super::{StoreError, bad_row};
 use crate::rows::RowError;
@@ -49,10 +51,8 @@ pub(super) fn put(rows: &mut Vec<u8>, names: &Names, stay: &CountedVisit, line: 
         leaving: leaving | (entry << ENTRY_SHIFT),
     };
     visit.put(rows);
-    if stay.work == sole_work(it).as_slice() {
-        return;
-    }
-    for (agent_id, work) in &stay.work {
+    let implied = stay.work == sole_work(it).as_slice();
+    for (agent_id, work) in stay.work.iter().filter(|_| !implied) {
         let counts = [work.handled_count, work.transferred_count, work.consulted_count, work.held_count];
         let row = WorkLine {
             line,
@@ -63,6 +63,18 @@ pub(super) fn put(rows: &mut Vec<u8>, names: &Names, stay: &CountedVisit, line: 
             dialling: short(work.dialling_ms.0),
             wrap_up: short(work.wrap_up_ms.0),
             counts: counts.map(|count| u8::from(count > 0)),
+        };
+        row.put(rows);
+    }
+    for time in &it.responses {
+        let row = ResponseLine {
+            line,
+            agent: names.number(time.agent_id.as_ref().map_or("", |it| it.as_str())),
+            kind: time.kind as u32,
+            channel: it.channel as u32,
+            from: short(time.from.0 - begin),
+            duration: short(time.duration_ms().0),
+            answered: time.answered,
         };
         row.put(rows);
     }
@@ -96,13 +108,14 @@ pub(super) fn contacts(mut rest: &[u8]) -> impl Iterator<Item = ContactRows<'_>>
 impl ContactRows<'_> {
     /// The rows of its visits.
     pub fn visits(self) -> impl Iterator<Item = StayLine> {
-        StayLine::all(self.rows).filter(|it| it.leaving != WORK)
+        StayLine::all(self.rows).filter(|it| ![WORK, RESPONSE].contains(&it.leaving))
     }
 
     /// Whether the agent with this number took part.
     pub fn has_agent(self, agent: u32) -> bool {
         let of_row = |row: &[u8]| match row.last() {
             Some(&WORK) => WorkLine::get(row).agent,
+            Some(&RESPONSE) => ResponseLine::get(row).agent,
             _ => StayLine::get(row).agent,
         };
         self.rows.chunks_exact(StayLine::WIDTH).any(|row| of_row(row) == agent)
@@ -134,6 +147,10 @@ impl<'a> StayDecoder<'a> {
         self.stays.clear();
         let mut follows_visit = false;
         for row in contact.rows.chunks_exact(StayLine::WIDTH) {
+            if row.last() == Some(&RESPONSE) {
+                self.response(ResponseLine::get(row), begin)?;
+                continue;
+            }
             let is_visit = row.last() != Some(&WORK);
             if is_visit {
                 let stay = self.visit(StayLine::get(row), begin)?;
@@ -153,6 +170,25 @@ impl<'a> StayDecoder<'a> {
         Ok(&mut self.stays)
     }
 
+    /// Adds a response time to the last visit, and sets the channel of all visits so far.
+    fn response(&mut self, row: ResponseLine, begin: i64) -> Result<(), StoreError> {
+        let bad = |field| bad_row("a response time")(RowError::Field(field));
+        let channel = *Channel::ALL.get(row.channel as usize).ok_or_else(|| bad("channel"))?;
+        let from = Timestamp(begin + i64::from(row.from));
+        let time = ResponseTime {
+            kind: *ResponseKind::ALL.get(row.kind as usize).ok_or_else(|| bad("kind"))?,
+            from,
+            to: from + millis(row.duration),
+            answered: row.answered,
+            agent_id: (row.agent != 0)
+                .then(|| parsed(self.names, &mut self.agents, row.agent))
+                .transpose()?,
+        };
+        self.stays.iter_mut().for_each(|stay| stay.measured.channel = channel);
+        self.stays.last_mut().ok_or_else(|| bad("visit"))?.measured.responses.push(time);
+        Ok(())
+    }
+
     fn visit(&mut self, row: StayLine, begin: i64) -> Result<CountedVisit, StoreError> {
         let bad = |field| bad_row("a visit")(RowError::Field(field));
         let entered_at = Timestamp(begin + i64::from(row.entered));
@@ -169,6 +205,9 @@ impl<'a> StayDecoder<'a> {
             hold_ms: millis(row.hold),
             wrap_up_ms: millis(row.wrap_up),
             threshold_ms: Millis::ZERO,
+            in_progress: false,
+            channel: self.stays.last().map_or(Channel::Voice, |it| it.measured.channel),
+            responses: Vec::new(),
         };
         let reason = *self.reasons.entry(row.reason).or_insert_with(|| {
             let word = self.names.text(row.reason);
@@ -202,6 +241,7 @@ fn work(row: &WorkLine) -> Work {
         transferred_count,
         consulted_count,
         held_count,
+        unfinished_count: 0,
     }
 }
 

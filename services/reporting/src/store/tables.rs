@@ -41,8 +41,9 @@ pub const STAYS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("stays"
 
 impl Schema for ReportSchema {
     const NAME: &'static str = "report store";
-    const VERSION: u8 = 7;
+    const VERSION: u8 = 8;
     /// Version 5 has no checksums of columns, and version 6 no segments, results or notes: their figures are approximate.
+    /// Version 7 has no response times, and counts closed digital contacts as calls in the channel mix.
     const VERSION_READ_MIN: u8 = 5;
 
     fn create_tables(write: &WriteTransaction) -> Result<(), TableError> {

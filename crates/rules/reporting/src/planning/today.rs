@@ -74,8 +74,8 @@ fn offered(counted: &Counted) -> Option<&Measured> {
 impl ServiceCounts {
     /// Counts one wait of a contact, with the work that followed it.
     pub fn add(&mut self, counted: &Counted, definition: &ServiceLevel) {
-        self.handled_count += counted.work.handled_count;
-        self.handle_ms = self.handle_ms + counted.work.total_ms();
+        self.handled_count += counted.finished_work().handled_count;
+        self.handle_ms = self.handle_ms + counted.finished_work().total_ms();
         let Some(wait) = offered(counted) else { return };
         self.offered_count += 1;
         self.abandoned_count += u64::from(wait.leaving == VisitExit::Abandoned);

@@ -4,24 +4,24 @@
 //! in force at the instant in which it counts, so that a new version changes nothing that came before it; before the first version,
 //! the first. Ratios are formed last.
 
+mod contribution;
+mod hours;
+
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use self::hours::Hours;
 use crate::agreements::TermVersion;
-use crate::definition::{served_in_time, short};
+use crate::definition::short;
 use crate::definitions::Definitions;
 use crate::intervals::INTERVAL;
-use crate::measured::{Measured, VisitExit};
+use crate::measured::Measured;
 use crate::periods::{Period, PeriodError, Step, StepSpan};
 use crate::planning::forecast::{DAY_COUNT_MAX, ForecastInput, forecast};
 use crate::planning::service_level::Share;
 use crate::scope::Scope;
 use crate::visits::CountedVisit;
-use trunkline_model::facts::Calendar;
 use trunkline_model::vocabulary::{CompanyId, CountedWhen, Millis, Term, TermMetric, TermPeriod, Timestamp};
-
-/// The resolution of business hours: calendars have no seconds.
-const MINUTE: Millis = Millis::from_secs(60);
 
 /// Measures visits by one term of a company, as of an instant.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -177,33 +177,15 @@ impl TermPart {
     ];
 }
 
-/// A visit's contribution to the numerator: 0 or 1 for a share, else milliseconds. `None` when the visit doesn't count.
-fn contribution(term: &Term, visit: &Measured) -> Option<u64> {
-    let (definition, answered) = (&term.service_level, visit.leaving == VisitExit::Answered);
-    match term.metric {
-        TermMetric::ServiceLevel | TermMetric::IntervalsKept => {
-            served_in_time(definition, visit).map(u64::from)
-        }
-        TermMetric::Abandonment if visit.leaving == VisitExit::Waiting || short(definition, visit) => None,
-        TermMetric::Abandonment => Some(u64::from(visit.leaving == VisitExit::Abandoned)),
-        TermMetric::AverageSpeedOfAnswer => answered.then(|| positive(visit.waited_ms())),
-        TermMetric::AverageHandlingTime => {
-            answered.then(|| positive(visit.talk_ms + visit.hold_ms + visit.wrap_up_ms))
-        }
-        // A caller that still waits has waited that long already.
-        TermMetric::LongestWait => Some(positive(visit.waited_ms())),
-    }
-}
-
 /// Only shares have a rule for short abandons.
 fn left_out_as_short(term: &Term, visit: &Measured) -> bool {
     term.metric.share() && short(&term.service_level, visit)
 }
 
 impl TermTally {
-    fn add(&mut self, term: &Term, visit: &Measured, when: Timestamp) {
+    fn add(&mut self, term: &Term, visit: &Measured, when: Timestamp, contribution: Option<(u64, u64)>) {
         self.short_abandon_count += u64::from(left_out_as_short(term, visit));
-        let Some(above) = contribution(term, visit) else { return };
+        let Some(contribution) = contribution else { return };
         let sum = match term.metric {
             TermMetric::LongestWait => {
                 self.wait_ms_max = self.wait_ms_max.max(Some(visit.waited_ms()));
@@ -212,7 +194,7 @@ impl TermTally {
             TermMetric::IntervalsKept => self.quarters.entry(when.floor_to(INTERVAL)).or_default(),
             _ => &mut self.sum,
         };
-        *sum = plus(*sum, (above, 1));
+        *sum = plus(*sum, contribution);
     }
 
     /// Adds another tally.
@@ -314,8 +296,14 @@ impl TermMeter {
     pub fn add(&mut self, visit: &Measured) {
         let Some((version, when)) = self.place(visit) else { return };
         if let Some(day) = self.days.partition_point(|day| day.from <= when).checked_sub(1) {
-            self.tallies.entry(day).or_default().add(&self.versions[version].term, visit, when);
+            let contribution = self.contribution(version, visit);
+            self.tallies.entry(day).or_default().add(&self.versions[version].term, visit, when, contribution);
         }
+    }
+
+    fn contribution(&self, version: usize, visit: &Measured) -> Option<(u64, u64)> {
+        let term = &self.versions[version].term;
+        contribution::contribution(term, visit, |it| self.hours.between(version, it.from, it.to))
     }
 
     /// Whether a wait is in one part of the term's value for a period.
@@ -324,15 +312,14 @@ impl TermMeter {
             return false;
         };
         let term = &self.versions[version].term;
-        match (part, contribution(term, visit)) {
+        match (part, self.contribution(version, visit)) {
             (TermPart::ShortAbandons, _) => left_out_as_short(term, visit),
             (_, None) => false,
             (TermPart::Denominator, Some(_)) => true,
-            (TermPart::Numerator, Some(above)) => above > 0 || !term.metric.share(),
-            (TermPart::Missed, Some(above)) if term.metric.share() => {
-                (above > 0) != term.metric.more_is_better()
-            }
-            (TermPart::Missed, Some(above)) => above > positive(term.target_ms),
+            (TermPart::Numerator, Some((above, _))) => above > 0 || !term.metric.share(),
+            (TermPart::Missed, Some((above, count))) if term.metric.more_is_better() => above < count,
+            (TermPart::Missed, Some((above, _))) if term.metric.share() => above > 0,
+            (TermPart::Missed, Some((above, count))) => above > positive(term.target_ms) * count,
         }
     }
 
@@ -348,7 +335,8 @@ impl TermMeter {
         let counts = when <= self.at
             && term.metric == self.version().term.metric
             && (term.queues.is_empty() || term.queues.contains(&visit.queue_id))
-            && self.hours.open(version, visit.entered_at);
+            // Business hours stop the clock of a response time; they leave no contact out.
+            && (term.metric.response().is_some() || self.hours.open(version, visit.entered_at));
         counts.then_some((version, when))
     }
 
@@ -471,9 +459,8 @@ fn last(versions: &[TermVersion]) -> &TermVersion {
 
 /// The threshold that is shown: the contract's own, or that of the one queue it is about, or the company's.
 fn threshold(definitions: &Definitions, company_id: &CompanyId, term: &Term, at: Timestamp) -> Millis {
-    match term.metric {
-        TermMetric::ServiceLevel | TermMetric::IntervalsKept => {}
-        _ => return Millis::ZERO,
+    if !term.metric.has_threshold() {
+        return Millis::ZERO;
     }
     if term.service_level.threshold_ms > Millis::ZERO {
         return term.service_level.threshold_ms;
@@ -519,34 +506,5 @@ fn verdict(term: &Term, it: Share) -> Verdict {
         (0, _) => Verdict::Open,
         (_, true) => Verdict::Kept,
         (_, false) => Verdict::Missed,
-    }
-}
-
-/// The hours within which visits count, by version of the term.
-#[derive(Debug, Clone, PartialEq, Eq)]
-struct Hours {
-    /// Each calendar by its effective time, `None` where it is retired. `None` for round the clock.
-    calendars: Vec<Option<BTreeMap<Timestamp, Option<Calendar>>>>,
-    /// A cache of lookups: calendars are slow, and most minutes have several visits.
-    known: BTreeMap<(usize, Timestamp), bool>,
-}
-
-impl Hours {
-    fn of(definitions: &Definitions, versions: &[TermVersion]) -> Self {
-        let calendar = |version: &TermVersion| {
-            let found = definitions.agreements.calendar(version.term.calendar_id.as_ref()?);
-            Some(found.into_iter().map(|(since, it)| (since, it.cloned())).collect())
-        };
-        Self { calendars: versions.iter().map(calendar).collect(), known: BTreeMap::new() }
-    }
-
-    fn open(&mut self, version: usize, at: Timestamp) -> bool {
-        let Some(Some(calendar)) = self.calendars.get(version) else { return true };
-        *self.known.entry((version, at.floor_to(MINUTE))).or_insert_with(|| {
-            // As with thresholds, the first version also applies to earlier times.
-            let in_force = calendar.range(..=at).next_back().or(calendar.iter().next());
-            let in_force = in_force.and_then(|(_, it)| it.as_ref());
-            in_force.is_some_and(|it| it.open_at(at).unwrap_or(false))
-        })
     }
 }

@@ -1,0 +1,139 @@
+//! Response and resolution times of digital contacts.
+//!
+//! A customer's message starts a clock unless one runs, and an agent's reply stops it. Notes, receipts and automatic mail have no
+//! contact fact, and a bot's reply stops no clock. No clock starts before the contact first enters a queue, so a bot's time is
+//! not the agents'. Clocks run on through transfers.
+
+use crate::contacts::ContactRecord;
+use trunkline_model::facts::MessageAuthor;
+use trunkline_model::vocabulary::{AgentId, Channel, ContactEndCause, Millis, ResponseKind, Timestamp};
+
+/// The messages of one contact, as far as figures need them.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct MessageHistory {
+    /// Messages of the customer.
+    pub customer_count: u32,
+    /// Messages of agents.
+    pub agent_count: u32,
+    /// Messages of a bot.
+    pub bot_count: u32,
+    /// The customer's waits for a reply, in order. Only the last can be open.
+    waits: Vec<ReplyWait>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct ReplyWait {
+    /// Whether no agent had written before.
+    first: bool,
+    asked_at: Timestamp,
+    reply: Option<(Timestamp, Option<AgentId>)>,
+}
+
+/// One wait of a customer for a reply, or for the completion of the contact.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ResponseTime {
+    /// What the customer waited for.
+    pub kind: ResponseKind,
+    /// When the clock started.
+    pub from: Timestamp,
+    /// When it stopped; while it runs, the time of the report.
+    pub to: Timestamp,
+    /// Whether a reply or the completion stopped it. Otherwise it still runs, or the contact ended without one.
+    pub answered: bool,
+    /// The agent that stopped it.
+    pub agent_id: Option<AgentId>,
+}
+
+/// The response times of one kind in a period. Adding is commutative.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ResponseTotals {
+    /// The waits that go on, or that ended without an answer.
+    pub unanswered_count: u64,
+    answered: Vec<Millis>,
+}
+
+impl MessageHistory {
+    /// Applies the contact's next message.
+    pub fn add(&mut self, at: Timestamp, author: MessageAuthor, agent_id: Option<&AgentId>) {
+        let open = self.waits.last_mut().filter(|it| it.reply.is_none());
+        match author {
+            MessageAuthor::Customer => {
+                self.customer_count += 1;
+                if open.is_none() {
+                    self.waits.push(ReplyWait { first: self.agent_count == 0, asked_at: at, reply: None });
+                }
+            }
+            MessageAuthor::Agent => {
+                self.agent_count += 1;
+                if let Some(wait) = open {
+                    wait.reply = Some((at, agent_id.cloned()));
+                }
+            }
+            MessageAuthor::Bot => self.bot_count += 1,
+        }
+    }
+}
+
+impl ResponseTime {
+    /// How long it took, round the clock.
+    pub fn duration_ms(&self) -> Millis {
+        self.to.since(self.from)
+    }
+}
+
+/// The response times of a contact as of `now`, its resolution last. Empty for a call, and for a contact that entered no queue.
+pub fn response_times(record: &ContactRecord, now: Timestamp) -> Vec<ResponseTime> {
+    let Some(first_visit) = record.history.queues.first().filter(|_| record.channel != Channel::Voice) else {
+        return Vec::new();
+    };
+    let until = record.end.map_or(now, |end| end.at);
+    let time = |kind, since: Timestamp, answer: Option<(Timestamp, Option<AgentId>)>| {
+        let (from, answered) = (since.max(first_visit.entered_at), answer.is_some());
+        let (to, agent_id) = answer.unwrap_or((until, None));
+        ResponseTime { kind, from, to: to.max(from), answered, agent_id }
+    };
+    let replies = record.messages.waits.iter().map(|it| {
+        time(if it.first { ResponseKind::First } else { ResponseKind::Next }, it.asked_at, it.reply.clone())
+    });
+    let completed = record.end.filter(|end| end.cause == ContactEndCause::Completed);
+    let completion = completed.zip(record.history.handlers().next_back());
+    let completion = completion.map(|(end, handler)| (end.at, Some(handler.agent_id.clone())));
+    replies.chain([time(ResponseKind::Resolution, first_visit.entered_at, completion)]).collect()
+}
+
+impl ResponseTotals {
+    pub(crate) fn add(&mut self, time: &ResponseTime) {
+        match time.answered {
+            true => self.answered.push(time.duration_ms()),
+            false => self.unanswered_count += 1,
+        }
+    }
+
+    pub(crate) fn merge(&mut self, other: &Self) {
+        self.unanswered_count += other.unanswered_count;
+        self.answered.extend(&other.answered);
+    }
+
+    /// The waits that ended with an answer.
+    pub fn answered_count(&self) -> u64 {
+        self.answered.len() as u64
+    }
+
+    /// The sum of the answered waits.
+    pub fn total_ms(&self) -> Millis {
+        self.answered.iter().copied().sum()
+    }
+
+    /// The median of the answered waits, by nearest rank, and the longest; zero without any.
+    pub fn median_and_longest(&self) -> (Millis, Millis) {
+        let mut sorted = self.answered.clone();
+        sorted.sort_unstable();
+        let median = sorted.get(sorted.len().saturating_sub(1) / 2);
+        (median.copied().unwrap_or_default(), sorted.last().copied().unwrap_or_default())
+    }
+}
+
+trunkline_model::saved_records! {
+    MessageHistory { customer_count, agent_count, bot_count, waits }
+    ReplyWait { first, asked_at, reply }
+}
