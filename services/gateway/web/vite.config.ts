@@ -15,7 +15,10 @@ const SHARED =
   /\/src\/(parts\/(?!Action|Amount|DateRange|DateField|LazyDateField)|charts|report\/(?!billing\/(bill|useDocumentText)|contacts\/(caller|contactColumns|outcome))|format)|node_modules\/(@tanstack|@internationalized\/date)/;
 /** What the frame and the sign-in have in common. */
 const FRAME =
-  /\/src\/(app\/(?!signIn|agent\/AgentSession|shell\/Find)|session|i18n\/\w+\.tsx?|api\/(client|problem|session)\.)/;
+  /\/src\/(app\/(?!signIn|agent\/AgentSession|shell\/Find)|session|i18n\/\w+\.tsx?|api\/(client|session)\.)/;
+
+/** What the visitors' pages share with the portal. It stays apart, so that they load nothing else of it. */
+const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;
 
 export default defineConfig({
   plugins: [
@@ -33,10 +36,16 @@ export default defineConfig({
     license: { fileName: 'assets/licenses.md' },
     modulePreload: { polyfill: false },
     rolldownOptions: {
+      input: { index: 'index.html', chat: 'chat.html', case: 'case.html', loader: 'src/visitor/loader.ts' },
       output: {
+        // Clients' pages name the loader, so its address never changes. As a classic script it needs a scope of its own.
+        entryFileNames: ({ name }) => (name === 'loader' ? 'chat.js' : 'assets/[name]-[hash].js'),
+        postBanner: ({ name }) => (name === 'loader' ? '(()=>{"use strict";' : ''),
+        postFooter: ({ name }) => (name === 'loader' ? '})();' : ''),
         codeSplitting: {
           groups: [
             // What most pages share comes in few pieces. Packages have pieces of their own: they change seldom.
+            { name: 'api', test: WITH_VISITORS, priority: 3 },
             { name: 'packages', test: FRAMEWORK, priority: 2 },
             { name: 'parts', test: SHARED, minShareCount: 3, priority: 1 },
             { name: 'frame', test: FRAME, minShareCount: 2, priority: 1 },
@@ -45,5 +54,5 @@ export default defineConfig({
       },
     },
   },
-  server: { proxy: { '/v1': gateway, '/session': gateway, '^/call/.+/button$': gateway, '/openapi.json': gateway } },
+  server: { proxy: { '^/(v1/|session|openapi.json|mail-frame|call/.+/button$|(chat|case)/.+/)': gateway } },
 });

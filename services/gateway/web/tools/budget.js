@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 
 const DIST = new URL('../dist/', import.meta.url);
 const FIRST = 'src/pages/client/overview/Overview.tsx';
-const BUDGET = { 'first script': 180, 'first style': 15, fonts: 60, 'further page': 60 };
+const BUDGET = { 'first script': 180, 'first style': 15, fonts: 60, 'further page': 60, loader: 5, 'visitor page': 15 };
 
 const manifest = JSON.parse(readFileSync(new URL('.vite/manifest.json', DIST), 'utf8'));
 const read = (file) => readFileSync(new URL(file, DIST));
@@ -30,6 +30,14 @@ const rows = [
   // Fonts are packed by themselves.
   ['fonts', 'Latin and Cyrillic', fonts.reduce((sum, file) => sum + read(file).length, 0) / 1000],
 ];
+// The loader is in every page of a client's site, so it counts even unpacked.
+const loader = manifest['src/visitor/loader.ts'];
+if (loader.imports?.length) throw new Error('the loader is a classic script, and cannot import');
+rows.push(['loader', 'chat.js, not packed', read(loader.file).length / 1000]);
+for (const id of ['chat.html', 'case.html']) {
+  const { scripts, styles } = closure(id);
+  rows.push(['visitor page', id, kB([...scripts, ...styles])]);
+}
 for (const [id, chunk] of Object.entries(manifest)) {
   if (!chunk.isDynamicEntry || !/^src\/(pages|parts)\//.test(id) || id === FIRST) continue;
   const { scripts } = closure(id);

@@ -1,5 +1,6 @@
 /** Files of the gateway. A plain link could not send the key. */
 
+import { saveBlob } from './attachments';
 import { fetchSigned } from './client';
 import type { Export } from './reports/exports';
 import { Problem } from './problem';
@@ -13,13 +14,7 @@ function nameIn(response: Response, otherwise: string): string {
 export async function save(path: string, name: string): Promise<void> {
   const response = await fetchSigned(new Request(path, { cache: 'no-store' }));
   if (!response.ok) throw await Problem.of(response);
-  const address = URL.createObjectURL(await response.blob());
-  const link = document.createElement('a');
-  link.href = address;
-  link.download = nameIn(response, name);
-  link.click();
-  // The browser has begun to save by then.
-  setTimeout(() => URL.revokeObjectURL(address), 60_000);
+  saveBlob(await response.blob(), nameIn(response, name));
 }
 
 /** A recording, fetched here because an audio element could not send the key. */

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 
 vi.stubGlobal('sessionStorage', { getItem: () => null, setItem() {}, removeItem() {} });
 vi.stubGlobal('location', new URL('http://127.0.0.1/'));
-const { EventText } = await import('./events');
+const { EventText } = await import('./eventText');
 
 const stream = ': hello\n\ndata: {"a":1}\n\nid: 7\ndata: {"b":\ndata: 2}\n\nevent: problem\ndata: {}\n\n';
 const events = [

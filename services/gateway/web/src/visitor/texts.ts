@@ -1,0 +1,103 @@
+/** What visitors read. These pages load none of the portal's messages. */
+
+const en = {
+  chat: 'Chat',
+  close: 'Minimise the chat',
+  end: 'End chat',
+  messages: 'Messages',
+  message: 'Message',
+  name: 'Your name',
+  nameOptional: 'Your name (optional)',
+  email: 'Your e-mail address',
+  send: 'Send',
+  attach: 'Attach a file',
+  you: 'You',
+  agent: 'Agent',
+  automatic: 'Automatic reply',
+  sending: 'Sending…',
+  remove: 'Remove',
+  online: 'We are online',
+  bot: 'You are chatting with a bot',
+  waiting: 'Waiting for an agent',
+  place: (place: number) => `You are number ${place} in the queue`,
+  active: (name: string) => `You are chatting with ${name || 'an agent'}`,
+  typing: (name: string) => `${name || 'The agent'} is typing…`,
+  finished: 'The chat has ended. Write again to continue',
+  reconnecting: 'Reconnecting…',
+  away: 'We are away at the moment',
+  offline: 'Leave a message, and we will answer by e-mail.',
+  offlineSent: (email: string) => `Thank you. We will answer at ${email}.`,
+  signIn: 'Sign in on this site to chat with us.',
+  unavailable: 'The chat is not available at the moment.',
+  notSent: 'Not sent.',
+  tryAgain: 'Not sent. Please try again.',
+  checkForm: 'Not sent. Please check the e-mail address.',
+  tooLong: (max: string) => `A message can have at most ${max} characters.`,
+  tooLarge: (count: number, size: string) => `A message can have at most ${count} files, and ${size} in all.`,
+  fileFailed: 'The file could not be loaded.',
+  case: (number: string) => `Case ${number}`,
+  changed: (time: string) => `Last updated on ${time}`,
+  caseUnknown: 'There is no case at this address. Please check the link.',
+  caseUnavailable: 'The status is not available at the moment. Please try again later.',
+  open: ['In progress', 'We are working on your request.'],
+  pending: ['Waiting for you', 'We need your reply to continue.'],
+  solved: ['Solved', 'If something is still wrong, reply to us and we will reopen the case.'],
+  closed: ['Closed', 'If you write to us again, we will open a new case.'],
+};
+
+const ru: typeof en = {
+  chat: 'Чат',
+  close: 'Свернуть чат',
+  end: 'Завершить',
+  messages: 'Сообщения',
+  message: 'Сообщение',
+  name: 'Ваше имя',
+  nameOptional: 'Ваше имя (необязательно)',
+  email: 'Электронная почта',
+  send: 'Отправить',
+  attach: 'Прикрепить файл',
+  you: 'Вы',
+  agent: 'Оператор',
+  automatic: 'Автоответ',
+  sending: 'Отправляется…',
+  remove: 'Удалить',
+  online: 'Мы на связи',
+  bot: 'Вам отвечает бот',
+  waiting: 'Ожидаем оператора',
+  place: (place) => `Ваш номер в очереди: ${place}`,
+  active: (name) => `Вам отвечает ${name || 'оператор'}`,
+  typing: (name) => `${name || 'Оператор'} печатает…`,
+  finished: 'Чат завершён. Напишите, чтобы продолжить',
+  reconnecting: 'Восстанавливаем связь…',
+  away: 'Сейчас мы не в сети',
+  offline: 'Оставьте сообщение, и мы ответим по электронной почте.',
+  offlineSent: (email) => `Спасибо! Мы ответим на адрес ${email}.`,
+  signIn: 'Войдите на сайт, чтобы написать нам.',
+  unavailable: 'Чат временно недоступен.',
+  notSent: 'Не отправлено.',
+  tryAgain: 'Не удалось отправить. Попробуйте ещё раз.',
+  checkForm: 'Не удалось отправить. Проверьте адрес почты.',
+  tooLong: (max) => `Длина сообщения — не более ${max} символов.`,
+  tooLarge: (count, size) => `Можно прикрепить не более ${count} файлов общим размером до ${size}.`,
+  fileFailed: 'Не удалось загрузить файл.',
+  case: (number) => `Заявка ${number}`,
+  changed: (time) => `Обновлено ${time}`,
+  caseUnknown: 'По этому адресу заявки нет. Проверьте ссылку.',
+  caseUnavailable: 'Статус временно недоступен. Попробуйте позже.',
+  open: ['В работе', 'Мы занимаемся вашим вопросом.'],
+  pending: ['Ждём вашего ответа', 'Чтобы продолжить, нам нужен ваш ответ.'],
+  solved: ['Решена', 'Если вопрос остался, ответьте нам, и мы откроем заявку снова.'],
+  closed: ['Закрыта', 'Если вы напишете снова, мы откроем новую заявку.'],
+};
+
+export type Texts = typeof en & { locale: string };
+
+/** The texts of the first known language among these and the browser's. It becomes the page's language. */
+export function chooseTexts(...wanted: string[]): Texts {
+  const known = [...wanted, ...navigator.languages]
+    .map((it) => it.slice(0, 2))
+    .find((it) => it === 'en' || it === 'ru');
+  const language = (document.documentElement.lang = known ?? 'en');
+  const locale = navigator.languages.find((it) => it.startsWith(language)) ?? language;
+  return { ...(language === 'ru' ? ru : en), locale };
+}
