@@ -1,14 +1,14 @@
 //! Converts the facts of the agents log.
 
 use trunkline_model::facts::{AgentFact, ForcedPresence, ReleaseOutcome};
-use trunkline_model::vocabulary::Channel;
+use trunkline_model::vocabulary::{Channel, is_sealed};
 
 use super::{DecodeError, WireEnum};
 use crate::agent_state::v1::ReservationOutcome;
 use crate::agents::v1 as wire;
 
 facts! {
-    AgentFact as agent_fact, body Agents, schema version 5 by version_of;
+    AgentFact as agent_fact, body Agents, schema version 6 by version_of;
     AgentSignedIn { agent_id, session_id, site_id }
     AgentSignedOut { agent_id, session_id, reason }
     AgentBecameReady { agent_id }
@@ -41,9 +41,11 @@ facts! {
 
 /// Version 2: wrap-up may have no end; an older reader would take the missing end for the Unix epoch. Version 3: channels; an
 /// older reader would take everything for a call. Version 4: agents write notes, and consult others while the caller waits; an
-/// older reader would charge for a hold. Version 5: calls between colleagues leave a fact.
+/// older reader would charge for a hold. Version 5: calls between colleagues leave a fact. Version 6: notes are sealed; an
+/// older reader would show the ciphertext.
 fn version_of(fact: &AgentFact) -> u32 {
     match fact {
+        AgentFact::ContactNoted { note, .. } if is_sealed(note) => 6,
         AgentFact::InternalCallEnded { .. } => 5,
         AgentFact::ContactNoted { .. } => 4,
         AgentFact::AgentReserved { channel, .. } | AgentFact::WrapUpStarted { channel, .. }

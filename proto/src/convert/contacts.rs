@@ -77,9 +77,10 @@ facts! {
 /// reader before it would let a recording go on for ever. Version 8: callers take IVR steps, agents call customers, and the start of
 /// a voicemail is a fact. A reader before it does not know those facts. Version 9: the audio quality of legs is measured, and agents
 /// consult queues. A reader before it would refuse a consultation without a colleague.
-/// Version 10: digital contacts have messages. A reader before it does not know this fact.
+/// Version 10: digital contacts have messages, and personal values are sealed. A reader before it knows neither.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        _ if fact.has_sealed_value() => 10,
         ContactFact::ContactMessageAdded { .. } => 10,
         ContactFact::LegMeasured { .. } => 9,
         ContactFact::ConsultationRequested { colleague_id: None, .. }

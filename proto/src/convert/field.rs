@@ -183,7 +183,7 @@ impl Field for PhoneNumber {
     fn from_wire(wire: String, field: &'static str) -> Result<Self, DecodeError> {
         match wire.as_str() {
             "" => Err(DecodeError::Missing { field }),
-            text => PhoneNumber::kept(text).map_err(|source| DecodeError::BadPhoneNumber { field, source }),
+            text => PhoneNumber::stored(text).map_err(|source| DecodeError::BadPhoneNumber { field, source }),
         }
     }
 }

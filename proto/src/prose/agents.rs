@@ -94,6 +94,11 @@ pub(super) fn agent(fact: &Fact) -> String {
                 seconds(*talked_ms)
             )
         }
+        Fact::ContactNoted { agent_id, note, .. }
+            if note.is_empty() || trunkline_model::vocabulary::is_sealed(note) =>
+        {
+            format!("{} wrote a note", short(agent_id))
+        }
         Fact::ContactNoted { agent_id, note, .. } => {
             format!("{} wrote a note of {} characters", short(agent_id), note.chars().count())
         }

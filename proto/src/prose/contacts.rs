@@ -1,7 +1,7 @@
 //! Describes the facts of the contacts log.
 
 use trunkline_model::facts::{ContactFact as Fact, OfferFailure};
-use trunkline_model::vocabulary::{CalledFirst, Channel, MonitorMode, Party, PhoneNumber};
+use trunkline_model::vocabulary::{CalledFirst, Channel, MonitorMode, Party, PhoneNumber, is_sealed};
 
 use super::{all_of, clock, seconds, short, words};
 
@@ -84,9 +84,13 @@ pub(super) fn contact(fact: &Fact) -> String {
         }
         Fact::FlowEntered { flow_id, .. } => format!("goes through {}", short(flow_id)),
         Fact::FlowStepTaken { flow_id, step, outcome, digits, language, failure, .. } => {
-            let outcome = if outcome.is_empty() { String::new() } else { format!(": {outcome}") };
-            let typed =
-                if digits.is_empty() { String::new() } else { format!(", typed {} digits", digits.len()) };
+            let outcome =
+                if outcome.is_empty() || is_sealed(outcome) { String::new() } else { format!(": {outcome}") };
+            let typed = match digits.len() {
+                0 => String::new(),
+                _ if is_sealed(digits) => ", typed digits".to_owned(),
+                count => format!(", typed {count} digits"),
+            };
             let heard = if language.is_empty() { String::new() } else { format!(", prompts in {language}") };
             let failure = if failure.is_empty() { String::new() } else { format!(" ({failure})") };
             format!("took step {step} of {}{outcome}{failure}{typed}{heard}", short(flow_id))

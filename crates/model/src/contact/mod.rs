@@ -5,9 +5,11 @@
 //! readers join them by the segment's offer.
 
 mod history;
+mod personal;
 mod segment;
 #[cfg(test)]
 mod tests;
 
 pub use history::{ContactHistory, Origin};
+pub use personal::{PersonalMap, map_number};
 pub use segment::{AgentRole, AgentSegment, QueueEntry, QueueExit, QueueOutcome, QueueSegment};

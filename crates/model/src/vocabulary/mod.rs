@@ -14,6 +14,7 @@ mod percent;
 mod phone;
 mod queue;
 mod recording;
+mod sealed;
 mod term;
 mod time;
 
@@ -47,5 +48,6 @@ pub use queue::wanted::{
     CallerDigest, LastAgent, Owner, REMEMBERED_MAX, WANTED_MS_MAX, WantedAgent, WantedBecause,
 };
 pub use recording::{MonitorMode, RecordingEnd, RecordingRule};
+pub use sealed::{DIGEST_SEPARATOR, SEALED_PREFIX, is_sealed};
 pub use term::{CountedWhen, ResponseKind, ServiceLevel, Term, TermMetric, TermPeriod, Treatment};
 pub use time::{Millis, Timestamp};

@@ -2,10 +2,16 @@
 
 use std::fmt;
 
+use super::sealed::{SEALED_PREFIX, is_sealed};
+
+/// This many final digits identify a number in other text, however its prefix is written there.
+const SIGNIFICANT_DIGIT_COUNT: usize = 7;
+
 /// A number in E.164 form: `+`, a country code, at most 15 digits in all (ITU-T E.164 §6). A number that could not be
 /// read has the digits that the trunk sent, without `+`.
 ///
 /// Personal data: [`fmt::Display`] and [`fmt::Debug`] print it redacted (`+…42`); [`PhoneNumber::reveal`] gives the whole.
+/// A number from a log may be [sealed](PhoneNumber::is_sealed).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PhoneNumber(String);
 
@@ -55,6 +61,30 @@ impl PhoneNumber {
         Self::parse(text).or_else(|why| Self::as_sent(text).ok_or(why))
     }
 
+    /// Parses a number of a log, snapshot or store, which may be sealed. Never for a client's input.
+    ///
+    /// # Errors
+    /// As [`PhoneNumber::kept`].
+    pub fn stored(text: &str) -> Result<Self, PhoneNumberError> {
+        if is_sealed(text) { Ok(Self(text.to_owned())) } else { Self::kept(text) }
+    }
+
+    /// Stands for an erased number in a field that must have one. It is sealed, and no key opens it.
+    pub fn erased() -> Self {
+        Self(SEALED_PREFIX.to_string())
+    }
+
+    /// Whether it is encrypted. It cannot be dialled or compared until the key store has opened it.
+    pub fn is_sealed(&self) -> bool {
+        is_sealed(&self.0)
+    }
+
+    /// Whether a text contains the number's final digits.
+    pub fn appears_in(&self, text: &str) -> bool {
+        let start = self.0.len().checked_sub(SIGNIFICANT_DIGIT_COUNT).filter(|_| !self.is_sealed());
+        start.is_some_and(|start| text.contains(&self.0[start..]))
+    }
+
     /// Whether the number is known with its country.
     pub fn is_e164(&self) -> bool {
         self.0.starts_with('+')
@@ -68,6 +98,9 @@ impl PhoneNumber {
 
 impl fmt::Display for PhoneNumber {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_sealed() {
+            return f.write_str("(encrypted)");
+        }
         write!(f, "{}…{}", if self.is_e164() { "+" } else { "" }, &self.0[self.0.len() - 2..])
     }
 }

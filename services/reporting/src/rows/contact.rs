@@ -150,7 +150,7 @@ impl TryFrom<ContactRow> for ContactRecord {
 
     fn try_from(row: ContactRow) -> Result<Self, RowError> {
         let number = |it: Option<String>| {
-            it.map(|it| PhoneNumber::kept(&it)).transpose().map_err(|_| RowError::Field("number"))
+            it.map(|it| PhoneNumber::stored(&it)).transpose().map_err(|_| RowError::Field("number"))
         };
         let about: Option<About> =
             row.about.map(convert::read_about).transpose().map_err(|_| RowError::Field("about"))?;

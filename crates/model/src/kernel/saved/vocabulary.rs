@@ -35,7 +35,7 @@ impl Saved for PhoneNumber {
         save_text(self.reveal(), out);
     }
     fn restore(input: &mut &[u8]) -> Option<Self> {
-        Self::kept(restore_text(input)?).ok()
+        Self::stored(restore_text(input)?).ok()
     }
 }
 

@@ -118,8 +118,13 @@ impl WantedBecause {
 pub struct CallerDigest(NonZeroU64);
 
 impl CallerDigest {
-    /// The first eight bytes of the SHA-256 of company and caller.
+    /// The first eight bytes of the SHA-256 of company and caller. A sealed callback number carries its keyed digest, which is
+    /// returned instead.
     pub fn of(company_id: &CompanyId, caller: &PhoneNumber) -> Self {
+        let carried = caller.reveal().rsplit_once(crate::vocabulary::DIGEST_SEPARATOR);
+        if let Some(digest) = carried.and_then(|(_, hex)| Self::new(u64::from_str_radix(hex, 16).ok()?)) {
+            return digest;
+        }
         let mut hasher = Sha256::new();
         hasher.update(company_id.as_str());
         hasher.update(caller.reveal());
