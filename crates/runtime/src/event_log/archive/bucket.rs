@@ -56,7 +56,11 @@ impl ArchiveStore for Bucket {
         range: Range<String>,
         count_max: usize,
     ) -> Result<Vec<String>, PlaceError> {
-        let (mut objects, mut names) = (self.store.list(Some(&self.path(folder))), Vec::new());
+        // The listing begins after its offset, so that is the range's start without its last character.
+        let mut offset = format!("{folder}/{}", range.start);
+        offset.truncate(offset.len() - range.start.chars().next_back().map_or(0, char::len_utf8));
+        let mut objects = self.store.list_with_offset(Some(&self.path(folder)), &self.path(&offset));
+        let mut names = Vec::new();
         while names.len() < count_max {
             let Some(object) = objects.try_next().await.map_err(failed("list"))? else { break };
             let name = object.location.filename().unwrap_or_default().to_owned();

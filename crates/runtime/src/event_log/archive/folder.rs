@@ -103,7 +103,11 @@ impl ArchiveStore for Folder {
 fn write_partial(root: &Path, path: &Path, content: &[u8]) -> io::Result<PathBuf> {
     fs::metadata(root)?;
     make(root, path.parent().unwrap_or(root))?;
-    let partial = path.with_extension(format!("{}.partial", std::process::id()));
+    // Random: tasks of one process, and containers with the same process id, may write one name at the same time.
+    let partial = path.with_extension(format!(
+        "{:x}.partial",
+        getrandom::u64().map_err(|it| io::Error::other(it.to_string()))?
+    ));
     let mut file = File::create(&partial)?;
     file.write_all(content)?;
     file.sync_all()?;
