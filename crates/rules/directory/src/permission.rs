@@ -85,6 +85,8 @@ permissions! {
     AccessRead = "access.read",
     /// Change people and API keys.
     AccessWrite = "access.write",
+    /// Find, export and erase the personal data of customers.
+    PrivacyManage = "privacy.manage",
     /// Read the audit log.
     AuditRead = "audit.read",
     /// Read Raft status, leases and the traffic shares of sites.

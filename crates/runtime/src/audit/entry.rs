@@ -10,6 +10,7 @@ use trunkline_proto::directory::v1::{
     ApplyChangeSetResponse, ApplyDirectoryResponse, Change, ChangeAgentSkillsResponse, ChangeKind,
     WithdrawRevisionResponse,
 };
+use trunkline_proto::reporting::v1::Erasure;
 
 /// The subject is the first of these fields that the request has.
 const SUBJECT_FIELDS: [&str; 8] =
@@ -42,6 +43,11 @@ pub fn describe_call(request: &DynamicMessage, response: Option<&DynamicMessage>
         entry.detail = format!("credit note {}", describe_invoice(&credit_note));
     } else if let Some(dispute) = nested::<Dispute>(response, "dispute") {
         (entry.detail, entry.subject) = (describe_dispute(&dispute), dispute.dispute_id);
+    } else if let Some(erasure) = nested::<Erasure>(response, "erasure") {
+        let whose = if erasure.everyone { "every customer" } else { "one person" };
+        entry.detail =
+            format!("{whose}; contacts: {}, threads: {}", erasure.contact_count, erasure.thread_count);
+        entry.subject = erasure.erasure_id;
     } else {
         entry.detail = describe_other(request, response).unwrap_or_default();
     }

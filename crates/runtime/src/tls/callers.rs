@@ -44,7 +44,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.audit.v1.AuditService", &[
         (&[Gateway], &["ListAuditEntries", "GetAuditState"]),
         // Services record the audited changes that reach them without a gateway.
-        (&[Gateway, Directory, Billing, AgentState], &["WriteAuditEntries"]),
+        (&[Gateway, Directory, Billing, AgentState, Reporting], &["WriteAuditEntries"]),
     ]),
     ("trunkline.billing.v1.BillingService", &[
         (&[Gateway], &[
@@ -133,6 +133,9 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.reporting.v1.IntradayService", &[
         (&[Gateway], &["GetIntraday", "ListAbandonedContacts", "GetTodayFigures", "GetContactParties"]),
+    ]),
+    ("trunkline.reporting.v1.PrivacyService", &[
+        (&[Gateway], &["FindPersonalData", "ExportPersonalData", "ErasePersonalData", "ListErasures"]),
     ]),
     ("trunkline.reporting.v1.ReportingService", &[
         (&[Gateway], &[
