@@ -17,6 +17,7 @@ pub mod guard;
 pub mod health;
 pub mod host;
 pub mod id_generator;
+pub mod key_store;
 pub mod keys;
 pub mod lease;
 pub mod network;

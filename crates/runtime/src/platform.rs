@@ -10,6 +10,7 @@ use crate::event_log::SharedLog;
 use crate::files::write_atomically;
 use crate::health::Health;
 use crate::id_generator::IdGenerator;
+use crate::key_store::KeyStore;
 use crate::network::Network;
 use crate::telemetry::Telemetry;
 
@@ -21,6 +22,8 @@ const NODE_ID_FILE: &str = "node_id";
 pub struct Platform {
     /// The cluster's logs.
     pub log: SharedLog,
+    /// The keys that encrypt personal data.
+    pub keys: KeyStore,
     /// The only reader of time.
     pub clock: Clock,
     /// The only source of randomness and of new ids.

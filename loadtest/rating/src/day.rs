@@ -48,6 +48,7 @@ pub async fn run(dir: &Path, calls: u64) -> Result<(), Failure> {
         data_dir: dir.to_owned(),
         health: Health::new(),
         endpoints: Endpoints::default(),
+        keys: Default::default(),
     };
     let store = dir.join("ledger.redb");
     let mut epoch = 0;

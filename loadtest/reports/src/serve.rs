@@ -60,6 +60,7 @@ pub async fn run(dir: &Path) -> Result<(), Failure> {
         data_dir: dir.to_owned(),
         health: health.clone(),
         endpoints: Endpoints::default(),
+        keys: Default::default(),
     };
     let shutdown = Shutdown::new();
     let service = tokio::spawn(trunkline_reporting::run(

@@ -109,6 +109,7 @@ impl World {
             data_dir: dir.to_owned(),
             health: Health::new(),
             endpoints: Endpoints::default(),
+            keys: Default::default(),
         };
         Self { platform, directory, contacts, agents }
     }

@@ -288,6 +288,7 @@ mod tests {
             node_id: NodeId::from_name("a").unwrap(),
             health: Health::new(),
             endpoints: Endpoints::default(),
+            keys: Default::default(),
         };
         let grant = Grant {
             epoch: Epoch(1),

@@ -57,6 +57,7 @@ impl Scene {
             node_id: NodeId::from_name("a").unwrap(),
             health: Health::new(),
             endpoints: Endpoints::default(),
+            keys: Default::default(),
         };
         let (contacts, _) = FactWriter::open(&platform.log, CELL, "media/nod_one", Epoch(1)).await.unwrap();
         Self { platform, contacts, told_count: 0, _data: data }

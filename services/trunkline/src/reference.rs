@@ -32,6 +32,8 @@ fn sections() -> impl IntoIterator<Item = Section> {
     sections! {
         "log" "LogSettings" in "../../../crates/runtime/src/event_log/settings.rs"
             = trunkline_runtime::event_log::settings::LogSettings;
+        "key_store" "KeyStoreConfig" in "../../../crates/runtime/src/key_store/config.rs"
+            = trunkline_runtime::key_store::KeyStoreConfig;
         "process" "ProcessSection" in "settings.rs" = ProcessSection;
         "listen" "ListenSection" in "settings.rs" = ListenSection;
         "endpoints" "EndpointsSection" in "settings.rs" = EndpointsSection;

@@ -9,6 +9,7 @@ use trunkline_runtime::config::{ConfigError, Settings};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::settings::LogSettings;
 use trunkline_runtime::grpc::address_error;
+use trunkline_runtime::key_store::KeyStoreConfig;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::TelemetryConfig;
 use trunkline_runtime::tls::expiry::CertificateFile;
@@ -223,6 +224,7 @@ fn own<T: DeserializeOwned>(
 /// Every section, read and checked before any socket opens.
 pub(crate) struct Config {
     pub log: LogSettings,
+    pub key_store: KeyStoreConfig,
     pub process: ProcessSection,
     pub listen: ListenSection,
     pub endpoints: EndpointsSection,
@@ -259,6 +261,7 @@ impl Config {
     pub(crate) fn read(mut settings: Settings, services: &[Service]) -> Result<Self, ConfigError> {
         let config = Self {
             log: settings.section("log", LogSettings::check_to_write)?,
+            key_store: settings.section("key_store", KeyStoreConfig::check)?,
             process: settings.section("process", |it: &ProcessSection| it.keyless().map(drop))?,
             listen: settings.section("listen", |_: &ListenSection| Ok(()))?,
             endpoints: settings.section("endpoints", |it: &EndpointsSection| {

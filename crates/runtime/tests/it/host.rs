@@ -134,6 +134,7 @@ impl Scene {
             health: Health::new(),
             // In its own shutdown group, so that it outlives the owner.
             endpoints: Endpoints { agent_state: vec![fake.serve(&Shutdown::new())], ..Endpoints::default() },
+            keys: Default::default(),
         };
         let seat = OwnerSpec { resource: "directory/0".to_owned(), address: String::new(), ttl: TTL_DEFAULT };
         Self { fake, platform, seat, shutdown: Shutdown::new(), _data: data }

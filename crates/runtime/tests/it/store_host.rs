@@ -107,6 +107,7 @@ fn platform(dir: &Path) -> Platform {
             agent_state: vec![Fake::default().serve(&Shutdown::new())],
             ..Endpoints::default()
         },
+        keys: Default::default(),
     }
 }
 

@@ -73,6 +73,7 @@ impl World {
             data_dir: dir.to_owned(),
             health,
             endpoints: Endpoints::default(),
+            keys: Default::default(),
         };
         let inputs = INPUTS.into_iter().chain([LogName::Directory]).map(|log| (log, Cell(0)));
         let catch_up = CatchUp::new(folded.clone(), inputs);

@@ -16,6 +16,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::MeteredLog;
 use trunkline_runtime::event_log::archive::Archiver;
+use trunkline_runtime::event_log::settings::LogKind;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{self, Endpoints, Platform};
@@ -131,7 +132,23 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
     let goes_on = services.iter().all(|service| service.goes_on_without_log());
     ops_stage.spawn("log", log.clone().watch(log_health, goes_on));
 
+    // The processes of a cluster share no data directory, so only the embedded log has a key store by default.
+    let keys = config
+        .key_store
+        .open((config.log.kind == LogKind::Embedded).then_some(data))
+        .map_err(Failure::world)?;
+    if keys.is_configured() {
+        let (maintained, ended) = (keys.clone().maintain(health.component("key_store")), ops_stage.clone());
+        ops_stage.spawn("key store", async move {
+            tokio::select! {
+                () = ended.begun() => {}
+                () = maintained => {}
+            }
+        });
+    }
+
     let platform = Platform {
+        keys,
         log: Arc::new(MeteredLog::new(config.log.whole(log.shared(), &cluster), &telemetry)),
         clock,
         mint,
@@ -221,6 +238,9 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
         tracing::warn!(reason = failure.message, "could not take the addresses away");
     }
     let mut cut = drain.run(Duration::from_millis(config.process.drain_ms_max)).await;
+    if !matches!(tokio::time::timeout(Duration::from_secs(1), platform.keys.flush()).await, Ok(Ok(()))) {
+        tracing::warn!("could not store new keys; the personal data under them is lost");
+    }
     // The log watcher never ends by itself and needs no time to drain.
     last.run(Duration::from_millis(200))
         .await

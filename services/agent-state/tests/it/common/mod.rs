@@ -59,6 +59,7 @@ impl Replica {
             node_id: NodeId::parse("nod_test").unwrap(),
             health: health.clone(),
             endpoints: Endpoints::default(),
+            keys: Default::default(),
         };
         let shutdown = Shutdown::new();
         let afresh = platform.clock.clone();

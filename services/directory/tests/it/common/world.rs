@@ -85,6 +85,7 @@ impl World {
             node_id: NodeId::parse(node).unwrap(),
             health: Health::new(),
             endpoints,
+            keys: Default::default(),
         };
         let shutdown = Shutdown::new();
         let run = trunkline_directory::run(

@@ -465,6 +465,7 @@ impl Scene {
             node_id: NodeId::parse("nod_a").unwrap(),
             health: health.clone(),
             endpoints,
+            keys: Default::default(),
         };
         let address = gateway(&config, &platform, &shutdown);
         Self { address, asked, health, shutdown, directory, config, platform, _data: data }

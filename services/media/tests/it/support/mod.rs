@@ -137,6 +137,7 @@ impl World {
             node_id: node_id.clone(),
             health: health.clone(),
             endpoints: Endpoints { agent_state: vec![self.address.clone()], ..Endpoints::default() },
+            keys: Default::default(),
         };
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let grpc = listener.local_addr().unwrap().to_string();

@@ -155,6 +155,7 @@ impl Running {
             data_dir: data_dir.to_owned(),
             health: Health::new(),
             endpoints: Endpoints::default(),
+            keys: Default::default(),
         };
         let health = platform.health.clone();
         let shutdown = Shutdown::new();

@@ -168,6 +168,7 @@ impl Floor {
             node_id: node(name),
             health: health.clone(),
             endpoints,
+            keys: Default::default(),
         }
     }
 
