@@ -1,5 +1,7 @@
 //! Reads the JSON body of a request, and marks that of a response.
 
+use std::time::Duration;
+
 use axum::body::Body;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
@@ -20,6 +22,15 @@ pub(crate) async fn receive_up_to(
     headers: &HeaderMap,
     body: Body,
 ) -> Result<Bytes, Problem> {
+    receive_within(bytes_max, gateway.receive_time_max, headers, body).await
+}
+
+pub(crate) async fn receive_within(
+    bytes_max: usize,
+    time_max: Duration,
+    headers: &HeaderMap,
+    body: Body,
+) -> Result<Bytes, Problem> {
     let too_large = || {
         let detail = format!("the body is larger than {bytes_max} bytes");
         Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "BODY_TOO_LARGE", detail)
@@ -28,16 +39,15 @@ pub(crate) async fn receive_up_to(
     if length.is_some_and(|length| length > bytes_max as u64) {
         return Err(too_large());
     }
-    let bytes =
-        match tokio::time::timeout(gateway.receive_time_max, axum::body::to_bytes(body, bytes_max)).await {
-            Ok(Ok(bytes)) => bytes,
-            // The two ways this fails are the limit and a client that went away; the second never sees the answer.
-            Ok(Err(_)) => return Err(too_large()),
-            Err(_) => {
-                let detail = "the body did not arrive in time";
-                return Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "BODY_TOO_SLOW", detail));
-            }
-        };
+    let bytes = match tokio::time::timeout(time_max, axum::body::to_bytes(body, bytes_max)).await {
+        Ok(Ok(bytes)) => bytes,
+        // The two ways this fails are the limit and a client that went away; the second never sees the answer.
+        Ok(Err(_)) => return Err(too_large()),
+        Err(_) => {
+            let detail = "the body did not arrive in time";
+            return Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "BODY_TOO_SLOW", detail));
+        }
+    };
     let kind = headers.get(CONTENT_TYPE).map(|kind| kind.to_str().unwrap_or_default());
     let json = kind.is_some_and(|kind| {
         kind.split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case("application/json"))

@@ -18,6 +18,7 @@ mod problem;
 mod server;
 mod surface;
 mod upstream;
+mod web_chat;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -59,6 +60,7 @@ use directory_copy::DirectoryCopy;
 use floor::FloorCache;
 use surface::{Route, Service};
 use upstream::{Messages, Upstreams};
+use web_chat::VisitorLimits;
 
 /// The largest request body taken, in bytes.
 pub const BODY_BYTES_MAX: usize = 1024 * 1024;
@@ -87,6 +89,8 @@ pub struct GatewayConfig {
     pub proxies: Vec<String>,
     /// Requests a second from one API key or one person, after which it gets 429; 0 for no limit.
     pub requests_per_second_max: u32,
+    /// Web chat messages a minute from one IP address, and its open chats; it may make ten times as many requests. 0 for no limit.
+    pub visitor_messages_per_minute_max: u32,
     /// The sites whose pages may ask with an API key, such as `https://reports.example`.
     pub cors_origins: Vec<String>,
     /// The address of the portal as people see it, such as `https://portal.example`. Identity providers redirect back to it.
@@ -107,6 +111,7 @@ impl Default for GatewayConfig {
             session_ms_max: 12 * 3_600_000,
             proxies: Vec::new(),
             requests_per_second_max: 0,
+            visitor_messages_per_minute_max: 120,
             cors_origins: Vec::new(),
             public_address: String::new(),
             passwords: true,
@@ -182,6 +187,7 @@ struct Gateway {
     passwords: bool,
     providers: Vec<Provider>,
     rates: Mutex<Rates>,
+    visitor_limits: VisitorLimits,
     /// Ends the streams.
     shutdown: Shutdown,
 }
@@ -294,6 +300,10 @@ pub async fn run(
         passwords: config.passwords,
         providers: providers.map_err(refused)?,
         rates: Mutex::new(Rates::new(config.requests_per_second_max)),
+        visitor_limits: VisitorLimits::new(
+            config.visitor_messages_per_minute_max,
+            config.connection_count_max,
+        ),
         shutdown: shutdown.clone(),
         platform,
     });
@@ -308,6 +318,8 @@ fn router(gateway: Arc<Gateway>) -> Router {
         .route("/assets/{*name}", get(page::asset))
         .route("/call/{flow_id}", get(call_button::document))
         .route("/call/{flow_id}/button", get(call_button::describe).post(call_button::connect))
+        .merge(web_chat::routes())
+        .route("/mail-frame", get(page::mail_frame))
         .route("/openapi.json", get(api::rest::openapi))
         .route("/session", get(auth::session::get).post(auth::session::post).delete(auth::session::delete))
         .route("/session/ways", get(auth::session::ways))

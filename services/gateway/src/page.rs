@@ -18,11 +18,21 @@ use sha2::{Digest, Sha256};
 
 use crate::problem::Problem;
 
-/// Nothing from elsewhere, nothing inline, no frames. The one hash is of the style sheet that React Aria adds by itself
-/// (`touch-action` of what can be pressed). A recording is fetched with the key or cookie of the page, and played from its memory.
+/// Nothing from elsewhere, and nothing inline. The one hash is of the style sheet that React Aria adds by itself
+/// (`touch-action` of what can be pressed). Recordings and pictures are fetched with the page's key or cookie, and shown from memory.
 const POLICY: &str = "default-src 'none'; script-src 'self'; \
                       style-src 'self' 'sha256-38RhXrc7EdReTKsOm23ZPOCUgniTUUcjky8QOOrQx6o='; connect-src 'self'; \
-                      img-src data:; media-src blob:; font-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+                      img-src data: blob:; media-src blob:; font-src 'self'; frame-src 'self'; \
+                      base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
+/// A mail needs its inline styles and pictures, and its links open in a new tab. Whatever the sanitiser misses, no script runs and
+/// nothing is loaded.
+const MAIL_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'; \
+                           frame-ancestors 'self'; sandbox allow-same-origin allow-popups allow-popups-to-escape-sandbox";
+/// Mails assume a white page, also in the dark theme.
+const MAIL_DOCUMENT: &str = "<!doctype html><meta charset=utf-8><title>E-mail</title><base target=_blank><style>\
+                             body{display:flow-root;margin:0;padding:8px 12px;background:#fff;color:#14232d;\
+                             font:14px/1.45 system-ui,sans-serif;overflow-wrap:break-word}img{max-width:100%}\
+                             summary{cursor:pointer}</style><body>";
 const INDEX: &str = "index.html";
 
 /// Path and content of every file; `build.rs` writes the list.
@@ -80,7 +90,18 @@ pub(crate) async fn asset(Path(name): Path<String>, headers: HeaderMap) -> Respo
     answer(&format!("assets/{name}"), &headers, "public, max-age=31536000, immutable")
 }
 
-fn answer(path: &str, headers: &HeaderMap, caching: &'static str) -> Response {
+/// An empty document with a policy of its own, into which the portal puts a sanitised mail (docs/adr/0049).
+pub(crate) async fn mail_frame() -> Response {
+    let headers = [
+        (CONTENT_TYPE, "text/html; charset=utf-8"),
+        (CONTENT_SECURITY_POLICY, MAIL_POLICY),
+        (REFERRER_POLICY, "no-referrer"),
+    ];
+    (headers, MAIL_DOCUMENT).into_response()
+}
+
+/// A built file under the portal's policy.
+pub(crate) fn answer(path: &str, headers: &HeaderMap, caching: &'static str) -> Response {
     let Some(asset) = ASSETS.get(path) else { return Problem::nothing().into_response() };
     let known = headers.get(IF_NONE_MATCH).is_some_and(|known| known == asset.etag);
     let packs =

@@ -1,7 +1,7 @@
 //! Streams a file over HTTP: the parts that a service sends are the body, as they come.
 //!
 //! An RPC says so with `response_body`, which names the field that has the next bytes. Its first message may also have the
-//! fields `content_type`, `file_name` and `byte_count`.
+//! fields `content_type` or `media_type`, `file_name` and `byte_count`.
 
 use std::io;
 use std::sync::Arc;
@@ -11,9 +11,11 @@ use axum::response::Response;
 use bytes::Bytes;
 use futures::stream::unfold;
 use http::header::{
-    CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_LENGTH, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS,
+    CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_LENGTH, CONTENT_SECURITY_POLICY, CONTENT_TYPE,
+    X_CONTENT_TYPE_OPTIONS,
 };
 use http::{HeaderName, HeaderValue, StatusCode};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use prost_reflect::{DynamicMessage, FieldDescriptor, Value};
 use tonic::Status;
 
@@ -71,28 +73,42 @@ fn bytes(message: &DynamicMessage, content: &FieldDescriptor) -> Bytes {
     message.get_field(content).as_bytes().cloned().unwrap_or_default()
 }
 
-/// The headers from the first message. The file is always an attachment, never shown inline: it may hold anything.
+/// The headers from the first message.
 fn headers(first: &DynamicMessage) -> Vec<(HeaderName, HeaderValue)> {
     let field = |name: &str| first.get_field_by_name(name).map(std::borrow::Cow::into_owned);
     let text = |name: &str| match field(name) {
         Some(Value::String(text)) => text,
         _ => String::new(),
     };
-    // No character that could end the name, or the header.
-    let plain = |it: char| it.is_ascii_alphanumeric() || matches!(it, '.' | '-' | '_');
-    let name: String = text("file_name").chars().map(|it| if plain(it) { it } else { '_' }).collect();
-    let disposition = HeaderValue::from_str(&format!("attachment; filename=\"{name}\""));
-    let kind = HeaderValue::from_str(&text("content_type")).ok().filter(|kind| !kind.is_empty());
-    let mut headers = vec![
-        (CACHE_CONTROL, HeaderValue::from_static("no-store")),
-        (CONTENT_DISPOSITION, disposition.unwrap_or(HeaderValue::from_static("attachment"))),
-        (CONTENT_TYPE, kind.unwrap_or(HeaderValue::from_static("application/octet-stream"))),
-        (X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff")),
-    ];
+    // A message has one of the two fields.
+    let mut headers = attachment_headers(&text("file_name"), &(text("content_type") + &text("media_type")));
     if let Some(Value::U64(length)) = field("byte_count") {
         headers.push((CONTENT_LENGTH, HeaderValue::from(length)));
     }
     headers
+}
+
+/// A file is always an attachment, never shown inline: it may hold anything.
+pub(crate) fn attachment_headers(file_name: &str, media_type: &str) -> Vec<(HeaderName, HeaderValue)> {
+    // No character that could end the name, or the header.
+    let plain = |it: char| it.is_ascii_alphanumeric() || matches!(it, '.' | '-' | '_');
+    let name: String = file_name.chars().map(|it| if plain(it) { it } else { '_' }).collect();
+    let mut disposition = format!("attachment; filename=\"{name}\"");
+    if !file_name.is_ascii() {
+        // RFC 8187.
+        disposition += &format!("; filename*=UTF-8''{}", utf8_percent_encode(file_name, NON_ALPHANUMERIC));
+    }
+    let kind = HeaderValue::from_str(media_type).ok().filter(|kind| !kind.is_empty());
+    vec![
+        (CACHE_CONTROL, HeaderValue::from_static("no-store")),
+        (
+            CONTENT_DISPOSITION,
+            HeaderValue::try_from(disposition).unwrap_or(HeaderValue::from_static("attachment")),
+        ),
+        (CONTENT_SECURITY_POLICY, HeaderValue::from_static("default-src 'none'; sandbox")),
+        (CONTENT_TYPE, kind.unwrap_or(HeaderValue::from_static("application/octet-stream"))),
+        (X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff")),
+    ]
 }
 
 #[cfg(test)]
@@ -118,6 +134,7 @@ mod tests {
         };
         let expected = |name: &str, kind: &str| (format!("attachment; filename=\"{name}\""), kind.to_owned());
         assert_eq!(said("a-2026-12.csv", "text/csv"), expected("a-2026-12.csv", "text/csv"));
+        assert_eq!(said("я.pdf", "").0, "attachment; filename=\"_.pdf\"; filename*=UTF-8''%D1%8F%2Epdf");
         assert_eq!(
             said("a\"; x=\"/../b\r\nSet-Cookie: c", "text/html\r\nX: y"),
             expected("a___x___.._b__Set-Cookie__c", "application/octet-stream")

@@ -1,4 +1,4 @@
-//! Rate limit per client: a number of requests a second, with a burst of the same size.
+//! Rate limit per client: a number of requests a second or a minute, with a burst of the same size.
 
 use std::collections::HashMap;
 
@@ -11,16 +11,25 @@ const SECOND_US: i64 = 1_000_000;
 pub(crate) struct Rates {
     /// The time that one request takes up; zero for no bound.
     every_us: i64,
+    /// The time that a full burst takes up.
+    period_us: i64,
     spread_until: HashMap<String, i64>,
 }
 
 impl Rates {
     /// `per_second` is zero for no bound.
     pub(crate) fn new(per_second: u32) -> Self {
-        Self {
-            every_us: SECOND_US.checked_div(i64::from(per_second)).unwrap_or(0),
-            spread_until: HashMap::new(),
-        }
+        Self::per(SECOND_US, per_second)
+    }
+
+    /// `count` is zero for no bound.
+    pub(crate) fn per_minute(count: u32) -> Self {
+        Self::per(60 * SECOND_US, count)
+    }
+
+    fn per(period_us: i64, count: u32) -> Self {
+        let every_us = period_us.checked_div(i64::from(count)).unwrap_or(0);
+        Self { every_us, period_us, spread_until: HashMap::new() }
     }
 
     pub(crate) fn bounded(&self) -> bool {
@@ -29,11 +38,18 @@ impl Rates {
 
     /// Whether a client may ask at a time in microseconds.
     pub(crate) fn take(&mut self, client: &str, now: i64) -> bool {
+        self.take_many(client, now, 1)
+    }
+
+    /// The same for a request that counts as `count`. One that exceeds a full burst counts as a full burst.
+    pub(crate) fn take_many(&mut self, client: &str, now: i64, count: usize) -> bool {
+        let cost_us =
+            self.every_us.saturating_mul(i64::try_from(count).unwrap_or(i64::MAX)).min(self.period_us);
         if self.spread_until.len() >= COUNT_MAX {
             self.spread_until.retain(|_, until| *until > now);
         }
-        let until = self.spread_until.get(client).copied().unwrap_or(now).max(now) + self.every_us;
-        let may = until - now <= SECOND_US;
+        let until = self.spread_until.get(client).copied().unwrap_or(now).max(now) + cost_us;
+        let may = until - now <= self.period_us;
         if may {
             self.spread_until.insert(client.to_owned(), until);
         }

@@ -4,6 +4,7 @@ pub(crate) mod codec;
 mod exports;
 mod floor;
 pub(crate) mod media_nodes;
+mod visitors;
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -15,3 +15,4 @@ mod rest;
 mod session;
 mod streams;
 mod tenancy;
+mod web_chat;
