@@ -17,7 +17,8 @@ pub mod print;
 pub mod recount;
 pub mod run;
 pub mod sabotage;
-pub mod sip_message;
 pub mod stage;
 pub mod tariffs;
 pub mod withheld;
+
+pub use trunkline_load::sip::message as sip_message;

@@ -23,6 +23,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("crates/invoices", &["trunkline-model"]),
     ("crates/replay", &["trunkline-model", "trunkline-billing-rules", "trunkline-routing-rules"]),
     ("crates/model", &[]),
+    ("loadtest/load", &["trunkline-https", "trunkline-model", "trunkline-replay"]),
     ("crates/rig", &[]),
     ("crates/rules/agent-state", BELOW_RULES),
     ("crates/rules/billing", BELOW_RULES),

@@ -1,0 +1,291 @@
+//! The scenario file: which cluster to load, with which calls, and what it must achieve.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use serde::Deserialize;
+use trunkline_model::vocabulary::{CompanyId, PhoneNumber};
+
+use crate::LoadError;
+use crate::plan::CALL_COUNT_MAX;
+use crate::quantity::{Distribution, Percent, SPAN_MAX, Span};
+use crate::thresholds::Threshold;
+
+const AGENT_COUNT_MAX: u32 = 100_000;
+/// Calls a second.
+const RATE_MAX: f64 = 20_000.0;
+/// Of the company's id without `cmp_`. The ids and SIP users of its agents are made from it.
+const NAME_BYTES_MAX: usize = 24;
+/// The share of their time for which agents may be busy at the highest rate of a capacity search.
+const OCCUPANCY_MAX: f64 = 0.9;
+
+/// A load test. `docs/load.md` describes every key.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Scenario {
+    /// The gateway's URL.
+    #[serde(default)]
+    pub gateway: String,
+    /// The SIP addresses of the media nodes, as `host:port`. A name stands for all of its addresses.
+    #[serde(default)]
+    pub sip: Vec<String>,
+    #[serde(default)]
+    pub(crate) local_ip: Option<IpAddr>,
+    pub(crate) company: String,
+    pub(crate) number: String,
+    #[serde(default)]
+    pub(crate) cell: u32,
+    pub(crate) agents: u32,
+    #[serde(default = "one_second")]
+    pub(crate) answer_after: Distribution,
+    #[serde(default = "one_minute")]
+    pub(crate) talk: Distribution,
+    #[serde(default = "one_minute")]
+    pub(crate) patience: Distribution,
+    #[serde(default = "all")]
+    pub(crate) audio: Percent,
+    #[serde(default)]
+    pub(crate) arrivals: Arrivals,
+    #[serde(default)]
+    pub(crate) stages: Vec<Stage>,
+    #[serde(default)]
+    pub(crate) log: Option<CallLog>,
+    #[serde(default)]
+    pub(crate) capacity: Option<CapacitySearch>,
+    #[serde(default)]
+    thresholds: BTreeMap<String, String>,
+    #[serde(default)]
+    pub(crate) seed: u64,
+}
+
+const fn one_second() -> Distribution {
+    Distribution::fixed(1)
+}
+
+const fn one_minute() -> Distribution {
+    Distribution::fixed(60)
+}
+
+const fn all() -> Percent {
+    Percent(100.0)
+}
+
+/// How calls are spaced.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Arrivals {
+    #[default]
+    Poisson,
+    Even,
+}
+
+/// A period with a constant rate, or with a linear ramp. Rates are calls a second.
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Stage {
+    pub duration: Span,
+    pub rate: f64,
+    #[serde(default)]
+    pub ramp_to: Option<f64>,
+}
+
+impl Stage {
+    pub(crate) fn end_rate(&self) -> f64 {
+        self.ramp_to.unwrap_or(self.rate)
+    }
+
+    /// The expected number of its calls.
+    pub(crate) fn call_count(&self) -> f64 {
+        self.duration.0.as_secs_f64() * (self.rate + self.end_rate()) / 2.0
+    }
+}
+
+/// The calls of a real day.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CallLog {
+    pub files: Vec<PathBuf>,
+    #[serde(default)]
+    pub speed: Option<f64>,
+    #[serde(default)]
+    pub skip: Span,
+    #[serde(default)]
+    pub duration: Option<Span>,
+}
+
+/// The bounds of a search for the highest rate that meets the thresholds.
+#[derive(Debug, Clone, Copy, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct CapacitySearch {
+    pub from: f64,
+    pub to: f64,
+    pub step: Span,
+    #[serde(default = "one_tenth")]
+    pub precision: Percent,
+    #[serde(default)]
+    pub required: Option<f64>,
+}
+
+const fn one_tenth() -> Percent {
+    Percent(10.0)
+}
+
+impl Scenario {
+    /// Reads and checks a scenario.
+    ///
+    /// # Errors
+    /// The place and the cause of the first mistake.
+    pub fn parse(yaml: &str) -> Result<Self, LoadError> {
+        let mut scenario: Self =
+            serde_saphyr::from_str(yaml).map_err(|error| LoadError::Refused(error.to_string()))?;
+        let number = PhoneNumber::parse(&scenario.number);
+        number.map_err(|error| LoadError::Refused(format!("number: {error}")))?;
+        scenario.number.retain(|it| it == '+' || it.is_ascii_digit());
+        scenario.check().map_err(LoadError::Refused)?;
+        Ok(scenario)
+    }
+
+    /// The files of the call log, if the scenario replays one.
+    pub fn log_files(&self) -> Option<&[PathBuf]> {
+        self.log.as_ref().map(|log| log.files.as_slice())
+    }
+
+    /// The company's id without `cmp_`.
+    pub(crate) fn name(&self) -> &str {
+        self.company.strip_prefix("cmp_").unwrap_or(&self.company)
+    }
+
+    /// The thresholds. Unless the scenario says otherwise, no call may fail.
+    pub(crate) fn thresholds(&self) -> Result<Vec<Threshold>, String> {
+        let mut written = self.thresholds.clone();
+        written.entry("failed".to_owned()).or_insert_with(|| "0 %".to_owned());
+        let parse = |(name, limit): (&String, &String)| {
+            Threshold::parse(name, limit).map_err(|why| format!("thresholds.{name}: {why}"))
+        };
+        written.iter().map(parse).collect()
+    }
+
+    fn check(&self) -> Result<(), String> {
+        CompanyId::parse(&self.company).map_err(|error| format!("company: {error}"))?;
+        if self.name().len() > NAME_BYTES_MAX {
+            return Err(format!("company: expected at most {NAME_BYTES_MAX} characters after cmp_"));
+        }
+        if !(1..=AGENT_COUNT_MAX).contains(&self.agents) {
+            return Err(format!("agents: expected 1 to {AGENT_COUNT_MAX}"));
+        }
+        if let Some(it) = self.thresholds()?.iter().find(|it| it.needs_audio() && self.audio.0 <= 0.0) {
+            return Err(format!("thresholds.{}: no call has audio", it.name));
+        }
+        match (self.stages.is_empty(), &self.log, &self.capacity) {
+            (false, None, None) => self.check_stages(),
+            (true, Some(log), None) if log.files.is_empty() => Err("log.files: expected a file".to_owned()),
+            (true, Some(log), None) => match log.speed {
+                Some(speed) if !(0.1..=10_000.0).contains(&speed) => {
+                    Err("log.speed: expected 0.1 to 10000".to_owned())
+                }
+                _ => Ok(()),
+            },
+            (true, None, Some(search)) => self.check_capacity(search),
+            _ => Err("expected exactly one of `stages`, `log` and `capacity`".to_owned()),
+        }
+    }
+
+    fn check_stages(&self) -> Result<(), String> {
+        for (index, stage) in self.stages.iter().enumerate() {
+            for (key, rate) in [("rate", stage.rate), ("ramp_to", stage.end_rate())] {
+                if !(0.0..=RATE_MAX).contains(&rate) {
+                    return Err(format!("stages[{index}].{key}: expected 0 to {RATE_MAX} calls a second"));
+                }
+            }
+        }
+        if self.stages.iter().map(|it| it.duration.0).sum::<Duration>() > SPAN_MAX {
+            return Err("stages: expected at most 168h in all".to_owned());
+        }
+        check_count("stages", self.stages.iter().map(Stage::call_count).sum())
+    }
+
+    fn check_capacity(&self, search: &CapacitySearch) -> Result<(), String> {
+        if !(0.01..=RATE_MAX).contains(&search.from) || !(search.from..=RATE_MAX).contains(&search.to) {
+            return Err(format!("capacity: expected 0.01 <= from <= to <= {RATE_MAX} calls a second"));
+        }
+        if search.precision.0 < 1.0 {
+            return Err("capacity.precision: expected at least 1 %".to_owned());
+        }
+        if search.required.is_some_and(|rate| !(0.0..=search.to).contains(&rate)) {
+            return Err("capacity.required: expected at most `to`".to_owned());
+        }
+        if !self.thresholds.keys().any(|name| name.starts_with("ring_") || name.starts_with("wait_")) {
+            return Err(
+                "thresholds: a capacity search needs a limit on waiting, as `ring_p99: 1s`".to_owned()
+            );
+        }
+        // With too few agents the search would find their limit, and report it as the cluster's.
+        let busy = (self.talk.mean() + self.answer_after.mean()).as_secs_f64();
+        let needed = (search.to * busy / OCCUPANCY_MAX).ceil();
+        if f64::from(self.agents) < needed {
+            let rate = search.to;
+            return Err(format!(
+                "agents: {rate} calls a second need {needed} agents; add some, or shorten `talk`"
+            ));
+        }
+        let seconds = search.step.0.as_secs_f64();
+        check_count("capacity.step", search.from * seconds)?;
+        check_count("capacity.step", search.to * seconds)
+    }
+}
+
+fn check_count(key: &str, count: f64) -> Result<(), String> {
+    match (1.0..=CALL_COUNT_MAX as f64).contains(&count) {
+        true => Ok(()),
+        false => Err(format!("{key}: this makes {count:.0} calls, expected 1 to {CALL_COUNT_MAX}")),
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+
+    const STAGE: &str = "stages: [{duration: 10s, rate: 1}]";
+
+    pub(crate) fn parse(rest: &str) -> Result<Scenario, LoadError> {
+        Scenario::parse(&format!("company: cmp_load\nnumber: \"+49 30 23125 999\"\nagents: 2\n{rest}\n"))
+    }
+
+    #[test]
+    fn a_mistake_is_refused_with_its_place_and_cause() {
+        let search = "capacity: {from: 1, to: 10, step: 10s}";
+        for (rest, expected) in [
+            (String::new(), "expected exactly one of"),
+            (format!("{STAGE}\n{search}"), "expected exactly one of"),
+            (format!("{STAGE}\ntalc: 5s"), "talc"),
+            (format!("{STAGE}\ntalk: long"), "`long` is not a duration"),
+            (format!("{STAGE}\ntalk: 9s-3s"), "ends before it begins"),
+            (format!("{STAGE}\naudio: 101 %"), "is not a percentage"),
+            (format!("{STAGE}\nthresholds: {{setup: 1s}}"), "thresholds.setup: expected failed,"),
+            (format!("{STAGE}\nthresholds: {{failed: 1s}}"), "thresholds.failed: `1s` is not a percentage"),
+            (format!("{STAGE}\naudio: 0 %\nthresholds: {{silence_max: 1s}}"), "no call has audio"),
+            ("stages: [{duration: 1s, rate: -1}]".to_owned(), "stages[0].rate: expected 0 to"),
+            ("stages: [{duration: 1s, rate: 0}]".to_owned(), "this makes 0 calls"),
+            ("stages: [{duration: 24h, rate: 1000}]".to_owned(), "this makes 86400000 calls"),
+            ("log: {files: [a], speed: 0}".to_owned(), "log.speed"),
+            (search.to_owned(), "needs a limit on waiting"),
+            (format!("{search}\ntalk: 7s\nthresholds: {{ring_p99: 1s}}"), "10 calls a second need 89 agents"),
+        ] {
+            let error = parse(&rest).unwrap_err().to_string();
+            assert!(error.contains(expected), "{rest}: {error}");
+        }
+    }
+
+    #[test]
+    fn the_example_scenarios_are_valid() {
+        for yaml in [
+            include_str!("../scenarios/busy-hour.yaml"),
+            include_str!("../scenarios/capacity.yaml"),
+            include_str!("../scenarios/replay.yaml"),
+        ] {
+            assert_eq!(Scenario::parse(yaml).unwrap().number, "+493023125999");
+        }
+    }
+}
