@@ -47,6 +47,13 @@ impl KeyArgs {
     }
 }
 
+impl Key {
+    /// The key itself, for a client that is no gRPC client.
+    pub(crate) fn text(&self) -> Option<&str> {
+        self.0.as_ref()?.to_str().ok()?.strip_prefix("Bearer ")
+    }
+}
+
 impl Interceptor for Key {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
         if let Some(value) = &self.0 {

@@ -8,6 +8,7 @@ mod input;
 mod inspect;
 mod key;
 mod live;
+mod load;
 mod logs;
 mod raft;
 mod reference;
@@ -103,6 +104,8 @@ enum Command {
     Margin(billing::margin::MarginArgs),
     /// Print everything recorded about one contact: facts, report intervals, invoice items.
     Contact(inspect::contact::ContactArgs),
+    /// Load a running cluster with the calls of a scenario, check thresholds, and find its capacity.
+    Load(load::LoadArgs),
     /// Compute how many lines or agents a load needs, by Erlang B, C or A.
     Erlang(reports::erlang::ErlangArgs),
     /// Print shell completions.
@@ -188,6 +191,7 @@ fn main() -> ExitCode {
             Command::Costs(args) => billing::costs::run(args).await,
             Command::Margin(args) => billing::margin::run(args).await,
             Command::Contact(args) => inspect::contact::run(args).await,
+            Command::Load(args) => load::run(args).await,
             Command::Erlang(args) => reports::erlang::run(&args),
             Command::Completions { shell } => {
                 clap_complete::generate(shell, &mut Cli::command(), "trunkline", &mut std::io::stdout());

@@ -2,6 +2,7 @@
 
 mod callback;
 mod digital;
+mod load;
 mod outbound;
 mod queue_exits;
 mod queue_full;
