@@ -2,15 +2,43 @@
 //!
 //! A component that serves with a restriction is ready with a *remark*: for example, a standby that waits for its
 //! lease, or a media node that spools its facts. A remark is visible and takes nothing out of service.
+//!
+//! A task that cannot go on either retries, or makes the process not *live*, so that its supervisor restarts it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
 /// A component's initial not-ready reason.
 const STARTING: &str = "starting";
+
+/// The vital tasks of this process that have panicked.
+static PANICKED: Mutex<Vec<&'static str>> = Mutex::new(Vec::new());
+
+/// Held by a task or thread that the process cannot do without. If that panics, /livez fails.
+pub struct Vital(pub &'static str);
+
+impl Drop for Vital {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            PANICKED.lock().push(self.0);
+        }
+    }
+}
+
+/// Spawns a task that the process cannot do without: see [`Vital`].
+pub fn spawn_vital<T: Send + 'static>(
+    name: &'static str,
+    task: impl Future<Output = T> + Send + 'static,
+) -> tokio::task::JoinHandle<T> {
+    tokio::spawn(async move {
+        let _vital = Vital(name);
+        task.await
+    })
+}
 
 /// The health that the components of a process report. Cheap to clone; clones share their state.
 #[derive(Clone)]
@@ -19,6 +47,11 @@ pub struct Health(Arc<Shared>);
 struct Shared {
     components: Mutex<BTreeMap<&'static str, State>>,
     ready: watch::Sender<bool>,
+    /// The components that have given up, and why.
+    failures: Mutex<BTreeMap<&'static str, String>>,
+    /// Whether panics of [`Vital`] tasks count. Tests run many `Health`s in one process.
+    of_process: AtomicBool,
+    disk_full: AtomicBool,
 }
 
 /// The health of one component.
@@ -45,7 +78,46 @@ impl Health {
     /// A process of which no part has reported yet, which is not ready.
     pub fn new() -> Self {
         let (ready, _) = watch::channel(false);
-        Self(Arc::new(Shared { components: Mutex::new(BTreeMap::new()), ready }))
+        let (of_process, disk_full) = (AtomicBool::new(false), AtomicBool::new(false));
+        Self(Arc::new(Shared {
+            components: Mutex::default(),
+            ready,
+            failures: Mutex::default(),
+            of_process,
+            disk_full,
+        }))
+    }
+
+    /// The health of the whole process, which also fails with a [`Vital`] task.
+    pub fn of_process() -> Self {
+        let health = Self::new();
+        health.0.of_process.store(true, Ordering::Relaxed);
+        health
+    }
+
+    /// The components and tasks that have given up, each with the reason. Empty while the process is live.
+    pub fn failures(&self) -> Vec<(String, String)> {
+        let mut failures: Vec<_> = self
+            .0
+            .failures
+            .lock()
+            .iter()
+            .map(|(name, reason)| ((*name).to_owned(), reason.clone()))
+            .collect();
+        if self.0.of_process.load(Ordering::Relaxed) {
+            failures.extend(PANICKED.lock().iter().map(|name| ((*name).to_owned(), "panicked".to_owned())));
+        }
+        failures
+    }
+
+    /// Whether the disk of the data directory is full. No new contact may begin then.
+    pub fn disk_full(&self) -> bool {
+        self.0.disk_full.load(Ordering::Relaxed)
+    }
+
+    /// Sets [`Health::disk_full`].
+    pub fn set_disk_full(&self, full: bool) {
+        self.0.disk_full.store(full, Ordering::Relaxed);
     }
 
     /// Adds a part, as `routing/fold`, not ready for the reason `starting`. A name added again starts again.
@@ -125,6 +197,13 @@ impl Component {
         matches!(components.get(self.name), Some(State::Ready | State::Remarking(_)))
     }
 
+    /// Reports that the component has given up: it is not ready, and /livez fails until the process is restarted.
+    pub fn fail(&self, reason: impl Into<String>) {
+        let reason = reason.into();
+        self.health.0.failures.lock().insert(self.name, reason.clone());
+        self.not_ready(reason);
+    }
+
     /// Reports not ready with a short reason for the operator, such as `waits for lease routing/0`.
     pub fn not_ready(&self, reason: impl Into<String>) {
         self.health.put(self.name, State::NotReady(reason.into()));
@@ -134,6 +213,19 @@ impl Component {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn a_component_that_gives_up_or_a_vital_task_that_panics_ends_liveness() {
+        let health = Health::of_process();
+        let failed =
+            |name: &str| health.failures().into_iter().find(|(it, _)| it == name).map(|(_, reason)| reason);
+        health.component("fold").fail("the log has a gap");
+        assert_eq!(failed("fold").as_deref(), Some("the log has a gap"));
+        spawn_vital("ends", async {}).await.unwrap();
+        spawn_vital("panics", async { assert!(Health::new().ready(), "planted") }).await.unwrap_err();
+        assert_eq!((failed("ends"), failed("panics").as_deref()), (None, Some("panicked")));
+        assert_eq!(Health::new().failures(), []);
+    }
 
     #[test]
     fn a_process_is_ready_when_every_component_is() {

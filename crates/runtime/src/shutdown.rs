@@ -70,7 +70,7 @@ impl Shutdown {
         };
         let end = TaskEnd { group: self.clone(), number, name };
         let handle = tokio::spawn(async move {
-            let _end = end;
+            let (_end, _vital) = (end, crate::health::Vital(name));
             task.await;
         });
         if let Some(task) = self.tasks().live.get_mut(&number) {

@@ -266,11 +266,7 @@ pub async fn run(
         component: following.clone(),
         shutdown: shutdown.clone(),
     };
-    shutdown.spawn("gateway/directory", async move {
-        if let Err(error) = fold.run().await {
-            tracing::error!(%error, "gateway no longer follows the directory");
-        }
-    });
+    shutdown.spawn("gateway/directory", fold.run_retrying());
     let trail = AuditTrail::open(&platform, "gateway");
     shutdown
         .spawn("gateway/audit", trail.clone().carry(platform.endpoints.directory.clone(), shutdown.clone()));

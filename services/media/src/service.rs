@@ -21,6 +21,7 @@ use trunkline_proto::media::v1::sip_relay_service_server::SipRelayServiceServer;
 use trunkline_proto::media::v1::voicemail_service_server::VoicemailServiceServer;
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::error_chain;
+use trunkline_runtime::health::spawn_vital;
 use trunkline_runtime::host::cells;
 use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError};
 use trunkline_runtime::platform::Platform;
@@ -165,8 +166,8 @@ impl Media {
             node.neighbours.lock().address(node_id).map(str::to_owned)
         });
         node.platform.health.component("media").not_ready("has no lease yet");
-        tokio::spawn(dispatch::requests(Arc::clone(&node), requests));
-        tokio::spawn(dispatch::audio(Arc::clone(&node), events));
+        spawn_vital("media SIP requests", dispatch::requests(Arc::clone(&node), requests));
+        spawn_vital("media audio events", dispatch::audio(Arc::clone(&node), events));
         Ok(Self { node, browsers, token })
     }
 
@@ -193,7 +194,11 @@ impl Media {
         };
         let followers = Shutdown::new();
         let (gone, lost_nodes) = mpsc::unbounded_channel();
-        follow::logs(&node, &followers, &gone).await?;
+        tokio::select! {
+            biased;
+            () = shutdown.begun() => return Ok(()),
+            followed = follow::logs(&node, &followers, &gone) => followed?,
+        }
         followers.spawn("media take-overs", {
             let standby = Standby::begin(&node, &followers);
             let (watched, ended) =

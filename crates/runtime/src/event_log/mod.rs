@@ -12,9 +12,11 @@
 pub mod archive;
 pub mod embedded;
 mod fence;
+pub mod history;
 #[cfg(feature = "kafka")]
 pub mod kafka;
 mod metered;
+mod retrying;
 #[cfg(feature = "kafka")]
 pub mod settings;
 pub mod tail;
@@ -26,6 +28,7 @@ pub use fence::{FenceState, LaneState, Verdict};
 #[cfg(feature = "kafka")]
 pub use kafka::{KafkaLog, KafkaOpenError, KafkaOptions};
 pub use metered::MeteredLog;
+pub use retrying::retrying;
 pub use ticket::{AppendTicket, Completion};
 
 use std::sync::Arc;
@@ -341,4 +344,14 @@ pub enum LogError {
         /// The underlying error.
         reason: String,
     },
+}
+
+impl LogError {
+    /// Whether a reader may succeed later without an operator's repair of the log, as when the archive is away.
+    pub fn transient(&self) -> bool {
+        matches!(
+            self,
+            Self::Archive { .. } | Self::Io { .. } | Self::Overloaded { .. } | Self::DiskFull { .. }
+        )
+    }
 }

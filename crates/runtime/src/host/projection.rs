@@ -1,6 +1,7 @@
 //! Folds logs into a state that queries read: catch up, become ready, follow. The state is in memory only.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use parking_lot::{RwLock, RwLockReadGuard};
 use trunkline_model::kernel::Projection;
@@ -10,6 +11,9 @@ use super::sources::{Input, Marks, Sources};
 use crate::event_log::{LogError, SharedLog};
 use crate::health::Component;
 use crate::shutdown::Shutdown;
+
+/// The pause after a transient error.
+const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// A folded state, read by many while one folds. Cheap to clone.
 pub struct Shared<P>(Arc<RwLock<P>>);
@@ -60,16 +64,49 @@ where
     /// # Errors
     /// When a log cannot be read. No record is skipped, and the component names the reason.
     pub async fn run(self) -> Result<(), LogError> {
-        tokio::select! {
-            biased;
-            () = self.shutdown.begun() => Ok(()),
-            ended = self.follow() => ended.inspect_err(|error| self.component.not_ready(error.to_string())),
+        self.component.not_ready("folds the logs");
+        self.follow(&mut Marks::default())
+            .await
+            .inspect_err(|error| self.component.not_ready(error.to_string()))
+    }
+
+    /// As [`ProjectionHost::run`], but goes on from where it was after a transient error. Any other error fails /livez.
+    pub async fn run_retrying(self) {
+        self.component.not_ready("folds the logs");
+        let (mut marks, mut logged) = (Marks::default(), None);
+        while let Err(error) = self.follow(&mut marks).await {
+            if !error.transient() {
+                tracing::error!(%error, "could not go on reading a log");
+                return self.component.fail(error.to_string());
+            }
+            self.component.not_ready(error.to_string());
+            if logged.replace(error.clone()).is_none_or(|before| before != error) {
+                tracing::warn!(%error, "could not read a log; trying again");
+            }
+            tokio::select! {
+                () = self.shutdown.begun() => return,
+                () = tokio::time::sleep(RETRY_AFTER) => {}
+            }
         }
     }
 
-    async fn follow(&self) -> Result<(), LogError> {
-        self.component.not_ready("folds the logs");
-        let mut sources = Sources::open(&self.log, &self.sources, &Marks::default()).await?;
+    /// Follows the logs from `marks` until shutdown begins. After an error `marks` says what was folded.
+    async fn follow(&self, marks: &mut Marks) -> Result<(), LogError> {
+        let mut sources = tokio::select! {
+            biased;
+            () = self.shutdown.begun() => return Ok(()),
+            opened = Sources::open(&self.log, &self.sources, marks) => opened?,
+        };
+        let ended = tokio::select! {
+            biased;
+            () = self.shutdown.begun() => Ok(()),
+            ended = self.fold(&mut sources) => ended,
+        };
+        *marks = sources.marks();
+        ended
+    }
+
+    async fn fold(&self, sources: &mut Sources) -> Result<(), LogError> {
         let fold = |input: Input| self.state.change(|state| state.fold(&input));
         sources.catch_up(fold).await?;
         self.component.ready();

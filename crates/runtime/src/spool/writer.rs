@@ -48,7 +48,7 @@ impl<F: WireFact> SpooledWriter<F> {
         let ended = CancellationToken::new();
         let record_bytes_max = spool.options().record_bytes_max;
         let courier = Forwarder::begin(log.clone(), spool.clone(), lane.clone(), inbox, ended.clone());
-        tokio::spawn(courier.run());
+        crate::health::spawn_vital("spool forwarder", courier.run());
         Ok((Self { lane, record_bytes_max, wishes, ended, facts: PhantomData }, position))
     }
 

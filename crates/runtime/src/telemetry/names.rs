@@ -65,6 +65,12 @@ metrics! {
     SPOOL_EPISODES "trunkline.log.spool.episodes" "Times the facts of a partition went to the spool because the log did not take them.";
     AUDIT_WAITING "trunkline.audit.waiting" "Audited actions that wait on this node's disk for directory.";
     ARCHIVE_FAILURES "trunkline.log.archive.failures" "Rounds of the archive after which a log was not archived.";
+    ARCHIVE_LAG "trunkline.log.archive.lag_seconds" "The age of the archive's recovery point; 0 on a process that does not archive.";
+    ARCHIVE_RECOVERY_POINT "trunkline.log.archive.recovery_point_seconds" "The age that the recovery point should not exceed.";
+    HISTORY_MISMATCH "trunkline.history.mismatch" "1 while this process finds that voters, log and archive are not of one history.";
+    DISK_FREE "trunkline.process.disk.free_bytes" "Free bytes on the file system of the data directory.";
+    DISK_SIZE "trunkline.process.disk.size_bytes" "The size of that file system.";
+    DISK_STATE "trunkline.process.disk.state" "0 while that file system has room, 1 while it is low on space, 2 while it is full.";
     // hosts
     OWNER_RESTARTS "trunkline.host.owner.restarts" "Times an owner began again from its lease, by resource kind and reason.";
     CELLS_OWNED "trunkline.host.cells.owned" "Cells that this process owns, by resource kind.";

@@ -50,8 +50,14 @@ pub async fn serve(
         .map_err(OpsError)
 }
 
-async fn livez() -> impl IntoResponse {
-    Json(json!({ "live": true }))
+async fn livez(State(process): State<Process>) -> impl IntoResponse {
+    let failures = process.health.failures().into_iter();
+    let reasons: Vec<_> =
+        failures.map(|(component, reason)| json!({ "component": component, "reason": reason })).collect();
+    match reasons.is_empty() {
+        true => (StatusCode::OK, Json(json!({ "live": true }))),
+        false => (StatusCode::SERVICE_UNAVAILABLE, Json(json!({ "live": false, "reasons": reasons }))),
+    }
 }
 
 async fn readyz(State(process): State<Process>) -> impl IntoResponse {

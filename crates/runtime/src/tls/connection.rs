@@ -64,7 +64,7 @@ impl Connected for TlsConnection {
 pub fn incoming(listener: TcpListener, tls: Tls) -> ReceiverStream<io::Result<TlsConnection>> {
     let (accepted, taken) = mpsc::channel(16);
     let greeting = Arc::new(Semaphore::new(GREETING_COUNT_MAX));
-    tokio::spawn(async move {
+    crate::health::spawn_vital("TLS listener", async move {
         loop {
             let Ok(permit) = greeting.clone().acquire_owned().await else { return };
             let tcp = tokio::select! {

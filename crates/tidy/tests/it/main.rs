@@ -337,6 +337,7 @@ const ASLEEP: &[(&str, usize, &str)] = &[
         2,
         "a command that may ride with another; a lease that is doubted",
     ),
+    ("crates/runtime/src/event_log/retrying.rs", 2, "the log did not answer: asked again"),
     (
         "crates/runtime/src/event_log/archive/archiver.rs",
         1,

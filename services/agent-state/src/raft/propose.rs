@@ -190,7 +190,10 @@ impl Proposer {
         let lines = parking_lot::Mutex::new((FairQueue::new(WAITING_COUNT_MAX), Pace::default()));
         let room = Arc::new(ProposalQueue { lines, came: Notify::new(), closed: AtomicBool::new(false) });
         let rider = Arc::new(DeferredCommand::default());
-        tokio::spawn(run(Writer { raft, quorum, time_max }, turn, room.clone(), rider.clone()));
+        trunkline_runtime::health::spawn_vital(
+            "agent-state proposer",
+            run(Writer { raft, quorum, time_max }, turn, room.clone(), rider.clone()),
+        );
         Self { room: Arc::new(QueueGuard(room)), rider }
     }
 

@@ -42,7 +42,8 @@ impl<T: Send + Sync + 'static> Polled<T> {
         });
         if start {
             let state = self.state.clone();
-            tokio::spawn(async move {
+            // After a panic no refresh would begin again.
+            trunkline_runtime::health::spawn_vital("gateway floor refresh", async move {
                 let outcome = fetch.await.map(Arc::new);
                 state.send_replace(State { last: Some((Instant::now(), outcome)), refreshing: false });
             });

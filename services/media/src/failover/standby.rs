@@ -12,14 +12,16 @@ use trunkline_media_rules::LiveContacts;
 use trunkline_model::facts::{ContactFact, Delivered};
 use trunkline_model::vocabulary::{Cell, Epoch};
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::{LogError, Pace};
+use trunkline_runtime::event_log::{LogError, Pace, retrying};
 use trunkline_runtime::facts::{FactReader, FactWriter};
+use trunkline_runtime::health::Health;
 use trunkline_runtime::host::cells::each_cell;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots;
 
 use crate::failover::recovery::lane;
 use crate::node::Node;
+use crate::node::follow::stop;
 use crate::node::followed_state::KnownContacts;
 use crate::node::inbox::CallMessage;
 
@@ -43,11 +45,8 @@ impl Standby {
             let (fences, asked) = mpsc::channel(4);
             let (node, shutdown) = (Arc::clone(&known), group.clone());
             group.spawn("media standby", async move {
-                if let Err(error) = follow(&node, cell, asked, &shutdown).await
-                    && !shutdown.is_begun()
-                {
-                    let error = error_chain(&error);
-                    error!(%cell, error, "could not go on reading a log: this node takes no calls over from others");
+                if let Err(error) = follow(&node, cell, asked, &shutdown).await {
+                    stop(&node, "contacts", &error, &shutdown);
                 }
             });
             all.0.lock().push(fences);
@@ -84,14 +83,19 @@ async fn follow(
     mut asked: mpsc::Receiver<Fence>,
     shutdown: &Shutdown,
 ) -> Result<(), LogError> {
-    let log = &node.platform.log;
-    let (mut known, marks) = snapshots::begin::<KnownContacts>(log, cell).await;
-    let mut reader = marks.reader::<ContactFact>(log, cell).await?;
-    tokio::select! {
+    // Not part of the node's readiness: it takes new calls meanwhile.
+    let log = &retrying(node.platform.log.clone(), Health::new().component("media standby"));
+    let caught_up = async {
+        let (mut known, marks) = snapshots::begin::<KnownContacts>(log, cell).await;
+        let mut reader = marks.reader::<ContactFact>(log, cell).await?;
+        reader.fold_to_end(|delivered| known.fold(&delivered)).await?;
+        Ok::<_, LogError>((known, reader))
+    };
+    let (mut known, mut reader) = tokio::select! {
         biased;
         () = shutdown.begun() => return Ok(()),
-        read = reader.fold_to_end(|delivered| known.fold(&delivered)) => drop(read?),
-    }
+        caught_up = caught_up => caught_up?,
+    };
     reader.pace(Pace::Unhurried);
     loop {
         tokio::select! {

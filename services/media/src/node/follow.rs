@@ -7,7 +7,7 @@ use tokio::sync::mpsc;
 use trunkline_model::facts::{AgentFact, DirectoryFact, Outcome, ReleaseOutcome};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, NodeId};
-use trunkline_runtime::event_log::{LogError, Pace, ReadFrom};
+use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, retrying};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::cells::each_added_cell;
@@ -24,13 +24,13 @@ use crate::node::inbox::CallMessage;
 /// out.
 ///
 /// # Errors
-/// When a log cannot be read.
+/// When a log cannot be read for good. It waits for an archive that is away.
 pub(crate) async fn logs(
     node: &Arc<Node>,
     followers: &Shutdown,
     gone: &mpsc::UnboundedSender<NodeId>,
 ) -> Result<(), LogError> {
-    let log = &node.platform.log;
+    let log = &retrying(node.platform.log.clone(), node.platform.health.component("media logs"));
     let mut directory = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
     directory.fold_to_end(|delivered| fold_directory(node, &delivered.outcome)).await?;
     let known = Arc::downgrade(node);
@@ -183,11 +183,11 @@ fn say(component: &Component, spool: &SpoolState) {
     }
 }
 
-/// A log can no longer be read. The node goes on with what it knows, and its health says so.
-fn stop(node: &Node, log: &'static str, error: &LogError, shutdown: &Shutdown) {
+/// A log can no longer be read. The node goes on with what it knows, and /livez asks for a restart.
+pub(crate) fn stop(node: &Node, log: &'static str, error: &LogError, shutdown: &Shutdown) {
     if !shutdown.is_begun() {
         tracing::error!(log, %error, "could not go on reading a log");
-        let said = format!("can no longer read the {log} log");
-        node.platform.health.component("media logs").not_ready(said);
+        let said = format!("can no longer read the {log} log: {error}");
+        node.platform.health.component("media readers").fail(said);
     }
 }

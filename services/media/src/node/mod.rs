@@ -193,7 +193,9 @@ impl Node {
     /// doubt, and while the spool is so full that the rest of its room is kept for the ends of contacts that are
     /// live.
     pub fn admitting_writer(&self) -> Option<Arc<LeasedWriter>> {
-        let closed = self.draining.load(Ordering::Acquire) || self.spool.short_of_room();
+        let closed = self.draining.load(Ordering::Acquire)
+            || self.spool.short_of_room()
+            || self.platform.health.disk_full();
         self.writer().filter(|writer| !closed && writer.tenure().valid(self.now()))
     }
 

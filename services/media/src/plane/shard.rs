@@ -83,7 +83,10 @@ impl Shard {
         };
         let thread = std::thread::Builder::new()
             .name(format!("media-{index}"))
-            .spawn(move || worker.run())
+            .spawn(move || {
+                let _vital = trunkline_runtime::health::Vital("audio thread");
+                worker.run();
+            })
             .map_err(system("start a media thread"))?;
         Ok(Self { sender: Some(sender), waker: Arc::new(waker), command_count_max, thread: Some(thread) })
     }

@@ -17,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 use tracing::{debug, warn};
 use trunkline_model::vocabulary::{NodeId, Timestamp};
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::health::spawn_vital;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::{Counter, Telemetry, names};
@@ -231,13 +232,13 @@ impl Stack {
         });
         shared.transactions.accept(&shared, incoming, sender);
         for address in shared.addresses.all() {
-            tokio::spawn(read_udp(Arc::clone(&shared), Arc::clone(&address.udp)));
+            spawn_vital("SIP over UDP", read_udp(Arc::clone(&shared), Arc::clone(&address.udp)));
         }
         for listener in listeners {
-            tokio::spawn(tcp::accept(Arc::clone(&shared), listener, Transport::Tcp));
+            spawn_vital("SIP over TCP", tcp::accept(Arc::clone(&shared), listener, Transport::Tcp));
         }
         for listener in tls_listeners {
-            tokio::spawn(tcp::accept(Arc::clone(&shared), listener, Transport::Tls));
+            spawn_vital("SIP over TLS", tcp::accept(Arc::clone(&shared), listener, Transport::Tls));
         }
         Ok((Self(shared), requests))
     }

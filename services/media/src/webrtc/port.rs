@@ -16,6 +16,7 @@ use str0m::net::Protocol;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
 use tokio::sync::{mpsc, oneshot};
+use trunkline_runtime::health::spawn_vital;
 use trunkline_runtime::telemetry::{Counter, Gauge, Telemetry, names};
 
 use super::stun::{self, BindingRequest};
@@ -169,8 +170,8 @@ impl IcePort {
         };
         let connections = telemetry.gauge(names::WEBRTC_CONNECTIONS, &[]);
         let port = Arc::new(Self { udp, table: Mutex::default(), connections, drops });
-        tokio::spawn(Arc::clone(&port).read_udp());
-        tokio::spawn(Arc::clone(&port).accept(listener));
+        spawn_vital("WebRTC over UDP", Arc::clone(&port).read_udp());
+        spawn_vital("WebRTC over TCP", Arc::clone(&port).accept(listener));
         Ok((port, local))
     }
 

@@ -46,6 +46,7 @@ impl Writer {
 
     /// Until the partition closes or ends.
     pub fn run(mut self) {
+        let _vital = crate::health::Vital("log writer");
         let (mut wanted, mut linger) = (1, Duration::ZERO);
         while let Some(mut batch) = self.partition.take_batch(wanted, linger) {
             let (taken, begun) = (batch.len(), Instant::now());

@@ -121,7 +121,10 @@ impl KafkaLog {
         let options = Arc::new(options);
         let spare = Arc::new(SpareProducer::new(options.clone()).map_err(client::client_error)?);
         let partitions = Arc::default();
-        tokio::spawn(expire(Arc::downgrade(&partitions), options.append_deadline));
+        crate::health::spawn_vital(
+            "kafka deadlines",
+            expire(Arc::downgrade(&partitions), options.append_deadline),
+        );
         // The only remaining findings are that these topics are missing.
         let lacking = |log: &LogName| findings.iter().any(|it| it.topic == options.topic(*log));
         let missing = watch::Sender::new(LATE.into_iter().filter(lacking).collect::<Missing>());

@@ -151,7 +151,10 @@ impl Wal {
         let (jobs, queue) = mpsc::channel();
         let handle = std::thread::Builder::new()
             .name("agent-state-wal".to_owned())
-            .spawn(move || writer.run(&queue))
+            .spawn(move || {
+                let _vital = trunkline_runtime::health::Vital("write-ahead log");
+                writer.run(&queue);
+            })
             .map_err(io_error("start the writer of", dir))?;
         let thread = WriterThread { stop: jobs.clone(), handle: Some(handle) };
         let (memory, committed) = (Arc::new(Mutex::new(memory)), Arc::default());
