@@ -47,6 +47,8 @@ pub struct LogSettings {
     pub archive: String,
     /// How long the log itself keeps records that are in the archive, in ms.
     pub kept_ms: u64,
+    /// How far the archive may be behind the log, in ms, 1,000 to a day. So much is lost when the log is.
+    pub recovery_point_ms: u64,
     /// Snapshots of the folded states are taken after this many new records, 1 to 10,000,000. They are stored beside the
     /// archive, and a starting process reads only the records since.
     pub snapshot_every_count: u64,
@@ -86,6 +88,7 @@ impl Default for LogSettings {
             segment_bytes: 64 << 20,
             archive: String::new(),
             kept_ms: 14 * 24 * 3_600_000,
+            recovery_point_ms: 60_000,
             snapshot_every_count: 100_000,
             s3_endpoint: String::new(),
             s3_region: "us-east-1".to_owned(),
@@ -123,6 +126,7 @@ impl LogSettings {
         }
         self.place()?;
         within("kept_ms", self.kept_ms, 0..=100 * 366 * 24 * 3_600_000)?;
+        within("recovery_point_ms", self.recovery_point_ms, 1_000..=24 * 3_600_000)?;
         within("snapshot_every_count", self.snapshot_every_count, 1..=10_000_000)?;
         within("append_ms_max", self.append_ms_max, 100..=600_000)?;
         within("answer_ms_max", self.answer_ms_max, 100..=600_000)?;
@@ -155,13 +159,17 @@ impl LogSettings {
 
     /// Where the archive is; `None` when none is named.
     fn place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
-        let key = BucketKey {
+        place(&self.archive, self.bucket_key()).map_err(|reason| format!("archive: {reason}"))
+    }
+
+    /// How the archive's bucket is reached.
+    pub fn bucket_key(&self) -> BucketKey<'_> {
+        BucketKey {
             endpoint: &self.s3_endpoint,
             region: &self.s3_region,
             access_key_id: &self.s3_access_key_id,
             secret_access_key: &self.s3_secret_access_key,
-        };
-        place(&self.archive, key).map_err(|reason| format!("archive: {reason}"))
+        }
     }
 
     /// The archive of a cluster; `None` when none is named.

@@ -14,7 +14,7 @@ mod state;
 use trunkline_model::kernel::Saved;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
-pub use self::state::{begin, extend};
+pub use self::state::{begin, extend, mirror};
 use crate::event_log::SharedLog;
 use crate::host::sources::Input;
 

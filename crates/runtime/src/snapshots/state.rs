@@ -13,7 +13,7 @@ use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::{Fold, ReadLimit};
-use crate::event_log::archive::{PlaceError, Snapshots};
+use crate::event_log::archive::{Mirror, PlaceError, Snapshots};
 use crate::event_log::{LogError, ReadFrom, SharedLog};
 use crate::host::sources::{Marks, Sources};
 
@@ -84,8 +84,32 @@ async fn read<F: Fold>(
     Ok(Some((state, marks)))
 }
 
-fn unpack<F: Fold>(file: &Bytes, cluster: &str) -> Result<(Head, F, Marks), String> {
-    let damaged = || "it is damaged".to_owned();
+/// Copies the newest snapshot to this disk. Returns the position of each partition from which a start then reads.
+///
+/// # Errors
+/// When the archive cannot be read or the disk not be written.
+pub async fn mirror<F: Fold>(
+    mirror: &Mirror,
+    log: &SharedLog,
+    cell: Cell,
+) -> Result<Vec<(LogName, Cell, Position)>, PlaceError> {
+    let file = mirror.keep_snapshot(&name::<F>(cell)).await?;
+    let read = move || {
+        let head = Head::restore(&mut inflate(&file?).ok()?.as_slice())?;
+        Marks::from_bytes(head.marks.as_bytes())
+    };
+    let marks = tokio::task::spawn_blocking(read).await.ok().flatten().unwrap_or_default();
+    // The record at a mark is read too, to compare it with the snapshot's digest.
+    let from =
+        |partition| Position(marks.0.get(&partition).map_or(0, |mark| mark.position.0.saturating_sub(1)));
+    Ok(F::sources(log, cell).into_iter().map(|(name, cell)| (name, cell, from((name, cell)))).collect())
+}
+
+fn damaged() -> String {
+    "it is damaged".to_owned()
+}
+
+fn inflate(file: &Bytes) -> Result<Vec<u8>, String> {
     let digest = file.get(MAGIC.len()..PREFIX_LEN).filter(|_| file.starts_with(MAGIC)).ok_or_else(damaged)?;
     let packed = file.get(PREFIX_LEN..).ok_or_else(damaged)?;
     if Sha256::digest(packed).as_slice() != digest {
@@ -93,6 +117,11 @@ fn unpack<F: Fold>(file: &Bytes, cluster: &str) -> Result<(Head, F, Marks), Stri
     }
     let mut plain = Vec::new();
     ZlibDecoder::new(packed).read_to_end(&mut plain).map_err(|error| error.to_string())?;
+    Ok(plain)
+}
+
+fn unpack<F: Fold>(file: &Bytes, cluster: &str) -> Result<(Head, F, Marks), String> {
+    let plain = inflate(file)?;
     let mut rest = plain.as_slice();
     let head = Head::restore(&mut rest).ok_or_else(damaged)?;
     if (head.cluster.as_str(), head.fold.as_str(), head.version) != (cluster, F::NAME, F::VERSION) {

@@ -1,5 +1,6 @@
 //! Stores the archive in a bucket.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use async_trait::async_trait;
@@ -71,6 +72,16 @@ impl ArchiveStore for Bucket {
             names.extend(range.contains(&name).then_some(name));
         }
         Ok(names)
+    }
+
+    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
+        let folder = self.path(folder);
+        let files = self.store.list(Some(&folder)).map_ok(|object| {
+            let location = object.location.to_string();
+            let name = location.strip_prefix(&folder.to_string()).unwrap_or_default();
+            (name.trim_start_matches('/').to_owned(), format!("{} {}", object.size, object.last_modified))
+        });
+        files.try_collect().await.map_err(failed("list"))
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {

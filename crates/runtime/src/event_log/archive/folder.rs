@@ -1,8 +1,10 @@
 //! Stores the archive in a folder: on a disk of its own, or shared over the network.
 
+use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::ops::Range;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
@@ -70,9 +72,40 @@ impl ArchiveStore for Folder {
         self.names(folder, move |name| range.contains(name), count_max).await
     }
 
+    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
+        let (root, folder) = (self.0.clone(), self.0.join(folder));
+        blocking("list", move || {
+            fs::metadata(root)?;
+            let (mut files, mut open) = (BTreeMap::new(), vec![folder.clone()]);
+            while let Some(path) = open.pop() {
+                match fs::metadata(&path) {
+                    Err(error) if error.kind() == ErrorKind::NotFound => {}
+                    Err(error) => return Err(error),
+                    Ok(it) if it.is_dir() => {
+                        fs::read_dir(path)?.try_for_each(|entry| entry.map(|it| open.push(it.path())))?
+                    }
+                    Ok(_) if path.extension().is_some_and(|it| it == "partial") => {}
+                    Ok(it) => {
+                        let name = path.strip_prefix(&folder).unwrap_or(&path).to_string_lossy().into_owned();
+                        files.insert(name, format!("{} {}.{}", it.len(), it.mtime(), it.mtime_nsec()));
+                    }
+                }
+            }
+            Ok(files)
+        })
+        .await
+    }
+
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {
-        let path = self.0.join(path);
-        blocking("read", move || fs::read(path).map(Bytes::from)).await
+        let (root, path) = (self.0.clone(), self.0.join(path));
+        blocking("read", move || match fs::read(path) {
+            // In a share that is not mounted nothing is known to be missing.
+            Err(_) if !root.is_dir() => {
+                Err(io::Error::other(format!("there is no folder {}", root.display())))
+            }
+            read => read.map(Bytes::from),
+        })
+        .await
     }
 
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError> {

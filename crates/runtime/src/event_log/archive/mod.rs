@@ -2,6 +2,9 @@
 //!
 //! ```text
 //! <place>/<cluster>/<log>/<cell>/<position of the first record, 20 digits>.piece
+//! <place>/<cluster>/recent/<log>-<cell>.piece    the records after the last piece
+//! <place>/<cluster>/recent/point.json            the recovery point
+//! <place>/<cluster>/numbers/<seller>.<number>    invoice numbers that were handed out
 //! ```
 //! [`Archiver`] copies records into pieces, and lets the log delete them later. [`WholeLog`] reads archive and log as one.
 //! Beside the pieces are the [`Snapshots`], in `<place>/<cluster>/snapshots`.
@@ -14,25 +17,32 @@
 mod archiver;
 mod bucket;
 mod folder;
+mod mirror;
 mod piece;
+mod recovery_point;
+mod restore;
 mod snapshots;
 mod whole;
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use trunkline_model::vocabulary::{Cell, LogName, Timestamp};
+use trunkline_model::vocabulary::{Cell, LogName};
 
-pub use archiver::Archiver;
+pub use archiver::{Archiver, round_pause};
 pub use bucket::Bucket;
 pub use folder::Folder;
+pub use mirror::Mirror;
+pub use recovery_point::{PartitionEnd, RecoveryPoint, record_at, record_count};
+pub use restore::ArchiveReader;
 pub use snapshots::Snapshots;
 pub use whole::WholeLog;
 
-use self::piece::{Draft, Finished, Piece};
+use self::piece::Piece;
 use super::LogError;
 
 /// The number of attempts for an unresponsive store, and the first backoff, which doubles.
@@ -61,6 +71,14 @@ pub trait ArchiveStore: Send + Sync + 'static {
         Ok(self.list(folder).await?.into_iter().filter(|it| range.contains(it)).take(count_max).collect())
     }
 
+    /// Every file below a folder, by its path there, with a text that changes when the file does.
+    ///
+    /// # Errors
+    /// When the place cannot be read, or is of a kind that cannot be walked.
+    async fn walk(&self, _folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
+        Err(PlaceError::Failed { action: "walk", reason: "it is neither a folder nor a bucket".to_owned() })
+    }
+
     /// A whole file.
     ///
     /// # Errors
@@ -79,7 +97,7 @@ pub trait ArchiveStore: Send + Sync + 'static {
     /// When the write fails.
     async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError>;
 
-    /// Deletes a file. Does nothing when there is none. Never for a piece.
+    /// Deletes a file. Does nothing when there is none. A piece is deleted only when a recovery has moved it.
     ///
     /// # Errors
     /// When the deletion fails.
@@ -151,24 +169,21 @@ impl Archive {
         let path = self.path(log, cell, first);
         let content = patiently(|| self.place.get(&path)).await;
         let content = content.map_err(|error| archive_error(log, cell, path.clone(), &error))?;
+        self.check(log, cell, Some(first), path, content).await
+    }
+
+    async fn check(
+        &self,
+        log: LogName,
+        cell: Cell,
+        first: Option<u64>,
+        path: String,
+        content: Bytes,
+    ) -> Result<Piece, LogError> {
         let cluster = self.cluster.clone();
         let read = tokio::task::spawn_blocking(move || Piece::read(&content, &cluster, log, cell, first));
         let piece = read.await.unwrap_or_else(|error| Err(error.to_string()));
         piece.map_err(|reason| LogError::Archive { log, cell, piece: path, reason })
-    }
-
-    /// Stores a piece and returns the digest that the next one refers to; `None` when another process stored one first.
-    async fn put(
-        &self,
-        log: LogName,
-        cell: Cell,
-        draft: Draft,
-        now: Timestamp,
-    ) -> Result<Option<Bytes>, LogError> {
-        let Finished { first, digest, file } = draft.finish(&self.cluster, log, cell, now);
-        let path = self.path(log, cell, first);
-        let kept = self.place.put_new(&path, file).await;
-        Ok(kept.map_err(|error| archive_error(log, cell, path, &error))?.then_some(digest))
     }
 }
 

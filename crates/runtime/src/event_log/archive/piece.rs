@@ -112,11 +112,17 @@ pub struct Piece {
 }
 
 impl Piece {
-    /// Reads a file and checks everything in it.
+    /// Reads a file and checks everything in it. `first` is the position in its name, if that has one.
     ///
     /// # Errors
     /// The mismatch.
-    pub fn read(file: &Bytes, cluster: &str, log: LogName, cell: Cell, first: u64) -> Result<Self, String> {
+    pub fn read(
+        file: &Bytes,
+        cluster: &str,
+        log: LogName,
+        cell: Cell,
+        first: Option<u64>,
+    ) -> Result<Self, String> {
         let damaged = || "it is damaged".to_owned();
         if !file.starts_with(MAGIC) {
             return Err("it is not a piece of an archive that this release can read".to_owned());
@@ -130,6 +136,7 @@ impl Piece {
         if head.cluster != cluster {
             return Err(format!("it belongs to cluster {}, not to {cluster}", head.cluster));
         }
+        let first = first.unwrap_or(head.first_position);
         if (head.log.as_str(), head.cell, head.first_position) != (log.as_str(), cell.0, first) {
             let PieceHead { log, cell, first_position, .. } = &head;
             return Err(format!("its content is that of {log}/{cell} from position {first_position}"));
@@ -144,14 +151,6 @@ impl Piece {
             return Err("its head does not fit its records".to_owned());
         }
         Ok(Self { digest: digest(head_bytes), head, records: records.into_iter() })
-    }
-
-    /// The last record and the position of the one before it; `None` for a piece of one record.
-    pub fn end(&self) -> Option<(Position, &Stored)> {
-        match self.records.as_slice() {
-            [.., before, last] => Some((before.position, last)),
-            _ => None,
-        }
     }
 }
 

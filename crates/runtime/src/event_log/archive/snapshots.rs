@@ -11,6 +11,11 @@ use super::{Archive, PlaceError, patiently};
 pub struct Snapshots(pub(super) Archive);
 
 impl Snapshots {
+    /// The archive that they are in.
+    pub fn archive(&self) -> &Archive {
+        &self.0
+    }
+
     pub(crate) fn cluster(&self) -> &Arc<str> {
         &self.0.cluster
     }
@@ -24,7 +29,7 @@ impl Snapshots {
         self.0.place.replace(&self.path(name), content).await
     }
 
-    fn path(&self, name: &str) -> String {
+    pub(super) fn path(&self, name: &str) -> String {
         format!("{}/snapshots/{name}", self.0.root())
     }
 }

@@ -3,6 +3,7 @@
 #[macro_use]
 pub mod contract;
 
+mod archive_away;
 mod bucket;
 mod crash;
 mod damage;
