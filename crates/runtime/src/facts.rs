@@ -8,7 +8,6 @@ use std::marker::PhantomData;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use bytes::Bytes;
 use parking_lot::Mutex;
 use trunkline_model::facts::{Delivered, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, Position};
@@ -52,13 +51,20 @@ impl<F: WireFact> FactWriter<F> {
         lane: &str,
         epoch: Epoch,
     ) -> Result<(Self, Position), LogError> {
-        let fence =
-            Record { lane: lane.to_owned(), epoch, sequence: 0, headers: Vec::new(), payload: Bytes::new() };
+        Self::open_with(log, cell, event_log::history::fence(lane, epoch, "")).await
+    }
+
+    /// As [`FactWriter::open`], with a fence record that may have headers.
+    ///
+    /// # Errors
+    /// When the fence record cannot be appended.
+    pub async fn open_with(log: &SharedLog, cell: Cell, fence: Record) -> Result<(Self, Position), LogError> {
+        let (lane, epoch) = (fence.lane.clone(), fence.epoch);
         let position = log.append(F::LOG, cell, fence)?.await?;
         let writer = Self {
             log: log.clone(),
             cell,
-            lane: lane.to_owned(),
+            lane,
             epoch,
             next_sequence: 1,
             poisoned: Arc::default(),

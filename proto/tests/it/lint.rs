@@ -18,6 +18,7 @@ const PLAIN_NUMBERS: &[(&str, &str)] = &[
     ("epoch", "a fence: a Raft index"),
     ("hundredths", "of a score"),
     ("index", "a Raft index"),
+    ("index_floor", "the least Raft index of a history"),
     ("level", "of rules: an ordinal"),
     ("minute", "minutes after local midnight"),
     ("node_id", "a voter, as the consensus library numbers it"),

@@ -268,6 +268,17 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
         Logged::OutboxAdvance(it) => {
             (it.command_id, Action::AdvancePublished { through: it.published_raft_index, term: it.term })
         }
+        Logged::HistoryBegin(it) => {
+            let restored =
+                (!it.state.is_empty()).then(|| crate::store::snapshot::decode_state(&it.state).map(Box::new));
+            let restored = restored
+                .transpose()
+                .map_err(|_| DoorError::Field { field: "state", problem: "is not known here" })?;
+            (
+                it.command_id,
+                Action::BeginHistory { history_id: it.history_id, index_floor: it.index_floor, restored },
+            )
+        }
         Logged::FeatureLevelRaise(it) => match it.feature_level {
             level @ 0..=FEATURE_LEVEL => (it.command_id, Action::RaiseFeatureLevel { level }),
             _ => return Err(DoorError::Field { field: "feature_level", problem: "is not known here" }),

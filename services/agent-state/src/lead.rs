@@ -18,6 +18,7 @@ use trunkline_runtime::host::cells;
 use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::codes::Codes;
+use crate::history::Gate;
 use crate::outbox::{Outbox, OutboxError};
 use crate::raft::{ANSWER_TIME_MAX, Consensus, Party, PeerPoller, PeerReport, ProposeError};
 use crate::roster::{DeviceOwners, define_roster, has_call, let_finish, roster};
@@ -44,6 +45,8 @@ pub struct Leading {
     pub mint: IdGenerator,
     /// The health of the leader's duties.
     pub health: Component,
+    /// Whether the state continues the log.
+    pub gate: Gate,
     /// This replica's address.
     pub address: String,
     /// See [`crate::Config::lane_epoch_every`].
@@ -54,13 +57,25 @@ impl Leading {
     /// Does the leader's duties. Dropped when the term is over.
     pub async fn run(self) {
         tracing::info!(term = self.term, "leads agent-state");
-        tokio::join!(
-            self.announce(),
-            self.raise_feature_level(),
-            self.keep_time(),
-            self.publish(),
-            self.follow_directory()
-        );
+        tokio::join!(self.announce(), self.raise_feature_level(), Box::pin(self.serve()));
+    }
+
+    /// The duties that change agents, leases or the log. They pause while the state does not continue the log.
+    async fn serve(&self) {
+        loop {
+            self.health.not_ready("opens the agents log");
+            let compared = !self.gate.is_open();
+            if compared {
+                Box::pin(self.open_gate()).await;
+            }
+            let others =
+                async { tokio::join!(self.keep_time(), self.follow_directory(), self.adopt_history()) };
+            tokio::select! {
+                biased;
+                () = Box::pin(self.publish(compared)) => {}
+                _ = Box::pin(others) => return,
+            }
+        }
     }
 
     /// Proposes a command of the leader's own.
@@ -152,11 +167,16 @@ impl Leading {
     }
 
     /// Publishes the outbox. Raft retains the facts that the log does not accept, so this voter still serves its clients when
-    /// publishing fails.
-    async fn publish(&self) {
-        self.health.not_ready("opens the agents log");
+    /// publishing fails. Returns when the state no longer continues the log.
+    async fn publish(&self, mut compared: bool) {
         loop {
-            let Err(error) = self.publish_once().await else { return };
+            let error = match self.publish_once(std::mem::take(&mut compared)).await {
+                // The replica stops.
+                Ok(()) => return std::future::pending().await,
+                Err(OutboxError::Mismatch) => return,
+                Err(OutboxError::Interleaved) => continue,
+                Err(error) => error,
+            };
             let said = format!("cannot publish: {error}");
             tracing::error!(error = error_chain(&error), "could not publish agent facts");
             if let OutboxError::Older { .. } = error {
@@ -169,8 +189,13 @@ impl Leading {
         }
     }
 
-    async fn publish_once(&self) -> Result<(), OutboxError> {
-        let mut opened = std::pin::pin!(async { Outbox::open(&self.log, self.new_epoch().await?).await });
+    async fn publish_once(&self, compared: bool) -> Result<(), OutboxError> {
+        let mut opened = Box::pin(async {
+            if !compared && !self.continues_log().await? {
+                return Err(OutboxError::Mismatch);
+            }
+            Outbox::open(&self.log, self.new_epoch().await?, self.history_id()).await
+        });
         let outbox = match tokio::time::timeout(OPENS_WITHIN, &mut opened).await {
             Ok(outbox) => outbox?,
             Err(_) => {
@@ -190,7 +215,7 @@ impl Leading {
     pub async fn new_epoch(&self) -> Result<Epoch, ProposeError> {
         let tick = Logged::DeadlineTick(api::DeadlineTick { command_id: self.command_id() });
         let (index, _) = self.propose_at(tick).await?;
-        Ok(Epoch(index))
+        Ok(Epoch(index + self.consensus.machine().view().machine.state().index_offset))
     }
 
     /// Keeps the machine's roster in sync with the directory, now and when a later revision takes effect.

@@ -7,6 +7,7 @@ pub mod clocks;
 mod codes;
 mod config;
 pub mod convert;
+mod history;
 mod lead;
 mod outbox;
 pub mod raft;
@@ -27,7 +28,7 @@ use trunkline_agent_state_rules::clocks::{Verdict, judge};
 use trunkline_model::vocabulary::Millis;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServiceServer;
 use trunkline_runtime::grpc;
-use trunkline_runtime::health::Component;
+use trunkline_runtime::health::{Component, spawn_vital};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
@@ -35,6 +36,8 @@ use trunkline_runtime::telemetry::names;
 use crate::clocks::{ClockFactory, Clocks};
 use crate::codes::Codes;
 pub use crate::config::Config;
+use crate::history::Gate;
+pub use crate::history::{LOG_MISMATCH, VOTERS_MISMATCH};
 use crate::lead::Leading;
 use crate::raft::{ANSWER_TIME_MAX, Consensus, ConsensusError, Leader, identify};
 use crate::service::Service;
@@ -92,6 +95,21 @@ pub async fn run(
     run_by(config, listener, platform, Arc::new(move || clock.afresh()), shutdown).await
 }
 
+/// As [`run`], for a group in which each voter has an embedded log of its own, as when the voters alone are tested. No such log
+/// has all facts, so the voters are not compared with it.
+///
+/// # Errors
+/// See [`run`].
+pub async fn run_with_own_log(
+    config: Config,
+    listener: TcpListener,
+    platform: Platform,
+    shutdown: Shutdown,
+) -> Result<(), AgentStateError> {
+    let clock = platform.clock.clone();
+    Box::pin(replicate(config, listener, platform, Arc::new(move || clock.afresh()), shutdown, false)).await
+}
+
 /// As [`run`], where `afresh` gives the machine's clock, which voters compare.
 ///
 /// # Errors
@@ -102,6 +120,17 @@ pub async fn run_by(
     platform: Platform,
     afresh: ClockFactory,
     shutdown: Shutdown,
+) -> Result<(), AgentStateError> {
+    Box::pin(replicate(config, listener, platform, afresh, shutdown, true)).await
+}
+
+async fn replicate(
+    config: Config,
+    listener: TcpListener,
+    platform: Platform,
+    afresh: ClockFactory,
+    shutdown: Shutdown,
+    shared_log: bool,
 ) -> Result<(), AgentStateError> {
     config.check().map_err(AgentStateError::Config)?;
     let platform = platform.for_service("agent-state");
@@ -124,9 +153,11 @@ pub async fn run_by(
     tracing::info!(node_id = consensus.node_id(), address = config.advertise, "agent-state replica runs");
 
     let codes = Codes::default();
+    let gate = Gate::new(shared_log, platform.telemetry.gauge(names::HISTORY_MISMATCH, &[]));
     let service = Service {
         consensus: consensus.clone(),
         codes: codes.clone(),
+        gate: gate.clone(),
         mint: platform.mint.clone(),
         telemetry: platform.telemetry.clone(),
         log: platform.log.clone(),
@@ -142,7 +173,8 @@ pub async fn run_by(
         biased;
         served = platform.serve(listener, routes, &closing) => served.map_err(Into::into),
         error = failure.failed() => Err(AgentStateError::Failed(error)),
-        ended = watch(&config, &consensus, &codes, &platform, &health) => ended,
+        ended = watch(&config, &consensus, &codes, &gate, &platform, &health) => ended,
+        never = Box::pin(gate.check_as_follower(&consensus, &platform.log)) => match never {},
         ended = form(&config, &consensus) => ended,
         never = clocks::keep(&config, &consensus, &health.clock) => match never {},
         never = consensus.campaign() => match never {},
@@ -222,6 +254,7 @@ async fn watch(
     config: &Config,
     consensus: &Consensus,
     codes: &Codes,
+    gate: &Gate,
     platform: &Platform,
     health: &Healths,
 ) -> Result<(), AgentStateError> {
@@ -272,14 +305,16 @@ async fn watch(
                         codes: codes.clone(),
                         mint: platform.mint.clone(),
                         health: health.outbox.clone(),
+                        gate: gate.clone(),
                         address: config.advertise.clone(),
                         lane_epoch_every: config.lane_epoch_every,
                     };
-                    duties = Some(LeaderTasks(tokio::spawn(leading.run())));
+                    duties = Some(LeaderTasks(spawn_vital("agent-state leader", Box::pin(leading.run()))));
                 }
                 // Only the leader publishes.
                 None => {
                     codes.forget();
+                    gate.stop_refusing();
                     health.outbox.ready();
                 }
             }
@@ -303,7 +338,12 @@ async fn watch(
             for (kind, count) in vacant.into_iter().filter(|(kind, _)| *kind != "media") {
                 telemetry.gauge(names::LEASES_VACANT, &[("kind", kind)]).set(count);
             }
-            (first.map_or(0, |first| standing.applied_index.saturating_sub(first) + 1), held)
+            (
+                first.map_or(0, |first| {
+                    (standing.applied_index + state.index_offset).saturating_sub(first) + 1
+                }),
+                held,
+            )
         };
         telemetry.gauge(names::OUTBOX_LAG, &[]).set(outbox.cast_signed());
         telemetry.gauge(names::LEASES_HELD, &[]).set(leases as i64);

@@ -13,13 +13,14 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 use tokio::time::Instant;
-use trunkline_agent_state_rules::{OutboxFact, OutboxKey};
+use trunkline_agent_state_rules::{OutboxFact, OutboxKey, index_of};
 use trunkline_model::facts::{AgentFact, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, EventId, Position};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::error_chain;
+use trunkline_runtime::event_log::history::{self, AGENTS_LANE as LANE};
 use trunkline_runtime::event_log::tail::{self, Fenced};
 use trunkline_runtime::event_log::{AppendTicket, LaneState, LogError, SharedLog, Stored};
 use trunkline_runtime::facts::FactWriter;
@@ -27,8 +28,6 @@ use trunkline_runtime::facts::FactWriter;
 use crate::lead::Leading;
 use crate::raft::ProposeError;
 
-/// The lane of agent-state's leader.
-pub const LANE: &str = "agents";
 /// Facts taken out of the state at once.
 const TAKE_COUNT_MAX: usize = 1024;
 /// How long non-urgent facts may be held back for batching, so that the log's readers are woken once for all of them.
@@ -48,7 +47,7 @@ pub enum OutboxError {
     /// The agents log has decisions that this group has not made yet: the group was restored from a copy older than the log.
     #[error(
         "the agents log of cell {cell} has raft index {published}, but agent-state is at {now}: it was restored from a copy \
-         older than the log; restore both from copies of the same time"
+         older than the log; run `trunkline recover`"
     )]
     Older {
         /// The cell.
@@ -58,6 +57,12 @@ pub enum OutboxError {
         /// The last committed index.
         now: u64,
     },
+    /// The state does not continue the log.
+    #[error("voters and log are not of one history")]
+    Mismatch,
+    /// Another writer has appended to the log, perhaps a fence. What was published since may be void.
+    #[error("another writer has appended to the agents log")]
+    Interleaved,
     /// A fact in the lane has an id that agent-state did not generate.
     #[error("{event_id} in the agents log is not named by a raft index")]
     Stranger {
@@ -70,14 +75,16 @@ pub enum OutboxError {
 pub struct Outbox {
     log: SharedLog,
     cells: BTreeMap<Cell, Published>,
+    /// The history that its fence records name.
+    history_id: String,
 }
 
 struct Published {
     writer: FactWriter<AgentFact>,
     /// The highest Raft index in this cell.
     through: u64,
-    /// The position of the last record in this epoch; `None` before the first.
-    last: Option<Position>,
+    /// The position of the last record in this epoch, which may be its fence record.
+    last: Position,
 }
 
 impl Outbox {
@@ -85,46 +92,60 @@ impl Outbox {
     ///
     /// # Errors
     /// [`LogError::Fenced`] when a newer leader has it already.
-    pub async fn open(log: &SharedLog, epoch: Epoch) -> Result<Self, OutboxError> {
-        let mut outbox = Self { log: log.clone(), cells: BTreeMap::new() };
+    pub async fn open(log: &SharedLog, epoch: Epoch, history_id: String) -> Result<Self, OutboxError> {
+        let mut outbox = Self { log: log.clone(), cells: BTreeMap::new(), history_id };
         outbox.open_cells(epoch).await?;
         Ok(outbox)
     }
 
     /// Takes the lane in the cells where this leader does not have it yet.
     async fn open_cells(&mut self, epoch: Epoch) -> Result<(), OutboxError> {
-        let Self { log, cells } = self;
+        let Self { log, cells, history_id } = self;
         for cell in (cells.len() as u32..log.cell_count()).map(Cell) {
-            let (writer, fence) = FactWriter::<AgentFact>::open(log, cell, LANE, epoch).await?;
+            let (writer, fence) =
+                FactWriter::open_with(log, cell, history::fence(LANE, epoch, history_id)).await?;
             let through = match tail::last(log, fenced(cell, epoch, fence)).await? {
-                Some(stored) => index_in(cell, &stored)?,
+                Some(stored) => last_fact(cell, &stored)?.0,
                 None => 0,
             };
             // This group's next decisions would be mistaken for ones already published, and be dropped.
             if through >= epoch.0 {
                 return Err(OutboxError::Older { cell, published: through, now: epoch.0 });
             }
-            cells.insert(cell, Published { writer, through, last: None });
+            cells.insert(cell, Published { writer, through, last: fence });
         }
         Ok(())
     }
 
-    /// Begins a new epoch in the cells where this one has lasted for `every` records.
+    /// Begins a new epoch in the cells where this one has lasted for `every` records, and in all cells when the voters have
+    /// adopted an id for their history.
     ///
     /// # Errors
     /// See [`Outbox::open`].
     async fn renew(&mut self, leading: &Leading, every: u64) -> Result<(), OutboxError> {
-        let due = |it: &&mut Published| it.writer.appended_count() >= every;
-        if !self.cells.values_mut().any(|it| due(&it)) {
+        if self.history_id.is_empty() {
+            self.history_id = leading.history_id();
+            if !self.history_id.is_empty() {
+                return self.renew_after(leading, 0).await;
+            }
+        }
+        self.renew_after(leading, every).await
+    }
+
+    async fn renew_after(&mut self, leading: &Leading, record_count: u64) -> Result<(), OutboxError> {
+        if self.cells.values().all(|it| it.writer.appended_count() < record_count) {
             return Ok(());
         }
         let epoch = leading.new_epoch().await?;
         for (cell, it) in &mut self.cells {
-            let Some(last) = it.last.filter(|_| it.writer.appended_count() >= every) else { continue };
+            if it.writer.appended_count() < record_count {
+                continue;
+            }
             let known = LaneState { epoch: it.writer.epoch(), sequence: it.writer.appended_count() };
-            let (writer, fence) = FactWriter::open(&self.log, *cell, LANE, epoch).await?;
-            tail::went_on(&self.log, fenced(*cell, epoch, fence), (last, known)).await?;
-            (it.writer, it.last) = (writer, None);
+            let fence = history::fence(LANE, epoch, &self.history_id);
+            let (writer, fence) = FactWriter::open_with(&self.log, *cell, fence).await?;
+            tail::went_on(&self.log, fenced(*cell, epoch, fence), (it.last, known)).await?;
+            (it.writer, it.last) = (writer, fence);
         }
         Ok(())
     }
@@ -214,7 +235,11 @@ impl Outbox {
         durable.extend(all(tickets).await?);
         for (cell, position) in durable {
             if let Some(published) = self.cells.get_mut(&cell) {
-                published.last = Some(position);
+                // The leader does not read its lane, so only a jump of the positions shows that it may have been fenced.
+                if position.0.saturating_sub(published.last.0) > 1 {
+                    return Err(OutboxError::Interleaved);
+                }
+                published.last = position;
             }
         }
         Ok(())
@@ -236,14 +261,17 @@ fn fenced(cell: Cell, epoch: Epoch, at: Position) -> Fenced<'static> {
     Fenced { log: AGENTS, cell, lane: LANE, epoch, at }
 }
 
-/// The Raft index of a record's facts.
-fn index_in(cell: Cell, stored: &Stored) -> Result<u64, OutboxError> {
+/// The index of a record's facts, and the last of them.
+///
+/// # Errors
+/// When agent-state cannot have written the record.
+pub fn last_fact(cell: Cell, stored: &Stored) -> Result<(u64, AgentFact), OutboxError> {
     let undecodable = |reason| LogError::Undecodable { log: AGENTS, cell, position: stored.position, reason };
     let outcome = AgentFact::decode_outcome(&stored.record.payload);
     let outcome = outcome.map_err(|error| undecodable(error_chain(&error)))?;
     let last = outcome.facts.last().ok_or_else(|| undecodable("an outcome without facts".to_owned()))?;
     let event_id = last.meta.event_id.clone();
-    index_of(&event_id).ok_or(OutboxError::Stranger { event_id })
+    Ok((index_of(&event_id).ok_or(OutboxError::Stranger { event_id })?, last.fact.clone()))
 }
 
 const AGENTS: trunkline_model::vocabulary::LogName = trunkline_model::vocabulary::LogName::Agents;
@@ -278,11 +306,6 @@ fn take(leading: &Leading, behind: u64) -> Vec<(OutboxKey, OutboxFact)> {
     taken
 }
 
-/// The Raft index in `evt_a<cell>-<index>-<ordinal>`.
-fn index_of(event_id: &EventId) -> Option<u64> {
-    event_id.as_str().strip_prefix("evt_a")?.split('-').nth(1)?.parse().ok()
-}
-
 #[cfg(test)]
 mod tests {
     use trunkline_model::samples::{self, FactRecorder};
@@ -300,9 +323,9 @@ mod tests {
         outcome.epoch = writer.epoch();
         outcome.facts[0].meta.event_id = samples::id("evt_a0-500-0");
         writer.append(&outcome).unwrap().await.unwrap();
-        let refused = Outbox::open(&log, Epoch(305)).await.map(|_| ()).unwrap_err();
+        let refused = Outbox::open(&log, Epoch(305), String::new()).await.map(|_| ()).unwrap_err();
         assert!(matches!(refused, OutboxError::Older { published: 500, now: 305, .. }), "{refused}");
-        assert!(Outbox::open(&log, Epoch(501)).await.is_ok());
+        assert!(Outbox::open(&log, Epoch(501), String::new()).await.is_ok());
     }
 
     #[test]

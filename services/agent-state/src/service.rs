@@ -18,7 +18,8 @@ use trunkline_runtime::telemetry::{Telemetry, extract, names};
 
 use crate::codes::Codes;
 use crate::convert;
-use crate::raft::{Consensus, Party, ProposeError};
+use crate::history::Gate;
+use crate::raft::{Consensus, Leader, Party, ProposeError};
 use crate::view::{all_agents, all_leases};
 use crate::watch;
 
@@ -34,6 +35,8 @@ pub struct Service {
     pub codes: Codes,
     /// Tells how many cells there are.
     pub log: SharedLog,
+    /// Whether the state continues the log.
+    pub gate: Gate,
     /// Ends the streams.
     pub shutdown: Shutdown,
 }
@@ -55,6 +58,7 @@ impl Service {
     /// Proposes a request through Raft and waits for the state machine's reply.
     async fn ask(&self, name: &'static str, from: Origin, action: Logged) -> Result<CommandResult, Status> {
         let Origin { party, traceparent } = from;
+        self.pass_gate().await?;
         let proposed_at_ms = self.consensus.stamp().map_err(|error| unanswered(&error))?.0;
         let traced = !traceparent.is_empty();
         let span = traced.then(|| self.telemetry.server_span(names::span::RAFT_APPLY, &traceparent));
@@ -93,9 +97,32 @@ impl Service {
             Some(leader) => Err(unanswered(&ProposeError::NotLeader { leader })),
             None => {
                 self.consensus.linearizable().await.map_err(|error| unanswered(&error))?;
+                self.pass_gate().await?;
                 Ok(None)
             }
         }
+    }
+
+    /// Refuses until the state is known to continue the log.
+    async fn pass_gate(&self) -> Result<(), Status> {
+        if self.gate.is_open() {
+            return Ok(());
+        }
+        self.consensus.stamp().map_err(|error| unanswered(&error))?;
+        let leader = self.consensus.standing().leader;
+        if !matches!(leader, Leader::Me { .. }) {
+            return Err(unanswered(&ProposeError::NotLeader {
+                leader: leader.elsewhere().unwrap_or_default(),
+            }));
+        }
+        self.gate.pass().await.map_err(|refusal| match refusal {
+            Some(sentence) => status_of(RejectionKind::Unavailable, "HISTORY_MISMATCH", sentence),
+            None => status_of(
+                RejectionKind::Unavailable,
+                "HISTORY_UNCHECKED",
+                "the voters are not compared with the log yet",
+            ),
+        })
     }
 
     /// Refuses a wrap-up code that the contact's company does not list.

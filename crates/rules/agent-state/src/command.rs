@@ -274,6 +274,15 @@ pub enum Action {
         /// At most [`super::FEATURE_LEVEL`]: a version that does not support a level must not apply later entries.
         level: u32,
     },
+    /// Names a history that has no id, or begins that of a recovery. A repetition changes nothing.
+    BeginHistory {
+        /// The id.
+        history_id: String,
+        /// For a recovery: later indexes are above this one. Else zero.
+        index_floor: u64,
+        /// The state that replaces the present one.
+        restored: Option<Box<super::State>>,
+    },
 }
 
 impl Action {
@@ -306,6 +315,7 @@ impl Action {
             Self::NoteContact { .. } => 24,
             Self::SaveWrapUpDraft { .. } => 25,
             Self::ReportInternalCall { .. } => 30,
+            Self::BeginHistory { .. } => 60,
         }
     }
 
@@ -325,6 +335,7 @@ impl Action {
             Self::HoldReservation { consulting: true, .. } => FEATURE_LEVEL_CONSULT,
             Self::HoldReservation { .. } => FEATURE_LEVEL_HOLD,
             Self::NoteContact { .. } => FEATURE_LEVEL_NOTES,
+            Self::BeginHistory { .. } => super::FEATURE_LEVEL_HISTORY,
             Self::SaveWrapUpDraft { .. } => FEATURE_LEVEL_DRAFTS,
             Self::ReportInternalCall { .. } => super::FEATURE_LEVEL_INTERNAL_CALLS,
             Self::TakeOverReservation { .. } => FEATURE_LEVEL_TAKE_OVER,
@@ -344,6 +355,7 @@ impl Action {
                 | Self::Expire
                 | Self::AdvancePublished { .. }
                 | Self::RaiseFeatureLevel { .. }
+                | Self::BeginHistory { .. }
         )
     }
 

@@ -10,6 +10,7 @@
 mod agent;
 pub mod clocks;
 mod command;
+mod history;
 mod lease;
 mod machine;
 mod reply;
@@ -23,6 +24,7 @@ pub use agent::{
     Steadiness, WrapUp, WrapUpDraft,
 };
 pub use command::{Action, Command, CommandSequence, Device, ForcedState, Wish};
+pub use history::{LogEnd, LoggedState, Mismatch, REASON_RECOVERY, index_of};
 pub use lease::{Holding, Lease, cell_of_resource};
 pub use machine::Machine;
 pub use reply::{CommandResult, Rejection, Reply, WishAnswer};
@@ -74,6 +76,9 @@ pub const FEATURE_LEVEL_INTERNAL_CALLS: u32 = 7;
 
 /// From this level on, the lease `channels/<cell>` carries the reservations of digital contacts, as a media node's lease does for calls.
 pub const FEATURE_LEVEL_CHANNELS_LEASE: u32 = 8;
+
+/// From this level on the voters know the id of their history, and can take up a recovery.
+pub const FEATURE_LEVEL_HISTORY: u32 = 8;
 
 /// An agent whose presence has not changed for this long is steady.
 pub const STEADY_AFTER: Millis = Millis::from_secs(60);

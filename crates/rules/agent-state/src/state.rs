@@ -27,6 +27,10 @@ pub struct State {
     pub published: u64,
     /// The feature level in force: see [`super::FEATURE_LEVEL`].
     pub feature_level: u32,
+    /// The history that voters, log and archive share; empty before the voters have adopted an id.
+    pub history_id: String,
+    /// What is added to a Raft index wherever the machine uses one. A recovery raises it, so that epochs never fall.
+    pub index_offset: u64,
     /// The roster from the directory.
     pub roster: Roster,
     /// Every agent that ever signed in or had a device.
@@ -113,6 +117,18 @@ pub struct DirtyKeys {
 }
 
 impl DirtyKeys {
+    /// Every key of a state.
+    pub fn everything(state: &State) -> Self {
+        Self {
+            roster: true,
+            agents: state.agents.keys().cloned().collect(),
+            seen: BTreeSet::new(),
+            leases: state.leases.keys().cloned().collect(),
+            answers: state.answers.keys().cloned().collect(),
+            outbox: state.outbox.keys().copied().collect(),
+        }
+    }
+
     /// Merges in a later set.
     pub fn add(&mut self, later: Self) {
         let Self { roster, agents, seen, leases, answers, outbox } = later;
@@ -136,6 +152,10 @@ impl State {
             .number(self.published.into());
         hasher.number(self.fact_count.into()).number(self.wish_count.into()).debug(&self.roster);
         hasher.number(self.feature_level.into());
+        // Only with an id, so that voters of older releases have the same hash.
+        if !self.history_id.is_empty() {
+            hasher.debug(&self.history_id).number(self.index_offset.into());
+        }
         let Self { agents, leases, answers, outbox, .. } = self;
         hasher.number(agents.len() as i128);
         for agent in agents.values() {

@@ -40,7 +40,10 @@ impl Checkpointer {
     pub fn start(mut keep: impl FnMut() -> bool + Send + 'static) -> std::io::Result<Self> {
         let bell = Arc::new(Wakeup::default());
         let heard = bell.clone();
-        let run = move || while heard.wait() && keep() {};
+        let run = move || {
+            let _vital = trunkline_runtime::health::Vital("agent-state checkpoints");
+            while heard.wait() && keep() {}
+        };
         let thread = std::thread::Builder::new().name("agent-state-db".to_owned()).spawn(run)?;
         Ok(Self { bell, thread: Some(thread) })
     }

@@ -201,7 +201,7 @@ impl Store {
                 match found {
                     Some(_) => db.replace(&state, &meta)?,
                     // The checkpointer fills an empty database once, after the log entries that follow the snapshot are applied.
-                    None => unkept = rows::everything(&state),
+                    None => unkept = DirtyKeys::everything(&state),
                 }
                 (meta, state)
             }

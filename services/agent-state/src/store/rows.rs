@@ -1,7 +1,5 @@
 //! The replicated state as rows. The state database keeps them one by one, a snapshot in order.
 
-use std::collections::BTreeSet;
-
 use trunkline_agent_state_rules::{DirtyKeys, FEATURE_LEVEL, OutboxKey, State};
 use trunkline_model::vocabulary::{AgentId, CommandId, Timestamp};
 
@@ -25,11 +23,23 @@ struct Head {
     wish_count: u32,
     published: u64,
     feature_level: u32,
+    history_id: String,
+    index_offset: u64,
 }
 
 impl Wire for Head {
     fn put(&self, out: &mut Vec<u8>) {
-        let Self { now, last_term, last_index, fact_count, wish_count, published, feature_level } = self;
+        let Self {
+            now,
+            last_term,
+            last_index,
+            fact_count,
+            wish_count,
+            published,
+            feature_level,
+            history_id,
+            index_offset,
+        } = self;
         now.put(out);
         last_term.put(out);
         last_index.put(out);
@@ -37,6 +47,8 @@ impl Wire for Head {
         wish_count.put(out);
         published.put(out);
         feature_level.put(out);
+        history_id.put(out);
+        index_offset.put(out);
     }
     fn get(input: &mut codec::Input<'_>) -> Result<Self, CodecError> {
         Ok(Self {
@@ -47,25 +59,18 @@ impl Wire for Head {
             wish_count: Wire::get(input)?,
             published: Wire::get(input)?,
             feature_level: input.since(2)?,
+            history_id: input.since(7)?,
+            index_offset: input.since(7)?,
         })
-    }
-}
-
-/// Marks every key of a state as dirty.
-pub fn everything(state: &State) -> DirtyKeys {
-    DirtyKeys {
-        roster: true,
-        agents: state.agents.keys().cloned().collect(),
-        seen: BTreeSet::new(),
-        leases: state.leases.keys().cloned().collect(),
-        answers: state.answers.keys().cloned().collect(),
-        outbox: state.outbox.keys().copied().collect(),
     }
 }
 
 /// Every row of a state.
 pub fn rows(state: &State) -> Vec<Row> {
-    changes(state, &everything(state)).into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
+    changes(state, &DirtyKeys::everything(state))
+        .into_iter()
+        .filter_map(|(key, value)| Some((key, value?)))
+        .collect()
 }
 
 /// The rows that changed, `None` for those that are gone.
@@ -78,6 +83,8 @@ pub fn changes(state: &State, touched: &DirtyKeys) -> Vec<(Vec<u8>, Option<Vec<u
         wish_count: state.wish_count,
         published: state.published,
         feature_level: state.feature_level,
+        history_id: state.history_id.clone(),
+        index_offset: state.index_offset,
     };
     let mut rows = vec![(vec![HEAD], Some(codec::encode(&head)))];
     if touched.roster {
@@ -124,6 +131,7 @@ pub fn state(rows: impl IntoIterator<Item = Row>) -> Result<State, CodecError> {
                 state.wish_count = head.wish_count;
                 state.published = head.published;
                 state.feature_level = head.feature_level;
+                (state.history_id, state.index_offset) = (head.history_id, head.index_offset);
                 headed = true;
             }
             ROSTER => state.roster = codec::decode(&value)?,

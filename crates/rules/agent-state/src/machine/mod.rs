@@ -16,6 +16,7 @@ use trunkline_model::facts::AgentFact;
 use trunkline_model::kernel::{StateHash, Timers};
 use trunkline_model::vocabulary::{AgentId, Cell, CommandId, ContactId, DeviceId, Millis, Timestamp};
 
+mod history;
 mod leases;
 mod reservations;
 
@@ -89,12 +90,13 @@ impl Machine {
     }
 
     /// Applies one command of the entry at a Raft index. Indexes never fall; the commands of one entry are applied in
-    /// order with the same index.
+    /// order with the same index. From here on an index is the Raft index plus [`State::index_offset`].
     ///
     /// `term` is the entry's Raft term. Between the last command of one term and the first of the next there was no leader to
     /// receive renewals, so that time does not count against leases.
     pub fn apply(&mut self, index: u64, term: u64, command: Command) -> Reply {
         let Command { command_id, proposed_at, traceparent, action } = command;
+        let index = index + self.state.index_offset;
         if let Some(answer) = self.state.answers.get(&command_id) {
             return if answer.kind == action.kind() {
                 answer.reply.clone()
@@ -267,6 +269,9 @@ impl Machine {
             Action::RaiseFeatureLevel { level } => {
                 self.state.feature_level = self.state.feature_level.max(level);
                 Ok(CommandResult::FeatureLevelRaised)
+            }
+            Action::BeginHistory { history_id, index_floor, restored } => {
+                Ok(self.begin_history(history_id, index_floor, restored))
             }
         }
     }

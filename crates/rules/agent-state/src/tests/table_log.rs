@@ -78,3 +78,93 @@ fn a_full_outbox_refuses_what_starts_work_and_takes_what_ends_it() {
     assert!(world.machine.state().outbox.is_empty());
     assert!(world.apply(sign_in("ben")).is_ok());
 }
+
+/// Takes the facts of the outbox into a log's fold; returns them.
+fn publish(world: &mut World, logged: &mut LoggedState) -> Vec<(u64, OutboxFact)> {
+    let facts: Vec<_> = world.machine.state().outbox.clone().into_iter().collect();
+    facts.iter().for_each(|(key, waiting)| logged.fold(&waiting.recorded(*key, Timestamp(0))));
+    let through = facts.last().map_or(0, |(key, _)| key.index);
+    world.apply(Action::AdvancePublished { through, term: world.term }).unwrap();
+    facts.into_iter().map(|(key, waiting)| (key.index, waiting)).collect()
+}
+
+fn begin_history(history_id: &str, index_floor: u64, restored: Option<State>) -> Action {
+    Action::BeginHistory { history_id: history_id.to_owned(), index_floor, restored: restored.map(Box::new) }
+}
+
+#[test]
+fn voters_continue_only_the_log_that_they_published_however_far_their_index_rises() {
+    let mut world = World::after(&ready());
+    world.apply(begin_history("his_a", 0, None)).unwrap();
+    world.apply(begin_history("his_ignored", 0, None)).unwrap();
+    let end = |facts: &[(u64, OutboxFact)], history_id: &str| LogEnd {
+        history_id: history_id.to_owned(),
+        last: facts.last().map(|(index, waiting)| (*index, waiting.fact.clone())),
+    };
+    let early = publish(&mut world, &mut LoggedState::default());
+    let mut older = World { machine: world.machine.clone(), ..world };
+    world.apply(sign_in("ben")).unwrap();
+    let under_way = world.machine.state().clone();
+    let late = publish(&mut world, &mut LoggedState::default());
+    // The copy decides something else at the same index, and goes on beyond it.
+    older.apply(sign_out("anna")).unwrap();
+    (0..100).for_each(|_| drop(older.apply(Action::Expire)));
+    let (first, second) = (early.last().unwrap().0, late.last().unwrap().0);
+    let other = Mismatch::OtherHistory { voters: "his_a".to_owned(), log: "his_b".to_owned() };
+    for (state, log, expected) in [
+        (world.machine.state(), end(&late, "his_a"), Ok(())),
+        (world.machine.state(), end(&late, ""), Ok(())),
+        (&under_way, end(&early, "his_a"), Ok(())),
+        (&under_way, end(&late, "his_a"), Ok(())),
+        (&State::default(), end(&[], ""), Ok(())),
+        (&State::default(), end(&late, ""), Err(Mismatch::NewVoters)),
+        (&State::default(), end(&[], "his_a"), Err(Mismatch::NewVoters)),
+        (world.machine.state(), end(&late, "his_b"), Err(other)),
+        (world.machine.state(), end(&early, "his_a"), Err(Mismatch::OlderLog { voters: second, log: first })),
+        (world.machine.state(), end(&[], ""), Err(Mismatch::OlderLog { voters: second, log: 0 })),
+        (
+            older.machine.state(),
+            end(&late, "his_a"),
+            Err(Mismatch::OlderVoters { voters: first, log: second }),
+        ),
+    ] {
+        assert_eq!(log.compare(state.published, state), expected, "{log:?}");
+    }
+}
+
+#[test]
+fn new_voters_end_what_the_log_has_open_and_go_on_above_every_old_index() {
+    const FLOOR: u64 = 1_000_000;
+    let (mut lost, mut logged) = (World::after(&talking()), LoggedState::default());
+    let old = publish(&mut lost, &mut logged);
+    assert!(logged.continued_by(lost.machine.state()));
+    let mut new = World { machine: Machine::default(), index: 0, term: 1, now: 90_000 };
+    assert!(!logged.continued_by(new.machine.state()));
+
+    let state = logged.clone().into_state(FLOOR, Timestamp(50_000), Timestamp(90_000));
+    for _ in 0..2 {
+        new.apply(begin_history("his_b", FLOOR, Some(state.clone()))).unwrap();
+    }
+    let ends = publish(&mut new, &mut logged);
+    let said: Vec<_> =
+        ends.iter().map(|(_, it)| (it.fact.name(), it.fact.stream(), it.occurred_at.0)).collect();
+    let expected = [
+        ("ReservationReleased", "agt_anna"),
+        ("AgentSignedOut", "agt_anna"),
+        ("LeaseLapsed", "lease:routing/0"),
+    ];
+    assert_eq!(said, expected.map(|(name, stream)| (name, stream.to_owned(), 50_000)));
+    let last_old = old.iter().rfind(|(_, it)| it.fact.stream() == "agt_anna").unwrap();
+    assert!(ends[0].0 > FLOOR && ends[0].1.sequence == last_old.1.sequence + 1);
+    assert!(
+        logged.continued_by(new.machine.state()) && new.machine.state().agents[&agent("anna")].reachable()
+    );
+    let Ok(CommandResult::LeaseAcquired { epoch, .. }) = new.apply(acquire("routing/0", "nod_other")) else {
+        panic!("refused")
+    };
+    assert!(epoch.0 > ends[2].0, "{epoch}");
+
+    // Voters whose state continues the log keep their sessions.
+    lost.apply(begin_history("his_b", FLOOR, None)).unwrap();
+    assert_eq!((lost.does("anna"), lost.machine.state().last_index), (Activity::Talking, FLOOR));
+}
