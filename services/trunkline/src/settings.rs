@@ -76,6 +76,10 @@ pub(crate) struct ProcessSection {
     pub keyless_networks: Vec<String>,
     /// Added to the machine's time, in ms: for rehearsals of a clock that is wrong.
     pub clock_offset_ms: i64,
+    /// The process warns while the disk of its data directory has fewer free bytes, and less than a tenth of its size.
+    pub disk_low_bytes: u64,
+    /// New calls are refused while that disk has fewer free bytes, and less than a fiftieth of its size.
+    pub disk_full_bytes: u64,
 }
 
 impl Default for ProcessSection {
@@ -87,6 +91,8 @@ impl Default for ProcessSection {
             drain_ms_max: 8_000,
             keyless_networks: Vec::new(),
             clock_offset_ms: 0,
+            disk_low_bytes: 1 << 30,
+            disk_full_bytes: 128 << 20,
         }
     }
 }

@@ -37,7 +37,22 @@ impl Spool {
         if let Some(epoch) = found.survey(&folder).await? {
             lane.epoch = epoch;
             let known = LaneProgress::read(log, &lane).await?;
-            let lacking = found.lacking(&folder, &lane, &known)?;
+            let lacking = match found.lacking(&folder, &lane, &known) {
+                Ok(lacking) => lacking,
+                Err(unfit) => {
+                    let recoveries = event_log::history::recoveries(log).await?;
+                    let recovery = recoveries.iter().find(|it| Epoch(it.epoch) > epoch).ok_or(unfit)?;
+                    let (from, aside) =
+                        (folder.clone(), folder.with_extension(format!("before-{}", recovery.history_id)));
+                    warn!(path = %aside.display(), "set aside spooled facts: a recovery lost the records before them");
+                    let set_aside = move || {
+                        drop(found);
+                        std::fs::rename(&from, aside)
+                            .map_err(|error| SpoolError::disk("set aside", &from)(error.into()))
+                    };
+                    return blocking(&folder, set_aside).await.map(|()| 0);
+                }
+            };
             let superseded_by = known.current.filter(|current| *current > epoch);
             if let (Some(current), 1..) = (superseded_by, lacking.record_count) {
                 // Another node took the lane over meanwhile, and went on from what the log had.

@@ -1,6 +1,7 @@
 //! The reasons why a fact is not durable, or a spool cannot be drained.
 
 use std::error::Error;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -58,6 +59,17 @@ pub enum SpoolError {
 }
 
 impl SpoolError {
+    /// Whether the spool's disk had no room.
+    pub(super) fn no_room(&self) -> bool {
+        let Self::Disk { source, .. } = self else { return false };
+        let first: &(dyn Error + 'static) = &**source;
+        std::iter::successors(Some(first), |&error| error.source()).any(|error| {
+            let kind = error.downcast_ref::<io::Error>().map(io::Error::kind);
+            matches!(kind, Some(io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded))
+                || matches!(error.downcast_ref::<LogError>(), Some(LogError::DiskFull { .. }))
+        })
+    }
+
     pub(super) fn disk(
         action: &'static str,
         dir: &Path,

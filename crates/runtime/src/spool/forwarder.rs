@@ -88,6 +88,9 @@ pub(super) struct Forwarder {
     /// There is no spool, or writing it failed while nothing depended on it: only the log is used until everything in memory is
     /// durable.
     unspoolable: bool,
+    /// The reason for that is a full disk. The records then wait in memory for as long as the log fails: ending the writer would
+    /// end every live call of the node.
+    no_room: bool,
 }
 
 impl Forwarder {
@@ -117,6 +120,7 @@ impl Forwarder {
             reader: Reader::default(),
             mode: Mode::Direct,
             episode: None,
+            no_room: false,
             lane,
         }
     }
@@ -261,7 +265,8 @@ impl Forwarder {
             let record = self.number(wish);
             self.take_up(record);
         }
-        let Some(first) = self.unsettled.front().map(|it| it.record.sequence) else { return Ok(()) };
+        let first = self.unsettled.front().map(|it| it.record.sequence);
+        let Some(first) = first.filter(|_| !self.no_room) else { return Ok(()) };
         let unwritten = (self.store.spooled_to + 1).saturating_sub(first) as usize;
         for index in unwritten..self.unsettled.len() {
             if !self.store.takes() {
@@ -281,7 +286,10 @@ impl Forwarder {
                     self.held.let_go(size);
                     return Ok(());
                 }
-                Err(error) => return self.spool_failed(error),
+                Err(error) => {
+                    self.held.let_go(size);
+                    return self.spool_failed(error);
+                }
             }
         }
         Ok(())
@@ -380,6 +388,9 @@ impl Forwarder {
     /// Handles a failed append to the log.
     fn broke(&mut self, error: LogError, now: Instant) -> Result<(), SpoolError> {
         self.line.break_off(now);
+        if self.no_room {
+            return Ok(());
+        }
         if self.unspoolable || self.purpose == Purpose::Drain {
             return Err(error.into());
         }
@@ -399,11 +410,21 @@ impl Forwarder {
     /// Handles a failed spool write. If the log has failed no append and lacks nothing from the spool, waiting for the log's own
     /// deadline is better than ending.
     fn spool_failed(&mut self, error: SpoolError) -> Result<(), SpoolError> {
-        if !self.line.is_open() || self.store.durable_to > self.line.acked_to {
+        let backlog = self.store.durable_to > self.line.acked_to;
+        self.no_room = error.no_room();
+        if !self.no_room && (!self.line.is_open() || backlog) {
             return Err(error);
         }
         let (Lane { log, cell, .. }, reason) = (&self.lane, error_chain(&error));
         warn!(%log, %cell, reason, "the spool cannot be written: facts wait for the log");
+        if backlog {
+            for unwritten in self.unsettled.iter().filter(|it| it.record.sequence <= self.store.spooled_to) {
+                self.held.let_go(unwritten.record.size() as u64);
+            }
+            self.store.abandon_pending();
+            self.unspoolable = true;
+            return Ok(());
+        }
         self.reader.leave();
         self.store.retire_all(self.line.acked_to);
         self.held.let_go_all();
@@ -433,7 +454,7 @@ impl Forwarder {
             self.store.retire_all(self.line.acked_to);
         }
         if self.unsettled.is_empty() && self.waiting.is_empty() {
-            self.unspoolable = self.held.spool.options().bytes_max == 0;
+            (self.unspoolable, self.no_room) = (self.held.spool.options().bytes_max == 0, false);
         }
         if self.store.idle()
             && let Some(episode) = self.episode.take()

@@ -173,6 +173,12 @@ impl Store {
         (self.spooled_to, self.durable_to) = (settled_to, settled_to);
     }
 
+    /// Forgets the writes that are not durable, after one of them failed. The segments keep the others.
+    pub fn abandon_pending(&mut self) {
+        self.pending.clear();
+        self.spooled_to = self.durable_to;
+    }
+
     fn retire_first(&mut self) {
         if let Some(reel) = self.reels.pop_front() {
             self.retiring.push_back(spawn_blocking(move || reel.retire()));

@@ -2,29 +2,65 @@
 //! takes the snapshots.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::time::Duration;
 
 use parking_lot::Mutex;
-use trunkline_model::vocabulary::Millis;
-use trunkline_runtime::event_log::LogError;
-use trunkline_runtime::event_log::archive::Archiver;
+use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_runtime::event_log::archive::{Archive, Archiver};
+use trunkline_runtime::event_log::settings::{LogKind, LogSettings};
+use trunkline_runtime::event_log::{LogError, SharedLog};
+use trunkline_runtime::health::Component;
 use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::names;
+use trunkline_runtime::telemetry::{Gauge, Telemetry, names};
 
+use crate::Failure;
 use crate::server::snapshots;
 
 /// How long the lease lasts without renewal. No request depends on the archive.
 const LEASE_TTL: Millis = Millis::from_secs(10);
+/// How long a starting process waits for the recovery point. Calls are taken while the archive is away.
+const POINT_WITHIN: Duration = Duration::from_secs(5);
+/// The pause between two comparisons of log and archive, and between two updates of the lag.
+const PAUSE: Duration = Duration::from_secs(1);
+
+/// Returns when the plain `log` continues the archive's recovery point, or when that is unknown. No service may start before:
+/// its records would take the positions of those that `trunkline recover` brings back.
+///
+/// # Errors
+/// The mismatch of an embedded log, which the command cannot open while this process runs.
+pub(crate) async fn await_same_history(
+    archive: &Archive,
+    log: &SharedLog,
+    kind: LogKind,
+    component: &Component,
+    telemetry: &Telemetry,
+) -> Result<(), Failure> {
+    let (gauge, mut refused) = (telemetry.gauge(names::HISTORY_MISMATCH, &[]), None);
+    loop {
+        let mismatch = match tokio::time::timeout(POINT_WITHIN, archive.recovery_point()).await {
+            Ok(Ok(Some(point))) => point.mismatch(log).await,
+            _ => refused.clone(),
+        };
+        gauge.set(mismatch.is_some().into());
+        let Some(sentence) = mismatch else { return Ok(()) };
+        if kind == LogKind::Embedded {
+            return Err(Failure::world(sentence));
+        }
+        if refused.is_none() {
+            tracing::error!(reason = sentence, "no service starts");
+        }
+        component.not_ready(sentence.as_str());
+        refused = Some(sentence);
+        tokio::time::sleep(PAUSE).await;
+    }
+}
 
 /// Archives whenever no other process does, until shutdown begins, and takes snapshots after each `snapshot_every_count`
 /// records. A failure is only a health remark: the log keeps the records meanwhile.
-pub(crate) async fn run(
-    archiver: Archiver,
-    snapshot_every_count: u64,
-    platform: Platform,
-    shutdown: Shutdown,
-) {
+pub(crate) async fn run(archiver: Archiver, settings: LogSettings, platform: Platform, shutdown: Shutdown) {
     let component = platform.health.component("archive");
     let seat = OwnerSpec { resource: "archive/0".to_owned(), address: String::new(), ttl: LEASE_TTL };
     let idle = |idle: IdleReason| component.ready_with(format!("archives nothing: {idle}"));
@@ -45,12 +81,30 @@ pub(crate) async fn run(
         }
         *told = reasons;
     };
-    let log = &platform.log;
+    let (log, recovery_point) = (&platform.log, Duration::from_millis(settings.recovery_point_ms));
+    platform.telemetry.gauge(names::ARCHIVE_RECOVERY_POINT, &[]).set(recovery_point.as_secs().cast_signed());
     hold(&platform, &seat, &shutdown, idle, ColdStandby::begin, |_, _| async {
         tokio::select! {
-            ended = archiver.run(&say) => ended,
-            never = snapshots::keep(log, snapshot_every_count) => match never {},
+            ended = archiver.run(recovery_point, &say) => ended,
+            never = measure_lag(&archiver, &platform) => match never {},
+            never = snapshots::keep(log, settings.snapshot_every_count) => match never {},
         }
     })
     .await;
+}
+
+/// Keeps the gauge of the recovery point's age, which counts from the beginning of this tenure until one is written.
+async fn measure_lag(archiver: &Archiver, platform: &Platform) -> Infallible {
+    struct Lag(Gauge);
+    impl Drop for Lag {
+        fn drop(&mut self) {
+            self.0.set(0);
+        }
+    }
+    let (lag, began_at) = (Lag(platform.telemetry.gauge(names::ARCHIVE_LAG, &[])), platform.clock.now());
+    loop {
+        tokio::time::sleep(PAUSE).await;
+        let at = archiver.recovery_point().map_or(began_at, |point| Timestamp(point.at_ms));
+        lag.0.set(platform.clock.now().since(at).0.max(0) / 1_000);
+    }
 }

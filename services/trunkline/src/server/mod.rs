@@ -2,5 +2,8 @@
 
 pub(crate) mod archive;
 pub(crate) mod dev;
+mod disk;
+mod mirror;
 pub(crate) mod process;
 pub(crate) mod snapshots;
+mod voter;

@@ -14,9 +14,9 @@ use trunkline_media::Media;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::MeteredLog;
-use trunkline_runtime::event_log::archive::Archiver;
+use trunkline_runtime::event_log::archive::{Archiver, Mirror};
 use trunkline_runtime::event_log::settings::LogKind;
+use trunkline_runtime::event_log::{MeteredLog, SharedLog, WholeLog};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{self, Endpoints, Platform};
@@ -25,7 +25,8 @@ use trunkline_runtime::telemetry::{self, Telemetry};
 use trunkline_runtime::tls::expiry;
 
 use crate::endpoints::Addresses;
-use crate::server::archive;
+use crate::server::disk::Disk;
+use crate::server::{archive, mirror, voter};
 use crate::settings::{Config, EndpointsSection, Service, identify};
 use crate::{Failure, logs};
 
@@ -110,7 +111,7 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
     let http = if gateway { Some(bind(config.gateway.http_listen)?) } else { None };
     let ops = bind(config.process.ops_listen)?;
     let ops_address = ops.local_addr()?.to_string();
-    let health = Health::new();
+    let health = Health::of_process();
     let starting = health.component("process");
     let stop = stop_signal()?;
 
@@ -122,12 +123,34 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
     start(&ops_stage, "ops", &failed, ops_server);
     ops_stage
         .spawn("certificates", expiry::watch(config.certificates(), telemetry.clone(), ops_stage.clone()));
+    let disk = Disk::new(data, &config.process, services.contains(&Service::Media), &health, &telemetry);
+    ops_stage.spawn("disk", disk.clone().watch(ops_stage.clone()));
     let log_health = health.component("log");
+    let opened = async {
+        let (log, cluster) = logs::open(data, &config.log, &mint, &log_health).await?;
+        if let Some(archive) = config.log.archive(&cluster) {
+            archive::await_same_history(&archive, &log.shared(), config.log.kind, &log_health, &telemetry)
+                .await?;
+        }
+        Ok::<_, Failure>((log, cluster))
+    };
     let (log, cluster) = tokio::select! {
         biased;
         () = stop.begun() => return Ok(()),
         () = ops_stage.begun() => return failed.take().map_or(Ok(()), Err),
-        log = logs::open(data, &config.log, &mint, &log_health) => log?,
+        log = Box::pin(opened) => log?,
+    };
+    let whole: SharedLog = match config.log.archive(&cluster) {
+        Some(archive) => {
+            let copies = Mirror::new(archive, data.join(mirror::DIR));
+            let (plain, kept) = (log.shared(), config.log.kept());
+            ops_stage.spawn(
+                "mirror",
+                mirror::run(copies.clone(), plain, services.to_vec(), kept, ops_stage.clone()),
+            );
+            Arc::new(WholeLog::new(log.shared(), copies.archive()))
+        }
+        None => log.shared(),
     };
     let goes_on = services.iter().all(|service| service.goes_on_without_log());
     ops_stage.spawn("log", log.clone().watch(log_health, goes_on));
@@ -149,7 +172,7 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
 
     let platform = Platform {
         keys,
-        log: Arc::new(MeteredLog::new(config.log.whole(log.shared(), &cluster), &telemetry)),
+        log: Arc::new(MeteredLog::new(whole, &telemetry)),
         clock,
         mint,
         telemetry: telemetry.clone(),
@@ -178,8 +201,10 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
         {
             let (log, kept) = (log.shared(), config.log.kept());
             let archiver = Archiver::new(log, archive, platform.clock.clone(), kept);
-            let every = config.log.snapshot_every_count;
-            stage.spawn("archive", archive::run(archiver, every, platform.clone(), stage.clone()));
+            stage.spawn(
+                "archive",
+                archive::run(archiver, config.log.clone(), platform.clone(), stage.clone()),
+            );
         }
         match (service, &http) {
             (Service::Gateway, Some(http)) => {
@@ -198,7 +223,16 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
             (Service::Billing, _) => run!(trunkline_billing, billing),
             (Service::Reporting, _) => run!(trunkline_reporting, reporting),
             (Service::Directory, _) => run!(trunkline_directory, directory),
-            (Service::AgentState, _) => run!(trunkline_agent_state, agent_state),
+            (Service::AgentState, _) => {
+                let own_log = config.log.kind == LogKind::Embedded && config.agent_state.peers.len() > 1;
+                let (config, listener) = (config.agent_state.clone(), listeners.take(*service)?);
+                start(
+                    &stage,
+                    name,
+                    &failed,
+                    voter::run(config, listener, own_log, disk.clone(), platform, shutdown),
+                );
+            }
         }
     }
     // Another command may run elsewhere: a relative path would mean another directory there.
@@ -249,6 +283,9 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
         .for_each(|it| cut.push(it));
     telemetry.flush().await;
     log.close().await;
+    if let Some((task, _)) = health.failures().into_iter().find(|(_, reason)| reason == "panicked") {
+        failed.note(format!("task {task} panicked"));
+    }
     match (failed.take(), cut.is_empty()) {
         (Some(failure), _) => Err(failure),
         (None, false) => Err(Failure::world(format!("cut off at the drain's deadline: {}", cut.join(", ")))),
