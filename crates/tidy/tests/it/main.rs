@@ -18,6 +18,7 @@ const CORE_DEPENDENCIES: &[&str] = &["jiff", "phonelib", "sha2", "thiserror"];
 /// Crates of the workspace that each crate may name, tests included.
 const LAYERS: &[(&str, &[&str])] = &[
     ("crates/buckets", &["trunkline-https"]),
+    ("crates/connectors", &["trunkline-https"]),
     ("crates/exports", &["trunkline-buckets", "trunkline-model"]),
     ("crates/https", &[]),
     ("crates/invoices", &["trunkline-model"]),

@@ -1,0 +1,99 @@
+//! What messengers and SMS providers report, in one form for all of them.
+
+/// A customer's message, or the status of a reply.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ProviderEvent {
+    /// A customer wrote.
+    Message(ProviderMessage),
+    /// A reply has a new status.
+    Status(ProviderStatus),
+}
+
+/// A customer's message.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ProviderMessage {
+    /// The same in each delivery of this message, and unique in its inbox.
+    pub id: String,
+    /// The provider's id of the customer, to which replies go.
+    pub address: String,
+    /// The customer's name at the provider; may be empty.
+    pub name: String,
+    /// Other addresses of the customer, such as a phone number.
+    pub aliases: Vec<String>,
+    /// Unix time in seconds at which the customer sent it, if the provider says so.
+    pub sent_at_s: Option<i64>,
+    /// Its text or caption.
+    pub text: String,
+    /// Its files, which the provider keeps for a limited time.
+    pub files: Vec<RemoteFile>,
+    /// Whether it replaces the text of an earlier message.
+    pub edited: bool,
+    /// What is missing from it.
+    pub notice: Option<Notice>,
+}
+
+/// A file that is still at the provider.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RemoteFile {
+    /// The provider's id or URL.
+    pub id: String,
+    /// Its name; may be empty.
+    pub name: String,
+}
+
+/// Why a part of a message cannot be shown.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Notice {
+    /// The type of the message is unknown.
+    Unsupported,
+    /// A file exceeds the limit of the provider or of the inbox.
+    FileTooLarge,
+    /// The provider did not hand out a file.
+    FileUnavailable,
+    /// Parts of a long SMS did not arrive.
+    Incomplete,
+}
+
+impl Notice {
+    /// Its code, which the portal translates.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Unsupported => "unsupported",
+            Self::FileTooLarge => "file_too_large",
+            Self::FileUnavailable => "file_unavailable",
+            Self::Incomplete => "incomplete",
+        }
+    }
+
+    /// The line that stands in the message's text.
+    pub const fn text(self) -> &'static str {
+        match self {
+            Self::Unsupported => "[unsupported message]",
+            Self::FileTooLarge => "[file too large]",
+            Self::FileUnavailable => "[file unavailable]",
+            Self::Incomplete => "[parts of this message did not arrive]",
+        }
+    }
+}
+
+/// The status of a reply.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProviderStatus {
+    /// The id that was sent along with the reply, or else the provider's.
+    pub message_id: String,
+    /// How far the reply has come.
+    pub state: DeliveryState,
+}
+
+/// How far a reply has come.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum DeliveryState {
+    /// The provider accepted it.
+    Sent,
+    /// It reached the customer's device.
+    Delivered,
+    /// The customer has read it.
+    Read,
+    /// It cannot be delivered, for the reason with this code.
+    Failed(String),
+}

@@ -1,0 +1,292 @@
+//! The WhatsApp Cloud API.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use hmac::{Hmac, KeyInit as _, Mac as _};
+use http::Request;
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+
+use crate::dialer::{DOWNLOAD_TIMEOUT, FILE_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX, UPLOAD_TIMEOUT};
+use crate::{
+    DeliveryState, Dialer, FailureKind, Notice, ProviderError, ProviderEvent, ProviderMessage,
+    ProviderStatus, RemoteFile, files,
+};
+
+const API_URL: &str = "https://graph.facebook.com/v23.0";
+
+/// The header with the signature of a webhook request.
+pub const SIGNATURE_HEADER: &str = "x-hub-signature-256";
+
+/// Whether Meta signed the raw body of a webhook request.
+pub fn is_authentic(app_secret: &str, signature_header: &str, body: &[u8]) -> bool {
+    let mut mac =
+        Hmac::<Sha256>::new_from_slice(app_secret.as_bytes()).expect("HMAC takes a key of any length");
+    mac.update(body);
+    let signature = signature_header.strip_prefix("sha256=").and_then(|it| hex::decode(it).ok());
+    signature.is_some_and(|it| mac.verify_slice(&it).is_ok())
+}
+
+/// The text to echo when Meta verifies a webhook. `None` if the query has another token.
+pub fn challenge(verify_token: &str, query: &str) -> Option<String> {
+    let field = |name: &str| {
+        form_urlencoded::parse(query.as_bytes())
+            .find(|(it, _)| it == name)
+            .map(|(_, value)| value.into_owned())
+    };
+    // Comparing digests takes the same time however much of the token is right.
+    let verified = Sha256::digest(field("hub.verify_token")?) == Sha256::digest(verify_token);
+    field("hub.challenge").filter(|_| verified && field("hub.mode").is_some_and(|it| it == "subscribe"))
+}
+
+/// The events of a webhook request, each with the id of the business number that it is for. Messages are in the order of sending.
+pub fn read_webhook(body: &[u8]) -> Vec<(String, ProviderEvent)> {
+    let body: Value = serde_json::from_slice(body).unwrap_or_default();
+    let mut events = Vec::new();
+    for change in list(&body["entry"]).iter().flat_map(|entry| list(&entry["changes"])) {
+        let value = &change["value"];
+        let number_id = text(&value["metadata"]["phone_number_id"]);
+        let messages = list(&value["messages"]).iter().filter_map(|it| message(it, list(&value["contacts"])));
+        let statuses = list(&value["statuses"]).iter().filter_map(status);
+        let all = messages.map(ProviderEvent::Message).chain(statuses.map(ProviderEvent::Status));
+        events.extend(all.map(|it| (number_id.to_owned(), it)));
+    }
+    events.sort_by_key(|(_, event)| match event {
+        ProviderEvent::Message(it) => it.sent_at_s,
+        ProviderEvent::Status(_) => None,
+    });
+    events
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().map(Vec::as_slice).unwrap_or_default()
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+fn message(message: &Value, contacts: &[Value]) -> Option<ProviderMessage> {
+    let (number, user_id) = (message["from"].as_str(), message["from_user_id"].as_str());
+    let is_sender = |it: &&Value| {
+        user_id.is_some_and(|id| it["user_id"] == id) || number.is_some_and(|id| it["wa_id"] == id)
+    };
+    let contact = contacts.iter().find(is_sender).unwrap_or(&Value::Null);
+    let kind = text(&message["type"]);
+    let content = &message[kind];
+    let body = match kind {
+        "text" => text(&content["body"]).to_owned(),
+        "button" => text(&content["text"]).to_owned(),
+        "interactive" => text(&content[text(&content["type"])]["title"]).to_owned(),
+        "reaction" => text(&content["emoji"]).to_owned(),
+        "location" => {
+            format!("geo:{},{} {}", content["latitude"], content["longitude"], text(&content["name"]))
+        }
+        "contacts" => {
+            let card = |it: &Value| {
+                format!("{} {}", text(&it["name"]["formatted_name"]), text(&it["phones"][0]["phone"]))
+            };
+            list(content).iter().map(card).collect::<Vec<_>>().join("\n")
+        }
+        _ => text(&content["caption"]).to_owned(),
+    };
+    let file_id =
+        content["id"].as_str().filter(|_| ["image", "document", "audio", "video", "sticker"].contains(&kind));
+    // A reaction without an emoji takes an earlier one back.
+    if kind == "reaction" && body.is_empty() {
+        return None;
+    }
+    Some(ProviderMessage {
+        id: message["id"].as_str()?.to_owned(),
+        // The number may be hidden or change its form, as in Brazil. The user id stays.
+        address: user_id.or(contact["user_id"].as_str()).or(number).filter(|it| !it.is_empty())?.to_owned(),
+        name: text(&contact["profile"]["name"]).to_owned(),
+        aliases: number.filter(|it| is_number(it)).map(|it| format!("+{it}")).into_iter().collect(),
+        sent_at_s: text(&message["timestamp"]).parse().ok().or(message["timestamp"].as_i64()),
+        notice: (body.is_empty() && file_id.is_none()).then_some(Notice::Unsupported),
+        text: body.trim_end().to_owned(),
+        files: file_id
+            .map(|id| RemoteFile { id: id.to_owned(), name: text(&content["filename"]).to_owned() })
+            .into_iter()
+            .collect(),
+        edited: false,
+    })
+}
+
+fn is_number(address: &str) -> bool {
+    !address.is_empty() && address.bytes().all(|it| it.is_ascii_digit())
+}
+
+fn status(status: &Value) -> Option<ProviderStatus> {
+    let state = match text(&status["status"]) {
+        "sent" => DeliveryState::Sent,
+        "delivered" => DeliveryState::Delivered,
+        "read" | "played" => DeliveryState::Read,
+        "failed" => DeliveryState::Failed(failure_code(status["errors"][0]["code"].as_u64().unwrap_or(0))),
+        _ => return None,
+    };
+    let message_id = status["biz_opaque_callback_data"].as_str().or(status["id"].as_str())?;
+    Some(ProviderStatus { message_id: message_id.to_owned(), state })
+}
+
+fn failure_code(code: u64) -> String {
+    if code == 131_047 { "window_closed".to_owned() } else { format!("whatsapp_{code}") }
+}
+
+/// What a reply consists of.
+#[derive(Debug, Clone, Copy)]
+pub enum WhatsAppContent<'a> {
+    /// Free text.
+    Text(&'a str),
+    /// An approved template.
+    Template {
+        /// Its name.
+        name: &'a str,
+        /// Its language.
+        language: &'a str,
+        /// The values of its parameters.
+        parameters: &'a [String],
+    },
+    /// A file.
+    File {
+        /// Its name.
+        name: &'a str,
+        /// Its bytes.
+        content: &'a [u8],
+    },
+}
+
+/// A client of one business number.
+pub struct WhatsAppNumber {
+    dialer: Dialer,
+    api_url: String,
+    phone_number_id: String,
+    authorization: String,
+}
+
+impl WhatsAppNumber {
+    /// A client for the Graph API at `api_url`, or for Meta's if it is empty.
+    pub fn new(dialer: &Dialer, api_url: &str, phone_number_id: &str, token: &str) -> Self {
+        Self {
+            dialer: dialer.clone(),
+            api_url: if api_url.is_empty() { API_URL } else { api_url.trim_end_matches('/') }.to_owned(),
+            phone_number_id: phone_number_id.to_owned(),
+            authorization: format!("Bearer {token}"),
+        }
+    }
+
+    /// Asks for the number, to find out whether the token still works.
+    ///
+    /// # Errors
+    /// When Meta cannot be reached or refuses.
+    pub async fn check(&self) -> Result<(), ProviderError> {
+        let request = Request::get(format!("{}/{}", self.api_url, self.phone_number_id));
+        self.call(request, Vec::new(), REQUEST_TIMEOUT).await.map(drop)
+    }
+
+    /// Sends a message. Each of its statuses names `callback_id`, so a status also settles a send that got no answer.
+    ///
+    /// # Errors
+    /// When Meta cannot be reached, refuses or does not answer.
+    pub async fn send(
+        &self,
+        to: &str,
+        content: WhatsAppContent<'_>,
+        callback_id: &str,
+    ) -> Result<(), ProviderError> {
+        let (kind, value) = match content {
+            WhatsAppContent::Text(text) => ("text", json!({"body": text})),
+            WhatsAppContent::Template { name, language, parameters } => {
+                let values: Vec<Value> =
+                    parameters.iter().map(|it| json!({"type": "text", "text": it})).collect();
+                let components = if values.is_empty() {
+                    json!([])
+                } else {
+                    json!([{"type": "body", "parameters": values}])
+                };
+                ("template", json!({"name": name, "language": {"code": language}, "components": components}))
+            }
+            WhatsAppContent::File { name, content } => {
+                let id = self.upload(name, content).await?;
+                match files::media_type(content) {
+                    "image/jpeg" | "image/png" if content.len() <= 5_000_000 => ("image", json!({"id": id})),
+                    _ => ("document", json!({"id": id, "filename": name})),
+                }
+            }
+        };
+        let mut message =
+            json!({"messaging_product": "whatsapp", "type": kind, "biz_opaque_callback_data": callback_id});
+        message[kind] = value;
+        message[if is_number(to) { "to" } else { "recipient" }] = to.into();
+        let request = self.post("messages", "application/json");
+        self.call(request, message.to_string().into_bytes(), REQUEST_TIMEOUT).await.map(drop)
+    }
+
+    /// Fetches a customer's file.
+    ///
+    /// # Errors
+    /// With the code `file_too_large` above 20 MB, and when Meta cannot be reached or refuses.
+    pub async fn download(&self, media_id: &str) -> Result<Bytes, ProviderError> {
+        let media_id: String = form_urlencoded::byte_serialize(media_id.as_bytes()).collect();
+        let media = self
+            .call(Request::get(format!("{}/{media_id}", self.api_url)), Vec::new(), DOWNLOAD_TIMEOUT)
+            .await?;
+        let request = Request::get(text(&media["url"]))
+            .header("authorization", &self.authorization)
+            .header("user-agent", "Trunkline");
+        let response = self.dialer.request(request, Bytes::new(), DOWNLOAD_TIMEOUT, FILE_BYTES_MAX).await?;
+        if response.status().is_success() {
+            Ok(response.into_body())
+        } else {
+            Err(ProviderError::of_status(response.status()))
+        }
+    }
+
+    async fn upload(&self, name: &str, content: &[u8]) -> Result<String, ProviderError> {
+        let fields = [("messaging_product", "whatsapp"), ("type", files::media_type(content))];
+        let (content_type, body) = files::form_data(&fields, "file", name, content);
+        match self.call(self.post("media", &content_type), body, UPLOAD_TIMEOUT).await {
+            Ok(uploaded) => Ok(text(&uploaded["id"]).to_owned()),
+            // An upload reaches no customer, so it may be repeated.
+            Err(error) if error.kind == FailureKind::Unconfirmed => {
+                Err(ProviderError::unavailable(error.to_string()))
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    fn post(&self, edge: &str, content_type: &str) -> http::request::Builder {
+        Request::post(format!("{}/{}/{edge}", self.api_url, self.phone_number_id))
+            .header("content-type", content_type)
+    }
+
+    async fn call(
+        &self,
+        request: http::request::Builder,
+        body: Vec<u8>,
+        timeout: Duration,
+    ) -> Result<Value, ProviderError> {
+        let request = request.header("authorization", &self.authorization);
+        let response = self.dialer.request(request, body, timeout, RESPONSE_BYTES_MAX).await?;
+        let body: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+        if response.status().is_success() {
+            return Ok(body);
+        }
+        let Some(code) = body["error"]["code"].as_u64() else {
+            return Err(ProviderError::of_status(response.status()));
+        };
+        let kind = match code {
+            // The token or its permissions.
+            0 | 3 | 10 | 190 | 200..=299 | 131_005 => FailureKind::Misconfigured,
+            // Rate limits and outages.
+            1 | 2 | 4 | 80_007 | 130_429 | 131_000 | 131_016 | 131_056 | 133_004 => FailureKind::Transient,
+            _ => FailureKind::Rejected,
+        };
+        let mut error =
+            ProviderError::new(kind, failure_code(code), format!("WhatsApp answered with error {code}"));
+        // Meta allows one message in 6 s to the same person.
+        error.retry_after = (code == 131_056).then_some(Duration::from_secs(6));
+        Err(error)
+    }
+}
