@@ -1,0 +1,231 @@
+//! Reads a raw message. Reading never fails: a message that cannot be read becomes its headers and one raw file.
+
+use mail_parser::HeaderValue;
+use sha2::{Digest as _, Sha256};
+
+use super::html;
+use super::kind::{MailKind, Signs};
+use super::mime::{Content, Entity, MailFile, Piece, Unreadable};
+use crate::files::prefix;
+
+/// A longer text is cut, and the raw message is attached.
+const TEXT_BYTES_MAX: usize = 200_000;
+const SUBJECT_BYTES_MAX: usize = 1_000;
+/// The most recipients and referenced ids that are kept.
+const LIST_LEN_MAX: usize = 50;
+/// How much of a report is searched for signs.
+const SEARCHED_BYTES_MAX: usize = 64 << 10;
+
+/// A sender or recipient.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MailAddress {
+    /// The display name; may be empty.
+    pub name: String,
+    /// The address, in lower case.
+    pub address: String,
+}
+
+/// A received message.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Mail {
+    /// What wrote it.
+    pub kind: MailKind,
+    /// Why only its headers were read.
+    pub unreadable: Option<Unreadable>,
+    /// The same for each copy of the message, whatever servers it passed. A reused Message-ID does not make two messages equal.
+    pub digest: String,
+    /// Its Message-ID, without angle brackets.
+    pub message_id: Option<String>,
+    /// The ids of the messages that it answers or reports on, the most direct first.
+    pub references: Vec<String>,
+    /// Its author.
+    pub from: Option<MailAddress>,
+    /// Where its author wants answers.
+    pub reply_to: Option<MailAddress>,
+    /// Its recipients.
+    pub to: Vec<MailAddress>,
+    /// The recipients of copies.
+    pub cc: Vec<MailAddress>,
+    /// The addresses under which servers delivered it.
+    pub delivered_to: Vec<String>,
+    /// Its subject, on one line.
+    pub subject: String,
+    /// Its text, with quotations.
+    pub text: String,
+    /// Whether it has an HTML part.
+    pub html: bool,
+    /// Its attachments and inline images.
+    pub files: Vec<MailFile>,
+    /// The status code that a report states, as `5.1.1`.
+    pub status: Option<String>,
+}
+
+impl Mail {
+    /// Reads a message. Undeclared 8-bit text that is not UTF-8 is read in `fallback_charset`, or else in windows-1252.
+    pub fn parse(raw: &[u8], fallback_charset: &str) -> Self {
+        let message = Entity::new(raw, fallback_charset);
+        match Content::of(&message, fallback_charset) {
+            Ok(content) => Self::assemble(raw, &message, content),
+            Err(reason) => Self::unread(raw, fallback_charset, reason),
+        }
+    }
+
+    /// Reads only the headers of a message, and attaches the whole of it as a file.
+    pub fn unread(raw: &[u8], fallback_charset: &str, reason: Unreadable) -> Self {
+        let mut mail = Self::assemble(raw, &Entity::new(raw, fallback_charset), Content::default());
+        let cause = reason.as_str().replace('_', " ");
+        mail.text = format!("[This e-mail could not be read: {cause}. The original is attached.]");
+        mail.unreadable = Some(reason);
+        mail.files = vec![original(raw)];
+        mail
+    }
+
+    /// The tags of the plus addresses of `inbox_address` to which the message went: `abc` of `help+abc@example.com`.
+    pub fn plus_tokens(&self, inbox_address: &str) -> Vec<String> {
+        let inbox_address = inbox_address.to_lowercase();
+        let Some((local, domain)) = inbox_address.rsplit_once('@') else { return Vec::new() };
+        let recipients = self.to.iter().chain(&self.cc).map(|it| &it.address).chain(&self.delivered_to);
+        let token = |address: &String| {
+            let tag =
+                address.strip_prefix(local)?.strip_prefix('+')?.strip_suffix(domain)?.strip_suffix('@')?;
+            Some(tag.to_owned())
+        };
+        let mut tokens: Vec<String> = recipients.filter_map(token).collect();
+        tokens.dedup();
+        tokens
+    }
+
+    /// The case that the subject names as `[#123]`.
+    pub fn case_number(&self) -> Option<u64> {
+        self.subject.split("[#").skip(1).find_map(|it| it.split_once(']')?.0.parse().ok())
+    }
+
+    fn assemble(raw: &[u8], message: &Entity<'_>, mut content: Content) -> Self {
+        let pieces = content.views.plain.iter().map(|piece| match piece {
+            Piece::Plain(text) => prefix(text, TEXT_BYTES_MAX + 4).trim_end().to_owned(),
+            Piece::Html(source) => html::to_text(source, TEXT_BYTES_MAX),
+        });
+        let text = pieces.collect::<Vec<_>>().join("\n\n");
+        let subject =
+            message.values("subject").first().and_then(|it| it.as_text()).map(one_line).unwrap_or_default();
+        let signs = Signs {
+            message,
+            subject: subject.to_lowercase(),
+            text: prefix(&text, SEARCHED_BYTES_MAX).to_lowercase(),
+            report: prefix(&content.report, SEARCHED_BYTES_MAX).to_lowercase(),
+            report_types: &content.report_types,
+        };
+        let kind = signs.kind();
+        let status = if kind.is_report() { signs.status() } else { None };
+        let mut references = if kind.is_report() { quoted_ids(&text, &content.files) } else { Vec::new() };
+        references.extend(ids(message.raw("in-reply-to").unwrap_or_default()));
+        references.extend(ids(message.raw("references").unwrap_or_default()).into_iter().rev());
+        if text.len() > TEXT_BYTES_MAX {
+            content.files.push(original(raw));
+        }
+        let first = |name: &str| addresses(message, name).into_iter().next();
+        let delivered_to = ["delivered-to", "x-original-to", "envelope-to"]
+            .map(|name| message.raw(name).and_then(find_address));
+        Self {
+            kind,
+            unreadable: None,
+            digest: digest(message),
+            message_id: ids(message.raw("message-id").unwrap_or_default()).into_iter().next(),
+            references: distinct(references),
+            from: first("from").or_else(|| first("sender")).or_else(|| first("return-path")),
+            reply_to: first("reply-to"),
+            to: addresses(message, "to"),
+            cc: addresses(message, "cc"),
+            delivered_to: delivered_to.into_iter().flatten().collect(),
+            subject,
+            text: prefix(&text, TEXT_BYTES_MAX).trim_start_matches('\n').to_owned(),
+            html: content.views.has_html(),
+            files: content.files,
+            status,
+        }
+    }
+}
+
+fn original(raw: &[u8]) -> MailFile {
+    MailFile { name: "message.eml".to_owned(), content: raw.to_vec(), content_id: String::new() }
+}
+
+fn digest(message: &Entity<'_>) -> String {
+    let mut hasher = Sha256::new();
+    for name in ["message-id", "from", "date", "subject"] {
+        hasher.update(message.raw(name).unwrap_or_default());
+        hasher.update([0]);
+    }
+    hasher.update(message.body);
+    hex::encode(&hasher.finalize()[..])
+}
+
+fn one_line(text: &str) -> String {
+    prefix(text, SUBJECT_BYTES_MAX).replace(char::is_control, " ").trim().to_owned()
+}
+
+fn distinct(all: Vec<String>) -> Vec<String> {
+    let mut kept: Vec<String> = Vec::new();
+    for id in all {
+        if kept.len() < LIST_LEN_MAX && !kept.contains(&id) {
+            kept.push(id);
+        }
+    }
+    kept
+}
+
+/// The message ids in a header. Some programs leave out the angle brackets.
+fn ids(header: &str) -> Vec<String> {
+    let bracketed = header.split('<').skip(1).filter_map(|it| Some(it.split_once('>')?.0.trim()));
+    let bare = header.split_whitespace().filter(|it| it.contains('@') && !header.contains('<'));
+    let valid =
+        |id: &&str| (3..=250).contains(&id.len()) && id.bytes().all(|it| it.is_ascii_graphic() && it != b'>');
+    bracketed.chain(bare).filter(valid).map(str::to_owned).collect()
+}
+
+/// The Message-IDs of the headers that a report quotes or attaches.
+fn quoted_ids(text: &str, files: &[MailFile]) -> Vec<String> {
+    let attached = files
+        .iter()
+        .map(|it| String::from_utf8_lossy(&it.content[..it.content.len().min(SEARCHED_BYTES_MAX)]));
+    let mut found = Vec::new();
+    for source in attached.chain([text.into()]) {
+        let lower = source.to_ascii_lowercase();
+        for (at, label) in lower.match_indices("message-id:").take(LIST_LEN_MAX) {
+            let value = source[at + label.len()..].split_whitespace().next().unwrap_or_default();
+            found.extend(ids(value));
+        }
+    }
+    found
+}
+
+fn addresses(message: &Entity<'_>, name: &str) -> Vec<MailAddress> {
+    let lists = message.values(name).into_iter().filter_map(HeaderValue::as_address);
+    let parsed = lists.flat_map(|it| it.iter()).filter_map(|it| {
+        Some(MailAddress {
+            name: one_line(it.name().unwrap_or_default()),
+            address: find_address(it.address()?)?,
+        })
+    });
+    let mut all: Vec<MailAddress> = parsed.take(LIST_LEN_MAX).collect();
+    if all.is_empty() {
+        // A header that breaks the grammar often holds an address all the same.
+        let address = message.raw(name).and_then(find_address);
+        all.extend(address.map(|address| MailAddress { name: String::new(), address }));
+    }
+    all
+}
+
+/// The first word of a text that looks like an address, in lower case.
+pub(super) fn find_address(text: &str) -> Option<String> {
+    let plain = |word: &str| {
+        word.len() <= 254
+            && word.rsplit_once('@').is_some_and(|(local, domain)| !local.is_empty() && !domain.is_empty())
+    };
+    if text.starts_with('"') && text.contains("\"@") && plain(text) && !text.contains(['<', '\r', '\n']) {
+        return Some(text.to_lowercase());
+    }
+    let mut words =
+        text.split(|it: char| it.is_whitespace() || it.is_control() || "<>()[],;:\"".contains(it));
+    words.find(|it| plain(it)).map(str::to_lowercase)
+}
