@@ -86,6 +86,11 @@ impl<'a> Entity<'a> {
         entity
     }
 
+    /// Bytes that are not looked into.
+    pub fn opaque(raw: &'a [u8]) -> Self {
+        Self { headers: None, header_len: 0, body: raw }
+    }
+
     pub fn has_headers(&self) -> bool {
         self.headers.is_some()
     }

@@ -66,13 +66,18 @@ impl Mail {
         let message = Entity::new(raw, fallback_charset);
         match Content::of(&message, fallback_charset) {
             Ok(content) => Self::assemble(raw, &message, content),
-            Err(reason) => Self::unread(raw, fallback_charset, reason),
+            Err(reason) => Self::unread(raw, &message, reason),
         }
     }
 
-    /// Reads only the headers of a message, and attaches the whole of it as a file.
-    pub fn unread(raw: &[u8], fallback_charset: &str, reason: Unreadable) -> Self {
-        let mut mail = Self::assemble(raw, &Entity::new(raw, fallback_charset), Content::default());
+    /// Attaches a message as a file without reading any of it. This is for a message on which [`Self::parse`] has failed.
+    pub fn opaque(raw: &[u8]) -> Self {
+        Self::unread(raw, &Entity::opaque(raw), Unreadable::Malformed)
+    }
+
+    /// Keeps the headers of a message, and attaches the whole of it as a file.
+    fn unread(raw: &[u8], message: &Entity<'_>, reason: Unreadable) -> Self {
+        let mut mail = Self::assemble(raw, message, Content::default());
         let cause = reason.as_str().replace('_', " ");
         mail.text = format!("[This e-mail could not be read: {cause}. The original is attached.]");
         mail.unreadable = Some(reason);

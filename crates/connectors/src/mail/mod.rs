@@ -1,0 +1,33 @@
+//! E-mail: reading and classifying messages, showing their HTML safely, composing replies, IMAP and SMTP.
+
+mod compose;
+mod html;
+mod imap;
+mod kind;
+mod mime;
+mod oauth;
+mod parse;
+mod quotation;
+mod sanitise;
+mod smtp;
+
+pub use compose::{ComposedMail, Draft, plus_address, reply_subject};
+pub use imap::{FetchedMail, ImapSession};
+pub use kind::MailKind;
+pub use mime::{MailFile, Unreadable};
+pub use oauth::{AccessToken, TokenRequest};
+pub use parse::{Mail, MailAddress};
+pub use quotation::{Forwarded, forwarded, split_quotation};
+pub use sanitise::{SafeHtml, render_html};
+pub use smtp::SmtpClient;
+
+/// What signs in at a mail server.
+#[derive(Clone)]
+pub struct MailLogin {
+    /// The user name.
+    pub user: String,
+    /// The password or access token.
+    pub secret: String,
+    /// Whether the secret is an OAuth 2 access token.
+    pub oauth: bool,
+}

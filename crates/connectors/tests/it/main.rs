@@ -1,0 +1,5 @@
+//! All integration tests of this crate, in one program.
+#![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
+
+mod mail;
+mod samples;
