@@ -22,6 +22,7 @@ use trunkline_runtime::tls::Identity;
 
 use crate::Failure;
 use crate::endpoints::{DATA_DIR, Target};
+use crate::key::{Key, KeyArgs};
 
 /// How an invoice begins that has no number: it is not issued.
 const PREVIEW: &str = "preview";
@@ -97,6 +98,8 @@ pub(crate) struct Server {
     /// Address of billing's gRPC, instead of looking into the data directory.
     #[arg(long)]
     server: Option<String>,
+    #[command(flatten)]
+    key: KeyArgs,
 }
 
 #[derive(Subcommand)]
@@ -156,15 +159,15 @@ pub(crate) struct Billing {
     pub client: BillingServiceClient<InterceptedService<OwnerChannel, LoginName>>,
 }
 
-/// Names the user of the command in each request, for the audit log.
+/// Adds to each request the name of the user, for the audit log, and the key if there is one.
 #[derive(Clone)]
-pub(crate) struct LoginName;
+pub(crate) struct LoginName(pub Key);
 
 impl Interceptor for LoginName {
     fn call(&mut self, mut request: tonic::Request<()>) -> Result<tonic::Request<()>, tonic::Status> {
         let author = crate::config::apply::author(None);
         request.metadata_mut().insert_bin(AUTHOR, MetadataValue::from_bytes(author.as_bytes()));
-        Ok(request)
+        self.0.call(request)
     }
 }
 
@@ -173,7 +176,7 @@ impl Billing {
         // A whole month may take a busy service longer than other requests do.
         let billing =
             Target::of(Identity::Billing, server.server.as_ref(), (&server.data, None), REQUEST_TIME_MAX)?;
-        let client = BillingServiceClient::with_interceptor(billing.channel(), LoginName);
+        let client = BillingServiceClient::with_interceptor(billing.channel(), LoginName(server.key.read()?));
         Ok(Self { address: billing.address, client })
     }
 
