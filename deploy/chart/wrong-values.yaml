@@ -52,3 +52,5 @@
 - {values: {monitoring: {serviceMonitor: {interval: often}}}, says: "monitoring.serviceMonitor.interval: `often` is no time of the form 15s"}
 - {values: {routing: {tolerations: [{key: a, effect: Never}]}}, says: "at '/routing/tolerations/0/effect': value must be one of"}
 - {release: a-release-whose-name-is-far-too-long, values: {}, says: "the release name a-release-whose-name-is-far-too-long is too long"}
+- {values: {load: {enabled: true}}, says: "load.keySecret: name a Secret"}
+- {values: {load: {enabled: true, keySecret: key}}, says: "load.scenario: expected a scenario"}

@@ -21,6 +21,7 @@ kafka:
   client: {}               # how librdkafka reaches the brokers, as security.protocol: SASL_SSL; a text may be {file: /kafka/password}
   clientSecret: ""         # a Secret with more of these settings, as sasl.password
   files: []                # Secrets whose files are in the folder /kafka, as ca.crt; each replaced file is read by the next connection
+  tokenAudience: ""        # with it, /kafka/token holds a token of the ServiceAccount for this audience, for OAUTHBEARER
   strimzi:
     secure: false          # whether brokers ask their clients for certificates, which Strimzi issues. Decide before the first install
     version: ""            # of Kafka; the newest that the operator knows when empty
@@ -52,9 +53,12 @@ settings:
   telemetry:
     log_format: json
 
-# Whether voters must be spread evenly over the zones of the cluster, or only should be.
 zones:
-  required: false
+  required: false          # whether voters must be spread evenly over the zones of the cluster, or only should be
+  sites: false             # whether each zone is a site; media nodes take over calls only within their site. Needs Kubernetes 1.35
+
+# An existing ServiceAccount for the pods, for workload identity. They never get a token for Kubernetes itself.
+serviceAccountName: ""
 
 # The voters: 1, 3 or 5. Each has a node of its own.
 agentState:
@@ -137,6 +141,23 @@ gateway:
 networkPolicy:
   enabled: false
   nodeNetworks: []         # of the machines media runs on: a policy sees the machine, not the pod, on the host network
+
+# `trunkline load` inside the cluster (docs/load.md): a CronJob that is suspended unless it has a schedule, and a Job on request.
+load:
+  enabled: false
+  keySecret: ""            # a Secret whose entry `key` is an operator's API key
+  scenario: {}             # as in a scenario file, without `gateway` and `sip`
+  setup: false             # whether a run adds the test company and its agents where they are missing
+  run: ""                  # with any word here, the install or upgrade starts a Job; another word starts another
+  schedule: ""             # as "0 3 * * 0"
+  logsClaim: ""            # a PersistentVolumeClaim with call logs, which a scenario finds in /logs
+  resources: {requests: {cpu: "1", memory: 256Mi}, limits: {memory: 1Gi}}
+  nodeSelector: {}
+  tolerations: []
+
+# Lets the chaos rounds send SIGKILL and SIGSTOP (docs/chaos.md). The program is then not process 1 of its pod, which ignores them.
+chaos:
+  enabled: false
 
 monitoring:
   serviceMonitor: {enabled: false, interval: 15s, labels: {}}

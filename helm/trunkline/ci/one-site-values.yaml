@@ -3,6 +3,7 @@ cluster: cls_one-site
 kafka:
   brokers: "kafka-0.kafka:9092,kafka-1.kafka:9092,kafka-2.kafka:9092"
   client: {security.protocol: SASL_SSL, sasl.mechanism: SCRAM-SHA-512, ssl.ca.location: /kafka/ca.crt, sasl.password: {file: /kafka/password}}
+  tokenAudience: kafka
   clientSecret: trunkline-kafka
   files: [trunkline-kafka-files]
 archive: {bucket: "s3://trunkline/logs", endpoint: "https://minio.storage:9000", secret: trunkline-archive}
@@ -48,3 +49,11 @@ monitoring:
   serviceMonitor: {enabled: true, labels: {release: prometheus}}
   alerts: {enabled: true, labels: {release: prometheus}}
   boards: {enabled: true}
+load:
+  enabled: true
+  keySecret: trunkline-load
+  run: first
+  logsClaim: call-logs
+  scenario: {company: cmp_load, number: "+49 30 23125 999", agents: 400, stages: [{duration: 10m, rate: 5}]}
+chaos: {enabled: true}
+serviceAccountName: trunkline

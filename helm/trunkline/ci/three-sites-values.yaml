@@ -1,7 +1,7 @@
 # Three sites, each a zone of one Kubernetes cluster: voters 2 + 2 + 1, so that any one site may be lost. Calls are at the two that
 # have the label; the third only votes.
 cluster: cls_three-sites
-zones: {required: true}
+zones: {required: true, sites: true}
 kafka: {mode: strimzi, strimzi: {secure: true}}
 tls: {enabled: true, issuer: company, issuerKind: ClusterIssuer}
 agentState: {replicas: 5}

@@ -81,6 +81,12 @@
 {{- if and $media.advertised (not $media.autoscaling.enabled) (gt (int $media.replicas) (len $media.advertised)) }}
 {{- fail (printf "media.replicas: media.advertised names only %d machines" (len $media.advertised)) }}
 {{- end }}
+{{- if and .Values.load.enabled (not .Values.load.keySecret) }}
+{{- fail "load.keySecret: name a Secret whose entry `key` is an operator's API key" }}
+{{- end }}
+{{- if and .Values.load.enabled (not .Values.load.scenario.company) }}
+{{- fail "load.scenario: expected a scenario with its test company; see docs/load.md" }}
+{{- end }}
 {{- if and .Values.gateway.ingress.enabled (not .Values.gateway.ingress.host) }}
 {{- fail "gateway.ingress.host: name the host under which the portal is reached" }}
 {{- end }}

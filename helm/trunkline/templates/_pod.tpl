@@ -22,6 +22,12 @@ spec:
   {{- with $root.Values.image.pullSecrets }}
   imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 2 }}{{ end }}
   {{- end }}
+  {{- with $root.Values.serviceAccountName }}
+  serviceAccountName: {{ . }}
+  {{- end }}
+  {{- if $root.Values.chaos.enabled }}
+  shareProcessNamespace: true
+  {{- end }}
   automountServiceAccountToken: false
   enableServiceLinks: false
   terminationGracePeriodSeconds: {{ .grace | default 30 }}
@@ -147,11 +153,14 @@ spec:
 {{- $name := include "trunkline.name" $root }}
 {{- $secrets = concat $secrets (list (printf "%s-kafka-cluster-ca-cert" $name) $name) }}
 {{- end }}
-{{- if $secrets }}
+{{- if or $secrets $root.Values.kafka.tokenAudience }}
 - name: kafka
   projected:
     defaultMode: 0440
     sources:
+    {{- with $root.Values.kafka.tokenAudience }}
+    - serviceAccountToken: {audience: {{ quote . }}, path: token}
+    {{- end }}
     {{- range $secrets }}
     {{- /* Of Strimzi's two Secrets both have a ca.crt: that of the brokers counts. */}}
     - secret: {name: {{ . }}{{ if and (eq $root.Values.kafka.mode "strimzi") (eq . (include "trunkline.name" $root)) }}, items: [{key: user.crt, path: user.crt}, {key: user.key, path: user.key}]{{ end }}}
@@ -164,7 +173,7 @@ spec:
 
 {{- define "trunkline.mounts" -}}
 {{- $kafka := (index . 0).Values.kafka }}
-{{- if or $kafka.files (and (eq $kafka.mode "strimzi") $kafka.strimzi.secure) }}
+{{- if or $kafka.files $kafka.tokenAudience (and (eq $kafka.mode "strimzi") $kafka.strimzi.secure) }}
 - {name: kafka, mountPath: /kafka, readOnly: true}
 {{- end }}
 {{- if and (index . 0).Values.tls.enabled (index . 1) }}

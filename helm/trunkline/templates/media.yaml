@@ -34,9 +34,11 @@ spec:
       (printf "process.ops_listen=$(POD_IP):%v" $of.ports.ops)
       (printf "process.drain_ms_max=%d" (mul 1000 (add 15 (int64 $of.drainSeconds))))
       (printf "listen.media=$(POD_IP):%v" $of.ports.grpc)
-      (printf "media.sip_listen=$(POD_IP):%v" $of.ports.sip)
-      "media.site=$(ZONE)")
-    "env" (include "trunkline.zone" .) }}
+      (printf "media.sip_listen=$(POD_IP):%v" $of.ports.sip)) }}
+  {{- if .Values.zones.sites }}
+  {{- $_ := set $pod "args" (append $pod.args "media.site=$(ZONE)") }}
+  {{- $_ := set $pod "env" (include "trunkline.zone" .) }}
+  {{- end }}
   {{- with $of.ports.webrtc }}
   {{- $_ := set $pod "args" (append $pod.args (printf "media.webrtc.listen=$(POD_IP):%v" .)) }}
   {{- end }}

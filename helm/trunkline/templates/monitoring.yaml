@@ -21,7 +21,10 @@ kind: PrometheusRule
 metadata:
   {{- include "trunkline.metadata" (list $ "" "") | nindent 2 }}
     {{- with .labels }}{{ toYaml . | nindent 4 }}{{ end }}
-spec: {{- $.Files.Get "files/alerts.yaml" | nindent 2 }}
+{{- /* Other namespaces may have jobs of the same names, and absent() knows only the labels that it is given. */}}
+{{- $here := printf "namespace=%q" $.Release.Namespace }}
+spec: {{- $.Files.Get "files/alerts.yaml" | replace "up{" (printf "up{%s, " $here)
+  | replace "absent(trunkline_process_ready)" (printf "absent(trunkline_process_ready{%s})" $here) | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- with .Values.monitoring.boards }}

@@ -1,13 +1,54 @@
+{{- define "trunkline.topicsPod" -}}
+{{- $command := printf "topics create --replicas %v --min-in-sync %v" .Values.kafka.replicas .Values.kafka.minInSync -}}
+metadata: {labels: {{ include "trunkline.selector" (list . "topics") }}}
+spec:
+  restartPolicy: Never
+  {{- with .Values.image.pullSecrets }}
+  imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 2 }}{{ end }}
+  {{- end }}
+  {{- with .Values.serviceAccountName }}
+  serviceAccountName: {{ . }}
+  {{- end }}
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext: {{- include "trunkline.podSecurity" . | nindent 4 }}
+  containers:
+  - name: topics
+    image: {{ include "trunkline.image" (dict "root" . "tag" "") }}
+    imagePullPolicy: {{ .Values.image.pullPolicy }}
+    args: {{ splitList " " $command | toJson }}
+    # The chart's ConfigMap is not there yet when this runs.
+    env:
+    {{- $log := dict "KIND" "kafka" "BROKERS" (include "trunkline.brokers" .) "CLUSTER" .Values.cluster "CELLS" .Values.cells "TOPIC_PREFIX" .Values.kafka.topicPrefix }}
+    {{- range $key, $value := include "trunkline.client" . | fromYaml }}
+    {{- if kindIs "map" $value }}{{ $_ := set $log (printf "CLIENT__%s__FILE" $key) $value.file }}{{ else }}{{ $_ := set $log (printf "CLIENT__%s" $key) $value }}{{ end }}
+    {{- end }}
+    {{- range $key, $value := include "trunkline.archive" . | fromYaml }}{{ $_ := set $log (upper $key) $value }}{{ end }}
+    {{- range $key, $value := $log }}
+    - {name: TRUNKLINE_LOG__{{ $key }}, value: {{ toString $value | quote }}}
+    {{- end }}
+    {{- with include "trunkline.secret" . }}
+    {{- . | nindent 4 }}
+    {{- end }}
+    resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 256Mi}}
+    securityContext: {{- include "trunkline.security" . | nindent 6 }}
+    {{- with include "trunkline.mounts" (list . "") }}
+    volumeMounts: {{- trim . | nindent 4 }}
+    {{- end }}
+  {{- with include "trunkline.volumes" (list . "") }}
+  volumes: {{- trim . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
 {{- $strimzi := eq .Values.kafka.mode "strimzi" }}
-{{- $name := include "trunkline.name" . }}
-{{- $command := printf "topics create --replicas %v --min-in-sync %v" .Values.kafka.replicas .Values.kafka.minInSync }}
+{{- $pod := include "trunkline.topicsPod" . }}
 # Makes the topics that are missing and claims them for this cluster; those that are there stay as they are.
 apiVersion: batch/v1
 kind: Job
 metadata:
   {{- if $strimzi }}
-  # Its name says what it makes: a Job cannot be changed.
-  {{- include "trunkline.metadata" (list . "topics" (printf "-topics-%s" (printf "%s%v" $command .Values.cells | sha256sum | trunc 8))) | nindent 2 }}
+  # A Job's pod cannot be changed, so every change of it gives the Job another name.
+  {{- include "trunkline.metadata" (list . "topics" (printf "-topics-%s" ($pod | sha256sum | trunc 8))) | nindent 2 }}
   {{- else }}
   {{- include "trunkline.metadata" (list . "topics" "-topics") | nindent 2 }}
   annotations:
@@ -17,39 +58,4 @@ metadata:
 spec:
   backoffLimit: {{ ternary 30 2 $strimzi }}
   activeDeadlineSeconds: {{ ternary 1800 300 $strimzi }}
-  template:
-    metadata: {labels: {{ include "trunkline.selector" (list . "topics") }}}
-    spec:
-      restartPolicy: Never
-      {{- with .Values.image.pullSecrets }}
-      imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 6 }}{{ end }}
-      {{- end }}
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      securityContext: {{- include "trunkline.podSecurity" . | nindent 8 }}
-      containers:
-      - name: topics
-        image: {{ include "trunkline.image" (dict "root" . "tag" "") }}
-        imagePullPolicy: {{ .Values.image.pullPolicy }}
-        args: {{ splitList " " $command | toJson }}
-        # The chart's ConfigMap is not there yet when this runs.
-        env:
-        {{- $log := dict "KIND" "kafka" "BROKERS" (include "trunkline.brokers" .) "CLUSTER" .Values.cluster "CELLS" .Values.cells "TOPIC_PREFIX" .Values.kafka.topicPrefix }}
-        {{- range $key, $value := include "trunkline.client" . | fromYaml }}
-        {{- if kindIs "map" $value }}{{ $_ := set $log (printf "CLIENT__%s__FILE" $key) $value.file }}{{ else }}{{ $_ := set $log (printf "CLIENT__%s" $key) $value }}{{ end }}
-        {{- end }}
-        {{- range $key, $value := include "trunkline.archive" . | fromYaml }}{{ $_ := set $log (upper $key) $value }}{{ end }}
-        {{- range $key, $value := $log }}
-        - {name: TRUNKLINE_LOG__{{ $key }}, value: {{ toString $value | quote }}}
-        {{- end }}
-        {{- with include "trunkline.secret" . }}
-        {{- . | nindent 8 }}
-        {{- end }}
-        resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 256Mi}}
-        securityContext: {{- include "trunkline.security" . | nindent 10 }}
-        {{- with include "trunkline.mounts" (list . "") }}
-        volumeMounts: {{- trim . | nindent 8 }}
-        {{- end }}
-      {{- with include "trunkline.volumes" (list . "") }}
-      volumes: {{- trim . | nindent 6 }}
-      {{- end }}
+  template: {{- $pod | nindent 4 }}

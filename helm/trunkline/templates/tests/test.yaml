@@ -10,6 +10,9 @@ spec:
   {{- with .Values.image.pullSecrets }}
   imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 2 }}{{ end }}
   {{- end }}
+  {{- with .Values.serviceAccountName }}
+  serviceAccountName: {{ . }}
+  {{- end }}
   automountServiceAccountToken: false
   enableServiceLinks: false
   securityContext: {{- include "trunkline.podSecurity" . | nindent 4 }}

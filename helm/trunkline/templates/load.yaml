@@ -1,0 +1,86 @@
+{{- define "trunkline.loadJob" -}}
+{{- $name := include "trunkline.name" . }}
+{{- $of := .Values.load -}}
+# A missed threshold is a result; trying again would hide it.
+backoffLimit: 0
+template:
+  metadata:
+    labels: {{ include "trunkline.selector" (list . "load") }}
+    annotations: {checksum/scenario: {{ toJson $of.scenario | sha256sum | quote }}}
+  spec:
+    restartPolicy: Never
+    {{- with .Values.image.pullSecrets }}
+    imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 4 }}{{ end }}
+    {{- end }}
+    automountServiceAccountToken: false
+    enableServiceLinks: false
+    # Time to hang up and to sign the agents out.
+    terminationGracePeriodSeconds: 90
+    securityContext: {{- include "trunkline.podSecurity" . | nindent 6 }}
+    {{- with $of.nodeSelector }}
+    nodeSelector: {{- toYaml . | nindent 6 }}
+    {{- end }}
+    {{- with $of.tolerations }}
+    tolerations: {{- toYaml . | nindent 4 }}
+    {{- end }}
+    affinity:
+      # Beside a media node the generator would take processor time from what it measures.
+      podAntiAffinity:
+        preferredDuringSchedulingIgnoredDuringExecution:
+        - weight: 100
+          podAffinityTerm:
+            topologyKey: kubernetes.io/hostname
+            labelSelector: {matchLabels: {{ include "trunkline.selector" (list . "media") }}}
+    containers:
+    - name: load
+      image: {{ include "trunkline.image" (dict "root" . "tag" "") }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      args: [load, /scenario/scenario.json, --json{{ if $of.setup }}, --setup{{ end }}]
+      env:
+      - {name: TRUNKLINE_LOAD_GATEWAY, value: "http://{{ $name }}-gateway"}
+      - {name: TRUNKLINE_LOAD_SIP, value: "{{ $name }}-media:{{ .Values.media.ports.sip }}"}
+      - {name: TRUNKLINE_KEY_FILE, value: /key/key}
+      resources: {{- toYaml $of.resources | nindent 8 }}
+      securityContext: {{- include "trunkline.security" . | nindent 8 }}
+      volumeMounts:
+      - {name: scenario, mountPath: /scenario, readOnly: true}
+      - {name: key, mountPath: /key, readOnly: true}
+      {{- if $of.logsClaim }}
+      - {name: logs, mountPath: /logs, readOnly: true}
+      {{- end }}
+    volumes:
+    - {name: scenario, configMap: {name: {{ $name }}-load}}
+    - {name: key, secret: {secretName: {{ $of.keySecret }}, defaultMode: 0440}}
+    {{- with $of.logsClaim }}
+    - {name: logs, persistentVolumeClaim: {claimName: {{ . }}, readOnly: true}}
+    {{- end }}
+{{- end }}
+
+{{- if .Values.load.enabled }}
+{{- $job := include "trunkline.loadJob" . }}
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "trunkline.metadata" (list . "load" "-load") | nindent 2 }}
+data:
+  scenario.json: {{ toJson .Values.load.scenario | quote }}
+---
+# The template of a run: kubectl create job NAME --from=cronjob/THIS. The chaos rounds take their callers' pod from it too.
+apiVersion: batch/v1
+kind: CronJob
+metadata: {{- include "trunkline.metadata" (list . "load" "-load") | nindent 2 }}
+spec:
+  schedule: {{ .Values.load.schedule | default "@yearly" | quote }}
+  suspend: {{ not .Values.load.schedule }}
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 600
+  jobTemplate:
+    spec: {{- $job | nindent 6 }}
+{{- with .Values.load.run }}
+---
+# A Job's pod cannot be changed, so every change of it gives the Job another name, and is another run.
+apiVersion: batch/v1
+kind: Job
+metadata: {{- include "trunkline.metadata" (list $ "load" (printf "-load-%s" (print . $job | sha256sum | trunc 8))) | nindent 2 }}
+spec: {{- $job | nindent 2 }}
+{{- end }}
+{{- end }}
