@@ -79,6 +79,8 @@ def pods(things):
             yield thing["metadata"]["name"], thing, thing["spec"]
         elif "template" in thing.get("spec", {}) and thing["kind"] in ("Deployment", "StatefulSet", "Job"):
             yield thing["metadata"]["name"], thing, thing["spec"]["template"]["spec"]
+        elif thing["kind"] == "CronJob":
+            yield thing["metadata"]["name"], thing, thing["spec"]["jobTemplate"]["spec"]["template"]["spec"]
 
 
 def check_pods(where, things):
@@ -201,6 +203,42 @@ def check_proxies(chart: str) -> None:
         check(code == 0 and ("Set settings.gateway.proxies" in rendered) == warned, f"the warning about proxies with {more}: {said}")
 
 
+def render(chart: str, values: str, *more: str) -> list[dict]:
+    _, text, _ = helm("template", "trunkline", chart, "-f", Path(chart, "ci", values), *more)
+    return [thing for thing in yaml.safe_load_all(text) if thing]
+
+
+def check_jobs(chart: str) -> None:
+    """An upgrade changes no Job that stays in the release: Kubernetes would refuse it."""
+    for values, job in [("three-sites-values.yaml", "trunkline-topics-"), ("one-site-values.yaml", "trunkline-load-")]:
+        names = [
+            thing["metadata"]["name"]
+            for tag in ("1", "2")
+            for thing in render(chart, values, "--set-string", f"image.tag={tag}")
+            if thing["kind"] == "Job" and thing["metadata"]["name"].startswith(job)
+        ]
+        check(len(set(names)) == 2, f"{values}: the Jobs of two images are called {names}")
+
+
+def check_sites(chart: str) -> None:
+    """Media nodes in different zones take over each other's calls unless zones are sites."""
+    for values, sites in [("one-site-values.yaml", False), ("three-sites-values.yaml", True)]:
+        check(("media.site=" in json.dumps(render(chart, values))) == sites, f"{values}: zones should be sites: {sites}")
+
+
+def check_alerts(chart: str) -> None:
+    """Each alert has a test in which it fires, and an entry in the runbook."""
+    rules = yaml.safe_load(Path(chart, "files/alerts.yaml").read_text(encoding="utf-8"))["groups"]
+    tests = yaml.safe_load(Path(__file__).with_name("alerts-test.yaml").read_text(encoding="utf-8"))["tests"]
+    fired = {case["alertname"] for test in tests for case in test.get("alert_rule_test", []) if case.get("exp_alerts")}
+    samples = [case.get("exp_samples", []) for test in tests for case in test.get("promql_expr_test", [])]
+    fired |= set(re.findall(r"Trunkline\w+", json.dumps(samples)))
+    runbook = (ROOT / "docs/runbooks/alerts.md").read_text(encoding="utf-8")
+    for alert in (rule["alert"] for group in rules for rule in group["rules"]):
+        check(alert in fired, f"no test makes {alert} fire")
+        check(f"\n### {alert}\n" in runbook, f"docs/runbooks/alerts.md has no entry for {alert}")
+
+
 # Settings that the chart makes itself, of its other values or of where a pod runs.
 OWN = """
 log: kind cells segment_bytes archive s3_endpoint s3_region s3_access_key_id s3_secret_access_key brokers cluster topic_prefix client
@@ -250,7 +288,7 @@ def check_metrics(chart):
     for path in sorted(Path(chart, "files").rglob("*.*")):
         for metric in sorted(set(re.findall(r"trunkline_[a-z_]+", path.read_text(encoding="utf-8")))):
             plain = re.sub(r"(_total|_seconds_bucket|_seconds_sum|_seconds_count)$", "", metric)
-            check(plain in known, f"{path.name} asks for {metric}, which no process has")
+            check(metric in known or plain in known, f"{path.name} asks for {metric}, which no process has")
 
 
 def main(chart, program):
@@ -261,6 +299,9 @@ def main(chart, program):
         check_topology(chart, values, program)
     check_wrong(chart)
     check_proxies(chart)
+    check_jobs(chart)
+    check_sites(chart)
+    check_alerts(chart)
     check_reference(chart)
     check_metrics(chart)
     print(f"{passed} passed, {failed} failed")
