@@ -14,7 +14,7 @@ use crate::wave::Call;
 
 /// The longest allowed silence, from the fault on, in a call that the fault should not affect, in ms. Meanwhile both cores start
 /// brokers and sipp plays forty parties. An affected call is silent until it ends.
-const SILENCE_MS_MAX: i64 = 1_500;
+pub const SILENCE_MS_MAX: i64 = 1_500;
 /// The same when a site returns: five processes and a broker start at once, on the two cores of all the others.
 const SILENCE_OF_SITES_MS_MAX: i64 = 4_000;
 /// How long before a media node's death a caller may have left without the log recording it, in ms. A fact waits half a second

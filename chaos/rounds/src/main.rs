@@ -7,6 +7,7 @@
 
 mod faults;
 mod judge;
+mod kube;
 mod long_lived;
 mod raft;
 mod real_phones;
@@ -35,6 +36,8 @@ enum Command {
     List,
     /// Runs rounds, and prints one line of JSON for each and a table at the end.
     Run(RunArgs),
+    /// Runs rounds against an installed Helm release, through kubectl.
+    Kube(kube::KubeArgs),
 }
 
 /// How often `short` repeats the fault of a round of the voters alone, at most.
@@ -140,16 +143,22 @@ async fn main() -> ExitCode {
                     if round.short { " (short)" } else { "" }
                 );
             }
+            println!("\nAgainst an installed release (`kube`): {}", kube::names().join(", "));
             ExitCode::SUCCESS
         }
-        Command::Run(args) => match Box::pin(run(args)).await {
-            Ok(true) => ExitCode::SUCCESS,
-            Ok(false) => ExitCode::FAILURE,
-            Err(failure) => {
-                eprintln!("chaos: {failure}");
-                ExitCode::FAILURE
-            }
-        },
+        Command::Run(args) => exit_code(Box::pin(run(args)).await),
+        Command::Kube(args) => exit_code(Box::pin(kube::run(args)).await),
+    }
+}
+
+fn exit_code(passed: Result<bool, Failure>) -> ExitCode {
+    match passed {
+        Ok(true) => ExitCode::SUCCESS,
+        Ok(false) => ExitCode::FAILURE,
+        Err(failure) => {
+            eprintln!("chaos: {failure}");
+            ExitCode::FAILURE
+        }
     }
 }
 
