@@ -16,9 +16,6 @@ const UPDATE_TYPES: [&str; 2] = ["message", "edited_message"];
 /// How long Telegram holds a poll without updates.
 const POLL_SECONDS: u64 = 25;
 
-/// The header in which Telegram repeats the secret of a webhook.
-pub const SECRET_HEADER: &str = "x-telegram-bot-api-secret-token";
-
 /// A client of one bot.
 pub struct TelegramBot {
     dialer: Dialer,

@@ -16,9 +16,6 @@ use crate::{
 
 const API_URL: &str = "https://graph.facebook.com/v23.0";
 
-/// The header with the signature of a webhook request.
-pub const SIGNATURE_HEADER: &str = "x-hub-signature-256";
-
 /// Whether Meta signed the raw body of a webhook request.
 pub fn is_authentic(app_secret: &str, signature_header: &str, body: &[u8]) -> bool {
     let mut mac =

@@ -94,6 +94,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         }
         DirectoryFact::QueueDefined(it) if !it.screen_pop.is_empty() => 17,
         DirectoryFact::ContractDefined(it) if it.tariff.as_deref().is_some_and(prices_messages) => 17,
+        DirectoryFact::AlertsAcknowledged { kind: AlertKind::InboxFailing, .. } => 17,
         DirectoryFact::AlertsAcknowledged { .. } => 16,
         DirectoryFact::TeamDefined(_)
         | DirectoryFact::PromptDefined(_)
@@ -375,7 +376,7 @@ values!(DefinitionKind as wire::DefinitionKind [
 ]);
 
 values!(AlertKind as wire::AlertKind [
-    LongWait, QueueStopped, ServiceLevel, Unreachable, LongBreak
+    LongWait, QueueStopped, ServiceLevel, Unreachable, LongBreak, InboxFailing
 ]);
 
 /// The kind of alert that a request names.

@@ -31,23 +31,7 @@ pub(crate) async fn receive_within(
     headers: &HeaderMap,
     body: Body,
 ) -> Result<Bytes, Problem> {
-    let too_large = || {
-        let detail = format!("the body is larger than {bytes_max} bytes");
-        Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "BODY_TOO_LARGE", detail)
-    };
-    let length = headers.get(CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse::<u64>().ok());
-    if length.is_some_and(|length| length > bytes_max as u64) {
-        return Err(too_large());
-    }
-    let bytes = match tokio::time::timeout(time_max, axum::body::to_bytes(body, bytes_max)).await {
-        Ok(Ok(bytes)) => bytes,
-        // The two ways this fails are the limit and a client that went away; the second never sees the answer.
-        Ok(Err(_)) => return Err(too_large()),
-        Err(_) => {
-            let detail = "the body did not arrive in time";
-            return Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "BODY_TOO_SLOW", detail));
-        }
-    };
+    let bytes = receive_bytes(bytes_max, time_max, headers, body).await?;
     let kind = headers.get(CONTENT_TYPE).map(|kind| kind.to_str().unwrap_or_default());
     let json = kind.is_some_and(|kind| {
         kind.split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case("application/json"))
@@ -57,6 +41,32 @@ pub(crate) async fn receive_within(
         return Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "NOT_JSON", detail));
     }
     Ok(bytes)
+}
+
+/// The body, whole, of whatever type.
+pub(crate) async fn receive_bytes(
+    bytes_max: usize,
+    time_max: Duration,
+    headers: &HeaderMap,
+    body: Body,
+) -> Result<Bytes, Problem> {
+    let too_large = || {
+        let detail = format!("the body is larger than {bytes_max} bytes");
+        Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "BODY_TOO_LARGE", detail)
+    };
+    let length = headers.get(CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse::<u64>().ok());
+    if length.is_some_and(|length| length > bytes_max as u64) {
+        return Err(too_large());
+    }
+    match tokio::time::timeout(time_max, axum::body::to_bytes(body, bytes_max)).await {
+        Ok(Ok(bytes)) => Ok(bytes),
+        // The two ways this fails are the limit and a client that went away; the second never sees the answer.
+        Ok(Err(_)) => Err(too_large()),
+        Err(_) => {
+            let detail = "the body did not arrive in time";
+            Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "BODY_TOO_SLOW", detail))
+        }
+    }
 }
 
 /// A JSON response that no cache may keep.

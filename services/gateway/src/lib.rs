@@ -15,6 +15,7 @@ mod floor;
 mod json_body;
 mod page;
 mod problem;
+mod provider_webhook;
 mod server;
 mod surface;
 mod upstream;
@@ -315,6 +316,7 @@ fn router(gateway: Arc<Gateway>) -> Router {
         .route("/call/{flow_id}", get(call_button::document))
         .route("/call/{flow_id}/button", get(call_button::describe).post(call_button::connect))
         .merge(web_chat::routes())
+        .route("/inboxes/{inbox_id}/webhook", get(provider_webhook::receive).post(provider_webhook::receive))
         .route("/mail-frame", get(page::mail_frame))
         .route("/openapi.json", get(api::rest::openapi))
         .route("/session", get(auth::session::get).post(auth::session::post).delete(auth::session::delete))

@@ -14,8 +14,6 @@ use crate::{
     RemoteFile,
 };
 
-/// The header with the signature of a webhook request.
-pub const SIGNATURE_HEADER: &str = "x-twilio-signature";
 const MEDIA_COUNT_MAX: usize = 10;
 
 /// An account at the provider.

@@ -6,6 +6,7 @@
 pub enum AlertKind {
     LongWait,
     QueueStopped,
+    InboxFailing,
     ServiceLevel,
     Unreachable,
     LongBreak,
@@ -14,6 +15,6 @@ pub enum AlertKind {
 impl AlertKind {
     /// Whether it is about queues; otherwise it is about agents.
     pub const fn about_queues(self) -> bool {
-        matches!(self, Self::LongWait | Self::QueueStopped | Self::ServiceLevel)
+        matches!(self, Self::LongWait | Self::QueueStopped | Self::InboxFailing | Self::ServiceLevel)
     }
 }

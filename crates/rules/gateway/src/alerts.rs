@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use crate::acknowledgements::{Acknowledgement, Acknowledgements};
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::AlertThresholds;
+use trunkline_model::facts::{AlertThresholds, Inbox};
 use trunkline_model::vocabulary::{AgentId, AlertKind, Channel, Millis, QueueId, SiteId, Timestamp};
 
 /// More queues than this with one cause share an alert, so that one cause cannot bury the others. The worst keeps its own.
@@ -97,6 +97,11 @@ pub struct Alert {
 }
 
 impl Breach {
+    /// An inbox that cannot receive or send. The alert is about its queue, which looks quiet while customers wait unseen.
+    pub fn of_failing_inbox(inbox: &Inbox, since: Timestamp) -> Self {
+        Self::new(AlertKind::InboxFailing, AlertSubject::Queue(inbox.queue_id.clone()), since, Millis::ZERO)
+    }
+
     fn new(kind: AlertKind, subject: AlertSubject, since: Timestamp, limit: Millis) -> Self {
         Self {
             kind,

@@ -40,6 +40,8 @@ metrics! {
     MESSAGE_STATUSES "trunkline.channels.messages.statuses" "Delivery statuses of outgoing messages, by status.";
     MESSAGES_QUEUED "trunkline.channels.messages.queued" "Outgoing messages that wait to be sent, by cell; counted up to 10,000.";
     THREADS_ERASED "trunkline.channels.threads.erased" "Threads whose keys and objects were deleted.";
+    INBOX_FAILING "trunkline.channels.inbox.failing" "1 while an inbox cannot receive or send, by inbox; 0 on a standby.";
+    MAILS_FETCHED "trunkline.channels.mails.fetched" "E-mails fetched from mailboxes, by kind; unreadable ones have the kind unreadable.";
     // routing
     QUEUE_WAITING "trunkline.routing.contacts.waiting" "Contacts waiting now.";
     CONTACTS_UNOFFERED "trunkline.routing.contacts.unoffered" "Contacts that wait without an offer in an open queue with available agents.";

@@ -63,6 +63,9 @@ const TABLE: &[(&str, &[Row])] = &[
             "ListCannedReplies", "GetTimeline", "LinkCustomer", "SaveCase",
         ]),
     ]),
+    ("trunkline.channels.v1.InboxService", &[
+        (&[Gateway], &["ReceiveProviderWebhook", "ListFailingInboxes"]),
+    ]),
     ("trunkline.channels.v1.ThreadService", &[
         (&[Gateway], &[
             "PostMessage", "ReportMessageStatus", "SendBotReply", "HandOverThread", "ResolveThread", "GetThread", "GetThreadFile",

@@ -10,6 +10,7 @@ use trunkline_gateway_rules::{
 };
 use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, SiteId, TeamId, Timestamp};
 use trunkline_proto::agent_state::v1::{self as agent_state, AgentView};
+use trunkline_proto::channels::v1::FailingInbox;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::alert_kind_number;
 use trunkline_proto::floor::v1 as pb;
@@ -32,13 +33,18 @@ pub(super) async fn list(
     let (team_id, site_id): (Option<TeamId>, Option<SiteId>) =
         (optional(&request.team_id)?, optional(&request.site_id)?);
     let (for_agents, for_queues) = (Arc::clone(&gateway.upstreams), Arc::clone(&gateway.upstreams));
-    let (agents, queues, today) = tokio::join!(
+    let (agents, queues, today, inboxes) = tokio::join!(
         in_time(gateway.floor.agents.get(Duration::ZERO, async move { for_agents.agents().await })),
         in_time(gateway.floor.queues.get(Duration::ZERO, async move { for_queues.queues().await })),
         in_time(figures(gateway)),
+        in_time(failing_inboxes(gateway)),
     );
-    let sources =
-        [("agent-state", agents.is_none()), ("routing", queues.is_none()), ("reporting", today.is_none())];
+    let sources = [
+        ("agent-state", agents.is_none()),
+        ("routing", queues.is_none()),
+        ("reporting", today.is_none()),
+        ("channels", inboxes.is_none()),
+    ];
     let unavailable_services =
         sources.iter().filter(|(_, away)| *away).map(|(name, _)| (*name).to_owned()).collect();
 
@@ -65,9 +71,25 @@ pub(super) async fn list(
     let mut breaches: Vec<Breach> = queues.filter_map(|it| rules.of_queue(&queue_status(it)?)).collect();
     breaches.extend(companies.flat_map(|it| &it.queues).filter_map(|it| rules.of_level(&queue_level(it)?)));
     breaches.extend(agents.filter_map(|it| rules.of_agent(&it)));
+    for failing in inboxes.iter().flat_map(|it| it.iter()) {
+        let inbox = failing.inbox_id.parse().ok().and_then(|it| keys.directory().inbox(&it, now));
+        if let Some(inbox) = inbox.filter(|it| company_shown(it.company_id.as_str())) {
+            breaches.push(Breach::of_failing_inbox(inbox, Timestamp(failing.since_ms)));
+        }
+    }
     breaches.retain(shown);
     let alerts = group(breaches, &keys.acknowledgements, now).iter().map(alert_answer).collect();
     Ok(pb::ListAlertsResponse { alerts, unavailable_services })
+}
+
+/// Channels is not asked while no inbox is defined: an operator without inboxes need not run it.
+async fn failing_inboxes(gateway: &Gateway) -> Result<Arc<Vec<FailingInbox>>, Status> {
+    let defined = gateway.keys.read().directory().inboxes(gateway.platform.clock.now()).next().is_some();
+    if !defined {
+        return Ok(Arc::default());
+    }
+    let upstreams = Arc::clone(&gateway.upstreams);
+    gateway.floor.failing_inboxes.get(Duration::ZERO, async move { upstreams.failing_inboxes().await }).await
 }
 
 async fn in_time<T>(asked: impl Future<Output = Result<T, Status>>) -> Option<T> {

@@ -14,6 +14,7 @@ use tonic::Status;
 use trunkline_gateway_rules::{Roster, SupervisorScope};
 use trunkline_model::vocabulary::SkillLevel;
 use trunkline_proto::agent_state::v1::AgentView;
+use trunkline_proto::channels::v1::FailingInbox;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::floor::v1 as pb;
 use trunkline_proto::reporting::v1::GetTodayFiguresResponse;
@@ -34,6 +35,7 @@ pub(crate) struct FloorCache {
     agents: Polled<Vec<AgentView>>,
     queues: Polled<Vec<QueueView>>,
     figures: Polled<GetTodayFiguresResponse>,
+    failing_inboxes: Polled<Vec<FailingInbox>>,
     roster: Mutex<Option<Derived<Roster>>>,
 }
 
@@ -43,6 +45,7 @@ impl Default for FloorCache {
             agents: Polled::new(STATES_FRESH_FOR),
             queues: Polled::new(STATES_FRESH_FOR),
             figures: Polled::new(FIGURES_FRESH_FOR),
+            failing_inboxes: Polled::new(FIGURES_FRESH_FOR),
             roster: Mutex::default(),
         }
     }

@@ -39,7 +39,7 @@ impl MediaNodes {
     }
 
     /// The connections, in order of their addresses.
-    async fn nodes(&self) -> Result<Vec<Channel>, Status> {
+    pub(super) async fn nodes(&self) -> Result<Vec<Channel>, Status> {
         let mut known = self.known.lock().await;
         if known.at.is_none_or(|at| at.elapsed() > KNOWN_FOR) {
             let leases = self.agent_state.list_leases(ListLeasesRequest { stale_ok: true }).await?.leases;

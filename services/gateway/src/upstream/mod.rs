@@ -3,6 +3,7 @@
 pub(crate) mod codec;
 mod exports;
 mod floor;
+mod inboxes;
 pub(crate) mod media_nodes;
 mod visitors;
 

@@ -121,7 +121,7 @@ impl VisitorLimits {
         Ok(StreamSlot { _permit: permit, counts, network })
     }
 
-    pub(super) fn memory(&self, byte_count: usize) -> Result<OwnedSemaphorePermit, Problem> {
+    pub(crate) fn memory(&self, byte_count: usize) -> Result<OwnedSemaphorePermit, Problem> {
         let byte_count = u32::try_from(byte_count).ok().filter(|it| *it <= MEMORY_BYTES_MAX);
         let permit = byte_count.and_then(|it| Arc::clone(&self.memory).try_acquire_many_owned(it).ok());
         permit.ok_or_else(|| busy("files"))
