@@ -34,6 +34,18 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("crates/rules/reporting", BELOW_RULES),
     ("crates/rules/routing", BELOW_RULES),
     ("crates/tidy", &[]),
+    ("crates/rules/webhooks", BELOW_RULES),
+    (
+        "crates/webhooks",
+        &[
+            "trunkline-model",
+            "trunkline-directory-rules",
+            "trunkline-webhooks-rules",
+            "trunkline-https",
+            "trunkline-proto",
+            "trunkline-runtime",
+        ],
+    ),
     ("proto", &["trunkline-model"]),
     (
         "crates/runtime",
