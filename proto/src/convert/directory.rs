@@ -407,6 +407,11 @@ pub fn role(number: i32) -> Result<Role, DecodeError> {
     Field::from_wire(number, "role")
 }
 
+/// Converts a webhook for responses.
+pub fn webhook(it: &Webhook) -> Option<wire::Webhook> {
+    it.to_wire()
+}
+
 /// Converts a wrap-up code for responses.
 pub fn wrap_up_code(it: &WrapUpCode) -> Option<wire::WrapUpCode> {
     it.to_wire()

@@ -42,7 +42,7 @@ pub use channel::{channel, channel_rules, read_channel_rules};
 pub use contacts::{about, flow_out_reason, read_about};
 pub use directory::inbox::inbox_kind_number;
 pub use directory::{
-    alert_kind, alert_kind_number, recording_rule, role, role_number, wrap_up_code, wrap_up_mode,
+    alert_kind, alert_kind_number, recording_rule, role, role_number, webhook, wrap_up_code, wrap_up_mode,
 };
 pub use error::DecodeError;
 pub use exit::{destination, read_destination};

@@ -1,7 +1,7 @@
 //! Reads all facts of one contact again from the logs.
 
 use futures::future::try_join_all;
-use trunkline_model::facts::{AgentFact, AnyFact, LogFact, Recorded};
+use trunkline_model::facts::{AgentFact, AnyFact, ContactFact, LogFact, Recorded};
 use trunkline_model::vocabulary::{ContactId, LogName, Position};
 use trunkline_proto::convert::decode_any;
 use trunkline_proto::prose::prose;
@@ -32,6 +32,8 @@ pub struct ContactStory {
     pub call: CallState,
     /// The audio quality of its legs that have ended.
     pub legs: Vec<MeasuredLeg>,
+    /// By IVR step: the digits that the caller entered last, or else the step's outcome.
+    pub steps: std::collections::BTreeMap<String, String>,
 }
 
 /// Reads the facts of a contact in the records `chapters`.
@@ -76,6 +78,9 @@ impl ContactStory {
             AnyFact::Contacts(fact) => {
                 self.call.fold(fact);
                 self.legs.extend(measured_leg(fact));
+                if let ContactFact::FlowStepTaken { step, outcome, digits, .. } = fact {
+                    self.steps.insert(step.clone(), if digits.is_empty() { outcome } else { digits }.clone());
+                }
             }
             AnyFact::Agents(AgentFact::ContactNoted { agent_id, note, .. }) => self.notes.push(Note {
                 noted_at_ms: event.meta.occurred_at.0,

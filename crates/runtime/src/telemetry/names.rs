@@ -81,6 +81,11 @@ metrics! {
     // billing and reporting
     ITEMS_RATED "trunkline.billing.items.rated" "Items rated.";
     ITEMS_UNRATED "trunkline.billing.items.unrated" "Pieces of work without a price, by reason.";
+    // webhooks
+    WEBHOOK_ATTEMPTS "trunkline.webhooks.attempts" "Requests to webhooks, by webhook and outcome.";
+    WEBHOOK_PENDING "trunkline.webhooks.pending" "Deliveries that are pending, by webhook.";
+    WEBHOOK_DELAY "trunkline.webhooks.delay_seconds" "The age of the oldest pending event, by webhook.";
+    WEBHOOK_DISABLED "trunkline.webhooks.disabled" "1 while a webhook is disabled, else 0, by webhook.";
     // gateway
     HTTP_REQUESTS "trunkline.gateway.requests" "Requests answered, by method and status.";
     HTTP_REQUEST_DURATION "trunkline.gateway.request.duration" "How long requests took, by method.";

@@ -75,6 +75,9 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.VisitorService", &[
         (&[Gateway], &["DescribeChat", "SendVisitorMessage", "WatchVisitorThread", "SignalVisitor", "GetVisitorFile", "GetCaseStatus"]),
     ]),
+    ("trunkline.channels.v1.WebhookService", &[
+        (&[Gateway], &["ListEvents", "ListWebhooks", "ListWebhookDeliveries", "TestWebhook", "EnableWebhook", "RetryWebhookDelivery"]),
+    ]),
     ("trunkline.directory.v1.AccessService", &[
         (&[Gateway], &[
             "ListPeople", "AddPerson", "ChangePerson", "RemovePerson", "InvitePerson", "SignPersonOut", "SetPassword", "AdmitPerson",
@@ -147,6 +150,7 @@ const TABLE: &[(&str, &[Row])] = &[
         ]),
         (&[Gateway], &["ListTransferTargets", "ListAgentQueues", "GetAgentDay", "ListAgentCallbacks"]),
         (&[Gateway], &["GetAudioQuality"]),
+        (&[Channels], &["LookUpContact"]),
         // A customer's timeline shows calls.
         (&[Gateway, Channels], &["ListContacts"]),
         // A margin compares charges with the agents' time.

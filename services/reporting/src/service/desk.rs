@@ -49,6 +49,8 @@ fn or_empty(contact_id: &ContactId, told: Result<ContactStory, LogError>) -> Con
 /// The part of the response that needs no log reads, and the log positions for the rest.
 struct Desk {
     answer: GetDeskContactResponse,
+    /// The queue's template.
+    screen_pop: String,
     story: Story,
     past: Vec<(ContactId, Story)>,
 }
@@ -61,10 +63,10 @@ impl ReportingApi {
         let agent_id = AgentId::parse(&request.agent_id).map_err(|error| bad_id(&error))?;
         let contact_id = ContactId::parse(&request.contact_id).map_err(|error| bad_id(&error))?;
         let wanted = contact_id.clone();
-        let Desk { mut answer, story, past } =
+        let Desk { mut answer, screen_pop, story, past } =
             self.blocking(move |it| it.desk(&agent_id, &wanted)).await?.into_inner();
         let live = story.into_iter().filter(|((log, ..), _)| *log != LogName::Routing);
-        let ContactStory { notes, call, .. } =
+        let ContactStory { notes, call, steps, .. } =
             or_empty(&contact_id, story::tell(&self.log, &contact_id, live).await);
         answer.notes = notes;
         answer.set_recording_state(call.recording);
@@ -78,6 +80,9 @@ impl ReportingApi {
                 past.contact.as_ref().map(|it| final_result(it, wrap_up_code)).unwrap_or_default();
             past.notes = notes;
         }
+        if let Some(contact) = &answer.contact {
+            answer.screen_pop_url = super::screen_pop::url(&screen_pop, contact, &request.agent_id, &steps);
+        }
         Ok(Response::new(answer))
     }
 
@@ -87,7 +92,7 @@ impl ReportingApi {
     }
 
     fn desk(&self, agent_id: &AgentId, contact_id: &ContactId) -> Result<Desk, Status> {
-        let (record, story, mut answer, company_id) = {
+        let (record, story, mut answer, company_id, screen_pop) = {
             let book = self.book.lock();
             let (company_id, queue_id) = place(&book, agent_id, contact_id).ok_or_else(not_at_desk)?;
             self.known_company(&book, company_id.as_str())?;
@@ -113,7 +118,7 @@ impl ReportingApi {
                 wrap_up_code_required: queue.is_some_and(|it| it.wrap_up_code_required),
                 ..GetDeskContactResponse::default()
             };
-            (record, story, answer, company_id)
+            (record, story, answer, company_id, queue.map(|it| it.screen_pop.clone()).unwrap_or_default())
         };
         let mut past = Vec::new();
         if let Some(caller) = &record.caller {
@@ -127,7 +132,7 @@ impl ReportingApi {
         }
         past.truncate(PAST_MAX as usize);
         answer.past_contacts.truncate(PAST_MAX as usize);
-        Ok(Desk { answer, story, past })
+        Ok(Desk { answer, screen_pop, story, past })
     }
 
     /// The last contacts of a caller with a company, newest first.

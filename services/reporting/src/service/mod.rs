@@ -9,6 +9,7 @@ mod filters;
 mod intraday;
 mod live;
 mod report;
+mod screen_pop;
 mod snapshot;
 mod staffing;
 mod terms;
@@ -219,6 +220,19 @@ impl ReportingService for ReportingApi {
             legs,
             notes,
         }))
+    }
+
+    async fn look_up_contact(
+        &self,
+        request: Request<api::LookUpContactRequest>,
+    ) -> Result<Response<api::LookUpContactResponse>, Status> {
+        let request = request.into_inner();
+        let contact_id = ContactId::parse(&request.contact_id).map_err(|error| bad_id(&error))?;
+        let found = self.blocking(move |it| it.folder_of(&request.company_id, &contact_id)).await?;
+        let (company_id, found) = found.into_inner();
+        let record = found.record.filter(|it| it.company_id.as_ref() == Some(&company_id));
+        let contact = record_answer(&record.ok_or_else(no_such_contact)?, &found.work);
+        Ok(Response::new(api::LookUpContactResponse { contact: Some(contact) }))
     }
 
     async fn list_transfer_targets(

@@ -156,6 +156,13 @@ impl ReportingService for Reporting {
         Ok(Response::new(GetContactResponse { contact: Some(contact), ..Default::default() }))
     }
 
+    async fn look_up_contact(
+        &self,
+        _: Request<trunkline_proto::reporting::v1::LookUpContactRequest>,
+    ) -> Result<Response<trunkline_proto::reporting::v1::LookUpContactResponse>, Status> {
+        Err(Status::unimplemented("the gateway never asks"))
+    }
+
     async fn list_transfer_targets(
         &self,
         _: Request<ListTransferTargetsRequest>,
