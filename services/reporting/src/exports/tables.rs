@@ -3,6 +3,7 @@
 
 use jiff::tz::TimeZone;
 use trunkline_exports::{Column, Kind, Table, Value};
+use trunkline_model::vocabulary::{Channel, ResponseKind};
 use trunkline_proto::reporting::v1::{ContactRecord, IntervalCell, TermState, TermValue, TimesheetLine};
 
 use super::record::ExportTable;
@@ -11,7 +12,7 @@ const fn column(name: &'static str, kind: Kind) -> Column {
     Column::new(name, kind)
 }
 
-const CONTACTS: [Column; 27] = [
+const CONTACTS: [Column; 34] = [
     column("contact_id", Kind::Text),
     column("arrived_at", Kind::Time),
     column("ended_at", Kind::Time),
@@ -39,9 +40,16 @@ const CONTACTS: [Column; 27] = [
     column("talk", Kind::Duration),
     column("hold", Kind::Duration),
     column("wrap_up", Kind::Duration),
+    column("first_response", Kind::Duration),
+    column("next_response_count", Kind::Whole),
+    column("next_response", Kind::Duration),
+    column("resolution", Kind::Duration),
+    column("customer_message_count", Kind::Whole),
+    column("agent_message_count", Kind::Whole),
+    column("bot_message_count", Kind::Whole),
 ];
 
-const INTERVALS: [Column; 24] = [
+const INTERVALS: [Column; 34] = [
     column("from_time", Kind::Time),
     column("queue_id", Kind::Text),
     column("entered_count", Kind::Whole),
@@ -66,6 +74,16 @@ const INTERVALS: [Column; 24] = [
     column("outbound_answered_count", Kind::Whole),
     column("handled_count", Kind::Whole),
     column("transferred_count", Kind::Whole),
+    column("first_response_count", Kind::Whole),
+    column("first_response", Kind::Duration),
+    column("next_response_count", Kind::Whole),
+    column("next_response", Kind::Duration),
+    column("resolution_count", Kind::Whole),
+    column("resolution", Kind::Duration),
+    column("voice_count", Kind::Whole),
+    column("chat_count", Kind::Whole),
+    column("email_count", Kind::Whole),
+    column("task_count", Kind::Whole),
 ];
 
 const TIMESHEETS: [Column; 6] = [
@@ -114,6 +132,13 @@ pub(super) fn contact(it: &ContactRecord) -> Vec<Value> {
         last => last.map_or("", |visit| visit.outcome.as_str()),
     };
     let about = it.about.as_ref();
+    let times = |kind: ResponseKind| it.responses.iter().filter(move |time| time.kind == kind.as_str());
+    let total = |kind| {
+        times(kind)
+            .map(|time| time.duration_ms)
+            .reduce(|sum, ms| sum + ms)
+            .map_or(Value::Missing, Value::Duration)
+    };
     vec![
         Value::text(&it.contact_id),
         Value::Time(it.arrived_at_ms),
@@ -142,11 +167,18 @@ pub(super) fn contact(it: &ContactRecord) -> Vec<Value> {
         Value::Duration(it.talk_ms),
         Value::Duration(it.hold_ms),
         Value::Duration(it.wrap_up_ms),
+        total(ResponseKind::First),
+        Value::count(times(ResponseKind::Next).count() as u64),
+        total(ResponseKind::Next),
+        total(ResponseKind::Resolution),
+        Value::count(it.customer_message_count.into()),
+        Value::count(it.agent_message_count.into()),
+        Value::count(it.bot_message_count.into()),
     ]
 }
 
 pub(super) fn interval(it: &IntervalCell) -> Vec<Value> {
-    vec![
+    let mut row = vec![
         Value::Time(it.from_ms),
         Value::text(it.queue_id.as_str()),
         Value::count(it.entered_count),
@@ -171,7 +203,17 @@ pub(super) fn interval(it: &IntervalCell) -> Vec<Value> {
         Value::count(it.outbound_answered_count),
         Value::count(it.handled_count),
         Value::count(it.transferred_count),
-    ]
+    ];
+    for kind in ResponseKind::ALL {
+        let figures = it.responses.iter().find(|it| it.kind == kind.as_str());
+        row.push(Value::count(figures.map_or(0, |it| it.answered_count)));
+        row.push(Value::Duration(figures.map_or(0, |it| it.total_ms)));
+    }
+    for channel in Channel::ALL {
+        let counts = it.channels.iter().find(|it| it.channel == channel.as_str());
+        row.push(Value::count(counts.map_or(0, |it| it.entered_count)));
+    }
+    row
 }
 
 pub(super) fn timesheet(day: &str, it: &TimesheetLine) -> Vec<Value> {
