@@ -1,0 +1,145 @@
+//! The webhooks of one cell: follows the directory, and keeps one task for each endpoint in force.
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::task::{AbortHandle, JoinSet};
+use trunkline_model::facts::{ContactFact, Delivered, DirectoryFact, ThreadFact};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, LogName, Timestamp, WebhookId};
+use trunkline_runtime::event_log::ReadFrom;
+use trunkline_runtime::facts::FactReader;
+use trunkline_runtime::health::Vital;
+use trunkline_runtime::host::sources::Marks;
+use trunkline_runtime::lease::Tenure;
+use trunkline_webhooks_rules::Endpoints;
+
+use crate::checkpoints::Checkpoints;
+use crate::endpoint::Endpoint;
+use crate::store::StateFile;
+use crate::{Context, TaskError};
+
+/// How often the definitions are looked at without a new fact: a scheduled revision takes effect silently.
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// The logs that have public events.
+pub(crate) const EVENT_LOGS: [LogName; 2] = [LogName::Contacts, LogName::Threads];
+
+pub(crate) struct CellHost {
+    pub context: Arc<Context>,
+    pub cell: Cell,
+    tenure: Tenure,
+    /// `None` until the directory log has been read.
+    pub definitions: Mutex<Option<Endpoints>>,
+    pub endpoints: Mutex<BTreeMap<WebhookId, Arc<Endpoint>>>,
+    contacts: Checkpoints,
+    threads: Checkpoints,
+}
+
+impl CellHost {
+    pub fn new(context: Arc<Context>, cell: Cell, tenure: Tenure) -> Self {
+        let (definitions, endpoints) = Default::default();
+        Self {
+            context,
+            cell,
+            tenure,
+            definitions,
+            endpoints,
+            contacts: Checkpoints::new(),
+            threads: Checkpoints::new(),
+        }
+    }
+
+    pub fn file(&self, name: &str) -> StateFile {
+        StateFile::new(&self.context, &self.tenure, name)
+    }
+
+    /// Whether [`CellHost::marks_before`] answers at once.
+    pub fn checkpoints_ready(&self) -> bool {
+        self.contacts.ready() && self.threads.ready()
+    }
+
+    /// Marks in this cell's logs after which all facts from `since` on follow.
+    pub async fn marks_before(&self, since: Timestamp) -> Marks {
+        let mut marks = self.contacts.before(since).await;
+        marks.0.extend(self.threads.before(since).await.0);
+        marks
+    }
+
+    pub async fn run(self: Arc<Self>) -> Result<Infallible, TaskError> {
+        let (log, cell) = (&self.context.platform.log, self.cell);
+        let file = |log: LogName| self.file(&format!("checkpoints-{log}-{cell}"));
+        tokio::select! {
+            biased;
+            failed = self.supervise() => failed,
+            failed = self.contacts.follow::<ContactFact>(log, cell, file(LogName::Contacts)) => failed,
+            failed = self.threads.follow::<ThreadFact>(log, cell, file(LogName::Threads)) => failed,
+        }
+    }
+
+    async fn supervise(self: &Arc<Self>) -> Result<Infallible, TaskError> {
+        let log = &self.context.platform.log;
+        let mut directory = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
+        let mut known = Endpoints::default();
+        directory.fold_to_end(|record| fold(&mut known, &record)).await?;
+        *self.definitions.lock() = Some(known);
+        // Dropping the set ends the tasks.
+        let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());
+        loop {
+            for removed in self.reconcile(&mut tasks, &mut running) {
+                self.file(removed.as_str()).remove().await?;
+            }
+            while tasks.try_join_next().is_some() {}
+            if let Ok(record) = tokio::time::timeout(LOOK_EVERY, directory.next()).await {
+                let record = record?;
+                self.definitions.lock().iter_mut().for_each(|known| fold(known, &record));
+            }
+        }
+    }
+
+    /// Starts, updates and stops endpoints. Returns those that are no longer defined in any cell.
+    fn reconcile(
+        self: &Arc<Self>,
+        tasks: &mut JoinSet<()>,
+        running: &mut BTreeMap<WebhookId, AbortHandle>,
+    ) -> Vec<WebhookId> {
+        let now = self.context.platform.clock.now();
+        let definitions = self.definitions.lock();
+        let Some(known) = definitions.as_ref() else { return Vec::new() };
+        let wanted: BTreeMap<_, _> = known.all(now).map(|it| (it.1.webhook.webhook_id.clone(), it)).collect();
+        let (mut endpoints, mut removed) = (self.endpoints.lock(), Vec::new());
+        endpoints.retain(|webhook_id, endpoint| {
+            let company_id = endpoint.definition().company_id;
+            let stays = wanted
+                .get(webhook_id)
+                .is_some_and(|(cell, it)| *cell == self.cell && it.company_id == company_id);
+            if !stays {
+                running.remove(webhook_id).iter().for_each(AbortHandle::abort);
+                removed.extend((!wanted.contains_key(webhook_id)).then(|| webhook_id.clone()));
+            }
+            stays
+        });
+        for (webhook_id, (_, defined)) in wanted.into_iter().filter(|(_, (cell, _))| *cell == self.cell) {
+            if let Some(endpoint) = endpoints.get(&webhook_id) {
+                endpoint.redefine(defined);
+                continue;
+            }
+            let since = known.defined_since(&defined, now);
+            let (endpoint, task) = Endpoint::start(Arc::clone(self), defined, since);
+            let task = async move {
+                let _vital = Vital("webhook endpoint");
+                task.await;
+            };
+            running.insert(webhook_id.clone(), tasks.spawn(task));
+            endpoints.insert(webhook_id, endpoint);
+        }
+        removed
+    }
+}
+
+fn fold(endpoints: &mut Endpoints, record: &Delivered<DirectoryFact>) {
+    record.outcome.facts.iter().for_each(|it| endpoints.fold(it));
+}

@@ -1,0 +1,156 @@
+//! One attempt: reads the secret, adds personal values, and sends. Neither is kept afterwards, so a rotation or an erasure applies to
+//! the next attempt.
+
+use std::time::Duration;
+
+use serde_json::{Map, Value, json};
+use trunkline_model::facts::Webhook;
+use trunkline_model::vocabulary::{ContactId, MessageId, Millis, ThreadId};
+use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_webhooks_rules::{Attempt, AttemptResult, DefinedEndpoint, Event};
+
+use crate::sender::{Failure, Outcome};
+use crate::signature::Secrets;
+use crate::{Context, bitrix24};
+
+/// How long after an event reporting may still not know its contact. Later, retention has deleted the contact.
+const REPORTING_LAG_MAX: Millis = Millis::from_secs(600);
+
+/// An attempt that was made or is not needed.
+pub(crate) struct Sent {
+    pub result: AttemptResult,
+    /// The id that a CRM gave to the contact.
+    pub reference: Option<String>,
+}
+
+/// No request could be made, for a reason on our side. It uses up no attempt.
+pub(crate) struct Postponed {
+    /// Empty for a wait that is no fault.
+    pub reason: String,
+    pub pause: Duration,
+}
+
+impl Postponed {
+    /// Reporting reads the same log, and is a moment behind.
+    pub fn reporting_lag() -> Self {
+        Self { reason: String::new(), pause: Duration::from_millis(200) }
+    }
+
+    fn because(reason: String) -> Self {
+        Self { reason, pause: Duration::from_secs(2) }
+    }
+}
+
+/// The content of a webhook's secret file.
+pub(crate) enum Credential {
+    Signing(Secrets),
+    Bitrix24Code(String),
+}
+
+/// Reads a webhook's secret file; an error is a reason for the operator.
+pub(crate) async fn credential(context: &Context, webhook: &Webhook) -> Result<Credential, String> {
+    let name = format!("{}.secret", webhook.webhook_id);
+    if context.secret_dir.as_os_str().is_empty() {
+        return Err(format!("channels.secret_dir is not set, so there is no file {name}"));
+    }
+    let text = tokio::fs::read_to_string(context.secret_dir.join(&name)).await;
+    let text = text.map_err(|error| format!("could not read {name} in channels.secret_dir: {error}"))?;
+    match (&webhook.bitrix24, text.trim()) {
+        (None, _) => {
+            Secrets::parse(&text).map(Credential::Signing).map_err(|error| format!("{name}: {error}"))
+        }
+        (Some(_), code) if !code.is_empty() && code.bytes().all(|b| b.is_ascii_alphanumeric()) => {
+            Ok(Credential::Bitrix24Code(code.to_owned()))
+        }
+        (Some(_), _) => Err(format!("{name}: expected the code of an inbound webhook, letters and digits")),
+    }
+}
+
+pub(crate) async fn deliver(
+    context: &Context,
+    endpoint: &DefinedEndpoint,
+    event: &Event,
+    mut reference: Option<String>,
+) -> Result<Sent, Postponed> {
+    let (webhook, clock) = (&endpoint.webhook, &context.platform.clock);
+    let credential = credential(context, webhook).await.map_err(Postponed::because)?;
+    let at = clock.now();
+    let answer = match credential {
+        Credential::Signing(secrets) => {
+            let body = payload(context, endpoint, event).await?.to_string();
+            match context.sender.post(&webhook.url, &secrets, event.id.as_str(), clock.now(), body).await {
+                Outcome::Delivered { status } => Ok(status),
+                Outcome::Gone => Err(Failure::of_status(410)),
+                Outcome::Failed(failure) => Err(failure),
+            }
+        }
+        Credential::Bitrix24Code(code) => {
+            let portal = bitrix24::Portal::new(&context.sender, webhook, &code);
+            let contact = contact(context, endpoint, event).await?;
+            match portal.report(event, contact.as_ref(), &mut reference).await? {
+                Some(answer) => answer.map(|()| 200),
+                None => return Ok(Sent { result: AttemptResult::Skipped, reference }),
+            }
+        }
+    };
+    let (status, failure) = answer.map_or_else(|it| (it.status, it.reason), |status| (status, String::new()));
+    let attempt = Attempt { at, duration_ms: clock.now().since(at), status, failure };
+    Ok(Sent { result: AttemptResult::Made(attempt), reference })
+}
+
+async fn payload(context: &Context, endpoint: &DefinedEndpoint, event: &Event) -> Result<Value, Postponed> {
+    let shown = if endpoint.agents_hidden { event.clone().without_agents() } else { event.clone() };
+    let mut data: Map<String, Value> =
+        shown.data.into_iter().map(|(key, value)| (key, value.into())).collect();
+    if endpoint.webhook.personal_data {
+        let mut values: Vec<(&str, String)> = Vec::new();
+        if let Some(it) = contact(context, endpoint, event).await? {
+            let reference = it.about.map(|it| it.reference).unwrap_or_default();
+            values.extend([
+                ("channel", it.channel),
+                ("caller", it.caller),
+                ("dialled", it.dialled),
+                ("reference", reference),
+            ]);
+        }
+        if let (Ok(thread_id), Ok(message_id)) =
+            (event.value("threadId").parse::<ThreadId>(), event.value("messageId").parse::<MessageId>())
+        {
+            let message = context.personal_data.message(&endpoint.company_id, &thread_id, &message_id).await;
+            if let Some(it) = message.map_err(Postponed::because)? {
+                let hidden = endpoint.agents_hidden && !event.value("agentId").is_empty();
+                values.extend([
+                    ("text", it.text),
+                    ("subject", it.subject),
+                    ("senderName", if hidden { String::new() } else { it.sender_name }),
+                    ("senderAddress", it.sender_address),
+                ]);
+            }
+        }
+        data.extend(
+            values
+                .into_iter()
+                .filter(|it| !it.1.is_empty())
+                .map(|(key, value)| (key.to_owned(), value.into())),
+        );
+    }
+    Ok(
+        json!({ "id": event.id.as_str(), "type": event.type_name, "timestamp": event.at.to_string(), "data": data }),
+    )
+}
+
+/// The record of the event's contact; `None` for an event without one, and for a contact that is no longer kept.
+async fn contact(
+    context: &Context,
+    endpoint: &DefinedEndpoint,
+    event: &Event,
+) -> Result<Option<ContactRecord>, Postponed> {
+    let Ok(contact_id) = event.value("contactId").parse::<ContactId>() else { return Ok(None) };
+    let found = context.personal_data.contact(&endpoint.company_id, &contact_id).await;
+    match found.map_err(Postponed::because)? {
+        None if context.platform.clock.now() < event.at + REPORTING_LAG_MAX => {
+            Err(Postponed::reporting_lag())
+        }
+        found => Ok(found),
+    }
+}

@@ -1,0 +1,127 @@
+//! Signed webhooks, the event feed and the Bitrix24 connector (docs/integrations.md).
+//!
+//! [`Sender`] signs and posts one request. [`Webhooks`] delivers the events of a cell while its process holds the cell's lease, and
+//! answers `WebhookService`. Each endpoint reads the logs by itself and stores its position and outbox in a store that all
+//! processes share, so a dead endpoint delays no other and a standby goes on where the owner stopped (ADR 0050).
+
+mod api;
+mod bitrix24;
+mod cell;
+mod checkpoints;
+mod courier;
+mod endpoint;
+mod feed;
+mod lookup;
+mod sender;
+mod signature;
+mod store;
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use parking_lot::Mutex;
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadId};
+use trunkline_proto::channels::v1::MessageContent;
+use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_runtime::error_chain;
+use trunkline_runtime::event_log::LogError;
+use trunkline_runtime::event_log::archive::{ArchiveStore, PlaceError};
+use trunkline_runtime::lease::Tenure;
+use trunkline_runtime::platform::Platform;
+
+use self::cell::CellHost;
+pub use self::lookup::ContactLookup;
+pub use self::sender::{Failure, Outcome, Sender};
+pub use self::signature::{SecretError, Secrets};
+pub use trunkline_webhooks_rules::retry_delay;
+
+/// The pause after a log or the store has failed.
+const RESTART_AFTER: Duration = Duration::from_secs(2);
+
+/// The source of the personal values that are added at delivery. An error is a reason for the operator; the delivery waits.
+#[async_trait]
+pub trait PersonalData: Send + Sync + 'static {
+    /// The record of a contact; `None` when it is not known yet, or no longer.
+    async fn contact(
+        &self,
+        company_id: &CompanyId,
+        contact_id: &ContactId,
+    ) -> Result<Option<ContactRecord>, String>;
+
+    /// The content of a message; `None` after its erasure.
+    async fn message(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        message_id: &MessageId,
+    ) -> Result<Option<MessageContent>, String>;
+}
+
+/// What webhooks need of their process.
+pub struct Context {
+    /// Logs, clock and metrics.
+    pub platform: Platform,
+    /// The HTTP client.
+    pub sender: Sender,
+    /// A store that all processes share. Webhooks use its folder `webhooks`.
+    pub store: Arc<dyn ArchiveStore>,
+    /// The directory with the files `<webhook id>.secret`.
+    pub secret_dir: PathBuf,
+    /// The source of personal values.
+    pub personal_data: Arc<dyn PersonalData>,
+}
+
+/// The webhooks of the cells that this process owns. Cheap to clone.
+#[derive(Clone)]
+pub struct Webhooks {
+    context: Arc<Context>,
+    cells: Arc<Mutex<BTreeMap<Cell, Arc<CellHost>>>>,
+}
+
+/// Why a cell's or an endpoint's task begins again.
+#[derive(Debug, thiserror::Error)]
+enum TaskError {
+    #[error("could not read a log")]
+    Log(#[from] LogError),
+    #[error("could not use {path} in the store")]
+    Store {
+        path: String,
+        #[source]
+        source: PlaceError,
+    },
+    #[error("the lease of the cell has expired")]
+    LeaseExpired,
+}
+
+/// Keeps a cell among those that are answered for.
+struct Registration<'a>(&'a Webhooks, Cell);
+
+impl Drop for Registration<'_> {
+    fn drop(&mut self) {
+        self.0.cells.lock().remove(&self.1);
+    }
+}
+
+impl Webhooks {
+    /// Webhooks that own no cell yet.
+    pub fn new(context: Context) -> Self {
+        Self { context: Arc::new(context), cells: Arc::default() }
+    }
+
+    /// Delivers the events of a cell until the future is dropped. It begins again after a failure, so that webhooks never end the
+    /// tenure of their host.
+    pub async fn run(&self, cell: Cell, tenure: Tenure) -> std::convert::Infallible {
+        loop {
+            let host = Arc::new(CellHost::new(Arc::clone(&self.context), cell, tenure.clone()));
+            self.cells.lock().insert(cell, Arc::clone(&host));
+            let registration = Registration(self, cell);
+            let Err(error) = Box::pin(host.run()).await;
+            drop(registration);
+            tracing::warn!(%cell, error = error_chain(&error), "webhooks begin again");
+            tokio::time::sleep(RESTART_AFTER).await;
+        }
+    }
+}
