@@ -150,6 +150,8 @@ run_tests() {
     python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv
     TRUNKLINE_PEERS=$(crates/exports/tests/peers/ready) || stop "no servers for the tests of deliveries"
     TRUNKLINE_PROVIDER=$(services/gateway/tests/peers/ready) || stop "no identity provider for the tests"
+    TRUNKLINE_WEBHOOK_LIBRARY=$(crates/webhooks/tests/peers/ready) || stop "no library for the tests of webhooks"
+    export TRUNKLINE_WEBHOOK_LIBRARY
     TRUNKLINE_INVOICE_VALIDATORS=$(crates/invoices/tests/validators/ready) || stop "no validators for the tests of invoices"
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
     export TRUNKLINE_PEERS TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA
