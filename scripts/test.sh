@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # `./dev test [--long] [STEP…]`: runs the steps and ends with a table. Sourced by ./dev, whose functions it uses.
 
-all_steps=(format build scripts tests schemas portal chart browser smoke chaos install)
+all_steps=(format build scripts tests schemas portal chart browser smoke chaos package install)
 chosen=()
 # Rows of the table, reasons of skipped tests, and the sums of the last line.
 rows=() skips=() passed=0 failed=0 skipped=0
@@ -180,10 +180,22 @@ run_chaos() {
     step 'thousand kills' closing_line rounds raft-kill-leader --times 1000
 }
 
+# It takes minutes, so it runs with --long or when it is named.
+wants_package() { wanted package && [[ -n ${TRUNKLINE_LONG:-} || ${#chosen[@]} -gt 0 ]]; }
+
+run_package() {
+    if ((EUID == 0)) && can_mount -m; then
+        # A debug program is large, and the usual compression would take minutes.
+        DPKG_DEB_COMPRESSOR_LEVEL=0 step 'package' closing_line deploy/package/build --check --program "$(target)/debug/trunkline" --out "$(target)/package-check"
+    else
+        skip_step 'package' 'needs root and a mount namespace, to install on a bare Debian'
+    fi
+}
+
 run_steps() {
     if wanted format; then step 'format' no_tests cargo fmt --all -- --check; fi
     lint_while_building
-    if wanted build || wanted tests || wanted chart || wanted browser || wanted smoke || wanted chaos; then
+    if wanted build || wanted tests || wanted chart || wanted browser || wanted smoke || wanted chaos || wants_package; then
         need_calls
         need_kafka
         step 'build' no_tests build_all
@@ -215,6 +227,7 @@ run_steps() {
         step 'same outcomes' one_test compare
     fi
     if wanted chaos; then run_chaos; fi
+    if wants_package; then run_package; fi
     wanted install || return 0
     if [[ -n ${TRUNKLINE_KUBE:-} ]]; then
         step 'install' closing_line deploy/chart/check --install short
