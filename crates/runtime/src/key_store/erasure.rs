@@ -49,17 +49,23 @@ pub struct ErasedContact {
 pub(super) struct ErasureIndex {
     by_id: BTreeMap<String, Arc<Erasure>>,
     contacts: BTreeSet<String>,
-    /// The time of each company's last erasure of everyone.
-    companies: BTreeMap<String, i64>,
+    /// How many erased contacts arrived on each day, by company.
+    days: BTreeMap<String, BTreeMap<u32, usize>>,
+    /// The times of each company's erasures of everyone.
+    companies: BTreeMap<String, BTreeSet<i64>>,
 }
 
 impl Inner {
     fn index(&self, erasure: Erasure) {
         let mut index = self.erasures.write();
         index.contacts.extend(erasure.contacts.iter().map(|it| it.contact_id.clone()));
+        let days = index.days.entry(erasure.company_id.clone()).or_default();
+        erasure
+            .contacts
+            .iter()
+            .for_each(|it| *days.entry(day_of(Timestamp(it.first_at_ms))).or_default() += 1);
         if erasure.everyone {
-            let until = index.companies.entry(erasure.company_id.clone()).or_default();
-            *until = erasure.erased_at_ms.max(*until);
+            index.companies.entry(erasure.company_id.clone()).or_default().insert(erasure.erased_at_ms);
         }
         index.by_id.insert(erasure.erasure_id.clone(), Arc::new(erasure));
     }
@@ -93,12 +99,25 @@ impl KeyStore {
             .collect()
     }
 
+    /// A count that grows with each erasure of a contact that arrived on the day of `at`; zero when there is none.
+    pub fn erasures_of(&self, company_id: &str, at: Timestamp) -> usize {
+        let Some(inner) = &self.0 else { return 0 };
+        let (index, day) = (inner.erasures.read(), day_of(at));
+        let everyone = index.companies.get(company_id).into_iter().flatten();
+        let persons = index.days.get(company_id).and_then(|days| days.get(&day)).copied().unwrap_or(0);
+        persons + everyone.filter(|until| day <= day_of(Timestamp(**until))).count()
+    }
+
     /// Whether an erasure covers a contact. For data that is not sealed: recordings, and what earlier releases wrote.
     pub fn is_erased(&self, company_id: &str, contact_id: &str, arrived_at: Timestamp) -> bool {
         self.0.as_ref().is_some_and(|inner| {
             let index = inner.erasures.read();
             index.contacts.contains(contact_id)
-                || index.companies.get(company_id).is_some_and(|until| arrived_at.0 <= *until)
+                || index
+                    .companies
+                    .get(company_id)
+                    .and_then(BTreeSet::last)
+                    .is_some_and(|until| arrived_at.0 <= *until)
         })
     }
 

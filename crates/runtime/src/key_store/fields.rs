@@ -8,7 +8,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use sha2::{Digest as _, Sha256};
 use trunkline_model::contact::{PersonalMap, map_number};
-use trunkline_model::facts::{ContactFact, Recorded};
+use trunkline_model::facts::{AgentFact, AnyFact, ContactFact, Recorded};
 use trunkline_model::vocabulary::{
     CallerDigest, CompanyId, ContactId, DIGEST_SEPARATOR, PhoneNumber, SEALED_PREFIX, Timestamp,
 };
@@ -199,6 +199,22 @@ impl KeyStore {
     /// As of [`KeyStore::open_all`].
     pub async fn open_fact(&self, fact: &mut ContactFact) -> Result<(), KeyStoreError> {
         if fact.has_sealed_value() { self.open_all(fact, ContactFact::map_personal).await } else { Ok(()) }
+    }
+
+    /// Opens the personal fields of a fact of any log.
+    ///
+    /// # Errors
+    /// As of [`KeyStore::open_all`].
+    pub async fn open_any(&self, fact: &mut AnyFact) -> Result<(), KeyStoreError> {
+        match fact {
+            AnyFact::Contacts(fact) => self.open_fact(fact).await,
+            AnyFact::Agents(AgentFact::ContactNoted { note, .. }) => {
+                *note = self.open(note).await?;
+                Ok(())
+            }
+            // The other logs hold no customer's data.
+            _ => Ok(()),
+        }
     }
 
     /// Opens a number; `None` when it is erased.

@@ -88,6 +88,12 @@ impl From<KeyStoreError> for Status {
 #[derive(Clone, Default)]
 pub struct KeyStore(Option<Arc<Inner>>);
 
+impl std::fmt::Debug for KeyStore {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("KeyStore").field("configured", &self.is_configured()).finish()
+    }
+}
+
 struct Inner {
     objects: KeyObjects,
     companies: RwLock<BTreeMap<String, Arc<CompanyKeys>>>,
