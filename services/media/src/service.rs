@@ -40,6 +40,7 @@ use crate::intake::dispatch;
 use crate::intake::phone_calls;
 use crate::node::follow;
 use crate::node::inbox::CallMessage;
+use crate::node::privacy;
 use crate::node::sites;
 use crate::node::trunk_monitor;
 use crate::node::writer::PausedWriter;
@@ -211,6 +212,17 @@ impl Media {
                 }
             }
         });
+        privacy::load_keys(&node).await;
+        followers.spawn("media privacy", {
+            let (maintained, ended) = (privacy::maintain(Arc::clone(&node)), followers.clone());
+            async move {
+                tokio::select! {
+                    biased;
+                    () = ended.begun() => {}
+                    () = maintained => {}
+                }
+            }
+        });
         read_music(&node).await;
         let component = node.platform.health.component("media/log");
         followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
@@ -263,8 +275,14 @@ impl Media {
             .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
             .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
             .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
-            .add_service(VoicemailServiceServer::new(RecordingApi(node.recordings.clone())))
-            .add_service(RecordingServiceServer::new(RecordingApi(node.recordings.clone())));
+            .add_service(VoicemailServiceServer::new(RecordingApi(
+                node.recordings.clone(),
+                node.platform.keys.clone(),
+            )))
+            .add_service(RecordingServiceServer::new(RecordingApi(
+                node.recordings.clone(),
+                node.platform.keys.clone(),
+            )));
         let served = tokio::select! {
             served = node.platform.serve(listener, routes, &followers) => served.map_err(MediaError::from),
             owned = own(&node, &browsers, &address, &shutdown) => owned,

@@ -2,14 +2,16 @@
 
 use trunkline_media_rules::LiveContact;
 use trunkline_model::facts::{ContactFact, Meta, Recorded};
-use trunkline_model::vocabulary::{Cell, ContactId, EventId, Timestamp};
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, EventId, Timestamp};
 
 use crate::node::Node;
 
-/// Gives each fact of a contact its number, its id and its place in time.
+/// Gives each fact of a contact its number, its id and its place in time, and seals its personal fields.
 pub(crate) struct FactStream {
     pub contact_id: ContactId,
     pub cell: Cell,
+    /// Selects the keys. Known from the first fact on.
+    company_id: Option<CompanyId>,
     /// How many facts the contact has.
     sequence: u64,
     last_event_id: Option<EventId>,
@@ -18,7 +20,7 @@ pub(crate) struct FactStream {
 impl FactStream {
     /// The stream of a contact that has no facts yet.
     pub fn new(contact_id: ContactId, cell: Cell) -> Self {
-        Self { contact_id, cell, sequence: 0, last_event_id: None }
+        Self { contact_id, cell, company_id: None, sequence: 0, last_event_id: None }
     }
 
     /// The stream of a contact that has facts in the log. The next fact follows the last of them.
@@ -26,6 +28,7 @@ impl FactStream {
         Self {
             contact_id: contact_id.clone(),
             cell: live.cell,
+            company_id: live.company_id.clone(),
             sequence: live.last_sequence,
             last_event_id: Some(live.last_event_id.clone()),
         }
@@ -53,7 +56,12 @@ impl FactStream {
             causation_id: self.last_event_id.replace(event_id),
             traceparent,
         };
-        Recorded { meta, fact }
+        if let ContactFact::ContactArrived { company_id, .. } = &fact {
+            self.company_id.clone_from(company_id);
+        }
+        let mut recorded = Recorded { meta, fact };
+        node.platform.keys.seal_fact(self.company_id.as_ref(), &mut recorded);
+        recorded
     }
 }
 

@@ -3,5 +3,6 @@
 pub(crate) mod lost_calls;
 pub(crate) mod recovery;
 pub(crate) mod resumed;
+mod sealed;
 pub(crate) mod standby;
 pub(crate) mod takeover;

@@ -23,6 +23,7 @@ use crate::call::fact_stream::FactStream;
 use crate::call::reservation::{ReservationState, Reservations};
 use crate::failover::lost_calls::{Lost, Next, hang_up};
 use crate::failover::resumed::resume;
+use crate::failover::sealed::{self, DeferredCallback};
 use crate::node::Node;
 use crate::node::followed_state::{KnownAgents, KnownContacts};
 use crate::node::inbox::CallMessage;
@@ -53,7 +54,7 @@ pub(crate) async fn begin(
     }
     let mut writers = Vec::new();
     match fence(node, lease, &lane, &mut writers, paused.is_some(), first).await {
-        Ok(RecoveredState { kept, moved }) => {
+        Ok(RecoveredState { kept, deferred, moved }) => {
             for contact in moved.iter().filter_map(|contact_id| node.contact(contact_id)) {
                 tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver).await) });
             }
@@ -61,6 +62,9 @@ pub(crate) async fn begin(
                 Some(paused) => paused.resume(lease, writers, &moved),
                 None => Arc::new(LeasedWriter::new(lease, writers)),
             };
+            if !deferred.is_empty() {
+                tokio::spawn(sealed::resume_deferred(Arc::clone(node), Arc::clone(&writer), deferred));
+            }
             Ok((writer, kept))
         }
         Err(error) => {
@@ -96,6 +100,8 @@ pub(crate) async fn open_added_cells(
 struct RecoveredState {
     /// Contacts that go on.
     kept: Vec<CallStart>,
+    /// Callbacks that go on once the key store is back.
+    deferred: Vec<DeferredCallback>,
     /// Contacts that this node knows, and that another node has taken over.
     moved: BTreeSet<ContactId>,
 }
@@ -133,6 +139,7 @@ async fn fence(
         let elsewhere = known.elsewhere(lane).filter(|contact_id| lives(contact_id)).cloned();
         left.moved.extend(elsewhere.chain(written).filter(|contact_id| !live.has(contact_id)));
         for (contact_id, contact) in live.take().filter(|(contact_id, _)| !lives(contact_id)) {
+            let contact = sealed::open(node, &contact_id, contact).await;
             let at = contact.lost_at(lease.previous_renewed_at);
             // A caller that had begun to leave a message is not called back.
             let voicemail = node.recordings.interrupted_voicemail(&contact_id, &contact).await;
@@ -167,7 +174,12 @@ async fn fence(
             if !outcome.facts.is_empty() {
                 writer.append(&outcome).await?;
             }
-            left.kept.extend(resumed.map(|arrival| CallStart { stream, ..arrival }));
+            match resumed {
+                Some(_) if sealed::waits_for_keys(&contact) => {
+                    left.deferred.push(DeferredCallback { contact, stream })
+                }
+                resumed => left.kept.extend(resumed.map(|arrival| CallStart { stream, ..arrival })),
+            }
         }
     }
     if lost_count > 0 {

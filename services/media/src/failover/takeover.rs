@@ -23,6 +23,7 @@ use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
 use crate::call;
 use crate::call::fact_stream::FactStream;
 use crate::failover::lost_calls::{Lost, Next, hang_up};
+use crate::failover::sealed;
 use crate::failover::standby::Standby;
 use crate::node::Node;
 use crate::node::sites::describe_node;
@@ -115,6 +116,7 @@ async fn take_over(node: Arc<Node>, standby: Standby, from: NodeId) {
     let lanes = standby.fence(&lane, lease.epoch).await;
     let mut under_way = Vec::new();
     for (contact_id, live) in lanes.into_iter().flat_map(|mut live| live.take().collect::<Vec<_>>()) {
+        let live = sealed::open(&node, &contact_id, live).await;
         let at = live.lost_at(lease.previous_renewed_at);
         let lost = Lost { contact_id: &contact_id, live: &live, from: &from, at };
         match lost.next(&node) {

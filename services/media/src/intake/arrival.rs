@@ -49,7 +49,9 @@ pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> Option
     // Some carriers build the Call-ID from the caller's number.
     let reveals = withheld_numbers.as_ref().is_some_and(|it| it.appear_in(invite.call_id()));
     let sip_call_id: String = invite.call_id().chars().take(if reveals { 0 } else { 200 }).collect();
-    trace.note(attribute::SIP_CALL_ID, &sip_call_id);
+    if !caller.as_ref().is_some_and(|it| it.appears_in(&sip_call_id)) {
+        trace.note(attribute::SIP_CALL_ID, &sip_call_id);
+    }
     let mut leg = Leg::from_caller(node, transaction, withheld_numbers);
     let mut company_id = None;
     if let Plan::Serve(service) = &mut plan {

@@ -10,6 +10,7 @@ pub(crate) mod follow;
 pub(crate) mod followed_state;
 pub(crate) mod inbox;
 pub(crate) mod numbers;
+pub(crate) mod privacy;
 pub(crate) mod queue_position;
 pub(crate) mod references;
 pub(crate) mod registry;

@@ -13,6 +13,8 @@ use trunkline_proto::media::v1::{
     GetRecordingRequest, GetRecordingResponse, GetVoicemailRequest, GetVoicemailResponse,
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::id_generator::time_of;
+use trunkline_runtime::key_store::KeyStore;
 
 use super::encryption::DecryptingReader;
 use super::store::{RecordingName, RecordingStore};
@@ -23,7 +25,18 @@ use crate::wire::wav;
 const PART_COUNT_MAX: usize = 4;
 
 /// Answers `RecordingService` and `VoicemailService` of `trunkline.media.v1`.
-pub(crate) struct RecordingApi(pub RecordingStore);
+pub(crate) struct RecordingApi(pub RecordingStore, pub KeyStore);
+
+impl RecordingApi {
+    /// Whether a contact is erased. Its files may take some seconds longer to go.
+    fn is_erased(&self, company_id: &CompanyId, contact_id: &ContactId) -> bool {
+        self.1.is_erased(
+            company_id.as_str(),
+            contact_id.as_str(),
+            time_of(contact_id.as_str()).unwrap_or_default(),
+        )
+    }
+}
 
 fn ids(company_id: &str, contact_id: &str) -> Result<(CompanyId, ContactId), Status> {
     let malformed =
@@ -52,7 +65,7 @@ impl RecordingService for RecordingApi {
             error!(%name, %error, "could not read a recording");
             unreadable()
         })?;
-        let file = found.ok_or_else(|| {
+        let file = found.filter(|_| !self.is_erased(&company_id, &contact_id)).ok_or_else(|| {
             status_of(
                 RejectionKind::NotFound,
                 "UNKNOWN_RECORDING",
@@ -110,9 +123,14 @@ impl VoicemailService for RecordingApi {
             error!(%contact_id, %error, "could not read a voicemail");
             status_of(RejectionKind::Unavailable, "DISK_UNREADABLE", "the message cannot be read now")
         })?;
-        let VoicemailFile { voicemail, wav } = found.ok_or_else(|| {
-            status_of(RejectionKind::NotFound, "UNKNOWN_VOICEMAIL", "there is no such message, or no longer")
-        })?;
+        let VoicemailFile { voicemail, wav } =
+            found.filter(|_| !self.is_erased(&company_id, &contact_id)).ok_or_else(|| {
+                status_of(
+                    RejectionKind::NotFound,
+                    "UNKNOWN_VOICEMAIL",
+                    "there is no such message, or no longer",
+                )
+            })?;
         Ok(Response::new(GetVoicemailResponse {
             audio: wav.into(),
             content_type: "audio/wav".to_owned(),

@@ -19,6 +19,7 @@ use trunkline_runtime::event_log::archive::{ArchiveStore, Folder, PlaceError};
 use trunkline_runtime::event_log::settings::{BucketKey, place};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::time_of;
+use trunkline_runtime::key_store::Erasure;
 
 use super::encryption::{EncryptingWriter, MasterKey, RecordingKey};
 use super::on_disk;
@@ -128,6 +129,8 @@ struct Inner {
     /// The recordings that are being written.
     in_progress: Mutex<BTreeSet<RecordingName>>,
     finished: Notify,
+    /// Held while files leave the spool.
+    uploading: tokio::sync::Mutex<()>,
 }
 
 impl RecordingStore {
@@ -148,7 +151,14 @@ impl RecordingStore {
         let place = config.place().map_err(|reason| format!("recordings.{reason}"))?;
         let place = place.unwrap_or_else(|| Arc::new(Folder::new(local)));
         let (in_progress, finished) = (Mutex::default(), Notify::new());
-        Ok(Self(Arc::new(Inner { master, spool, place, in_progress, finished })))
+        Ok(Self(Arc::new(Inner {
+            master,
+            spool,
+            place,
+            in_progress,
+            finished,
+            uploading: Default::default(),
+        })))
     }
 
     /// The key of a recording.
@@ -221,6 +231,7 @@ impl RecordingStore {
 
     /// Moves every finished recording to the place. Returns how many.
     pub(super) async fn upload_finished(&self) -> Result<usize, String> {
+        let _uploading = self.0.uploading.lock().await;
         let spool = self.0.spool.clone();
         let mut names = on_disk(move || names_in(&spool)).await.map_err(|error| error.to_string())?;
         // After the listing: a recording is in progress before its file exists, so a listed one that is not in progress now is finished.
@@ -266,6 +277,62 @@ impl RecordingStore {
                 return Ok(count);
             }
         }
+    }
+}
+
+impl RecordingStore {
+    /// Deletes the recordings and voicemails that an erasure covers, on this node and in the place. Returns how many.
+    ///
+    /// # Errors
+    /// When the disk or the place refuses.
+    pub async fn delete_erased(&self, erasure: &Erasure) -> Result<usize, String> {
+        let company_id = CompanyId::parse(&erasure.company_id).map_err(|error| error.to_string())?;
+        let erased_at = Timestamp(erasure.erased_at_ms);
+        let contacts: BTreeSet<&str> = erasure.contacts.iter().map(|it| it.contact_id.as_str()).collect();
+        let covers = |name: &str| {
+            let contact_id = name.split('.').nth(1).unwrap_or_default();
+            contacts.contains(contact_id)
+                || (erasure.everyone && time_of(contact_id).unwrap_or_default() <= erased_at)
+        };
+        let mut count = 0;
+        // The spool first, so that no file moves to the place after the place was searched.
+        let uploads_paused = self.0.uploading.lock().await;
+        let spool = self.0.spool.clone();
+        for name in on_disk(move || names_in(&spool)).await.map_err(|error| error.to_string())? {
+            if name.company_id == company_id && covers(&name.text) {
+                let path = self.path(&name);
+                on_disk(move || std::fs::remove_file(path)).await.map_err(|error| error.to_string())?;
+                count += 1;
+            }
+        }
+        drop(uploads_paused);
+        let prefix =
+            |contact_id: &&str| format!("{}.{contact_id}", day(time_of(contact_id).unwrap_or_default()));
+        let mut prefixes: Vec<String> = contacts.iter().map(prefix).collect();
+        if erasure.everyone {
+            count +=
+                self.delete_before(&company_id, &day(erased_at)).await.map_err(|error| error.to_string())?;
+            prefixes.push(day(erased_at));
+        }
+        for prefix in prefixes {
+            // `/` is the character after `.`.
+            let names = self.0.place.list_range(
+                company_id.as_str(),
+                format!("{prefix}.")..format!("{prefix}/"),
+                usize::MAX,
+            );
+            for name in names.await.map_err(|error| error.to_string())? {
+                if covers(&name) {
+                    self.0
+                        .place
+                        .remove(&format!("{company_id}/{name}"))
+                        .await
+                        .map_err(|error| error.to_string())?;
+                    count += 1;
+                }
+            }
+        }
+        Ok(count)
     }
 }
 
@@ -390,6 +457,38 @@ mod tests {
         assert_eq!(store.delete_before(&company_id, "2016-07-30").await.unwrap(), 0);
         assert_eq!(store.delete_before(&company_id, "2016-07-31").await.unwrap(), 2);
         assert_eq!(store.get(&names[0]).await.unwrap(), None);
+    }
+
+    #[tokio::test]
+    async fn an_erasure_deletes_its_contacts_recordings_wherever_they_are_and_no_others() {
+        use trunkline_runtime::key_store::ErasedContact;
+
+        let dir = tempfile::tempdir().unwrap();
+        let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        let company_id: CompanyId = "cmp_acme".parse().unwrap();
+        let [anna, ben] = ["ctc_01aryz6s41tsv4rrffq69g5fav", "ctc_01aryz6s41tsv4rrffq69g5faw"]
+            .map(|it| it.parse::<ContactId>().unwrap());
+        let names = [
+            RecordingName::new(&company_id, &anna, 1),
+            RecordingName::new(&company_id, &ben, 1),
+            RecordingName::new(&"cmp_other".parse().unwrap(), &ben, 1),
+            RecordingName::voicemail(&company_id, &anna),
+        ];
+        names[..3].iter().for_each(|name| drop(record(&store, name, "audio")));
+        assert_eq!(store.upload_finished().await, Ok(3));
+        drop(record(&store, &names[3], "audio"));
+        let erased_at_ms = time_of(anna.as_str()).unwrap().0;
+        let erasure = Erasure { company_id: company_id.to_string(), erased_at_ms, ..Erasure::default() };
+        let contacts = vec![ErasedContact { contact_id: anna.to_string(), first_at_ms: 0, last_at_ms: 0 }];
+        for (erasure, left) in [
+            (Erasure { contacts, ..erasure.clone() }, [false, true, true, false]),
+            (Erasure { everyone: true, ..erasure }, [false, false, true, false]),
+        ] {
+            store.delete_erased(&erasure).await.unwrap();
+            for (name, left) in names.iter().zip(left) {
+                assert_eq!(store.get(name).await.unwrap().is_some(), left, "{name}");
+            }
+        }
     }
 
     #[test]

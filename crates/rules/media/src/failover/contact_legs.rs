@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use trunkline_model::contact::{PersonalMap, map_number};
 use trunkline_model::facts::{ContactFact, Recorded, SipDialog};
 use trunkline_model::vocabulary::{LegId, OfferId, Party, PhoneNumber, RecordingEnd, Timestamp};
 
@@ -101,6 +102,13 @@ impl ContactLegs {
             // Any other fact changes no line.
             _ => {}
         }
+    }
+
+    /// Replaces the numbers and dialogs. A leg whose dialog is erased cannot be continued.
+    pub fn map_personal(&mut self, map: PersonalMap<'_>) {
+        map_number("caller", &mut self.caller, map);
+        map_number("external_number", &mut self.number, map);
+        self.answered.retain(|_, (dialog, _)| dialog.map_personal(map).map(|it| *dialog = it).is_some());
     }
 
     fn answer(&mut self, leg_id: &LegId, dialog: Option<&SipDialog>, at: Timestamp) {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use super::contact_legs::ContactLegs;
 use crate::input::Voicemail;
+use trunkline_model::contact::PersonalMap;
 use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
@@ -145,6 +146,18 @@ impl LiveContact {
     /// When the contact was lost: at its last fact, or when its node last renewed its lease, whichever is later.
     pub fn lost_at(&self, previous_renewed_at: Option<Timestamp>) -> Timestamp {
         previous_renewed_at.map_or(self.last_at, |renewed_at| renewed_at.max(self.last_at))
+    }
+
+    /// Replaces the contact's personal values, which the log has sealed. A callback whose number is erased is void.
+    pub fn map_personal(&mut self, map: PersonalMap<'_>) {
+        self.lines.map_personal(map);
+        if let Some(about) = &mut self.about {
+            about.map_personal(map);
+        }
+        if let Some(kept) = &mut self.kept {
+            kept.promise.number.map_personal("callback_number", map);
+        }
+        self.kept.take_if(|kept| kept.promise.number == PhoneNumber::erased());
     }
 
     /// What the caller was promised. `None` once the caller has been connected.
