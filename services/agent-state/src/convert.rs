@@ -26,6 +26,8 @@ const NAME_LEN_MAX: usize = 128;
 const CODE_LEN_MAX: usize = 64;
 /// Maximum length of a note, in bytes.
 const NOTE_LEN_MAX: usize = 4_000;
+/// Maximum length of a note in the log, where it may be sealed: base64 of the note and at most 107 bytes more.
+const SEALED_NOTE_LEN_MAX: usize = 5_500;
 /// Maximum length of a SIP URI, in bytes.
 const URI_LEN_MAX: usize = 1024;
 /// Maximum time span, in ms: a year.
@@ -141,13 +143,13 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
         }
         Logged::NoteContact(it) => {
             let (agent_id, offer_id) = (id(&it.agent_id, "agent_id")?, if_said(&it.offer_id, "offer_id")?);
-            let note = required(it.note, "note", NOTE_LEN_MAX)?.trim().to_owned();
+            let note = required(it.note, "note", SEALED_NOTE_LEN_MAX)?.trim().to_owned();
             (it.command_id, Action::NoteContact { agent_id, offer_id, note })
         }
         Logged::SaveWrapUpDraft(it) => {
             let (agent_id, offer_id) = (id(&it.agent_id, "agent_id")?, if_said(&it.offer_id, "offer_id")?);
             let code = text(it.wrap_up_code, "wrap_up_code", CODE_LEN_MAX)?.trim().to_owned();
-            let draft = WrapUpDraft { code, note: text(it.note, "note", NOTE_LEN_MAX)? };
+            let draft = WrapUpDraft { code, note: text(it.note, "note", SEALED_NOTE_LEN_MAX)? };
             (it.command_id, Action::SaveWrapUpDraft { agent_id, offer_id, draft })
         }
         Logged::RegisterDevice(it) => {
@@ -381,6 +383,11 @@ pub(crate) fn id<T: std::str::FromStr<Err = IdError>>(
 
 fn text(text: String, field: &'static str, len_max: usize) -> Result<String, DoorError> {
     if text.len() <= len_max { Ok(text) } else { Err(DoorError::Field { field, problem: "is too long" }) }
+}
+
+/// Checks a note as the agent typed it.
+pub(crate) fn typed_note(note: &str) -> Result<(), DoorError> {
+    text(note.to_owned(), "note", NOTE_LEN_MAX).map(drop)
 }
 
 fn required(it: String, field: &'static str, len_max: usize) -> Result<String, DoorError> {

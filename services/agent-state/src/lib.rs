@@ -9,6 +9,7 @@ mod config;
 pub mod convert;
 mod history;
 mod lead;
+mod notes;
 mod outbox;
 pub mod raft;
 mod roster;
@@ -155,6 +156,7 @@ async fn replicate(
     let codes = Codes::default();
     let gate = Gate::new(shared_log, platform.telemetry.gauge(names::HISTORY_MISMATCH, &[]));
     let service = Service {
+        keys: platform.keys.clone(),
         consensus: consensus.clone(),
         codes: codes.clone(),
         gate: gate.clone(),

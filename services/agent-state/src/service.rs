@@ -4,8 +4,8 @@ use futures::StreamExt;
 use futures::stream::BoxStream;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
-use trunkline_agent_state_rules::{CommandResult, Rejection};
-use trunkline_model::vocabulary::AgentId;
+use trunkline_agent_state_rules::{CommandResult, Mismatch, Rejection};
+use trunkline_model::vocabulary::{AgentId, SEALED_PREFIX};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateService;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
@@ -13,12 +13,14 @@ use trunkline_runtime::agent_state_client::{AGAIN_AFTER_KEY, LEADER_KEY, OVERLOA
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::key_store::KeyStore;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, extract, names};
 
 use crate::codes::Codes;
 use crate::convert;
-use crate::history::Gate;
+use crate::history::{Gate, LOG_MISMATCH, VOTERS_MISMATCH};
+use crate::notes::NotedContact;
 use crate::raft::{Consensus, Leader, Party, ProposeError};
 use crate::view::{all_agents, all_leases};
 use crate::watch;
@@ -33,6 +35,8 @@ pub struct Service {
     pub telemetry: Telemetry,
     /// The wrap-up codes.
     pub codes: Codes,
+    /// Seals notes.
+    pub keys: KeyStore,
     /// Tells how many cells there are.
     pub log: SharedLog,
     /// Whether the state continues the log.
@@ -116,7 +120,12 @@ impl Service {
             }));
         }
         self.gate.pass().await.map_err(|refusal| match refusal {
-            Some(sentence) => status_of(RejectionKind::Unavailable, "HISTORY_MISMATCH", sentence),
+            Some(it @ (Mismatch::NewVoters | Mismatch::OlderVoters { .. })) => {
+                status_of(RejectionKind::Unavailable, VOTERS_MISMATCH, it.to_string())
+            }
+            Some(it @ (Mismatch::OlderLog { .. } | Mismatch::OtherHistory { .. })) => {
+                status_of(RejectionKind::Unavailable, LOG_MISMATCH, it.to_string())
+            }
             None => status_of(
                 RejectionKind::Unavailable,
                 "HISTORY_UNCHECKED",
@@ -131,6 +140,35 @@ impl Service {
         if self.codes.lack(self.consensus.machine().view().machine.state(), agent_id, offer_id, code) {
             let message = format!("the company does not list the code `{code}`");
             return Err(status_of(RejectionKind::InvalidArgument, "UNKNOWN_WRAP_UP_CODE", message));
+        }
+        Ok(())
+    }
+
+    /// Seals a note, and fixes the offer whose contact's key it is under.
+    async fn seal_note(
+        &self,
+        agent_id: &str,
+        offer_id: &mut String,
+        note: &mut String,
+    ) -> Result<(), Status> {
+        convert::typed_note(note)?;
+        if !self.keys.is_configured() || note.trim().is_empty() {
+            return Ok(());
+        }
+        let find = || NotedContact::find(self.consensus.machine().view().machine.state(), agent_id, offer_id);
+        let mut contact = find();
+        if contact.is_none() {
+            // This replica may be behind.
+            self.confirmed(false).await?;
+            contact = find();
+        }
+        match contact {
+            Some(contact) => {
+                *note = contact.seal(&self.keys, self.consensus.clocks().wall(), note).await;
+                *offer_id = contact.offer_id.to_string();
+            }
+            // The command is refused, or answered as a repeat, but it enters the log all the same.
+            None => *note = SEALED_PREFIX.to_string(),
         }
         Ok(())
     }
@@ -280,8 +318,10 @@ impl AgentStateService for Service {
 
     async fn note_contact(
         &self,
-        request: Request<api::NoteContactRequest>,
+        mut request: Request<api::NoteContactRequest>,
     ) -> Result<Response<api::NoteContactResponse>, Status> {
+        let api::NoteContactRequest { agent_id, offer_id, note, .. } = request.get_mut();
+        self.seal_note(agent_id, offer_id, note).await?;
         command!(self, request, NoteContact, "note_contact", CommandResult::ContactNoted => api::NoteContactResponse {})
     }
 
@@ -295,10 +335,11 @@ impl AgentStateService for Service {
 
     async fn save_wrap_up_draft(
         &self,
-        request: Request<api::SaveWrapUpDraftRequest>,
+        mut request: Request<api::SaveWrapUpDraftRequest>,
     ) -> Result<Response<api::SaveWrapUpDraftResponse>, Status> {
-        let api::SaveWrapUpDraftRequest { agent_id, offer_id, wrap_up_code, .. } = request.get_ref();
+        let api::SaveWrapUpDraftRequest { agent_id, offer_id, wrap_up_code, note, .. } = request.get_mut();
         self.check_code(agent_id, offer_id, wrap_up_code)?;
+        self.seal_note(agent_id, offer_id, note).await?;
         command!(self, request, SaveWrapUpDraft, "save_wrap_up_draft", CommandResult::DraftSaved =>
             api::SaveWrapUpDraftResponse {})
     }
@@ -312,11 +353,14 @@ impl AgentStateService for Service {
         let offer_id = convert::if_said(&request.offer_id, "offer_id")?;
         self.confirmed(false).await?;
         let now = self.consensus.clocks().wall();
-        let view = self.consensus.machine().view();
-        let agent = view.machine.state().agents.get(&agent_id).ok_or(Rejection::NotSignedIn);
-        let slot = agent.and_then(|agent| agent.served_slot(offer_id));
-        let draft = slot.map_err(|rejection| convert::rejected(&rejection, now))?.draft().clone();
-        Ok(Response::new(api::GetWrapUpDraftResponse { wrap_up_code: draft.code, note: draft.note }))
+        let draft = {
+            let view = self.consensus.machine().view();
+            let agent = view.machine.state().agents.get(&agent_id).ok_or(Rejection::NotSignedIn);
+            let slot = agent.and_then(|agent| agent.served_slot(offer_id));
+            slot.map_err(|rejection| convert::rejected(&rejection, now))?.draft().clone()
+        };
+        let note = self.keys.open(&draft.note).await?;
+        Ok(Response::new(api::GetWrapUpDraftResponse { wrap_up_code: draft.code, note }))
     }
 
     async fn list_agents(
