@@ -61,6 +61,7 @@ fn contact(n: u64, count: u64, rng: &mut Rng) -> ContactRecord {
         sequence: 9,
         company_id: Some(trunkline_model::vocabulary::CompanyId::clone(&company_id)),
         caller: PhoneNumber::parse(&format!("+4930{:08}", rng.below(100_000_000))).ok(),
+        callback_number: None,
         dialled: PhoneNumber::parse("+49305550100").ok(),
         sip_call_id: format!("{n}@example.net"),
         arrived_at,

@@ -306,6 +306,7 @@ impl ReportState {
         };
         self.directory
             .last_companies(now)
+            .filter(|company| !company.recordings_held)
             .map(kept)
             .filter(|(_, kept)| *kept != RetentionDays::default())
             .collect()

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::files::rename_into_place;
 use trunkline_runtime::health::Component;
@@ -18,7 +19,7 @@ use trunkline_runtime::store::StoreFile;
 use crate::catch_up::CatchUp;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
-use crate::store::{ReportSchema, Store, StoreError};
+use crate::store::{ReportSchema, RetentionDays, Store, StoreError, day_of};
 use crate::{ReportingConfig, ReportingError, rebuild};
 
 /// How often the companies' retention is applied.
@@ -61,12 +62,13 @@ pub(crate) struct ActiveStore {
     catch_up: CatchUp,
     /// `None` during a switch.
     folds: Option<Folds>,
-    retention_applied_at: Option<Instant>,
+    /// When retention was applied last, and how many erasures with it.
+    retention_applied: Option<(Instant, usize)>,
 }
 
 impl ActiveStore {
     pub fn new(store: Store, catch_up: CatchUp, folds: Folds) -> Self {
-        Self { store, catch_up, folds: Some(folds), retention_applied_at: None }
+        Self { store, catch_up, folds: Some(folds), retention_applied: None }
     }
 }
 
@@ -81,7 +83,16 @@ impl HostedReports {
 
     async fn apply_retention(&self) -> Result<(), StoreError> {
         let (book, now) = (self.book.clone(), self.platform.clock.now());
-        for (company_id, kept) in blocking(move || Ok(book.lock().kept(now))).await? {
+        let mut companies = blocking(move || Ok(book.lock().kept(now))).await?;
+        for erasure in self.platform.keys.erasures() {
+            if let Some(company_id) = erasure.company_id.parse().ok().filter(|_| erasure.everyone) {
+                let callers_since = Some(day_of(Timestamp(erasure.erased_at_ms)));
+                companies.push((company_id, RetentionDays { callers_since, contacts_since: None }));
+            }
+            let store = self.store();
+            blocking(move || store.forget_erased(&erasure)).await?;
+        }
+        for (company_id, kept) in companies {
             let mut more = true;
             while more {
                 let (store, company_id) = (self.store(), company_id.clone());
@@ -114,10 +125,13 @@ impl StoreService for HostedReports {
     }
 
     async fn maintain(&self) {
-        if self.active.lock().retention_applied_at.is_some_and(|at| at.elapsed() < RETENTION_EVERY) {
+        let erasure_count = self.platform.keys.erasures().len();
+        let applied =
+            |(at, count): (Instant, usize)| at.elapsed() < RETENTION_EVERY && count == erasure_count;
+        if self.active.lock().retention_applied.is_some_and(applied) {
             return;
         }
-        self.active.lock().retention_applied_at = Some(Instant::now());
+        self.active.lock().retention_applied = Some((Instant::now(), erasure_count));
         if let Err(error) = self.apply_retention().await {
             tracing::warn!(
                 reason = error_chain(&error),

@@ -15,6 +15,7 @@ mod folds;
 mod follow;
 pub mod history;
 mod hosting;
+mod privacy;
 mod publisher;
 mod rebuild;
 mod rows;
@@ -28,6 +29,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use tonic::service::Routes;
 use trunkline_proto::reporting::v1::intraday_service_server::IntradayServiceServer;
+use trunkline_proto::reporting::v1::privacy_service_server::PrivacyServiceServer;
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
 use trunkline_runtime::event_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::ServeError;
@@ -42,6 +44,7 @@ pub use crate::exports::ExportsConfig;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
 use crate::hosting::{ActiveStore, HostedReports};
+use crate::privacy::PrivacyApi;
 use crate::publisher::Revisions;
 use crate::service::ReportingApi;
 use crate::store::{Store, StoreError};
@@ -113,12 +116,33 @@ pub async fn run(
     publisher::begin(&platform, &config, &shutdown, &address, figures, &component, &published);
     let (log, clock) = (platform.log.clone(), platform.clock.clone());
     let awaited = anew.then(|| catch_up.clone());
-    let reports = ReportingApi::new(book.clone(), log, clock, config.clone(), published, awaited);
+    let reports = ReportingApi::new(
+        book.clone(),
+        log,
+        platform.keys.clone(),
+        clock,
+        config.clone(),
+        published,
+        awaited,
+    );
     let source = Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
-    let exports = exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
+    let (exports, files) =
+        exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
+    let privacy = PrivacyApi::new(reports.clone(), files, &platform);
+    if platform.keys.is_configured() {
+        let (maintained, ended) = (privacy.clone().maintain(component.clone()), shutdown.clone());
+        shutdown.spawn("reporting/privacy", async move {
+            tokio::select! {
+                () = ended.begun() => {}
+                () = maintained => {}
+            }
+        });
+    }
     let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
         .add_service(IntradayServiceServer::new(reports))
+        .add_service(PrivacyServiceServer::new(privacy))
         .add_service(exports);
+    let routes = platform.audit_direct_calls("reporting", routes, &shutdown);
     let active = Mutex::new(ActiveStore::new(store, catch_up, folds));
     let hosted = HostedReports {
         platform: platform.clone(),

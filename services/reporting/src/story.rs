@@ -2,12 +2,13 @@
 
 use futures::future::try_join_all;
 use trunkline_model::facts::{AgentFact, AnyFact, ContactFact, LogFact, Recorded};
-use trunkline_model::vocabulary::{ContactId, LogName, Position};
+use trunkline_model::vocabulary::{ContactId, LogName, Position, is_sealed};
 use trunkline_proto::convert::decode_any;
 use trunkline_proto::prose::prose;
-use trunkline_proto::reporting::v1::{FactLine, MeasuredLeg, Note};
+use trunkline_proto::reporting::v1::{FactLine, MeasuredLeg, Note, PersonalValue};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, ReadFrom, RecordStream, SharedLog};
+use trunkline_runtime::key_store::{KeyStore, KeyStoreError};
 
 use crate::call_state::CallState;
 use crate::fact_lines::{arrange, name_parties};
@@ -34,14 +35,21 @@ pub struct ContactStory {
     pub legs: Vec<MeasuredLeg>,
     /// By IVR step: the digits that the caller entered last, or else the step's outcome.
     pub steps: std::collections::BTreeMap<String, String>,
+    /// The personal values in its facts of the contacts log.
+    pub values: Vec<PersonalValue>,
+    /// How many call recordings were begun.
+    pub recording_count: u32,
+    /// Why personal values are missing that are not erased.
+    pub unopened: Option<KeyStoreError>,
 }
 
-/// Reads the facts of a contact in the records `chapters`.
+/// Reads the facts of a contact in the records `chapters`. Without `keys`, as for an erased contact, they have no personal values.
 ///
 /// # Errors
 /// When a log cannot be read or a record not understood.
 pub async fn tell(
     log: &SharedLog,
+    keys: Option<&KeyStore>,
     contact_id: &ContactId,
     chapters: impl IntoIterator<Item = (RecordRef, Option<Position>)>,
 ) -> Result<ContactStory, LogError> {
@@ -51,8 +59,17 @@ pub async fn tell(
         chapters.chunk_by(|((name, cell, _), _), ((next, other, _), _)| (name, cell) == (next, other));
     let records = try_join_all(partitions.map(|it| read(log, it))).await?;
     let mut told = ContactStory::default();
-    for (chapter, event) in records.into_iter().flatten() {
+    let events: Vec<_> = records.into_iter().flatten().collect();
+    for (chapter, mut event) in events {
         if contact_of(&event.fact) == Some(contact_id) {
+            let opened = match keys {
+                Some(keys) => keys.open_any(&mut event.fact).await.map_err(Some),
+                None => Err(None),
+            };
+            if let Err(error) = opened {
+                remove_personal(&mut event.fact);
+                told.unopened = error;
+            }
             told.lines.push(line(chapter, &event));
             told.learn(&event);
         }
@@ -68,8 +85,22 @@ pub async fn tell(
 ///
 /// # Errors
 /// As [`tell`].
-pub async fn notes(log: &SharedLog, contact_id: &ContactId, story: Story) -> Result<ContactStory, LogError> {
-    tell(log, contact_id, story.into_iter().filter(|((name, ..), _)| *name == LogName::Agents)).await
+pub async fn notes(
+    log: &SharedLog,
+    keys: &KeyStore,
+    contact_id: &ContactId,
+    story: Story,
+) -> Result<ContactStory, LogError> {
+    tell(log, Some(keys), contact_id, story.into_iter().filter(|((name, ..), _)| *name == LogName::Agents))
+        .await
+}
+
+fn remove_personal(fact: &mut AnyFact) {
+    match fact {
+        AnyFact::Contacts(fact) => fact.map_personal(&mut |_, _| String::new()),
+        AnyFact::Agents(AgentFact::ContactNoted { note, .. }) => note.clear(),
+        _ => {}
+    }
 }
 
 impl ContactStory {
@@ -81,12 +112,26 @@ impl ContactStory {
                 if let ContactFact::FlowStepTaken { step, outcome, digits, .. } = fact {
                     self.steps.insert(step.clone(), if digits.is_empty() { outcome } else { digits }.clone());
                 }
+                self.recording_count += u32::from(matches!(fact, ContactFact::RecordingStarted { .. }));
+                let occurred_at_ms = event.meta.occurred_at.0;
+                fact.clone().map_personal(&mut |kind, value| {
+                    if !is_sealed(value) {
+                        self.values.push(PersonalValue {
+                            occurred_at_ms,
+                            kind: kind.to_owned(),
+                            value: value.to_owned(),
+                        });
+                    }
+                    String::new()
+                });
             }
-            AnyFact::Agents(AgentFact::ContactNoted { agent_id, note, .. }) => self.notes.push(Note {
-                noted_at_ms: event.meta.occurred_at.0,
-                agent_id: agent_id.to_string(),
-                text: note.clone(),
-            }),
+            AnyFact::Agents(AgentFact::ContactNoted { agent_id, note, .. }) if !note.is_empty() => {
+                self.notes.push(Note {
+                    noted_at_ms: event.meta.occurred_at.0,
+                    agent_id: agent_id.to_string(),
+                    text: note.trim().to_owned(),
+                })
+            }
             AnyFact::Agents(AgentFact::WrapUpEnded { wrap_up_code, .. }) if !wrap_up_code.is_empty() => {
                 self.wrap_up_code.clone_from(wrap_up_code);
             }

@@ -251,7 +251,7 @@ pub struct Company {
     pub contact_day_count: u32,
     /// Retention of recordings, in days; zero for never deleting them.
     pub recording_day_count: u32,
-    /// Whether deletion of recordings is suspended, whatever their age.
+    /// Whether the company is under legal hold: no recording, contact or personal data is deleted or erased.
     pub recordings_held: bool,
     /// Whether it exists for load tests. A test company is never invoiced.
     pub test: bool,

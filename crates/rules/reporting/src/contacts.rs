@@ -23,6 +23,8 @@ pub struct ContactRecord {
     pub company_id: Option<CompanyId>,
     /// The caller's number.
     pub caller: Option<PhoneNumber>,
+    /// The number of its last callback, if it had one. It may differ from the caller's.
+    pub callback_number: Option<PhoneNumber>,
     /// What was dialled.
     pub dialled: Option<PhoneNumber>,
     /// The SIP Call-ID of the caller's leg.
@@ -97,6 +99,7 @@ impl ContactRecord {
             sequence: 0,
             company_id: None,
             caller: None,
+            callback_number: None,
             dialled: None,
             sip_call_id: String::new(),
             arrived_at: at,
@@ -219,7 +222,8 @@ impl Projection for Contacts {
                 record.channel = about.channel;
                 record.about = Some(about.clone());
             }
-            ContactFact::CallbackPromised { due_at, owner, queue_id, .. } => {
+            ContactFact::CallbackPromised { due_at, owner, queue_id, number, .. } => {
+                record.callback_number = Some(number.clone());
                 record.promised = Some(PromisedCallback {
                     due_at: due_at.unwrap_or(at),
                     agent_id: owner.as_ref().map(|owner| owner.agent_id.clone()),

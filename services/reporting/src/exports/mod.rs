@@ -25,6 +25,7 @@ use std::sync::Arc;
 
 use trunkline_proto::reporting::v1::export_service_server::ExportServiceServer;
 use trunkline_runtime::health::Component;
+use trunkline_runtime::key_store::Erasure;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -43,7 +44,7 @@ pub(crate) async fn start(
     platform: &Platform,
     caught_up: Component,
     shutdown: &Shutdown,
-) -> Result<ExportServiceServer<ExportApi>, ExportStoreError> {
+) -> Result<(ExportServiceServer<ExportApi>, ExportFiles), ExportStoreError> {
     let targets = Arc::new(Targets::new(config).map_err(ExportStoreError::Settings)?);
     let (dir, limits) = (platform.data_dir.join("reporting").join("exports"), config.limits());
     let (clock, mint) = (platform.clock.clone(), platform.mint.clone());
@@ -51,5 +52,21 @@ pub(crate) async fn start(
     let desk = Arc::new(desk);
     let run = runner::run(desk.clone(), source.clone(), targets.clone(), caught_up, shutdown.clone());
     shutdown.spawn("reporting/exports", run);
-    Ok(ExportServiceServer::new(ExportApi::new(desk, source, targets)))
+    Ok((ExportServiceServer::new(ExportApi::new(desk.clone(), source, targets)), ExportFiles(desk)))
+}
+
+/// The export files of this process.
+#[derive(Clone)]
+pub(crate) struct ExportFiles(Arc<ExportQueue>);
+
+impl ExportFiles {
+    /// Removes an erasure's personal data from the files. Returns `false` when that has to be tried again.
+    pub(crate) async fn rewrite(&self, erasure: Arc<Erasure>) -> bool {
+        let queue = self.0.clone();
+        let done = tokio::task::spawn_blocking(move || queue.rewrite(&erasure)).await;
+        done.map_err(ExportStoreError::from).and_then(|done| done).unwrap_or_else(|error| {
+            tracing::warn!(%error, "could not remove erased data from export files");
+            false
+        })
+    }
 }

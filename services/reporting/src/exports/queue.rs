@@ -13,10 +13,15 @@ use trunkline_exports::{Failure, Written};
 use trunkline_model::vocabulary::{ExportId, ScheduleId, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::key_store::Erasure;
 
-use super::record::{Delivery, Destination, ExportRecord, ExportRequest, Outcome, ScheduleRecord};
+use super::record::{
+    Delivery, Destination, ExportRecord, ExportRequest, ExportTable, Outcome, ScheduleRecord,
+};
 use super::store::{ExportStore, ExportStoreError};
 
+/// How long after an erasure another process may still write a file without knowing of it.
+const ERASURE_KNOWN_MS: i64 = 10_000;
 /// The most pending exports per company.
 const WAITING_COUNT_MAX: usize = 10;
 /// The most retained exports per company; beyond that the oldest is deleted.
@@ -142,6 +147,7 @@ impl ExportQueue {
             created_at_ms: self.clock.now().0,
             outcome: Outcome::None,
             finished_at_ms: 0,
+            erased_at_ms: 0,
             schedule_id,
             deliveries: to.into_iter().map(|to| Delivery { to, attempts: Default::default() }).collect(),
         };
@@ -177,6 +183,46 @@ impl ExportQueue {
         }
         self.forget(&mut state, export_id)?;
         Ok(())
+    }
+
+    /// Has the files that may hold an erasure's contacts written again. An export of a search by number is deleted, since its
+    /// record holds that number. Returns `false` while such a file is being written or delivered.
+    pub(super) fn rewrite(&self, erasure: &Erasure) -> Result<bool, ExportStoreError> {
+        let covers = |order: &ExportRequest| {
+            let days = order.days().unwrap_or_default();
+            let (from, to) =
+                (days.first().map_or(0, |it| it.from.0), days.last().map_or(i64::MAX, |it| it.to.0));
+            erasure.everyone || erasure.contacts.iter().any(|it| it.first_at_ms < to && from <= it.last_at_ms)
+        };
+        let mut state = self.state();
+        let outdated = state.exports.values().filter(|it| {
+            it.order.company_id == erasure.company_id
+                && it.order.what == ExportTable::Contacts
+                && it.created_at_ms <= erasure.erased_at_ms + ERASURE_KNOWN_MS
+                && it.erased_at_ms < erasure.erased_at_ms
+        });
+        let (outdated, mut done): (Vec<ExportRecord>, bool) = (outdated.cloned().collect(), true);
+        for mut record in outdated {
+            let export_id = record.export_id.clone();
+            let by_number = record.order.filter().is_ok_and(|it| it.is_some_and(|it| !it.caller.is_empty()));
+            if by_number && record.created_at_ms <= erasure.erased_at_ms {
+                self.forget(&mut state, &export_id)?;
+            } else if !covers(&record.order) {
+                continue;
+            } else if state.running.contains_key(&export_id)
+                || state.delivering.iter().any(|(it, _)| *it == export_id)
+            {
+                done = false;
+            } else {
+                (record.outcome, record.finished_at_ms, record.erased_at_ms) =
+                    (Outcome::None, 0, erasure.erased_at_ms);
+                self.store.put(&record)?;
+                self.store.remove_file(&export_id)?;
+                state.exports.insert(export_id, record);
+                self.changed.notify_one();
+            }
+        }
+        Ok(done)
     }
 
     fn forget(&self, state: &mut State, export_id: &str) -> Result<(), ExportStoreError> {

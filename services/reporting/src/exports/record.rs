@@ -90,6 +90,9 @@ pub(super) struct ExportRecord {
     /// Zero until there is an outcome.
     #[serde(default)]
     pub(super) finished_at_ms: i64,
+    /// The time of the last erasure that its file reflects; zero for none.
+    #[serde(default)]
+    pub(super) erased_at_ms: i64,
     /// The schedule that asked for it.
     #[serde(default)]
     pub(super) schedule_id: Option<String>,

@@ -135,6 +135,8 @@ impl Source for ReportSource {
             wanted.from = if filter.from_ms < from.0 { Some(from) } else { wanted.from };
             wanted.to = Some(to.min(Timestamp(filter.to_ms)));
         }
+        let wanted =
+            self.reports.with_keys(company_id, wanted).map_err(|status| status.message().to_owned())?;
         let now = self.clock.now();
         let (past, mut rows) = {
             let book = self.book.lock();
@@ -157,6 +159,7 @@ impl Source for ReportSource {
                 (folder, _) => folder,
             };
             let mut record = folder.and_then(|it| Some(record_answer(it.record.as_ref()?, &it.work)));
+            record.iter_mut().try_for_each(|it| self.reports.open_record(it))?;
             if let (Some(record), Some(numbers)) = (&mut record, &agent_numbers) {
                 let segments = record.agent_segments.iter_mut().map(|it| &mut it.agent_id);
                 for agent_id in segments.chain([&mut record.agent_id]).filter(|it| !it.is_empty()) {

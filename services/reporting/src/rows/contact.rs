@@ -21,13 +21,15 @@ pub struct ContactRow {
     #[prost(string, optional, tag = "3")]
     company_id: Option<String>,
     #[prost(string, optional, tag = "4")]
-    caller: Option<String>,
+    pub caller: Option<String>,
+    #[prost(string, optional, tag = "17")]
+    pub callback_number: Option<String>,
     #[prost(string, optional, tag = "5")]
     dialled: Option<String>,
     #[prost(string, tag = "6")]
     sip_call_id: String,
     #[prost(int64, tag = "7")]
-    arrived_at: i64,
+    pub arrived_at: i64,
     #[prost(message, repeated, tag = "8")]
     visits: Vec<VisitRow>,
     #[prost(string, repeated, tag = "9")]
@@ -111,6 +113,7 @@ impl From<&ContactRecord> for ContactRow {
             sequence: it.sequence,
             company_id: it.company_id.as_ref().map(ToString::to_string),
             caller: number(&it.caller),
+            callback_number: number(&it.callback_number),
             dialled: number(&it.dialled),
             sip_call_id: it.sip_call_id.clone(),
             arrived_at: it.arrived_at.0,
@@ -165,6 +168,7 @@ impl TryFrom<ContactRow> for ContactRecord {
             sequence: row.sequence,
             company_id: row.company_id.map(|it| it.parse()).transpose()?,
             caller: number(row.caller)?,
+            callback_number: number(row.callback_number)?,
             dialled: number(row.dialled)?,
             sip_call_id: row.sip_call_id,
             arrived_at: Timestamp(row.arrived_at),

@@ -109,6 +109,8 @@ impl ReportingApi {
             .collect();
         callbacks.sort_by_key(|it| it.due_at_ms);
         callbacks.truncate(PAGE_SIZE_MAX);
+        drop(book);
+        self.show_callbacks(&mut callbacks);
         Ok(api::ListAgentCallbacksResponse { callbacks })
     }
 

@@ -25,7 +25,7 @@ fn token(last: Option<&(Timestamp, ContactId)>, more: bool) -> String {
 }
 
 impl ReportingApi {
-    pub(super) fn contacts(&self, request: &ListContactsRequest) -> Result<ListContactsResponse, Status> {
+    pub(crate) fn contacts(&self, request: &ListContactsRequest) -> Result<ListContactsResponse, Status> {
         self.contacts_of(request, &self.wanted(request)?)
     }
 
@@ -37,6 +37,14 @@ impl ReportingApi {
     ) -> Result<ListContactsResponse, Status> {
         let before = read_token(&request.page_token)?;
         let size = size_of(request.page_size);
+        let with_keys;
+        let wanted = if wanted.caller.is_empty() {
+            wanted
+        } else {
+            let company_id = self.known_company(&self.book.lock(), &request.company_id)?;
+            with_keys = self.with_keys(&company_id, wanted.clone())?;
+            &with_keys
+        };
         let (past, company_id, here) = {
             let book = self.book.lock();
             let company_id = self.known_company(&book, &request.company_id)?;
@@ -75,6 +83,7 @@ impl ReportingApi {
             };
             contacts.extend(folder.and_then(|it| Some(record_answer(it.record.as_ref()?, &it.work))));
         }
+        contacts.iter_mut().for_each(|it| self.show_record(it));
         Ok(ListContactsResponse { contacts, next_page_token, total_count: total })
     }
 
@@ -107,7 +116,7 @@ impl ReportingApi {
         rows.truncate(size);
         let answer = |record: &ContactRecord| {
             let voicemail: &LeftVoicemail = record.voicemail.as_ref()?;
-            Some(voicemail_answer(record, voicemail))
+            self.show_voicemail(&company_id, record.arrived_at, voicemail_answer(record, voicemail))
         };
         Ok(ListVoicemailsResponse {
             voicemails: rows.iter().filter_map(|(_, record)| answer(record)).collect(),

@@ -7,7 +7,7 @@ use trunkline_proto::reporting::v1::{
     DeskScript, GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
 };
 use trunkline_runtime::event_log::LogError;
-use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
 
 use super::answers::record_answer;
 use super::{ReportingApi, bad_id, final_result};
@@ -67,7 +67,7 @@ impl ReportingApi {
             self.blocking(move |it| it.desk(&agent_id, &wanted)).await?.into_inner();
         let live = story.into_iter().filter(|((log, ..), _)| *log != LogName::Routing);
         let ContactStory { notes, call, steps, .. } =
-            or_empty(&contact_id, story::tell(&self.log, &contact_id, live).await);
+            or_empty(&contact_id, story::tell(&self.log, Some(&self.keys), &contact_id, live).await);
         answer.notes = notes;
         answer.set_recording_state(call.recording);
         answer.set_consultation_state(call.consultation);
@@ -88,11 +88,11 @@ impl ReportingApi {
 
     /// What agents wrote about a contact.
     async fn notes(&self, contact_id: &ContactId, story: Story) -> ContactStory {
-        or_empty(contact_id, story::notes(&self.log, contact_id, story).await)
+        or_empty(contact_id, story::notes(&self.log, &self.keys, contact_id, story).await)
     }
 
     fn desk(&self, agent_id: &AgentId, contact_id: &ContactId) -> Result<Desk, Status> {
-        let (record, story, mut answer, company_id, screen_pop) = {
+        let (story, mut answer, company_id, screen_pop) = {
             let book = self.book.lock();
             let (company_id, queue_id) = place(&book, agent_id, contact_id).ok_or_else(not_at_desk)?;
             self.known_company(&book, company_id.as_str())?;
@@ -118,11 +118,17 @@ impl ReportingApi {
                 wrap_up_code_required: queue.is_some_and(|it| it.wrap_up_code_required),
                 ..GetDeskContactResponse::default()
             };
-            (record, story, answer, company_id, queue.map(|it| it.screen_pop.clone()).unwrap_or_default())
+            (story, answer, company_id, queue.map(|it| it.screen_pop.clone()).unwrap_or_default())
         };
         let mut past = Vec::new();
-        if let Some(caller) = &record.caller {
-            for it in self.of_caller(&company_id, caller)? {
+        answer.contact.iter_mut().for_each(|it| self.show_record(it));
+        if let Some(caller) = answer.contact.as_ref().and_then(|it| PhoneNumber::kept(&it.caller).ok()) {
+            // While the key store is away, the agent still sees the contact.
+            let earlier = match self.of_caller(&company_id, &caller) {
+                Err(status) if reason_of(&status) == Some("KEY_STORE_UNAVAILABLE") => Vec::new(),
+                earlier => earlier?,
+            };
+            for it in earlier {
                 let Some(id) = ContactId::parse(&it.contact_id).ok().filter(|id| id != contact_id) else {
                     continue;
                 };

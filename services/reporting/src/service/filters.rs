@@ -111,6 +111,8 @@ fn plain_filters(request: &ListContactsRequest) -> Result<ContactFilter, Status>
         outcome: request.outcome.clone(),
         caller,
         whole_caller: false,
+        or_callback_number: false,
+        keys: Default::default(),
         waited_min: Millis(waited_ms_min),
         waited_max: (waited_ms_max != 0).then_some(Millis(waited_ms_max)),
         channel: choice("channel", &request.channel, &Channel::ALL.map(|it| (it.as_str(), it)))?,

@@ -8,6 +8,7 @@ mod desk;
 mod filters;
 mod intraday;
 mod live;
+mod personal;
 mod report;
 mod screen_pop;
 mod snapshot;
@@ -35,6 +36,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::key_store::KeyStore;
 
 pub use self::answers::record_answer;
 pub use self::audio_quality::measured_leg;
@@ -54,9 +56,10 @@ const PAGE_SIZE_MAX: usize = 1_000;
 /// Answers from the book, and from the store for finished contacts.
 #[derive(Clone)]
 pub struct ReportingApi {
-    book: SharedBook,
-    log: SharedLog,
-    clock: Clock,
+    pub(crate) book: SharedBook,
+    pub(crate) log: SharedLog,
+    pub(crate) keys: KeyStore,
+    pub(crate) clock: Clock,
     boards: live::Boards,
     backlogs: agent_desk::BacklogCache,
     config: ReportingConfig,
@@ -75,7 +78,7 @@ impl ReportingApi {
 
     /// The company of a request. An undefined company and another operator's are both not found. If another process reports the
     /// company, the error makes the gateway ask that process.
-    fn known_company(&self, book: &ReportState, text: &str) -> Result<CompanyId, Status> {
+    pub(crate) fn known_company(&self, book: &ReportState, text: &str) -> Result<CompanyId, Status> {
         let company_id = company_of(text)?;
         self.complete()?;
         if !book.reporting.definitions.thresholds.contains_key(&company_id) {
@@ -106,17 +109,18 @@ impl ReportingApi {
     pub fn new(
         book: SharedBook,
         log: SharedLog,
+        keys: KeyStore,
         clock: Clock,
         config: ReportingConfig,
         published: Revisions,
         awaited: Option<CatchUp>,
     ) -> Self {
         let backlogs = agent_desk::BacklogCache::default();
-        Self { book, log, clock, boards: live::Boards::default(), backlogs, config, published, awaited }
+        Self { book, log, keys, clock, boards: live::Boards::default(), backlogs, config, published, awaited }
     }
 
     /// Runs work that reads the disk or waits for the book on a blocking thread.
-    async fn blocking<T: Send + 'static>(
+    pub(crate) async fn blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Self) -> Result<T, Status> + Send + 'static,
     ) -> Result<Response<T>, Status> {
@@ -134,7 +138,7 @@ fn company_of(text: &str) -> Result<CompanyId, Status> {
     CompanyId::parse(text).map_err(|error| bad_id(&error))
 }
 
-fn unreadable(error: &StoreError) -> Status {
+pub(crate) fn unreadable(error: &StoreError) -> Status {
     tracing::error!(error = error_chain(error), "report store cannot be read");
     status_of(RejectionKind::Unavailable, "STORE_UNREADABLE", "what is over cannot be read now")
 }
@@ -206,12 +210,18 @@ impl ReportingService for ReportingApi {
         let record = found.record.filter(|it| it.company_id.as_ref() == Some(&company_id));
         let record = record.ok_or_else(no_such_contact)?;
         let interval = record.history.queues.first().map_or(0, |it| it.entered_at.floor_to(INTERVAL).0);
-        let told = story::tell(&self.log, &contact_id, found.story).await.map_err(|error| {
+        let mut contact = record_answer(&record, &found.work);
+        let keys = Some(&self.keys).filter(|_| !self.is_erased(&contact));
+        let shown = self.blocking(move |it| {
+            it.show_record(&mut contact);
+            Ok(contact)
+        });
+        let contact = shown.await?.into_inner();
+        let told = story::tell(&self.log, keys, &contact_id, found.story).await.map_err(|error| {
             tracing::error!(%contact_id, error = error_chain(&error), "story cannot be read");
             status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", "the facts cannot be read now")
         })?;
         let ContactStory { lines: facts, notes, wrap_up_code, legs, .. } = told;
-        let contact = record_answer(&record, &found.work);
         Ok(Response::new(GetContactResponse {
             wrap_up_code: final_result(&contact, wrap_up_code),
             contact: Some(contact),
@@ -231,8 +241,12 @@ impl ReportingService for ReportingApi {
         let found = self.blocking(move |it| it.folder_of(&request.company_id, &contact_id)).await?;
         let (company_id, found) = found.into_inner();
         let record = found.record.filter(|it| it.company_id.as_ref() == Some(&company_id));
-        let contact = record_answer(&record.ok_or_else(no_such_contact)?, &found.work);
-        Ok(Response::new(api::LookUpContactResponse { contact: Some(contact) }))
+        let mut contact = record_answer(&record.ok_or_else(no_such_contact)?, &found.work);
+        let opened = self.blocking(move |it| {
+            it.open_record(&mut contact)?;
+            Ok(api::LookUpContactResponse { contact: Some(contact) })
+        });
+        opened.await
     }
 
     async fn list_transfer_targets(
@@ -344,7 +358,10 @@ impl ReportingApi {
             agent_id: promised_by(it),
             attempt_count: it.attempt_count,
         };
-        Ok(ListCallbacksResponse { callbacks: callbacks.take(PAGE_SIZE_MAX).map(callback).collect() })
+        let mut callbacks: Vec<_> = callbacks.take(PAGE_SIZE_MAX).map(callback).collect();
+        drop(book);
+        self.show_callbacks(&mut callbacks);
+        Ok(ListCallbacksResponse { callbacks })
     }
 
     /// A contact's stored data, and the requested company. A company that was never defined may have contacts.
@@ -362,7 +379,7 @@ impl ReportingApi {
     }
 
     /// A contact's stored data.
-    fn folder(&self, contact_id: &ContactId) -> Result<StoredContact, Status> {
+    pub(crate) fn folder(&self, contact_id: &ContactId) -> Result<StoredContact, Status> {
         let book = self.book.lock();
         if book.reporting.contacts.get(contact_id).is_some() {
             return Ok(book.folder(contact_id));

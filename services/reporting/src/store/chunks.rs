@@ -8,7 +8,8 @@ use trunkline_model::vocabulary::{ContactEndCause, Timestamp};
 use trunkline_reporting_rules::{ContactHandlings, ContactRecord, stays_with};
 
 use super::columns::{
-    ABANDONED, ANSWERED, CHUNK_LEN, GONE, IndexRow, LEFT, Row as _, StayLine, ids, packed, put_id, result_key,
+    ABANDONED, ANSWERED, CHUNK_LEN, GONE, IndexRow, LEFT, Row as _, StayLine, ids, number_entry, put_id,
+    result_key,
 };
 use super::names::Names;
 use super::stays;
@@ -169,7 +170,7 @@ impl<'a> Chunks<'a> {
         let line = chunk.head.line_count;
         chunk.head.line_count += 1;
         line_of(names, record, &folder.work, begin).put(&mut chunk.lines);
-        chunk.numbers.extend_from_slice(&packed(record.caller.as_ref()).to_le_bytes());
+        chunk.numbers.extend_from_slice(&number_entry(record).to_le_bytes());
         put_id(&mut chunk.ids, record.contact_id.as_str());
         let now = record.end.map_or(record.arrived_at, |end| end.at);
         for stay in stays_with(record, &folder.work, now) {

@@ -5,6 +5,7 @@
 //! *stays*, the visits and the work of agents, with everything that figures are made of.
 
 use trunkline_model::vocabulary::PhoneNumber;
+use trunkline_reporting_rules::ContactRecord;
 
 /// Contacts in a chunk, at most.
 pub const CHUNK_LEN: usize = 4_096;
@@ -229,12 +230,19 @@ impl Row for ResponseLine {
     }
 }
 
-/// Packs a phone number into four bits per digit, the last digit lowest. Each is stored plus one, so that zero means no digit.
-pub fn packed(number: Option<&PhoneNumber>) -> u64 {
-    pack(number.map_or("", PhoneNumber::reveal))
+/// Stands in the column of numbers for a contact whose numbers are read from its row. No packed number has these bits.
+pub const IN_ROW: u64 = u64::MAX;
+
+/// A contact's entry in the column of numbers: its caller if that is its only number and not sealed.
+pub fn number_entry(record: &ContactRecord) -> u64 {
+    let caller = record.caller.as_ref();
+    if record.callback_number.is_some() || caller.is_some_and(PhoneNumber::is_sealed) {
+        return IN_ROW;
+    }
+    pack(caller.map_or("", PhoneNumber::reveal))
 }
 
-/// Packs search digits in the same way.
+/// Packs a phone number into four bits per digit, the last digit lowest. Each is stored plus one, so that zero means no digit.
 pub fn pack(text: &str) -> u64 {
     let digits = text.bytes().filter(u8::is_ascii_digit).take(16);
     digits.fold(0, |packed, digit| (packed << 4) | u64::from(digit - b'0' + 1))

@@ -9,6 +9,7 @@ mod audio_quality;
 mod chunks;
 pub mod columns;
 mod names;
+mod numbers;
 mod pages;
 mod read;
 mod retention;
@@ -26,6 +27,7 @@ use trunkline_runtime::store::{RowError, StoreFile};
 pub use self::audio_quality::AudioQuarters;
 pub use self::chunks::day_of;
 use self::names::Names;
+use self::numbers::NumberCache;
 pub use self::pages::ContactFilter;
 pub use self::read::StoreSnapshot;
 pub use self::retention::RetentionDays;
@@ -50,6 +52,7 @@ pub(crate) fn bad_row(what: impl ToString) -> impl FnOnce(RowError) -> StoreErro
 pub struct Store {
     pub file: StoreFile<ReportSchema>,
     names: Arc<Names>,
+    numbers: Arc<NumberCache>,
 }
 
 impl Store {
@@ -62,7 +65,7 @@ impl Store {
     pub fn open(path: &Path) -> Result<(Self, ReportState), StoreError> {
         let file = StoreFile::<ReportSchema>::open(path)?;
         let names = Arc::new(Names::read(&*file.db()?)?);
-        let store = Self { file, names };
+        let store = Self { file, names, numbers: Arc::default() };
         let book = store.load()?;
         Ok((store, book))
     }

@@ -7,15 +7,15 @@ use redb::ReadableTable;
 use trunkline_model::contact::Origin;
 use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, QueueId, Timestamp};
 use trunkline_reporting_rules::{ContactHandlings, ContactRecord, DrillDown, stays_with};
+use trunkline_runtime::key_store::KeyStore;
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact, outcome_of, read_head, short};
-use super::columns::{
-    ABANDONED, ANSWERED, GONE, IndexRow, LEFT, Row as _, contains, ids, pack, packed, result_key,
-};
+use super::columns::{ABANDONED, ANSWERED, GONE, IndexRow, LEFT, Row as _, contains, ids, pack, result_key};
 use super::names::Names;
+use super::numbers::open_number;
 use super::read::StoreSnapshot;
 use super::stays::{self, StayDecoder};
-use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS, STAYS};
+use super::tables::{ChunkKey, HEADS, IDS, LINES, STAYS};
 use super::{StoreError, bad_row, failed};
 use crate::rows::{RowError, unseal};
 
@@ -36,6 +36,10 @@ pub struct ContactFilter {
     pub caller: String,
     /// Whether `caller` must match the whole number.
     pub whole_caller: bool,
+    /// Whether `caller` may also match the number of a callback.
+    pub or_callback_number: bool,
+    /// Opens sealed numbers for `caller`. It must hold the keys of the period in memory.
+    pub keys: KeyStore,
     /// The minimum wait.
     pub waited_min: Millis,
     /// The maximum wait.
@@ -95,14 +99,21 @@ impl ContactFilter {
             && self.origin.is_none_or(|it| it == record.history.origin)
             && (self.result.is_empty() || self.result == record.result(work))
             && outcome()
-            && (self.caller.is_empty()
-                || self.called_from(packed(record.caller.as_ref()), pack(&self.caller)))
+            && (self.caller.is_empty() || self.has_number(record))
             && waited >= self.waited_min
             && self.waited_max.is_none_or(|it| waited <= it)
             && self
                 .drill_down
                 .as_ref()
                 .is_none_or(|it| it.borrow_mut().counts(&mut stays_with(record, work, now)))
+    }
+
+    fn has_number(&self, record: &ContactRecord) -> bool {
+        let matches = |number| self.called_from(open_number(&self.keys, number), pack(&self.caller));
+        let company_id = record.company_id.as_ref().map_or("", CompanyId::as_str);
+        (matches(record.caller.as_ref())
+            || (self.or_callback_number && matches(record.callback_number.as_ref())))
+            && !self.keys.is_erased(company_id, record.contact_id.as_str(), record.arrived_at)
     }
 
     /// Whether a caller's number matches the requested digits.
@@ -231,7 +242,7 @@ impl StoreSnapshot {
             let by_visits =
                 sieve.needs_visits.then(|| self.sift_visits(key, &head, (&sieve, wanted), &mut decoder));
             let by_visits = by_visits.transpose()?;
-            self.sift(key, &head, (&sieve, wanted), |line, arrived| {
+            self.sift(company_id, key, &head, (&sieve, wanted), |line, arrived| {
                 if by_visits.as_ref().is_some_and(|it| it.get(line as usize) != Some(&true)) {
                     return;
                 }
@@ -270,6 +281,7 @@ impl StoreSnapshot {
     /// Yields the line and arrival of each matching contact of a chunk.
     fn sift(
         &self,
+        company_id: &CompanyId,
         key: ChunkKey,
         head: &HeadRow,
         (sieve, wanted): (&IndexFilter, &ContactFilter),
@@ -277,9 +289,8 @@ impl StoreSnapshot {
     ) -> Result<(), StoreError> {
         let lines = self.read.open_table(LINES).map_err(failed("read"))?;
         let Some(lines) = lines.get(key).map_err(failed("read"))? else { return Ok(()) };
-        let numbers = self.read.open_table(NUMBERS).map_err(failed("read"))?;
-        let numbers = if sieve.digits == 0 { None } else { numbers.get(key).map_err(failed("read"))? };
-        let numbers = numbers.as_ref().map(|it| intact(it.value(), head.numbers_sum)).transpose()?;
+        let numbers =
+            (sieve.digits != 0).then(|| self.numbers(&wanted.keys, company_id, (key, head))).transpose()?;
         let (begin, hidden) = (i64::from(key.1) * DAY_MS, self.hidden.get(&key));
         for (place, line) in IndexRow::all(intact(lines.value(), head.lines_sum)?).enumerate() {
             if !sieve.takes(&line) || !wanted.in_time(Timestamp(begin + i64::from(line.arrived))) {
@@ -288,10 +299,11 @@ impl StoreSnapshot {
             if hidden.is_some_and(|lines| lines.contains(&(place as u32))) {
                 continue;
             }
-            if sieve.digits != 0 {
-                let number = numbers.and_then(|it| it.chunks_exact(8).nth(place));
-                let number = number.and_then(|it| it.try_into().ok()).map_or(0, u64::from_le_bytes);
-                if !wanted.called_from(number, sieve.digits) {
+            if let Some(numbers) = &numbers {
+                let matches = |number: &u64| wanted.called_from(*number, sieve.digits);
+                let called_back =
+                    || wanted.or_callback_number && numbers.callbacks.get(&place).is_some_and(matches);
+                if !numbers.callers.get(place).is_some_and(matches) && !called_back() {
                     continue;
                 }
             }

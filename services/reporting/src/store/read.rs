@@ -10,6 +10,7 @@ use trunkline_runtime::store::RebuildSignal;
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
 use super::names::Names;
+use super::numbers::NumberCache;
 use super::stays::{self, StayDecoder};
 use super::tables::{
     CLOSED, ChunkKey, HEADS, MARKS, META, NUMBER_KEY, OPEN, QUARTERS, SHEETS, STAYS, TAKEN_OUT_KEY,
@@ -24,6 +25,7 @@ use crate::rows::{FolderRow, QuarterRow, RowError, SheetRow, StoredContact, Wate
 pub struct StoreSnapshot {
     pub(super) read: ReadTransaction,
     pub(super) names: Arc<Names>,
+    pub(super) numbers: Arc<NumberCache>,
     checkpoint_number: u64,
     recalled: BTreeSet<ContactId>,
     /// Their lines.
@@ -44,6 +46,7 @@ impl Store {
         Ok(StoreSnapshot {
             read,
             names: self.names.clone(),
+            numbers: self.numbers.clone(),
             checkpoint_number: number,
             recalled: BTreeSet::new(),
             hidden: BTreeMap::new(),

@@ -2,9 +2,11 @@
 //! computed from them and they name no caller.
 
 use redb::{ReadableTable, WriteTransaction};
-use trunkline_model::vocabulary::CompanyId;
+use trunkline_model::vocabulary::{CompanyId, ContactId, PhoneNumber, is_sealed};
+use trunkline_runtime::key_store::Erasure;
 
-use super::chunks::{HeadRow, present};
+use super::chunks::{HeadRow, intact, present, read_head};
+use super::read::StoreSnapshot;
 use super::tables::{CLOSED, ChunkKey, HEADS, IDS, LINES, NUMBERS, VOICEMAILS};
 use super::{Store, StoreError, bad_row, failed};
 use crate::rows::{FolderRow, StoredContact, seal, unseal};
@@ -57,8 +59,99 @@ impl Store {
             .insert(key, seal(&head).as_slice())
             .map_err(failed("write"))?;
         write.commit().map_err(failed("write"))?;
+        self.numbers.remove(key);
         Ok(true)
     }
+
+    /// Removes what the rows of an erasure's contacts hold in the clear, because an earlier release wrote their facts. Blocks.
+    ///
+    /// # Errors
+    /// When the database fails or a row cannot be read; nothing is removed then.
+    pub fn forget_erased(&self, erasure: &Erasure) -> Result<(), StoreError> {
+        let mut clear = Vec::new();
+        for contact_id in erasure.contacts.iter().filter_map(|it| ContactId::parse(&it.contact_id).ok()) {
+            clear.extend(
+                self.closed(&contact_id)?.filter(|it| has_clear_value(&it.folder)).map(|it| (contact_id, it)),
+            );
+        }
+        if clear.is_empty() {
+            return Ok(());
+        }
+        let mut write = self.file.db()?.begin_write().map_err(failed("write"))?;
+        write.set_quick_repair(true);
+        for (contact_id, mut stored) in clear {
+            let (place, key) = (stored.place, (stored.place.company, stored.place.day, stored.place.chunk));
+            remove_personal(&mut stored.folder);
+            let row = seal(&FolderRow::from(&stored.folder).at(Some(place)));
+            let mut closed = write.open_table(CLOSED).map_err(failed("write"))?;
+            closed.insert(contact_id.as_str(), row.as_slice()).map_err(failed("write"))?;
+            let mut heads = write.open_table(HEADS).map_err(failed("write"))?;
+            let mut numbers = write.open_table(NUMBERS).map_err(failed("write"))?;
+            let mut head = read_head(&heads, key)?;
+            let column = numbers.get(key).map_err(failed("read"))?.map(|it| it.value().to_vec());
+            let Some(mut column) = column else { continue };
+            intact(&column, head.numbers_sum)?;
+            if let Some(number) = column.chunks_exact_mut(8).nth(place.line as usize) {
+                number.fill(0);
+            }
+            head.numbers_sum = Some(crc32c::crc32c(&column));
+            numbers.insert(key, column.as_slice()).map_err(failed("write"))?;
+            heads.insert(key, seal(&head).as_slice()).map_err(failed("write"))?;
+        }
+        write.commit().map_err(failed("write"))
+    }
+}
+
+impl StoreSnapshot {
+    /// A company's closed contacts that arrived before a day, and ended on it or later.
+    ///
+    /// # Errors
+    /// When the database fails or a row cannot be read.
+    pub fn ended_since(&self, company_id: &CompanyId, day: i32) -> Result<Vec<ContactId>, StoreError> {
+        let Some(company) = self.names.find(company_id.as_str()) else { return Ok(Vec::new()) };
+        let table = |definition| self.read.open_table(definition).map_err(failed("read"));
+        let (heads, lines, ids) = (table(HEADS)?, table(LINES)?, table(IDS)?);
+        let mut contacts = Vec::new();
+        for entry in heads.range((company, i32::MIN, 0)..(company, day, 0)).map_err(failed("read"))? {
+            let (key, head) = entry.map_err(failed("read"))?;
+            let (key, head): (ChunkKey, HeadRow) =
+                (key.value(), unseal(head.value()).map_err(bad_row("a chunk"))?);
+            if head.ended_day_max < day {
+                continue;
+            }
+            let columns = lines.get(key).map_err(failed("read"))?.zip(ids.get(key).map_err(failed("read"))?);
+            let Some((lines, ids)) = columns else { continue };
+            for contact_id in present(lines.value(), ids.value()).filter_map(|it| ContactId::parse(it).ok()) {
+                let end = self.folder(&contact_id)?.and_then(|it| it.record?.end);
+                if end.is_some_and(|end| super::day_of(end.at) >= day) {
+                    contacts.push(contact_id);
+                }
+            }
+        }
+        Ok(contacts)
+    }
+}
+
+fn has_clear_value(folder: &StoredContact) -> bool {
+    let mut values: Vec<&str> =
+        folder.work.values().flat_map(|it| &it.notes).map(|(_, text)| text.as_str()).collect();
+    if let Some(record) = &folder.record {
+        values.extend(record.caller.iter().chain(&record.callback_number).map(PhoneNumber::reveal));
+        values.extend(
+            record.about.iter().flat_map(|it| [&it.reference, &it.subject, &it.link]).map(String::as_str),
+        );
+    }
+    values.into_iter().any(|it| !it.is_empty() && !is_sealed(it))
+}
+
+fn remove_personal(folder: &mut StoredContact) {
+    if let Some(record) = &mut folder.record {
+        (record.caller, record.callback_number, record.about) = (None, None, None);
+        record.sip_call_id.clear();
+    }
+    folder.work.values_mut().for_each(|it| it.notes.clear());
+    // Its facts have the caller's number.
+    folder.story.clear();
 }
 
 fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Result<(), StoreError> {
@@ -78,7 +171,7 @@ fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Resu
         let row: FolderRow = unseal(&row).map_err(bad_row(&contact_id))?;
         let place = row.place;
         let mut folder = StoredContact::try_from(row).map_err(bad_row(&contact_id))?;
-        let Some(record) = &mut folder.record else { continue };
+        let Some(record) = &folder.record else { continue };
         if whole {
             if let Some(voicemail) = &record.voicemail {
                 let key = (key.0, voicemail.left_at.0, contact_id.as_str());
@@ -86,11 +179,7 @@ fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Resu
             }
             continue;
         }
-        (record.caller, record.about) = (None, None);
-        record.sip_call_id.clear();
-        folder.work.values_mut().for_each(|it| it.notes.clear());
-        // Its facts have the caller's number.
-        folder.story.clear();
+        remove_personal(&mut folder);
         let row = seal(&FolderRow::from(&folder).at(place));
         closed.insert(contact_id.as_str(), row.as_slice()).map_err(failed("write"))?;
     }
@@ -126,5 +215,14 @@ mod tests {
         samples::record(0, 0, facts).facts.iter().for_each(|it| book.directory.fold(it));
         let kept = RetentionDays { callers_since: Some(7), contacts_since: None };
         assert_eq!(book.kept(Timestamp(9 * 86_400_000)), [(samples::id("cmp_aurora"), kept)]);
+    }
+
+    #[test]
+    fn legal_hold_suspends_retention() {
+        let company = Company { personal_day_count: 2, recordings_held: true, ..samples::company("aurora") };
+        let facts = [samples::revision(1, 0), DirectoryFact::CompanyDefined(company)];
+        let mut book = ReportState::default();
+        samples::record(0, 0, facts).facts.iter().for_each(|it| book.directory.fold(it));
+        assert!(book.kept(Timestamp(9 * 86_400_000)).is_empty());
     }
 }

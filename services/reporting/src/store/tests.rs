@@ -337,3 +337,59 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
     forget(&twins, Some(6), Some(3));
     assert_eq!(left(&twins), (2, [false, true], [false, false], 1, 1));
 }
+
+/// The first contact is in the clear, as an earlier release wrote it. The others are sealed, and the last has a callback number.
+#[tokio::test]
+async fn closed_contacts_are_found_by_number_until_they_are_erased() {
+    use trunkline_runtime::key_store::{ErasedContact, Erasure, KeyStore};
+
+    let dir = tempfile::tempdir().unwrap();
+    let mut twins = StoreAndModel::new(&dir.path().join("store.redb"));
+    let (keys, company_id, day) =
+        (KeyStore::local(dir.path()).unwrap(), id::<CompanyId>("cmp_aurora"), 86_400_000);
+    for name in ["clear", "sealed", "callback"] {
+        let call = samples::call(name);
+        let mut facts = vec![call.arrived(), call.requested()];
+        if name == "callback" {
+            facts.push(call.promised());
+        }
+        for fact in facts.iter_mut().filter(|_| name != "clear") {
+            fact.map_personal(&mut |kind, value| {
+                let value = if kind == "callback_number" { "+4917155501234" } else { value };
+                keys.seal(Some(&company_id), &call.contact_id, Timestamp(day), value)
+            });
+        }
+        twins.contact(day, facts);
+        twins.contact(day + 10_000, [call.ended(ContactEndCause::Abandoned)]);
+    }
+    twins.contact(3 * day, [samples::call("later").arrived()]);
+    twins.agent(3 * day, [samples::call("later").accepted()]);
+    twins.checkpoint();
+    let found = |digits: &str, or_callback_number| {
+        let wanted = ContactFilter {
+            caller: digits.into(),
+            or_callback_number,
+            keys: keys.clone(),
+            ..Default::default()
+        };
+        let page = twins.store.past().unwrap().contacts(&company_id, &wanted, None, 9).unwrap();
+        page.contacts.into_iter().map(|(_, id)| id.to_string()).collect::<Vec<_>>().join(" ")
+    };
+    assert_eq!(found("30123", false), "ctc_sealed ctc_clear ctc_callback");
+    assert_eq!([found("55501234", false), found("55501234", true)], ["", "ctc_callback"]);
+
+    let erased = |id: &str| ErasedContact { contact_id: id.to_owned(), first_at_ms: day, last_at_ms: day };
+    let erasure = Erasure {
+        erasure_id: "ers_1".to_owned(),
+        company_id: company_id.to_string(),
+        contacts: vec![erased("ctc_clear"), erased("ctc_callback")],
+        ..Erasure::default()
+    };
+    keys.erase(&company_id, erasure.clone(), &[]).await.unwrap();
+    assert_eq!([found("30123", false), found("55501234", true)], ["ctc_sealed", ""]);
+    twins.store.forget_erased(&erasure).unwrap();
+    let past = twins.store.past().unwrap();
+    assert_eq!(past.folder(&id("ctc_clear")).unwrap().unwrap().record.unwrap().caller, None);
+    let without_keys = ContactFilter { caller: "30123".into(), ..ContactFilter::default() };
+    assert_eq!(past.contacts(&company_id, &without_keys, None, 9).unwrap().total, 0);
+}

@@ -1,0 +1,344 @@
+//! Requests of data subjects: finds, exports and erases what is held about a person (ADR 0046).
+//!
+//! Reporting answers them because it can find a caller's contacts. An erasure destroys keys and leaves a record in the key store,
+//! which media nodes and the other processes of reporting follow.
+
+mod address;
+mod threads;
+mod upkeep;
+
+use std::sync::Arc;
+
+use tonic::{Request, Response, Status};
+use trunkline_model::facts::Company;
+use trunkline_model::vocabulary::{ContactId, PhoneNumber};
+use trunkline_proto::channels::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
+use trunkline_proto::reporting::v1 as api;
+use trunkline_proto::reporting::v1::privacy_service_server::PrivacyService;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::key_store::{ErasedContact, Erasure};
+use trunkline_runtime::platform::Platform;
+
+use self::address::Address;
+use self::threads::ThreadClient;
+use crate::exports::ExportFiles;
+use crate::service::ReportingApi;
+use crate::story;
+
+/// Contacts in the response to a search, and on a page of an export.
+const FOUND_COUNT_MAX: usize = 100;
+const EXPORT_PAGE_LEN: usize = 50;
+/// Erasures in a list.
+const ERASURE_COUNT_MAX: usize = 1_000;
+/// Open contacts that a refusal names.
+const NAMED_COUNT_MAX: usize = 5;
+
+/// Answers `PrivacyService`.
+#[derive(Clone)]
+pub(crate) struct PrivacyApi {
+    reports: ReportingApi,
+    exports: ExportFiles,
+    threads: ThreadClient,
+    mint: IdGenerator,
+}
+
+/// What is held about a person.
+struct Person {
+    /// Newest first.
+    contacts: Vec<api::ContactRecord>,
+    threads: ExportCustomerResponse,
+}
+
+impl Person {
+    fn open_contact_ids(&self) -> Vec<String> {
+        self.contacts.iter().filter(|it| it.ended_at_ms == 0).map(|it| it.contact_id.clone()).collect()
+    }
+}
+
+fn refuse_open(contact_ids: &[String]) -> Result<(), Status> {
+    if contact_ids.is_empty() {
+        return Ok(());
+    }
+    let named = contact_ids[..contact_ids.len().min(NAMED_COUNT_MAX)].join(", ");
+    let message = format!(
+        "nothing was erased: end the calls and close the chats and callbacks first ({} open: {named})",
+        contact_ids.len()
+    );
+    Err(status_of(RejectionKind::FailedPrecondition, "CONTACTS_OPEN", message))
+}
+
+fn erased_contact(it: &api::ContactRecord) -> ErasedContact {
+    let last_at_ms = it.notes.iter().map(|note| note.noted_at_ms).fold(it.ended_at_ms, i64::max);
+    ErasedContact { contact_id: it.contact_id.clone(), first_at_ms: it.arrived_at_ms, last_at_ms }
+}
+
+fn erasure_answer(it: &Erasure) -> api::Erasure {
+    api::Erasure {
+        erasure_id: it.erasure_id.clone(),
+        erased_at_ms: it.erased_at_ms,
+        everyone: it.everyone,
+        contact_count: it.contact_count,
+        thread_count: it.thread_count,
+    }
+}
+
+impl PrivacyApi {
+    pub(crate) fn new(reports: ReportingApi, exports: ExportFiles, platform: &Platform) -> Self {
+        Self { reports, exports, threads: ThreadClient::new(platform), mint: platform.mint.clone() }
+    }
+
+    /// The last definition of a company, which may have been removed.
+    async fn company(&self, company_id: String) -> Result<Company, Status> {
+        let company = self.reports.blocking(move |it| {
+            let book = it.book.lock();
+            let company_id = it.known_company(&book, &company_id)?;
+            let company = book.directory.last_company(&company_id, it.clock.now()).cloned();
+            company.ok_or_else(|| status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company"))
+        });
+        Ok(company.await?.into_inner())
+    }
+
+    async fn person(&self, company: &Company, address: &Address) -> Result<Person, Status> {
+        let threads = match address.of_threads() {
+            Some(address) => {
+                let request = ExportCustomerRequest {
+                    company_id: company.company_id.to_string(),
+                    address: address.to_owned(),
+                };
+                self.threads.export(company.cell, request).await?
+            }
+            None => ExportCustomerResponse::default(),
+        };
+        let mut named: Vec<ContactId> = threads.contact_ids.iter().filter_map(|it| it.parse().ok()).collect();
+        let (company_id, address) = (company.company_id.clone(), address.clone());
+        let contacts = self.reports.blocking(move |it| {
+            let mut contacts = Vec::new();
+            match address {
+                Address::Number(number) => contacts = it.contacts_of_number(&company_id, &number)?,
+                Address::Contact(contact_id) => named.push(contact_id),
+                Address::Other(_) => {}
+            }
+            for contact_id in named {
+                contacts
+                    .extend(it.contact_of(&company_id, &contact_id)?.filter(|record| !it.is_erased(record)));
+            }
+            contacts.sort_by(|a, b| (b.arrived_at_ms, &b.contact_id).cmp(&(a.arrived_at_ms, &a.contact_id)));
+            contacts.dedup_by(|a, b| a.contact_id == b.contact_id);
+            Ok(contacts)
+        });
+        Ok(Person { contacts: contacts.await?.into_inner(), threads })
+    }
+
+    async fn exported(&self, contact: api::ContactRecord) -> Result<api::ExportedContact, Status> {
+        let contact_id =
+            ContactId::parse(&contact.contact_id).map_err(|error| Status::internal(error.to_string()))?;
+        let wanted = contact_id.clone();
+        let folder = self.reports.blocking(move |it| it.folder(&wanted)).await?.into_inner();
+        let voicemail_left = folder.record.is_some_and(|it| it.voicemail.is_some());
+        let told = story::tell(&self.reports.log, Some(&self.reports.keys), &contact_id, folder.story).await;
+        let told =
+            told.map_err(|error| status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string()))?;
+        if let Some(error) = told.unopened {
+            return Err(error.into());
+        }
+        let (values, recording_count) = (told.values, told.recording_count);
+        Ok(api::ExportedContact { contact: Some(contact), values, recording_count, voicemail_left })
+    }
+
+    /// Returns the erasure, which is not recorded when nothing was held.
+    async fn erase_person(
+        &self,
+        company: &Company,
+        address: &Address,
+        mut erasure: Erasure,
+    ) -> Result<Erasure, Status> {
+        let person = self.person(company, address).await?;
+        refuse_open(&person.open_contact_ids())?;
+        erasure.contacts = person.contacts.iter().map(erased_contact).collect();
+        erasure.contact_count = person.contacts.len() as u64;
+        erasure.thread_count = person.threads.thread_ids.len() as u32;
+        let mut numbers: Vec<PhoneNumber> =
+            person.contacts.iter().filter_map(|it| PhoneNumber::kept(&it.caller).ok()).collect();
+        if let Address::Number(number) = address {
+            numbers.push(number.clone());
+        }
+        numbers.sort();
+        numbers.dedup();
+        // Before the threads: once they are gone, a repeated request cannot find their contacts.
+        if erasure.contact_count > 0 || erasure.thread_count > 0 {
+            self.reports.keys.erase(&company.company_id, erasure.clone(), &numbers).await?;
+        }
+        if let Some(address) = address.of_threads() {
+            let request = EraseCustomerRequest {
+                company_id: erasure.company_id.clone(),
+                address: address.to_owned(),
+                everyone: false,
+            };
+            self.threads.erase(company.cell, request).await?;
+        }
+        Ok(erasure)
+    }
+
+    async fn erase_everyone(&self, company: &Company, mut erasure: Erasure) -> Result<Erasure, Status> {
+        let (company_id, to_ms) = (company.company_id.clone(), erasure.erased_at_ms + 1);
+        let counted = self.reports.blocking(move |it| {
+            let open: Vec<String> = {
+                let book = it.book.lock();
+                let open =
+                    book.reporting.contacts.live().filter(|it| it.company_id.as_ref() == Some(&company_id));
+                open.map(|it| it.contact_id.to_string()).collect()
+            };
+            refuse_open(&open)?;
+            let all = api::ListContactsRequest {
+                company_id: company_id.to_string(),
+                page_size: 1,
+                to_ms,
+                ..Default::default()
+            };
+            Ok(it.contacts(&all)?.total_count)
+        });
+        (erasure.everyone, erasure.contact_count) = (true, counted.await?.into_inner());
+        let request = EraseCustomerRequest {
+            company_id: erasure.company_id.clone(),
+            address: String::new(),
+            everyone: true,
+        };
+        erasure.thread_count = self.threads.erase(company.cell, request).await?;
+        self.reports.keys.erase(&company.company_id, erasure.clone(), &[]).await?;
+        Ok(erasure)
+    }
+}
+
+#[tonic::async_trait]
+impl PrivacyService for PrivacyApi {
+    async fn find_personal_data(
+        &self,
+        request: Request<api::FindPersonalDataRequest>,
+    ) -> Result<Response<api::FindPersonalDataResponse>, Status> {
+        let request = request.into_inner();
+        let (company, address) = (self.company(request.company_id).await?, Address::parse(&request.address)?);
+        let person = self.person(&company, &address).await?;
+        let open_contact_ids = person.open_contact_ids();
+        let Person { mut contacts, threads } = person;
+        let found = self.reports.blocking(move |it| {
+            let blocklisted = matches!(&address, Address::Number(number)
+                if it.book.lock().directory.blocked(number, Some(&company.company_id), it.clock.now()));
+            let mut voicemail_count = 0;
+            for contact_id in contacts.iter().filter_map(|contact| contact.contact_id.parse().ok()) {
+                voicemail_count +=
+                    u32::from(it.folder(&contact_id)?.record.is_some_and(|it| it.voicemail.is_some()));
+            }
+            let (contact_count, note_count) =
+                (contacts.len() as u64, contacts.iter().map(|it| it.notes.len() as u32).sum());
+            contacts.truncate(FOUND_COUNT_MAX);
+            Ok(api::FindPersonalDataResponse {
+                contacts,
+                contact_count,
+                open_contact_ids,
+                note_count,
+                voicemail_count,
+                thread_count: threads.thread_ids.len() as u32,
+                blocklisted,
+            })
+        });
+        found.await
+    }
+
+    async fn export_personal_data(
+        &self,
+        request: Request<api::ExportPersonalDataRequest>,
+    ) -> Result<Response<api::ExportPersonalDataResponse>, Status> {
+        let request = request.into_inner();
+        let (company, address) = (self.company(request.company_id).await?, Address::parse(&request.address)?);
+        let Person { mut contacts, threads } = self.person(&company, &address).await?;
+        // The token is the first contact of the page.
+        let first = match request.page_token.as_str() {
+            "" => 0,
+            token => contacts.iter().position(|it| it.contact_id == token).ok_or_else(|| {
+                status_of(
+                    RejectionKind::InvalidArgument,
+                    "MALFORMED_PAGE_TOKEN",
+                    "page_token is not one that an answer gave",
+                )
+            })?,
+        };
+        let mut page = api::ExportPersonalDataResponse {
+            next_page_token: contacts
+                .get(first + EXPORT_PAGE_LEN)
+                .map(|it| it.contact_id.clone())
+                .unwrap_or_default(),
+            threads_json: if first == 0 && !threads.thread_ids.is_empty() {
+                threads.json
+            } else {
+                String::new()
+            },
+            contacts: Vec::new(),
+        };
+        contacts.truncate(first + EXPORT_PAGE_LEN);
+        for contact in contacts.split_off(first) {
+            page.contacts.push(self.exported(contact).await?);
+        }
+        Ok(Response::new(page))
+    }
+
+    async fn erase_personal_data(
+        &self,
+        request: Request<api::ErasePersonalDataRequest>,
+    ) -> Result<Response<api::ErasePersonalDataResponse>, Status> {
+        let api::ErasePersonalDataRequest { company_id, address, everyone_of } = request.into_inner();
+        let company = self.company(company_id).await?;
+        let address = match (address.is_empty(), everyone_of.as_str()) {
+            (_, "") => Some(Address::parse(&address)?),
+            (true, named) if named == company.company_id.as_str() => None,
+            _ => {
+                let message = "everyone_of must repeat the company's id, and excludes address";
+                return Err(status_of(RejectionKind::InvalidArgument, "NOT_CONFIRMED", message));
+            }
+        };
+        if company.recordings_held {
+            let message =
+                format!("nothing was erased: {} is under legal hold (`retention.hold`)", company.company_id);
+            return Err(status_of(RejectionKind::FailedPrecondition, "LEGAL_HOLD", message));
+        }
+        // Also refuses a cluster without a key store, before anything is erased.
+        self.reports.keys.refresh().await?;
+        let erasure = Erasure {
+            erasure_id: format!("ers_{}", self.mint.name()),
+            company_id: company.company_id.to_string(),
+            erased_at_ms: self.reports.clock.now().0,
+            ..Erasure::default()
+        };
+        // A task of its own, so that a client that gives up does not interrupt it.
+        let privacy = self.clone();
+        let erased = tokio::spawn(async move {
+            let erasure = match &address {
+                Some(address) => privacy.erase_person(&company, address, erasure).await?,
+                None => privacy.erase_everyone(&company, erasure).await?,
+            };
+            let answer = erasure_answer(&erasure);
+            // A file that is being written now is left to `maintain`.
+            privacy.exports.rewrite(Arc::new(erasure)).await;
+            Ok::<_, Status>(answer)
+        });
+        let erasure = erased.await.map_err(|_| Status::internal("the erasure broke off"))??;
+        let api::Erasure { erasure_id, contact_count, thread_count, .. } = &erasure;
+        tracing::info!(erasure_id, contact_count, thread_count, "erased personal data");
+        Ok(Response::new(api::ErasePersonalDataResponse { erasure: Some(erasure) }))
+    }
+
+    async fn list_erasures(
+        &self,
+        request: Request<api::ListErasuresRequest>,
+    ) -> Result<Response<api::ListErasuresResponse>, Status> {
+        let company = self.company(request.into_inner().company_id).await?;
+        let all = self.reports.keys.erasures();
+        let ours = all.iter().rev().filter(|it| it.company_id == company.company_id.as_str());
+        Ok(Response::new(api::ListErasuresResponse {
+            erasures: ours.take(ERASURE_COUNT_MAX).map(|it| erasure_answer(it)).collect(),
+            encrypted: self.reports.keys.is_configured(),
+            held: company.recordings_held,
+            personal_day_count: company.personal_day_count,
+        }))
+    }
+}

@@ -1,0 +1,78 @@
+//! Asks the service `channels` about a person's threads.
+
+use std::time::Duration;
+
+use tonic::transport::Channel;
+use tonic::{Request, Status};
+use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_proto::channels::v1::customer_data_service_client::CustomerDataServiceClient;
+use trunkline_proto::channels::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
+use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::event_log::{LogError, SharedLog};
+use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
+use trunkline_runtime::owners::Owners;
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::tls::Identity;
+
+/// The deadline of one request. It leaves a third of a long-running request's time for the contacts.
+const REQUEST_TIME_MAX: Duration = Duration::from_secs(20);
+
+/// The owners of the cells of `channels`.
+#[derive(Clone)]
+pub(super) struct ThreadClient {
+    owners: Owners,
+    log: SharedLog,
+}
+
+fn timed<T>(message: T, time_max: Duration) -> Request<T> {
+    let mut request = Request::new(message);
+    request.set_timeout(time_max);
+    request
+}
+
+impl ThreadClient {
+    pub fn new(platform: &Platform) -> Self {
+        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+        let owners =
+            Owners::new(Identity::Channels, "channels", Vec::new(), Some(agent_state), REQUEST_TIME_MAX);
+        Self { owners, log: platform.log.clone() }
+    }
+
+    /// Whether `channels` has ever owned the cell. A cluster without digital channels need not run it.
+    async fn ever_ran(&self, cell: Cell) -> Result<bool, Status> {
+        match self.log.end(LogName::Threads, cell).await {
+            Ok(end) => Ok(end.is_some()),
+            Err(LogError::UnknownPartition { .. }) => Ok(false),
+            Err(error) => Err(status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string())),
+        }
+    }
+
+    pub async fn export(
+        &self,
+        cell: Cell,
+        request: ExportCustomerRequest,
+    ) -> Result<ExportCustomerResponse, Status> {
+        if !self.ever_ran(cell).await? {
+            return Ok(ExportCustomerResponse::default());
+        }
+        let ask = |channel: Channel, time_max| {
+            let request = timed(request.clone(), time_max);
+            let mut client =
+                CustomerDataServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
+            async move { client.export_customer(request).await }
+        };
+        Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await
+    }
+
+    /// Returns how many threads were erased.
+    pub async fn erase(&self, cell: Cell, request: EraseCustomerRequest) -> Result<u32, Status> {
+        if !self.ever_ran(cell).await? {
+            return Ok(0);
+        }
+        let ask = |channel: Channel, time_max| {
+            let request = timed(request.clone(), time_max);
+            async move { CustomerDataServiceClient::new(channel).erase_customer(request).await }
+        };
+        Ok(Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await?.thread_count)
+    }
+}

@@ -1,0 +1,161 @@
+//! Opens the personal values of responses, and finds a person's contacts. All methods block.
+
+use tokio::runtime::Handle;
+use tonic::Status;
+use trunkline_model::vocabulary::{CompanyId, ContactId, PhoneNumber, Timestamp};
+use trunkline_proto::reporting::v1 as api;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::key_store::KeyStoreError;
+
+use super::{PAGE_SIZE_MAX, ReportingApi, record_answer};
+use crate::store::ContactFilter;
+
+/// The most contacts of one person. A number with more is a switchboard or a fault.
+const PERSON_CONTACT_COUNT_MAX: u64 = 10_000;
+
+impl ReportingApi {
+    /// Opens a contact's values; those of an erased contact become empty, also if an earlier release stored them in the clear.
+    /// Every value that cannot be opened now becomes empty too, and the error is returned.
+    fn open_values<'a>(
+        &self,
+        erased: bool,
+        values: impl IntoIterator<Item = &'a mut String>,
+    ) -> Result<(), KeyStoreError> {
+        let mut result = Ok(());
+        for value in values {
+            let sealed = std::mem::take(value);
+            if erased {
+                continue;
+            }
+            match self
+                .keys
+                .open_cached(&sealed)
+                .map_or_else(|| Handle::current().block_on(self.keys.open(&sealed)), Ok)
+            {
+                Ok(opened) => *value = opened,
+                Err(error) => result = Err(error),
+            }
+        }
+        result
+    }
+
+    pub(crate) fn is_erased(&self, it: &api::ContactRecord) -> bool {
+        self.keys.is_erased(&it.company_id, &it.contact_id, Timestamp(it.arrived_at_ms))
+    }
+
+    /// Opens the personal values of a record.
+    ///
+    /// # Errors
+    /// When a key cannot be read. The record then lacks those values.
+    pub(crate) fn open_record(&self, it: &mut api::ContactRecord) -> Result<(), KeyStoreError> {
+        let erased = self.is_erased(it);
+        let mut values = vec![&mut it.caller, &mut it.sip_call_id];
+        if let Some(about) = &mut it.about {
+            values.extend([&mut about.reference, &mut about.subject, &mut about.link]);
+        }
+        values.extend(it.notes.iter_mut().map(|note| &mut note.text));
+        let result = self.open_values(erased, values);
+        it.notes.retain(|note| !note.text.is_empty());
+        // A draft is sealed as it was typed.
+        it.notes.iter_mut().for_each(|note| note.text = note.text.trim().to_owned());
+        result
+    }
+
+    /// As [`ReportingApi::open_record`], for a screen: while the key store is away, it shows the rest of the record.
+    pub(super) fn show_record(&self, it: &mut api::ContactRecord) {
+        drop(self.open_record(it));
+    }
+
+    pub(super) fn show_callbacks(&self, callbacks: &mut [api::Callback]) {
+        callbacks.iter_mut().filter_map(|it| it.contact.as_mut()).for_each(|it| self.show_record(it));
+    }
+
+    /// Opens the caller of a voicemail; `None` when the contact is erased, and its voicemail with it.
+    pub(super) fn show_voicemail(
+        &self,
+        company_id: &CompanyId,
+        arrived_at: Timestamp,
+        mut it: api::Voicemail,
+    ) -> Option<api::Voicemail> {
+        if self.keys.is_erased(company_id.as_str(), &it.contact_id, arrived_at) {
+            return None;
+        }
+        drop(self.open_values(false, [&mut it.caller]));
+        Some(it)
+    }
+
+    /// Gives a filter by number the keys that it needs.
+    ///
+    /// # Errors
+    /// When the keys of its period cannot be read.
+    pub(crate) fn with_keys(
+        &self,
+        company_id: &CompanyId,
+        mut wanted: ContactFilter,
+    ) -> Result<ContactFilter, Status> {
+        if !wanted.caller.is_empty() && self.keys.is_configured() {
+            // Until now: a callback's number may be given days after the arrival.
+            let period = wanted.from.unwrap_or(Timestamp(0))..=Timestamp(i64::MAX);
+            Handle::current().block_on(self.keys.load(company_id, period))?;
+            wanted.keys = self.keys.clone();
+        }
+        Ok(wanted)
+    }
+
+    /// All contacts from a number, or with a callback to it, newest first.
+    ///
+    /// # Errors
+    /// When the store or the keys cannot be read, or there are too many.
+    pub(crate) fn contacts_of_number(
+        &self,
+        company_id: &CompanyId,
+        number: &PhoneNumber,
+    ) -> Result<Vec<api::ContactRecord>, Status> {
+        let caller = number.reveal().to_owned();
+        let wanted = ContactFilter {
+            caller,
+            whole_caller: true,
+            or_callback_number: true,
+            ..ContactFilter::default()
+        };
+        let mut request = api::ListContactsRequest {
+            company_id: company_id.to_string(),
+            page_size: PAGE_SIZE_MAX as u32,
+            ..Default::default()
+        };
+        let mut contacts = Vec::new();
+        loop {
+            let page = self.contacts_of(&request, &wanted)?;
+            if page.total_count > PERSON_CONTACT_COUNT_MAX {
+                let message = format!(
+                    "this number has more than {PERSON_CONTACT_COUNT_MAX} contacts; use the company's retention"
+                );
+                return Err(status_of(RejectionKind::FailedPrecondition, "TOO_MANY_CONTACTS", message));
+            }
+            contacts.extend(page.contacts);
+            if page.next_page_token.is_empty() {
+                return Ok(contacts);
+            }
+            request.page_token = page.next_page_token;
+        }
+    }
+
+    /// One contact of a company; `None` when it has no such contact.
+    ///
+    /// # Errors
+    /// When the store or the keys cannot be read.
+    pub(crate) fn contact_of(
+        &self,
+        company_id: &CompanyId,
+        contact_id: &ContactId,
+    ) -> Result<Option<api::ContactRecord>, Status> {
+        let folder = match self.folder(contact_id) {
+            Err(status) if status.code() == tonic::Code::NotFound => return Ok(None),
+            folder => folder?,
+        };
+        let record = folder.record.filter(|it| it.company_id.as_ref() == Some(company_id));
+        let mut record = record.map(|it| record_answer(&it, &folder.work));
+        record.iter_mut().try_for_each(|it| self.open_record(it))?;
+        Ok(record)
+    }
+}
