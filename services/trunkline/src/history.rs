@@ -10,6 +10,7 @@ use trunkline_proto::convert::WireFact;
 use trunkline_runtime::event_log::settings::{LogSettings, ReadError, log_settings};
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
+use trunkline_runtime::key_store::{KEYS_DIR, KeyStore, KeyStoreConfig};
 
 use crate::Failure;
 use crate::endpoints::DATA_DIR;
@@ -26,6 +27,19 @@ pub(crate) struct Source {
 }
 
 impl Source {
+    /// The section `key_store` of the settings.
+    pub(crate) fn key_store_config(&self) -> Result<KeyStoreConfig, Failure> {
+        let settings = trunkline_runtime::event_log::settings::settings(&self.data, self.config.as_deref());
+        let config = settings.and_then(|mut it| it.section("key_store", KeyStoreConfig::check));
+        config.map_err(|error| Failure::usage(error.to_string()))
+    }
+
+    /// The key store of these logs; none for a copy that `trunkline export` made.
+    pub(crate) fn keys(&self) -> Result<KeyStore, Failure> {
+        let local = self.data.join(KEYS_DIR).is_dir().then_some(self.data.as_path());
+        self.key_store_config()?.open(local).map_err(Failure::world)
+    }
+
     /// Opens the logs for reading; processes may be writing them.
     pub(crate) async fn open(&self) -> Result<SharedLog, Failure> {
         let settings = log_settings(&self.data, self.config.as_deref(), &[])

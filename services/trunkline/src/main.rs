@@ -10,6 +10,7 @@ mod key;
 mod live;
 mod load;
 mod logs;
+mod privacy;
 mod raft;
 mod reference;
 mod reports;
@@ -84,6 +85,10 @@ enum Command {
     Verify(inspect::verify::VerifyArgs),
     /// Show the audit log (access, playback, changes), or verify that it is unaltered.
     Audit(inspect::audit::AuditArgs),
+    /// Show, export or erase the personal data of one customer, or erase that of all customers of a company.
+    Erase(privacy::erase::EraseArgs),
+    /// Encrypt the key store with another master key.
+    RotateKey(privacy::rotate_key::RotateKeyArgs),
     /// Show the present activity of each agent, updated until Ctrl-C.
     Agents(reports::agents::AgentsArgs),
     /// Show the waiting contacts of each ACD queue, updated until Ctrl-C, or explain why one contact waits.
@@ -180,6 +185,8 @@ fn main() -> ExitCode {
             Command::Export(args) => inspect::export::run(args).await,
             Command::Verify(args) => inspect::verify::run(args).await,
             Command::Audit(args) => inspect::audit::run(args).await,
+            Command::Erase(args) => privacy::erase::run(args).await,
+            Command::RotateKey(args) => privacy::rotate_key::run(args).await,
             Command::Agents(args) => reports::agents::run(args).await,
             Command::Queues(args) => reports::queues::run(args).await,
             Command::Raft(args) => raft::run(args).await,

@@ -76,6 +76,11 @@ impl Import {
         id(&format!("ctc_import-{}-{call:08}", self.name))
     }
 
+    /// The company that gets the calls.
+    pub fn company_id(&self) -> &CompanyId {
+        &self.company_id
+    }
+
     /// The node that the facts name.
     pub fn node_id(&self) -> NodeId {
         id(&format!("nod_import-{}", self.name))

@@ -38,7 +38,22 @@ struct StoryLine {
 pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     let wanted = ContactId::parse(&args.contact_id).map_err(|error| Failure::usage(error.to_string()))?;
     let log = args.source.open().await?;
-    let logs = history::read(&log).await?;
+    let mut logs = history::read(&log).await?;
+    // The logs can be read without the keys. A value that cannot be opened is printed as encrypted.
+    let keys = args.source.keys().unwrap_or_default();
+    for recorded in logs.contacts.iter_mut().flat_map(|(_, record)| &mut record.outcome.facts) {
+        if *recorded.fact.contact_id() == wanted {
+            drop(keys.open_fact(&mut recorded.fact).await);
+        }
+    }
+    for recorded in logs.agents.iter_mut().flat_map(|(_, record)| &mut record.outcome.facts) {
+        if let trunkline_model::facts::AgentFact::ContactNoted { contact_id, note, .. } = &mut recorded.fact
+            && *contact_id == wanted
+            && let Ok(opened) = keys.open(note).await
+        {
+            *note = opened;
+        }
+    }
     let mut reporting = Reporting::default();
     let mut ledger = Ledger::default();
     let mut documents = Documents::default();

@@ -52,6 +52,8 @@ struct FactLine {
 
 pub(crate) async fn run(args: TailArgs) -> Result<(), Failure> {
     let log = args.source.open().await?;
+    // The logs can be read without the keys. A value that cannot be opened is printed as encrypted.
+    let keys = args.source.keys().unwrap_or_default();
     let wanted: Vec<LogName> =
         if args.log == "all" { LogName::ALL.to_vec() } else { vec![history::log_named(&args.log)?] };
     let (sender, mut lines) = tokio::sync::mpsc::channel::<Result<FactLine, LogError>>(1024);
@@ -92,10 +94,11 @@ pub(crate) async fn run(args: TailArgs) -> Result<(), Failure> {
     drop(sender);
     let mut whole = Vec::new();
     while let Some(line) = lines.recv().await {
-        let line = line.map_err(|error| Failure::world(error.to_string()))?;
+        let mut line = line.map_err(|error| Failure::world(error.to_string()))?;
         if !args.wants(&line) {
             continue;
         }
+        drop(keys.open_any(&mut line.fact).await);
         if args.follow {
             args.print(&line)?;
         } else {

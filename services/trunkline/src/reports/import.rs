@@ -18,6 +18,7 @@ use trunkline_runtime::event_log::settings::{LogKind, log_settings};
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::key_store::{KeyStore, KeyStoreError};
 
 use crate::endpoints::DATA_DIR;
 use crate::input::{CdrArgs, time_zone};
@@ -88,12 +89,18 @@ pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
     if import.calls.is_empty() && import.agents.is_empty() {
         return Err(Failure::world("these files have no complete call"));
     }
-    let importer = Importer { cell: company.cell, import };
+    let config = crate::history::Source { data: args.data.clone(), config: None }.key_store_config()?;
+    let keys = config.open(Some(&args.data)).map_err(Failure::world)?;
+    keys.load(import.company_id(), Timestamp(0)..=Timestamp(i64::MAX))
+        .await
+        .map_err(|error| Failure::world(error.to_string()))?;
+    let importer = Importer { cell: company.cell, import, keys };
     let before = importer.before(&log).await.map_err(stopped)?;
     if let Some(agent_id) = &before.lives {
         let why = "an agent of this name works here, so its time cannot be told from that of the log";
         return Err(Failure::usage(format!("{agent_id}: {why}; rename it in the log")));
     }
+    importer.store_keys(&before.missing).await.map_err(|error| Failure::world(error.to_string()))?;
     importer.write_calls(&log, &before.missing).await.map_err(stopped)?;
     let agent_count = importer.write_work(&log, &before).await.map_err(stopped)?;
     if before.missing.len() + agent_count == 0 {
@@ -155,6 +162,7 @@ async fn directory(log: &SharedLog) -> Result<Directory, LogError> {
 }
 
 struct Importer {
+    keys: KeyStore,
     cell: Cell,
     import: Import,
 }
@@ -180,7 +188,16 @@ impl Importer {
     async fn before(&self, log: &SharedLog) -> Result<EarlierImports, LogError> {
         let mut imported = ImportedCalls::new(&self.import);
         let mut reader = FactReader::<ContactFact>::open(log, self.cell, ReadFrom::Start).await?;
-        reader.fold_to_end(|it| it.outcome.facts.iter().for_each(|fact| imported.fold(fact))).await?;
+        let opened = |mut fact: Recorded<ContactFact>| {
+            // A source's id that contains the caller's number is sealed.
+            if let ContactFact::ContactArrived { sip_call_id, .. } = &mut fact.fact {
+                *sip_call_id = self.keys.open_cached(sip_call_id).unwrap_or_default();
+            }
+            fact
+        };
+        reader
+            .fold_to_end(|it| it.outcome.facts.into_iter().for_each(|fact| imported.fold(&opened(fact))))
+            .await?;
         let duplicates = imported.duplicates();
         let missing =
             (0..self.import.calls.len()).filter(|nth| !duplicates.contains(nth) && !imported.written(*nth));
@@ -221,6 +238,21 @@ impl Importer {
         Ok(())
     }
 
+    /// Stores the keys of the days of these calls, before any fact depends on them.
+    async fn store_keys(&self, missing: &[usize]) -> Result<(), KeyStoreError> {
+        let company_id = self.import.company_id();
+        for nth in missing {
+            // Only the arrival has a personal value. Sealing generates its day's tree.
+            drop(self.keys.seal(
+                Some(company_id),
+                &self.import.contact_id(*nth),
+                self.import.calls[*nth].started_at,
+                ".",
+            ));
+        }
+        self.keys.flush().await
+    }
+
     /// Writes the calls at some positions.
     async fn write_calls(&self, log: &SharedLog, missing: &[usize]) -> Result<(), LogError> {
         if missing.is_empty() {
@@ -250,7 +282,10 @@ impl Importer {
         let recorded = |(sequence, (occurred_at, fact)): (u64, (Timestamp, ContactFact))| {
             let event_id = format!("{IMPORTED}{}-{nth:08}-{sequence}", self.import.name);
             let meta = self.meta(&event_id, contact_id.to_string(), sequence, occurred_at);
-            Recorded { meta: Meta { correlation_id: Some(contact_id.clone()), ..meta }, fact }
+            let mut recorded =
+                Recorded { meta: Meta { correlation_id: Some(contact_id.clone()), ..meta }, fact };
+            self.keys.seal_fact(Some(self.import.company_id()), &mut recorded);
+            recorded
         };
         (1..).zip(self.import.contact_facts(nth)).map(recorded).collect()
     }
@@ -313,7 +348,7 @@ mod tests {
         let file = Text::of("calls", format!("start,agent,talk\n{rows}").as_bytes(), None).unwrap();
         let records = CallRecords::read(&[file], &Options::in_zone(TimeZone::UTC)).unwrap();
         let import = Import::new(company.parse().unwrap(), &Definitions::default(), TimeZone::UTC, records);
-        Importer { cell: Cell(0), import }
+        Importer { cell: Cell(0), import, keys: KeyStore::default() }
     }
 
     async fn import(importer: &Importer, log: &SharedLog) -> (usize, usize) {

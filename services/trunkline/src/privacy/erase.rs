@@ -1,0 +1,218 @@
+//! `trunkline erase`: shows, exports and erases what is held about a person, or about all customers of a company.
+
+use std::fs::OpenOptions;
+use std::io::Write as _;
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use prost::Message;
+use prost_reflect::{DescriptorPool, DynamicMessage};
+use serde_json::{Value, json};
+use tonic::service::interceptor::InterceptedService;
+use tonic::{Code, Status};
+use trunkline_model::vocabulary::Timestamp;
+use trunkline_proto::reporting::v1 as api;
+use trunkline_proto::reporting::v1::privacy_service_client::PrivacyServiceClient;
+use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
+use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime::tls::Identity;
+
+use crate::billing::invoice::LoginName;
+use crate::endpoints::{DATA_DIR, Target};
+use crate::key::KeyArgs;
+use crate::{Failure, table};
+
+#[derive(Args)]
+pub(crate) struct EraseArgs {
+    /// The company, `cmp_…`.
+    company: String,
+    /// The person: a number in international form, an e-mail address, a messenger id, or one contact, `ctc_…`. `-` reads it
+    /// from standard input, which keeps it out of the shell's history.
+    #[arg(required_unless_present_any = ["everyone", "list"])]
+    address: Option<String>,
+    /// Erase every customer of the company, as when the client leaves.
+    #[arg(long, conflicts_with_all = ["address", "export"])]
+    everyone: bool,
+    /// Write everything that is held about the person to this new file, as JSON.
+    #[arg(long, value_name = "FILE")]
+    export: Option<PathBuf>,
+    /// Erase, for good. Without this, the command only shows what it would erase.
+    #[arg(long)]
+    yes: bool,
+    /// List the company's erasures.
+    #[arg(long, conflicts_with_all = ["address", "everyone", "export", "yes"])]
+    list: bool,
+    /// Print one line of JSON.
+    #[arg(long)]
+    json: bool,
+    /// The data directory of the running cluster.
+    #[arg(long, default_value = DATA_DIR, env = "TRUNKLINE_DATA_DIR")]
+    data: PathBuf,
+    /// Address of reporting's gRPC or of a gateway, instead of looking into the data directory.
+    #[arg(long)]
+    server: Option<String>,
+    #[command(flatten)]
+    key: KeyArgs,
+}
+
+type Client = PrivacyServiceClient<InterceptedService<OwnerChannel, LoginName>>;
+
+fn refused(status: Status) -> Failure {
+    match status.code() {
+        Code::InvalidArgument | Code::NotFound | Code::FailedPrecondition => Failure::usage(status.message()),
+        _ => Failure::world(format!("could not ask reporting: {}", status.message())),
+    }
+}
+
+/// A message of reporting in the JSON form of the REST routes.
+fn to_json(name: &str, message: &impl Message) -> Value {
+    let pool =
+        DescriptorPool::decode(trunkline_proto::DESCRIPTOR).expect("the build has written the descriptors");
+    let descriptor = pool
+        .get_message_by_name(&format!("trunkline.reporting.v1.{name}"))
+        .expect("the schemas have the message");
+    let dynamic = DynamicMessage::decode(descriptor, message.encode_to_vec().as_slice());
+    serde_json::to_value(dynamic.expect("a message decodes as its own type")).unwrap_or_default()
+}
+
+pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
+    let reporting =
+        Target::of(Identity::Reporting, args.server.as_ref(), (&args.data, None), REQUEST_TIME_MAX)?;
+    let client = PrivacyServiceClient::with_interceptor(reporting.channel(), LoginName(args.key.read()?));
+    let mut client = client.max_decoding_message_size(8 * MESSAGE_BYTES_MAX);
+    let company_id = args.company.clone();
+    if args.list {
+        return list(&mut client, company_id, args.json).await;
+    }
+    let address = match args.address.as_deref() {
+        Some("-") => std::io::stdin().lines().next().transpose()?.unwrap_or_default(),
+        address => address.unwrap_or_default().to_owned(),
+    };
+    if let Some(file) = &args.export {
+        export(&mut client, (&company_id, &address), file).await?;
+    }
+    if args.yes {
+        let everyone_of = if args.everyone { company_id.clone() } else { String::new() };
+        let request = api::ErasePersonalDataRequest { company_id, address, everyone_of };
+        let erasure = client
+            .erase_personal_data(request)
+            .await
+            .map_err(refused)?
+            .into_inner()
+            .erasure
+            .unwrap_or_default();
+        match (args.json, erasure.contact_count, erasure.thread_count) {
+            (true, ..) => println!("{}", to_json("Erasure", &erasure)),
+            (false, 0, 0) => println!("nothing is held, so nothing was erased"),
+            (false, contacts, threads) => {
+                println!("erased as {}; contacts: {contacts}, threads: {threads}", erasure.erasure_id);
+            }
+        }
+    } else if args.everyone {
+        let what = "would erase the personal data, recordings and threads of every customer";
+        return Err(Failure::usage(format!("this {what} of {company_id}, for good; add --yes to do so")));
+    } else {
+        let request = api::FindPersonalDataRequest { company_id, address };
+        let found = client.find_personal_data(request).await.map_err(refused)?.into_inner();
+        if args.json {
+            println!("{}", to_json("FindPersonalDataResponse", &found))
+        } else {
+            print_found(&found)
+        }
+    }
+    Ok(())
+}
+
+fn print_found(found: &api::FindPersonalDataResponse) {
+    let api::FindPersonalDataResponse { contact_count, note_count, voicemail_count, thread_count, .. } =
+        found;
+    println!(
+        "contacts: {contact_count}, notes: {note_count}, voicemails: {voicemail_count}, threads: {thread_count}"
+    );
+    let row = |it: &api::ContactRecord| {
+        let end = if it.ended_at_ms == 0 { "open" } else { &it.cause };
+        vec![
+            it.contact_id.clone(),
+            Timestamp(it.arrived_at_ms).to_string(),
+            it.channel.clone(),
+            end.to_owned(),
+        ]
+    };
+    if !found.contacts.is_empty() {
+        let rows: Vec<Vec<String>> = found.contacts.iter().map(row).collect();
+        print!("\n{}\n", table::render(&["contact", "arrived", "channel", "end"], &rows));
+    }
+    if found.blocklisted {
+        println!("the number is on a blocklist, which is configuration and stays");
+    }
+    if *contact_count > 0 || *thread_count > 0 {
+        println!("nothing was erased; add --yes to erase this for good");
+    }
+}
+
+async fn export(
+    client: &mut Client,
+    (company_id, address): (&str, &str),
+    file: &Path,
+) -> Result<(), Failure> {
+    let mut request = api::ExportPersonalDataRequest {
+        company_id: company_id.to_owned(),
+        address: address.to_owned(),
+        page_token: String::new(),
+    };
+    let mut all = api::ExportPersonalDataResponse::default();
+    loop {
+        let page = client.export_personal_data(request.clone()).await.map_err(refused)?.into_inner();
+        all.contacts.extend(page.contacts);
+        all.threads_json.push_str(&page.threads_json);
+        if page.next_page_token.is_empty() {
+            break;
+        }
+        request.page_token = page.next_page_token;
+    }
+    let threads: Value = match all.threads_json.as_str() {
+        "" => json!([]),
+        text => serde_json::from_str(text)
+            .map_err(|error| Failure::world(format!("could not read the threads: {error}")))?,
+    };
+    let contacts =
+        to_json("ExportPersonalDataResponse", &all).get("contacts").cloned().unwrap_or_else(|| json!([]));
+    let document =
+        json!({"companyId": company_id, "address": address, "contacts": contacts, "threads": threads});
+    // Durable before an erasure follows, and for the user's eyes only.
+    let created = OpenOptions::new().write(true).create_new(true).mode(0o600).open(file);
+    let written = created.and_then(|mut it| writeln!(it, "{document:#}").and_then(|()| it.sync_all()));
+    written.map_err(|error| Failure::world(format!("could not write {}: {error}", file.display())))?;
+    eprintln!("exported {} contacts to {}", all.contacts.len(), file.display());
+    Ok(())
+}
+
+async fn list(client: &mut Client, company_id: String, json: bool) -> Result<(), Failure> {
+    let listed =
+        client.list_erasures(api::ListErasuresRequest { company_id }).await.map_err(refused)?.into_inner();
+    if json {
+        println!("{}", to_json("ListErasuresResponse", &listed));
+        return Ok(());
+    }
+    let row = |it: &api::Erasure| {
+        let whose = if it.everyone { "every customer" } else { "one person" };
+        let (at, contacts, threads) = (Timestamp(it.erased_at_ms), it.contact_count, it.thread_count);
+        vec![
+            it.erasure_id.clone(),
+            at.to_string(),
+            whose.to_owned(),
+            contacts.to_string(),
+            threads.to_string(),
+        ]
+    };
+    let rows: Vec<Vec<String>> = listed.erasures.iter().map(row).collect();
+    print!("{}", table::render(&["erasure", "at", "of", "contacts", "threads"], &rows));
+    if listed.held {
+        println!("the company is under legal hold");
+    }
+    if !listed.encrypted {
+        println!("the cluster has no key store, so nothing can be erased");
+    }
+    Ok(())
+}
