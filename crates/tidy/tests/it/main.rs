@@ -28,6 +28,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("crates/rig", &[]),
     ("crates/rules/agent-state", BELOW_RULES),
     ("crates/rules/billing", BELOW_RULES),
+    ("crates/rules/channels", BELOW_RULES),
     ("crates/rules/directory", &["trunkline-model"]),
     ("crates/rules/gateway", BELOW_RULES),
     ("crates/rules/media", BELOW_RULES),
@@ -152,7 +153,7 @@ const IMPURE: &[&str] = &[
 ];
 
 /// Modules whose rules are a state machine, drawn in a LIFECYCLE.md beside them.
-const STATE_MACHINES: &[&str] = &["agent-state", "media", "routing"];
+const STATE_MACHINES: &[&str] = &["agent-state", "channels", "media", "routing"];
 
 #[test]
 fn dependencies_run_one_way() {

@@ -1,0 +1,65 @@
+//! Customers' addresses. Two addresses are one customer only when a channel supplied equal ones.
+
+use trunkline_model::facts::InboxKind;
+use trunkline_model::vocabulary::PhoneNumber;
+
+use crate::hex_digest;
+
+/// The prefix of an id that a company's own server has signed for a web chat.
+const USER: &str = "user";
+/// The prefix of an anonymous visitor, who has no address that anyone could type.
+const VISITOR: &str = "visitor";
+/// The prefixes of ids that mean something in one kind of channel only.
+const PREFIXES: [&str; 6] = [USER, "telegram", "whatsapp", "sms", "api", "email"];
+
+/// An e-mail address in lower case or a number in E.164, which are the same in every channel; `None` for any other text.
+pub fn universal(address: &str) -> Option<String> {
+    let address = address.trim();
+    match address.split_once('@') {
+        Some((local, domain))
+            if !local.is_empty() && !domain.is_empty() && !address.contains(char::is_whitespace) =>
+        {
+            Some(address.to_lowercase())
+        }
+        _ => PhoneNumber::parse(address)
+            .ok()
+            .filter(|_| address.starts_with('+'))
+            .map(|it| it.reveal().to_owned()),
+    }
+}
+
+/// The address by which a sender is known, as `ada@example.com`, `+4930123` or `telegram:42`.
+pub fn of_sender(kind: InboxKind, address: &str) -> String {
+    universal(address).unwrap_or_else(|| format!("{}:{}", kind.as_str(), address.trim()))
+}
+
+/// The address of a signed-in visitor. It is never universal: the subject is the site's id, whatever it looks like.
+pub fn of_user(subject: &str) -> String {
+    format!("{USER}:{subject}")
+}
+
+/// The address of an anonymous visitor. It does not give the token away.
+pub fn of_visitor(token: &str) -> String {
+    format!("{VISITOR}:{}", &hex_digest(token)[..32])
+}
+
+/// The addresses that a person may mean by typing this one. An id without its prefix may be of any channel.
+pub fn candidates(typed: &str) -> Vec<String> {
+    let typed = typed.trim();
+    match typed.split_once(':') {
+        Some((prefix, _)) if PREFIXES.contains(&prefix) => vec![typed.to_owned()],
+        _ => match universal(typed) {
+            Some(address) => vec![address, of_user(typed)],
+            None => PREFIXES.iter().map(|prefix| format!("{prefix}:{typed}")).collect(),
+        },
+    }
+}
+
+/// An address as agents see it; empty for an anonymous visitor.
+pub fn shown(address: &str) -> &str {
+    match address.split_once(':') {
+        Some((VISITOR, _)) => "",
+        Some((prefix, id)) if PREFIXES.contains(&prefix) => id,
+        _ => address,
+    }
+}

@@ -1,0 +1,181 @@
+//! Folds the digital contacts of the contacts log, and their reservations of the agents log.
+
+use trunkline_model::facts::{AgentFact, ContactFact, MessageAuthor, Recorded};
+use trunkline_model::vocabulary::{Channel, ThreadId, Timestamp};
+
+use super::{advance, compare_logs};
+use crate::index::Index;
+use crate::records::{ContactRecord, LiveContact, OpenOffer, Phase, Reservation, ThreadWork, Visit};
+use crate::rows::{RowsMut, key, write};
+
+/// Folds one fact of the agents log.
+pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
+    match fact {
+        AgentFact::AgentReserved { agent_id, offer_id, contact_id, token, node_id, .. }
+            if node_id.channels_cell().is_some() =>
+        {
+            let (offer_id, agent_id, contact_id) = (offer_id.clone(), agent_id.clone(), contact_id.clone());
+            let key = key::reservation(&offer_id);
+            write(rows, &key, &Reservation { offer_id, agent_id, contact_id, token: *token });
+        }
+        AgentFact::ReservationReleased { offer_id, .. }
+            if rows.get(&key::reservation(offer_id)).is_some() =>
+        {
+            rows.remove(&key::reservation(offer_id));
+        }
+        // No other fact changes which agent is reserved for a digital contact.
+        _ => {}
+    }
+}
+
+/// Folds the facts of one record of the contacts log, of any lane. A contact's arrival and its description are in one record.
+pub fn fold_contacts(rows: &mut dyn RowsMut, facts: &[Recorded<ContactFact>]) {
+    for (place, Recorded { meta, fact }) in facts.iter().enumerate() {
+        let known = Index(&*rows).live(fact.contact_id());
+        let Some(mut contact) = known.or_else(|| arrived(&facts[place..])) else { continue };
+        if !advance(rows, meta) {
+            continue;
+        }
+        secondary_keys(&contact).iter().for_each(|key| rows.remove(key));
+        contact.last_at = contact.last_at.max(meta.occurred_at);
+        evolve(&mut contact, meta.occurred_at, fact);
+        if let Some(thread_id) = contact.thread_id() {
+            fold_work(rows, thread_id, fact);
+        }
+        if matches!(fact, ContactFact::ContactEnded { .. }) {
+            rows.remove(&key::live(&contact.contact_id));
+        } else {
+            secondary_keys(&contact).iter().for_each(|key| write(rows, key, &contact.contact_id));
+            write(rows, &key::live(&contact.contact_id), &contact);
+        }
+    }
+}
+
+/// The digital contact whose arrival is the first of these facts.
+fn arrived(facts: &[Recorded<ContactFact>]) -> Option<LiveContact> {
+    let [arrival, description, ..] = facts else { return None };
+    let (
+        ContactFact::ContactArrived { contact_id, company_id: Some(company_id), node_id, .. },
+        ContactFact::ContactDescribed { about, .. },
+    ) = (&arrival.fact, &description.fact)
+    else {
+        return None;
+    };
+    (about.channel != Channel::Voice && !contact_id.imported()).then(|| LiveContact {
+        contact_id: contact_id.clone(),
+        company_id: company_id.clone(),
+        about: about.clone(),
+        held: node_id.channels_cell().is_some(),
+        thread: None,
+        arrived_at: arrival.meta.occurred_at,
+        last_at: arrival.meta.occurred_at,
+        visit: None,
+        phase: Phase::Unqueued,
+        offers: Vec::new(),
+    })
+}
+
+fn evolve(contact: &mut LiveContact, at: Timestamp, fact: &ContactFact) {
+    match fact {
+        ContactFact::ContactDescribed { about, .. } => contact.about = about.clone(),
+        ContactFact::ContactThreadAssigned { thread_id, inbox_id, .. } => {
+            contact.thread = Some((thread_id.clone(), inbox_id.clone()));
+        }
+        ContactFact::ContactQueueRequested {
+            queue_id,
+            visit,
+            enqueued_at,
+            node_id,
+            owner,
+            keeps_place,
+            ..
+        } => {
+            contact.held = node_id.channels_cell().is_some();
+            contact.phase = Phase::Waiting { since: at };
+            contact.offers.clear();
+            contact.visit = Some(Visit {
+                queue_id: queue_id.clone(),
+                number: *visit,
+                enqueued_at: *enqueued_at,
+                owner: owner.clone(),
+                keeps_place: *keeps_place,
+            });
+        }
+        ContactFact::OfferAlerting { offer_id, agent_id, .. } => {
+            contact.offers.push(OpenOffer {
+                offer_id: offer_id.clone(),
+                agent_id: agent_id.clone(),
+                since: at,
+            });
+        }
+        ContactFact::OfferDeclined { offer_id, .. }
+        | ContactFact::OfferUnanswered { offer_id, .. }
+        | ContactFact::OfferFailed { offer_id, .. }
+        | ContactFact::OfferWithdrawn { offer_id, .. } => {
+            contact.offers.retain(|it| it.offer_id != *offer_id)
+        }
+        ContactFact::ContactConnected { offer_id, agent_id, .. } => {
+            let (offer_id, agent_id) = (offer_id.clone(), agent_id.clone());
+            contact.phase = Phase::Active { offer_id, agent_id, since: at, replied: false };
+            contact.offers.clear();
+        }
+        ContactFact::ContactMessageAdded { author: MessageAuthor::Agent, .. } => {
+            if let Phase::Active { replied, .. } = &mut contact.phase {
+                *replied = true;
+            }
+        }
+        ContactFact::ContactDisconnected { .. }
+        | ContactFact::ContactFlowedOut { .. }
+        | ContactFact::ContactAbandoned { .. } => contact.phase = Phase::Unqueued,
+        // The other facts are of calls, or change nothing that a later decision needs.
+        _ => {}
+    }
+}
+
+fn fold_work(rows: &mut dyn RowsMut, thread_id: &ThreadId, fact: &ContactFact) {
+    let (index, contact_id) = (Index(&*rows), fact.contact_id());
+    let work = match fact {
+        ContactFact::ContactThreadAssigned { message_number, .. } => {
+            let (contact, counted_number) = (Some(contact_id.clone()), *message_number);
+            let work = ThreadWork { contact_id: contact, counted_number, ..index.work(thread_id) };
+            let first = || ContactRecord { thread_id: thread_id.clone(), agent_ids: Vec::new() };
+            let record = index.contact(contact_id).unwrap_or_else(first);
+            write(rows, &key::contact(contact_id), &record);
+            write(rows, &key::thread_contact(thread_id, contact_id), contact_id);
+            work
+        }
+        ContactFact::ContactMessageAdded { message_number, author, .. } => {
+            let mut work = index.work(thread_id);
+            work.counted_number = *message_number;
+            work.agent_replied |= *author == MessageAuthor::Agent;
+            work.bot_replied |= *author == MessageAuthor::Bot;
+            work
+        }
+        ContactFact::ContactConnected { agent_id, .. } => {
+            if let Some(mut record) = index.contact(contact_id) {
+                record.agent_ids.retain(|it| it != agent_id);
+                record.agent_ids.push(agent_id.clone());
+                write(rows, &key::contact(contact_id), &record);
+            }
+            return;
+        }
+        _ => return,
+    };
+    write(rows, &key::work(thread_id), &work);
+    compare_logs(rows, thread_id);
+}
+
+/// The rows by which a live contact is found: its agents' desks, its queue, or its bot.
+fn secondary_keys(contact: &LiveContact) -> Vec<String> {
+    let contact_id = &contact.contact_id;
+    let mut keys: Vec<String> =
+        contact.agent_ids().map(|agent_id| key::desk_item(agent_id, contact_id)).collect();
+    match (&contact.phase, &contact.visit, &contact.thread) {
+        (Phase::Waiting { .. }, Some(visit), _) => {
+            keys.push(key::waiting(&visit.queue_id, visit.enqueued_at, contact_id));
+        }
+        (_, None, Some((_, inbox_id))) => keys.push(key::bot_item(inbox_id, contact_id)),
+        _ => {}
+    }
+    keys
+}

@@ -1,0 +1,204 @@
+//! Folds the threads log.
+
+use trunkline_model::facts::{DeliveryStatus, MessageKind, Recorded, ThreadFact};
+use trunkline_model::vocabulary::{ThreadId, Timestamp};
+
+use super::{advance, compare_logs};
+use crate::index::Index;
+use crate::records::{CaseRecord, MessageRecord, ThreadRecord};
+use crate::rows::{RowsMut, key, write};
+
+/// Folds one fact of the threads log.
+pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ThreadFact>) {
+    if !advance(rows, meta) {
+        return;
+    }
+    let at = meta.occurred_at;
+    match fact {
+        ThreadFact::ThreadOpened { thread_id, company_id, inbox_id, customer_id } => {
+            let thread = ThreadRecord {
+                thread_id: thread_id.clone(),
+                company_id: company_id.clone(),
+                inbox_id: inbox_id.clone(),
+                customer_id: customer_id.clone(),
+                opened_at: at,
+                last_at: at,
+                last_number: 0,
+                last_incoming_number: 0,
+                last_incoming_at: Timestamp(0),
+                last_reply_number: 0,
+                unanswered_since: None,
+                case_number: 0,
+                other_customer_ids: Vec::new(),
+                erased: false,
+            };
+            write(rows, &key::thread(thread_id), &thread);
+            write(rows, &key::latest_thread(inbox_id, customer_id), thread_id);
+            write(rows, &key::customer_thread(customer_id, thread_id), thread_id);
+            write(rows, &key::thread_age(company_id, at.0, thread_id), thread_id);
+        }
+        ThreadFact::MessageAdded { .. } => message_added(rows, at, fact),
+        ThreadFact::MessageStatusChanged { thread_id, number, status, reason, provider_digests, .. } => {
+            let index = Index(&*rows);
+            let (Some(thread), Some(message)) = (index.thread(thread_id), index.message(thread_id, *number))
+            else {
+                return;
+            };
+            let message = MessageRecord { status: Some(*status), reason: reason.clone(), ..message };
+            write_message(rows, &thread, &message);
+            remember(rows, provider_digests, thread_id, *number);
+        }
+        ThreadFact::CaseChanged {
+            thread_id,
+            company_id,
+            case_number,
+            status,
+            content_id,
+            token_digest,
+            previous_case_number,
+            due_at,
+            ..
+        } => {
+            let case = CaseRecord {
+                case_number: *case_number,
+                company_id: company_id.clone(),
+                thread_id: thread_id.clone(),
+                status: *status,
+                changed_at: at,
+                due_at: *due_at,
+                content_id: content_id.clone(),
+                token_digest: token_digest.clone(),
+                previous_case_number: *previous_case_number,
+            };
+            write(rows, &key::case(company_id, *case_number), &case);
+            if !token_digest.is_empty() {
+                write(rows, &key::case_token(token_digest), &(company_id.clone(), *case_number));
+            }
+            if let Some(thread) = Index(&*rows).thread(thread_id) {
+                write(rows, &key::thread(thread_id), &ThreadRecord { case_number: *case_number, ..thread });
+            }
+        }
+        ThreadFact::CustomerLinkChanged { customer_id, other_customer_id, linked, .. } => {
+            for (from, to) in [(customer_id, other_customer_id), (other_customer_id, customer_id)] {
+                match linked {
+                    true => write(rows, &key::link(from, to), to),
+                    false => rows.remove(&key::link(from, to)),
+                }
+            }
+        }
+        ThreadFact::OptOutChanged { customer_id, inbox_id, opted_out, .. } => match opted_out {
+            true => write(rows, &key::opt_out(inbox_id, customer_id), &at),
+            false => rows.remove(&key::opt_out(inbox_id, customer_id)),
+        },
+        ThreadFact::InboxAdvanced { inbox_id, position, .. } => {
+            write(rows, &key::position(inbox_id), position)
+        }
+        ThreadFact::ThreadErased { thread_id, .. } => erased(rows, thread_id),
+    }
+}
+
+fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
+    let ThreadFact::MessageAdded {
+        thread_id,
+        number,
+        message_id,
+        kind,
+        agent_id,
+        sent_at,
+        dedup_digest,
+        reference_digests,
+        other_customer_ids,
+        ..
+    } = fact
+    else {
+        return;
+    };
+    let Some(mut thread) = Index(&*rows).thread(thread_id) else { return };
+    thread.last_number = *number;
+    if *kind != MessageKind::Automatic {
+        rows.remove(&key::thread_age(&thread.company_id, thread.last_at.0, thread_id));
+        write(rows, &key::thread_age(&thread.company_id, at.0, thread_id), thread_id);
+        thread.last_at = at;
+    }
+    match kind {
+        MessageKind::Customer | MessageKind::Bulk => {
+            thread.last_incoming_number = *number;
+            thread.last_incoming_at = thread.last_incoming_at.max(*sent_at);
+            thread.unanswered_since.get_or_insert(at);
+        }
+        MessageKind::Agent | MessageKind::Bot => {
+            (thread.last_reply_number, thread.unanswered_since) = (*number, None)
+        }
+        MessageKind::Receipt => write(rows, &key::last_receipt(&thread.inbox_id, &thread.customer_id), &at),
+        MessageKind::Automatic | MessageKind::Note => {}
+    }
+    for other in other_customer_ids {
+        if !thread.other_customer_ids.contains(other) {
+            write(rows, &key::mention(other, thread_id), thread_id);
+            thread.other_customer_ids.push(other.clone());
+        }
+    }
+    let message = MessageRecord {
+        number: *number,
+        message_id: message_id.clone(),
+        kind: *kind,
+        agent_id: agent_id.clone(),
+        added_at: at,
+        status: kind.is_outgoing().then_some(DeliveryStatus::Queued),
+        reason: String::new(),
+    };
+    write_message(rows, &thread, &message);
+    write(rows, &key::thread(thread_id), &thread);
+    if !dedup_digest.is_empty() {
+        write(rows, &key::dedup(dedup_digest), &(thread_id.clone(), *number));
+    }
+    remember(rows, reference_digests, thread_id, *number);
+    compare_logs(rows, thread_id);
+}
+
+fn write_message(rows: &mut dyn RowsMut, thread: &ThreadRecord, message: &MessageRecord) {
+    let ThreadRecord { thread_id, inbox_id, .. } = thread;
+    write(rows, &key::message(thread_id, message.number), message);
+    let outgoing = key::outgoing(inbox_id, thread_id, message.number);
+    match message.status {
+        Some(DeliveryStatus::Queued | DeliveryStatus::Sending) => {
+            write(rows, &outgoing, &(thread_id.clone(), message.number));
+        }
+        Some(_) => rows.remove(&outgoing),
+        None => {}
+    }
+}
+
+/// Within a thread a reference keeps naming the message that it is the id of, however many replies quote it.
+fn remember(rows: &mut dyn RowsMut, digests: &[String], thread_id: &ThreadId, number: u64) {
+    for digest in digests {
+        if Index(&*rows).referenced(digest).is_none_or(|(known, _)| known != *thread_id) {
+            write(rows, &key::reference(digest), &(thread_id.clone(), number));
+        }
+    }
+}
+
+/// Dedup digests stay, so that a mailbox that is read again does not bring the thread back.
+fn erased(rows: &mut dyn RowsMut, thread_id: &ThreadId) {
+    let index = Index(&*rows);
+    let Some(thread) = index.thread(thread_id) else { return };
+    let ThreadRecord { company_id, inbox_id, customer_id, .. } = &thread;
+    let mut keys = vec![
+        key::customer_thread(customer_id, thread_id),
+        key::thread_age(company_id, thread.last_at.0, thread_id),
+    ];
+    if index.latest_thread(inbox_id, customer_id).is_some_and(|it| it.thread_id == *thread_id) {
+        keys.push(key::latest_thread(inbox_id, customer_id));
+    }
+    keys.extend(thread.other_customer_ids.iter().map(|other| key::mention(other, thread_id)));
+    keys.extend((1..=thread.last_number).map(|number| key::outgoing(inbox_id, thread_id, number)));
+    let mut case = index.case_of(&thread);
+    while let Some(CaseRecord { token_digest, previous_case_number, .. }) = case {
+        keys.push(key::case_token(&token_digest));
+        case = index.case(company_id, previous_case_number);
+    }
+    keys.iter().for_each(|key| rows.remove(key));
+    write(rows, &key::unpurged(thread_id), thread_id);
+    write(rows, &key::thread(thread_id), &ThreadRecord { erased: true, ..thread });
+    compare_logs(rows, thread_id);
+}

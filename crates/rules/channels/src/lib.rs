@@ -1,0 +1,36 @@
+//! The rules of channels: threads, their digital contacts, and cases. `LIFECYCLE.md` draws the states.
+//!
+//! All lasting state is a fold of three logs into ordered [`Rows`], which the service keeps on disk so that its memory does not grow
+//! with the history. [`Index`] reads the rows. A [`Decision`] checks one command against them, and folds its facts into them at once.
+//!
+//! | topic | file |
+//! |---|---|
+//! | the rows, their keys and their queries | `records.rs`, `rows.rs`, `index.rs` |
+//! | folds of the threads log; of the contacts and agents logs | `fold/threads.rs`; `fold/contacts.rs` |
+//! | messages, statuses, links and erasure; cases | `decision/messages.rs`; `decision/cases.rs` |
+//! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |
+//! | what a reply may contain; customers' addresses | `reply.rs`; `address.rs` |
+
+pub mod address;
+mod decision;
+mod fold;
+mod index;
+mod records;
+mod rejection;
+pub mod reply;
+mod rows;
+#[cfg(test)]
+mod tests;
+
+pub use decision::{
+    Added, CaseChange, Decision, Effect, Incoming, NewMessage, Offer, Outputs, OwnerState, ThreadSigns,
+    TransferTarget, due_at, hex_digest,
+};
+pub use fold::{fold_agents, fold_contacts, fold_threads};
+pub use index::Index;
+pub use records::{
+    CaseRecord, ContactRecord, LiveContact, MessageRecord, OpenOffer, Phase, Reservation, ThreadRecord,
+    ThreadWork, Visit,
+};
+pub use rejection::Rejection;
+pub use rows::{Order, Rows, RowsMut};

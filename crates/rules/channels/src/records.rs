@@ -1,0 +1,234 @@
+//! The values of the rows. Each is folded from one log, so the order between the logs does not matter.
+
+use trunkline_model::facts::{About, CaseStatus, DeliveryStatus, MessageKind};
+use trunkline_model::vocabulary::{
+    AgentId, CompanyId, ContactId, CustomerId, InboxId, MessageId, OfferId, Owner, QueueId, ThreadId,
+    Timestamp,
+};
+
+/// A thread, from the threads log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ThreadRecord {
+    /// Its id.
+    pub thread_id: ThreadId,
+    /// The company.
+    pub company_id: CompanyId,
+    /// The inbox.
+    pub inbox_id: InboxId,
+    /// The customer.
+    pub customer_id: CustomerId,
+    /// When it was opened.
+    pub opened_at: Timestamp,
+    /// When its last message or note was added. Automatic mail does not count.
+    pub last_at: Timestamp,
+    /// The number of its last entry; zero before the first.
+    pub last_number: u64,
+    /// The number of the last message that needs an answer; zero if there is none.
+    pub last_incoming_number: u64,
+    /// The latest time at which the customer sent a message, by the provider's clock.
+    pub last_incoming_at: Timestamp,
+    /// The number of the last reply of an agent or a bot; zero if there is none.
+    pub last_reply_number: u64,
+    /// When the oldest message after the last reply was added.
+    pub unanswered_since: Option<Timestamp>,
+    /// The number of its latest case; zero if it has none.
+    pub case_number: u64,
+    /// The other customers whose addresses its messages carry.
+    pub other_customer_ids: Vec<CustomerId>,
+    /// Whether its content was erased.
+    pub erased: bool,
+}
+
+/// The work on a thread, from the contacts log.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ThreadWork {
+    /// Its live contact, or else its last one.
+    pub contact_id: Option<ContactId>,
+    /// The number of the last message that the contacts log has.
+    pub counted_number: u64,
+    /// Whether an agent has ever replied.
+    pub agent_replied: bool,
+    /// Whether a bot has ever replied.
+    pub bot_replied: bool,
+}
+
+/// A message or a note, without its content.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MessageRecord {
+    /// Its number in its thread.
+    pub number: u64,
+    /// The name of its encrypted object.
+    pub message_id: MessageId,
+    /// Its kind.
+    pub kind: MessageKind,
+    /// The agent that wrote it.
+    pub agent_id: Option<AgentId>,
+    /// When it was added.
+    pub added_at: Timestamp,
+    /// `None` unless it is outgoing.
+    pub status: Option<DeliveryStatus>,
+    /// Why delivery failed, as a code.
+    pub reason: String,
+}
+
+/// A case, without its texts.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CaseRecord {
+    /// Its number within the company.
+    pub case_number: u64,
+    /// The company.
+    pub company_id: CompanyId,
+    /// Its thread.
+    pub thread_id: ThreadId,
+    /// Its status.
+    pub status: CaseStatus,
+    /// When it last changed.
+    pub changed_at: Timestamp,
+    /// When it is due.
+    pub due_at: Option<Timestamp>,
+    /// The encrypted object with its texts and its token.
+    pub content_id: MessageId,
+    /// Empty for a follow-up case that no agent has saved yet: it has the previous case's title, and no status page.
+    pub token_digest: String,
+    /// The closed case that it follows; zero if none.
+    pub previous_case_number: u64,
+}
+
+/// A contact of a thread, live or ended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ContactRecord {
+    /// Its thread.
+    pub thread_id: ThreadId,
+    /// The agents that have served it, in order.
+    pub agent_ids: Vec<AgentId>,
+}
+
+/// A digital contact that has not ended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LiveContact {
+    /// Its id.
+    pub contact_id: ContactId,
+    /// The company.
+    pub company_id: CompanyId,
+    /// Its description as the log has it, so with sealed texts.
+    pub about: About,
+    /// Whether channels holds it. A media node of an earlier release holds its contacts until it is upgraded.
+    pub held: bool,
+    /// `None` when its text is in another system.
+    pub thread: Option<(ThreadId, InboxId)>,
+    /// When it arrived.
+    pub arrived_at: Timestamp,
+    /// When its last fact happened.
+    pub last_at: Timestamp,
+    /// Its present or last queue visit; `None` while a bot has it.
+    pub visit: Option<Visit>,
+    /// Where it is.
+    pub phase: Phase,
+    /// The offers that agents see.
+    pub offers: Vec<OpenOffer>,
+}
+
+impl LiveContact {
+    /// The agent that serves it.
+    pub fn agent_id(&self) -> Option<&AgentId> {
+        match &self.phase {
+            Phase::Active { agent_id, .. } => Some(agent_id),
+            Phase::Unqueued | Phase::Waiting { .. } => None,
+        }
+    }
+
+    /// The agents that serve it or are offered it.
+    pub fn agent_ids(&self) -> impl Iterator<Item = &AgentId> {
+        self.agent_id().into_iter().chain(self.offers.iter().map(|offer| &offer.agent_id))
+    }
+
+    /// Its thread.
+    pub fn thread_id(&self) -> Option<&ThreadId> {
+        self.thread.as_ref().map(|(thread_id, _)| thread_id)
+    }
+
+    /// Whether the inbox's bot has it.
+    pub fn is_with_bot(&self) -> bool {
+        self.visit.is_none()
+    }
+
+    /// Since when the customer has waited for a reply; `None` while it is the customer's turn. An agent that has just accepted the
+    /// contact owes a reply, whatever a bot or a colleague wrote last.
+    pub fn unanswered_since(&self, thread: &ThreadRecord) -> Option<Timestamp> {
+        let since = thread.unanswered_since.map(|since| since.max(self.arrived_at));
+        match self.phase {
+            Phase::Active { since: accepted_at, replied: false, .. } => since.or(Some(accepted_at)),
+            _ => since,
+        }
+    }
+}
+
+/// A contact's stay in one queue.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Visit {
+    /// The queue.
+    pub queue_id: QueueId,
+    /// Its number within the contact, from 1.
+    pub number: u32,
+    /// The time from which the contact's wait counts.
+    pub enqueued_at: Timestamp,
+    /// The agent that is offered the contact first.
+    pub owner: Option<Owner>,
+    /// Whether a full queue admits the contact.
+    pub keeps_place: bool,
+}
+
+/// Where a live contact is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the variants say it")]
+pub enum Phase {
+    /// With a bot, or between two facts of one record.
+    Unqueued,
+    /// In the queue of its visit.
+    Waiting { since: Timestamp },
+    /// With an agent, who has or has not replied since accepting it.
+    Active { offer_id: OfferId, agent_id: AgentId, since: Timestamp, replied: bool },
+}
+
+/// An offer on an agent's desk.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OpenOffer {
+    /// Its id.
+    pub offer_id: OfferId,
+    /// The agent.
+    pub agent_id: AgentId,
+    /// When it appeared.
+    pub since: Timestamp,
+}
+
+/// An agent's reservation for a digital contact.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Reservation {
+    /// The offer.
+    pub offer_id: OfferId,
+    /// The agent.
+    pub agent_id: AgentId,
+    /// The contact.
+    pub contact_id: ContactId,
+    /// The fencing token.
+    pub token: u64,
+}
+
+trunkline_model::saved_records! {
+    ThreadRecord {
+        thread_id, company_id, inbox_id, customer_id, opened_at, last_at, last_number, last_incoming_number, last_incoming_at,
+        last_reply_number, unanswered_since, case_number, other_customer_ids, erased
+    }
+    ThreadWork { contact_id, counted_number, agent_replied, bot_replied }
+    MessageRecord { number, message_id, kind, agent_id, added_at, status, reason }
+    CaseRecord { case_number, company_id, thread_id, status, changed_at, due_at, content_id, token_digest, previous_case_number }
+    ContactRecord { thread_id, agent_ids }
+    LiveContact { contact_id, company_id, about, held, thread, arrived_at, last_at, visit, phase, offers }
+    Visit { queue_id, number, enqueued_at, owner, keeps_place }
+    OpenOffer { offer_id, agent_id, since }
+    Reservation { offer_id, agent_id, contact_id, token }
+}
+
+trunkline_model::saved_choices! {
+    Phase { Unqueued, Waiting { since }, Active { offer_id, agent_id, since, replied } }
+}

@@ -1,0 +1,93 @@
+//! The reasons for which channels refuses a command.
+
+use trunkline_model::vocabulary::{Channel, Epoch, QueueId};
+
+/// Why a command is refused.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[allow(missing_docs, reason = "the messages say it")]
+pub enum Rejection {
+    #[error("there is no such live digital contact")]
+    UnknownContact,
+    #[error("there is no such thread, or you have no access to it")]
+    UnknownThread,
+    #[error("the thread has no such message")]
+    UnknownMessage,
+    #[error("there is no such inbox")]
+    UnknownInbox,
+    #[error("this company has no queue {0}")]
+    UnknownQueue(QueueId),
+    #[error("queue {queue_id} is for {channel}")]
+    OtherChannel { queue_id: QueueId, channel: Channel },
+    #[error("the contact is not offered to this agent, and the agent does not have it")]
+    NotTheirs,
+    #[error("the contact can no longer go to this agent")]
+    TooLate,
+    #[error("the contact is with this agent already")]
+    SameAgent,
+    #[error("the contact cannot go to an agent that is unknown or does not serve its channel")]
+    UnknownAgent,
+    #[error("the customer has written message {number} since: read it first")]
+    NewerMessage { number: u64 },
+    #[error("the case was changed meanwhile: read it again")]
+    CaseChanged,
+    #[error("the thread was erased")]
+    Erased,
+    #[error("the thread is not with its bot")]
+    NotWithBot,
+    #[error("the customer's last message is too old for free text: send a template")]
+    WindowClosed,
+    #[error("the customer has opted out of messages from this inbox")]
+    OptedOut,
+    #[error("a message needs a text or a file")]
+    Empty,
+    #[error("the text has {length} characters: at most {length_max} are allowed")]
+    TextTooLong { length: usize, length_max: usize },
+    #[error("this inbox carries no files")]
+    NoFiles,
+    #[error("a message may have {count_max} files with {bytes_max} bytes in all")]
+    FilesTooLarge { count_max: usize, bytes_max: u64 },
+    #[error("the inbox has no such template, or it takes another number of parameters")]
+    UnknownTemplate,
+    #[error("the variable {{{0}}} of the canned reply is not filled in")]
+    UnfilledVariable(String),
+    #[error("only a failed or unconfirmed reply can be sent again")]
+    NotResendable,
+    #[error("routing's epoch is out of date: the newest is {0}")]
+    StaleEpoch(Epoch),
+    #[error("channels has not adopted the contact yet")]
+    NotAdopted,
+    #[error("this cell has no room for another digital contact")]
+    Full,
+}
+
+impl Rejection {
+    /// The reason code in the API.
+    pub const fn code(&self) -> &'static str {
+        match self {
+            Self::UnknownContact => "CONTACT_GONE",
+            Self::UnknownThread | Self::UnknownMessage | Self::UnknownInbox => "NOT_FOUND",
+            Self::UnknownQueue(_) => "UNKNOWN_QUEUE",
+            Self::OtherChannel { .. } => "OTHER_CHANNEL",
+            Self::NotTheirs => "NOT_THEIRS",
+            Self::TooLate => "TOO_LATE",
+            Self::SameAgent => "SAME_AGENT",
+            Self::UnknownAgent => "UNKNOWN_AGENT",
+            Self::NewerMessage { .. } => "NEWER_MESSAGE",
+            Self::CaseChanged => "CASE_CHANGED",
+            Self::Erased => "ERASED",
+            Self::NotWithBot => "NOT_WITH_BOT",
+            Self::WindowClosed => "WINDOW_CLOSED",
+            Self::OptedOut => "OPTED_OUT",
+            Self::Empty => "EMPTY_MESSAGE",
+            Self::TextTooLong { .. } => "TEXT_TOO_LONG",
+            Self::NoFiles => "NO_FILES",
+            Self::FilesTooLarge { .. } => "FILES_TOO_LARGE",
+            Self::UnknownTemplate => "UNKNOWN_TEMPLATE",
+            Self::UnfilledVariable(_) => "UNFILLED_VARIABLE",
+            Self::NotResendable => "NOT_RESENDABLE",
+            Self::StaleEpoch(_) => "STALE_EPOCH",
+            Self::NotAdopted => "NOT_ADOPTED",
+            Self::Full => "NODE_FULL",
+        }
+    }
+}
