@@ -1,0 +1,462 @@
+//! Threads and their messages: threading, receipts, replies, notes, delivery statuses, links and erasure.
+
+use trunkline_model::facts::{CaseStatus, DeliveryStatus, Inbox, InboxKind, MessageKind, ThreadFact};
+use trunkline_model::vocabulary::{
+    AgentId, CompanyId, ContactId, CustomerId, MessageId, Millis, Party, ThreadId, Timestamp,
+};
+
+use super::Decision;
+use crate::index::Index;
+use crate::records::ThreadRecord;
+use crate::rejection::Rejection;
+use crate::rows::{key, read};
+
+/// An address gets at most one receipt in this time, so two robots cannot answer each other for ever.
+const RECEIPT_EVERY: Millis = Millis::from_secs(24 * 3600);
+
+/// A message whose content is in the store already.
+#[derive(Debug, Clone)]
+pub struct NewMessage {
+    /// The name of its object.
+    pub message_id: MessageId,
+    /// The size of its text and files.
+    pub byte_count: u64,
+    /// The number of its files.
+    pub file_count: u32,
+    /// The digest of the sender's id for it; empty if it has none.
+    pub dedup_digest: String,
+    /// The digests by which later messages and statuses find it.
+    pub reference_digests: Vec<String>,
+    /// The canned reply and its revision; empty if none.
+    pub canned_reply: String,
+    /// The customers whose addresses it carries.
+    pub customer_ids: Vec<CustomerId>,
+}
+
+/// A message from the customer's side.
+#[derive(Debug, Clone)]
+pub struct Incoming {
+    /// The message.
+    pub message: NewMessage,
+    /// `Customer`, `Bulk` or `Automatic`.
+    pub kind: MessageKind,
+    /// When it was sent, by the provider's clock.
+    pub sent_at: Option<Timestamp>,
+    /// The inbox's receipt, if [`Index::wants_receipt`] said that one is due.
+    pub receipt: Option<NewMessage>,
+    /// STOP or START.
+    pub opt_out: Option<bool>,
+    /// The provider's cursor after it.
+    pub position: Option<String>,
+}
+
+/// What decides the thread of an incoming message.
+#[derive(Debug, Clone)]
+pub struct ThreadSigns {
+    /// The sender.
+    pub customer_id: CustomerId,
+    /// The digests of the ids that an e-mail refers to, best first.
+    pub reference_digests: Vec<String>,
+    /// The case number in an e-mail's subject.
+    pub case_number: Option<u64>,
+    /// Whether it is an automatic reply or a bounce, which belongs to its thread however old that is.
+    pub automatic: bool,
+}
+
+/// Where a message is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Added {
+    /// Its thread.
+    pub thread_id: ThreadId,
+    /// Its number.
+    pub number: u64,
+    /// Whether it was there already.
+    pub duplicate: bool,
+}
+
+impl Index<'_> {
+    /// The thread that an incoming message continues. An e-mail joins by a reference, or by a case number of the same customer;
+    /// never by its subject or its sender alone. Other messages join the sender's latest thread.
+    pub fn thread_for(self, inbox: &Inbox, signs: &ThreadSigns, now: Timestamp) -> Option<ThreadRecord> {
+        let continues = |thread: &ThreadRecord| {
+            let recent = signs.automatic || now.since(thread.last_at) <= inbox.continue_ms;
+            let case_open = || self.case_of(thread).is_some_and(|case| case.status != CaseStatus::Closed);
+            thread.inbox_id == inbox.inbox_id
+                && !thread.erased
+                && (recent || self.live_of(&thread.thread_id).is_some() || case_open())
+        };
+        let latest = self.latest_thread(&inbox.inbox_id, &signs.customer_id);
+        if inbox.kind() != InboxKind::Email {
+            return latest.filter(continues);
+        }
+        let referenced =
+            signs.reference_digests.iter().filter_map(|digest| self.thread(&self.referenced(digest)?.0));
+        let by_case = signs
+            .case_number
+            .and_then(|number| self.thread(&self.case(&inbox.company_id, number)?.thread_id));
+        let by_case = by_case.filter(|thread| thread.customer_id == signs.customer_id);
+        // A thread without messages is what an interrupted attempt left.
+        let empty = latest.filter(|thread| thread.last_number == 0);
+        referenced.chain(by_case).chain(empty).find(continues)
+    }
+
+    /// Whether a person's message to this thread gets the inbox's receipt.
+    pub fn wants_receipt(self, inbox: &Inbox, thread: &ThreadRecord, now: Timestamp) -> bool {
+        let last: Option<Timestamp> = read(self.0, &key::last_receipt(&inbox.inbox_id, &thread.customer_id));
+        !inbox.receipt.is_empty()
+            && thread.last_number == 0
+            && last.is_none_or(|at| now.since(at) >= RECEIPT_EVERY)
+            && !self.opted_out(&inbox.inbox_id, &thread.customer_id)
+    }
+
+    /// The message that has this dedup digest already.
+    pub fn added_before(self, digest: &str) -> Option<Added> {
+        self.duplicate(digest).map(|(thread_id, number)| Added { thread_id, number, duplicate: true })
+    }
+
+    /// Checks that a reply may leave now. Only a template may after the inbox's window.
+    ///
+    /// # Errors
+    /// When the thread was erased, the customer has opted out, or the window has closed.
+    pub fn check_sendable(
+        self,
+        inbox: &Inbox,
+        thread: &ThreadRecord,
+        template: bool,
+        now: Timestamp,
+    ) -> Result<(), Rejection> {
+        if thread.erased {
+            Err(Rejection::Erased)
+        } else if self.opted_out(&thread.inbox_id, &thread.customer_id) {
+            Err(Rejection::OptedOut)
+        } else if !template && thread.window_ends_at(inbox).is_some_and(|end| end <= now) {
+            Err(Rejection::WindowClosed)
+        } else {
+            Ok(())
+        }
+    }
+}
+
+impl ThreadRecord {
+    /// When free text is no longer allowed. The window counts from the customer's sending, not from the arrival.
+    pub fn window_ends_at(&self, inbox: &Inbox) -> Option<Timestamp> {
+        let window_ms = inbox.capabilities().window_ms;
+        (window_ms > Millis::ZERO).then(|| self.last_incoming_at + window_ms)
+    }
+
+    /// Checks that an agent has seen the customer's last message.
+    ///
+    /// # Errors
+    /// When there is a later one.
+    pub fn check_seen(&self, last_seen_number: u64) -> Result<(), Rejection> {
+        match self.last_incoming_number {
+            number if number > last_seen_number => Err(Rejection::NewerMessage { number }),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Decision<'_> {
+    /// The thread for an incoming message, opened as `new_thread_id` if there is none. A thread is in the log before its first
+    /// object is stored, so that erasure finds every object.
+    pub fn open_thread(&mut self, inbox: &Inbox, signs: &ThreadSigns, new_thread_id: ThreadId) -> ThreadId {
+        if let Some(thread) = self.index().thread_for(inbox, signs, self.now) {
+            return thread.thread_id;
+        }
+        self.record_thread(ThreadFact::ThreadOpened {
+            thread_id: new_thread_id.clone(),
+            company_id: inbox.company_id.clone(),
+            inbox_id: inbox.inbox_id.clone(),
+            customer_id: signs.customer_id.clone(),
+        });
+        new_thread_id
+    }
+
+    /// Adds an incoming message. Unless it is automatic, it joins the thread's live contact or opens the next one.
+    ///
+    /// # Errors
+    /// When the thread was erased meanwhile.
+    pub fn receive(
+        &mut self,
+        inbox: &Inbox,
+        thread_id: &ThreadId,
+        incoming: Incoming,
+    ) -> Result<Added, Rejection> {
+        let Incoming { message, kind, sent_at, receipt, opt_out, position } = incoming;
+        if let Some(added) = self.index().added_before(&message.dedup_digest) {
+            self.advance_inbox(inbox, position);
+            return Ok(added);
+        }
+        let thread = self.writable(thread_id)?;
+        if let Some(opted_out) = opt_out {
+            self.record_thread(ThreadFact::OptOutChanged {
+                customer_id: thread.customer_id.clone(),
+                company_id: thread.company_id.clone(),
+                inbox_id: thread.inbox_id.clone(),
+                opted_out,
+            });
+        }
+        let receipt_due =
+            kind == MessageKind::Customer && self.index().wants_receipt(inbox, &thread, self.now);
+        // A provider's clock that is ahead must not lengthen the window.
+        let sent_at = sent_at.map_or(self.now, |at| at.min(self.now));
+        let added = self.add(&thread, kind, None, sent_at, message);
+        if let Some(receipt) = receipt.filter(|_| receipt_due) {
+            self.add(&thread, MessageKind::Receipt, None, self.now, receipt);
+        }
+        if kind == MessageKind::Customer {
+            self.reopen_case(&thread);
+        }
+        self.advance_inbox(inbox, position);
+        self.count_messages(thread_id);
+        Ok(added)
+    }
+
+    /// Stores the provider's cursor, if it has moved.
+    pub fn advance_inbox(&mut self, inbox: &Inbox, position: Option<String>) {
+        let stored = self.index().position(&inbox.inbox_id);
+        if let Some(position) = position.filter(|it| Some(it) != stored.as_ref()) {
+            let (inbox_id, company_id) = (inbox.inbox_id.clone(), inbox.company_id.clone());
+            self.record_thread(ThreadFact::InboxAdvanced { inbox_id, company_id, position });
+        }
+    }
+
+    /// Queues an agent's reply.
+    ///
+    /// # Errors
+    /// Unless the agent serves the contact, has seen the customer's last message, and the reply may leave now.
+    pub fn reply(
+        &mut self,
+        agent_id: &AgentId,
+        contact_id: &ContactId,
+        last_seen_number: u64,
+        template: bool,
+        message: NewMessage,
+    ) -> Result<Added, Rejection> {
+        if let Some(added) = self.index().added_before(&message.dedup_digest) {
+            return Ok(added);
+        }
+        let thread = self.index().served_thread(agent_id, contact_id)?;
+        thread.check_seen(last_seen_number)?;
+        self.check_sendable(&thread, template)?;
+        let added = self.add(&thread, MessageKind::Agent, Some(agent_id), self.now, message);
+        self.count_messages(&thread.thread_id);
+        Ok(added)
+    }
+
+    /// Queues a bot's reply.
+    ///
+    /// # Errors
+    /// Unless the bot has the thread and the reply may leave now.
+    pub fn bot_reply(&mut self, thread_id: &ThreadId, message: NewMessage) -> Result<Added, Rejection> {
+        if let Some(added) = self.index().added_before(&message.dedup_digest) {
+            return Ok(added);
+        }
+        let thread = self.writable(thread_id)?;
+        self.bot_contact(thread_id)?;
+        self.check_sendable(&thread, false)?;
+        let added = self.add(&thread, MessageKind::Bot, None, self.now, message);
+        self.count_messages(thread_id);
+        Ok(added)
+    }
+
+    /// Adds an agent's internal note.
+    ///
+    /// # Errors
+    /// Unless the agent serves the contact.
+    pub fn note(
+        &mut self,
+        agent_id: &AgentId,
+        contact_id: &ContactId,
+        message: NewMessage,
+    ) -> Result<Added, Rejection> {
+        if let Some(added) = self.index().added_before(&message.dedup_digest) {
+            return Ok(added);
+        }
+        let thread = self.index().served_thread(agent_id, contact_id)?;
+        Ok(self.add(&thread, MessageKind::Note, Some(agent_id), self.now, message))
+    }
+
+    /// Records a delivery status, unless the message has a later one. New provider ids are kept either way.
+    ///
+    /// # Errors
+    /// When the thread has no such outgoing message.
+    pub fn report_status(
+        &mut self,
+        thread_id: &ThreadId,
+        number: u64,
+        status: DeliveryStatus,
+        reason: &str,
+        mut provider_digests: Vec<String>,
+    ) -> Result<(), Rejection> {
+        let thread = self.index().thread(thread_id).ok_or(Rejection::UnknownThread)?;
+        let message = self.index().message(thread_id, number).ok_or(Rejection::UnknownMessage)?;
+        let known = message.status.ok_or(Rejection::UnknownMessage)?;
+        provider_digests.retain(|digest| self.index().referenced(digest).is_none());
+        if thread.erased || (status <= known && provider_digests.is_empty()) {
+            return Ok(());
+        }
+        let (status, reason) =
+            if status > known { (status, reason.to_owned()) } else { (known, message.reason) };
+        self.set_status(&thread, number, status, reason, provider_digests);
+        Ok(())
+    }
+
+    /// Marks the replies up to a number as read, after a web chat's visitor has seen them.
+    pub fn mark_read(&mut self, thread_id: &ThreadId, read_number: u64) {
+        let Ok(thread) = self.writable(thread_id) else { return };
+        for number in (1..=read_number.min(thread.last_number)).rev() {
+            match self.index().message(thread_id, number).and_then(|message| message.status) {
+                Some(DeliveryStatus::Read) => break,
+                Some(_) => self.set_status(&thread, number, DeliveryStatus::Read, String::new(), Vec::new()),
+                None => {}
+            }
+        }
+    }
+
+    /// Queues a reply again. This is the one way in which a status moves back, and the reply is not billed again.
+    ///
+    /// # Errors
+    /// Unless the agent serves the contact and the reply has failed or is unconfirmed.
+    pub fn resend(
+        &mut self,
+        agent_id: &AgentId,
+        contact_id: &ContactId,
+        number: u64,
+    ) -> Result<(), Rejection> {
+        let thread = self.index().served_thread(agent_id, contact_id)?;
+        let message = self.index().message(&thread.thread_id, number).ok_or(Rejection::UnknownMessage)?;
+        if !matches!(message.status, Some(DeliveryStatus::Failed | DeliveryStatus::Unconfirmed)) {
+            return Err(Rejection::NotResendable);
+        }
+        // The inbox's task knows whether the reply is a template, and fails it again if it may not leave.
+        self.check_sendable(&thread, true)?;
+        self.set_status(&thread, number, DeliveryStatus::Queued, String::new(), Vec::new());
+        Ok(())
+    }
+
+    /// Links the customer of a contact with another one of the same company, or undoes that.
+    ///
+    /// # Errors
+    /// Unless the agent serves the contact.
+    pub fn link(
+        &mut self,
+        agent_id: &AgentId,
+        contact_id: &ContactId,
+        other: &CustomerId,
+        linked: bool,
+    ) -> Result<(), Rejection> {
+        let thread = self.index().served_thread(agent_id, contact_id)?;
+        let index = self.index();
+        // A link may be undone wherever it is among the person's customers.
+        let customers =
+            if linked { vec![thread.customer_id.clone()] } else { index.person(&thread.customer_id) };
+        let changes = |it: &CustomerId| it != other && index.links(it).contains(other) != linked;
+        if let Some(customer_id) = customers.into_iter().find(changes) {
+            self.record_thread(ThreadFact::CustomerLinkChanged {
+                customer_id,
+                company_id: thread.company_id,
+                other_customer_id: other.clone(),
+                linked,
+                agent_id: agent_id.clone(),
+            });
+        }
+        Ok(())
+    }
+
+    /// Erases a thread of a company, and ends its live contact. Returns whether this call erased it.
+    pub fn erase(&mut self, company_id: &CompanyId, thread_id: &ThreadId) -> bool {
+        if !self.index().thread_of(company_id, thread_id).is_ok_and(|thread| !thread.erased) {
+            return false;
+        }
+        self.record_thread(ThreadFact::ThreadErased {
+            thread_id: thread_id.clone(),
+            company_id: company_id.clone(),
+        });
+        if let Some(contact) = self.index().live_of(thread_id) {
+            self.leave(&contact, Party::System);
+        }
+        true
+    }
+
+    /// Erases a thread that has had no message since `before` and has no live contact. Returns whether it did.
+    pub fn expire(&mut self, company_id: &CompanyId, thread_id: &ThreadId, before: Timestamp) -> bool {
+        let index = self.index();
+        let idle = index.thread(thread_id).is_some_and(|it| it.last_at < before)
+            && index.live_of(thread_id).is_none();
+        idle && self.erase(company_id, thread_id)
+    }
+
+    /// Notes that an erased thread's key and objects are gone. This is no fact: an index that is rebuilt has them deleted again,
+    /// which also covers a store that was restored from a backup.
+    pub fn purged(&mut self, thread_id: &ThreadId) {
+        self.rows.remove(&key::unpurged(thread_id));
+    }
+
+    pub(super) fn writable(&self, thread_id: &ThreadId) -> Result<ThreadRecord, Rejection> {
+        let thread = self.index().thread(thread_id).ok_or(Rejection::UnknownThread)?;
+        if thread.erased { Err(Rejection::Erased) } else { Ok(thread) }
+    }
+
+    fn check_sendable(&self, thread: &ThreadRecord, template: bool) -> Result<(), Rejection> {
+        let inbox = self.directory.inbox(&thread.inbox_id, self.now).ok_or(Rejection::UnknownInbox)?;
+        self.index().check_sendable(inbox, thread, template, self.now)
+    }
+
+    pub(super) fn add(
+        &mut self,
+        thread: &ThreadRecord,
+        kind: MessageKind,
+        agent_id: Option<&AgentId>,
+        sent_at: Timestamp,
+        message: NewMessage,
+    ) -> Added {
+        let thread_id = thread.thread_id.clone();
+        let number = self.index().thread(&thread_id).map_or(0, |it| it.last_number) + 1;
+        self.record_thread(ThreadFact::MessageAdded {
+            thread_id: thread_id.clone(),
+            company_id: thread.company_id.clone(),
+            inbox_id: thread.inbox_id.clone(),
+            number,
+            message_id: message.message_id,
+            kind,
+            agent_id: agent_id.cloned(),
+            sent_at,
+            byte_count: message.byte_count,
+            file_count: message.file_count,
+            dedup_digest: message.dedup_digest,
+            reference_digests: message.reference_digests,
+            canned_reply: message.canned_reply,
+            other_customer_ids: message
+                .customer_ids
+                .into_iter()
+                .filter(|it| *it != thread.customer_id)
+                .collect(),
+        });
+        // A visitor's stream reads the thread itself, so there is nothing left to send.
+        let inbox = self.directory.last_inbox(&thread.inbox_id, self.now);
+        if kind.is_outgoing() && inbox.is_some_and(|inbox| inbox.kind() == InboxKind::WebChat) {
+            self.set_status(thread, number, DeliveryStatus::Sent, String::new(), Vec::new());
+        }
+        Added { thread_id, number, duplicate: false }
+    }
+
+    fn set_status(
+        &mut self,
+        thread: &ThreadRecord,
+        number: u64,
+        status: DeliveryStatus,
+        reason: String,
+        provider_digests: Vec<String>,
+    ) {
+        let (thread_id, company_id) = (thread.thread_id.clone(), thread.company_id.clone());
+        self.record_thread(ThreadFact::MessageStatusChanged {
+            thread_id,
+            company_id,
+            number,
+            status,
+            reason,
+            provider_digests,
+        });
+    }
+}

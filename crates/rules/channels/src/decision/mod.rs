@@ -1,0 +1,213 @@
+//! One decision of a cell's owner: a command, the facts that follow from it, and its effects.
+//!
+//! A command that is refused records nothing. The service makes a decision's thread facts durable before its contact facts, and
+//! both before it replies or acts. If it fails in between, [`Decision::count_messages`] completes the decision in the next tenure.
+
+mod cases;
+mod contacts;
+mod messages;
+mod offers;
+mod timers;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+
+use sha2::{Digest, Sha256};
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::{ContactFact, LogFact, Meta, Recorded, ReleaseOutcome, ThreadFact};
+use trunkline_model::kernel::Timers;
+use trunkline_model::vocabulary::{
+    AgentId, Cell, CompanyId, ContactId, Epoch, EventId, OfferId, ThreadId, Timestamp,
+};
+
+pub use self::cases::{CaseChange, due_at};
+pub use self::contacts::TransferTarget;
+pub use self::messages::{Added, Incoming, NewMessage, ThreadSigns};
+pub use self::offers::Offer;
+use crate::fold::{fold_contacts, fold_threads};
+use crate::index::Index;
+use crate::records::Reservation;
+use crate::rows::RowsMut;
+
+/// What the owner of a cell knows besides the rows. It lasts for one tenure, and grows with the live contacts only.
+#[derive(Debug)]
+pub struct OwnerState {
+    cell: Cell,
+    /// No idle timer counts the time before the tenure: agents and customers could not write then.
+    started_at: Timestamp,
+    routing_epoch: Epoch,
+    timers: Timers<ContactId>,
+    contacts: BTreeSet<ContactId>,
+    offers: BTreeMap<OfferId, HeldOffer>,
+    /// Recent offers that ended, so that a retry or an overtaken request does not bring one back.
+    ended_offers: BTreeSet<OfferId>,
+    /// The references of live contacts without a thread, in both directions. The log has them sealed.
+    by_reference: BTreeMap<(CompanyId, String), ContactId>,
+    references: BTreeMap<ContactId, (CompanyId, String)>,
+    /// The web chats whose visitors have a stream open, and when the visitors of live contacts closed their last one.
+    online: BTreeSet<ThreadId>,
+    left_at: BTreeMap<ContactId, Timestamp>,
+}
+
+/// An offer on a desk, or the accepted one of an active contact.
+#[derive(Debug)]
+struct HeldOffer {
+    reservation: Reservation,
+    /// `None` once the agent has accepted it.
+    expires_at: Option<Timestamp>,
+}
+
+impl OwnerState {
+    /// The state of a tenure that begins at `now`.
+    pub fn new(cell: Cell, now: Timestamp) -> Self {
+        Self {
+            cell,
+            started_at: now,
+            routing_epoch: Epoch(0),
+            timers: Timers::default(),
+            contacts: BTreeSet::new(),
+            offers: BTreeMap::new(),
+            ended_offers: BTreeSet::new(),
+            by_reference: BTreeMap::new(),
+            references: BTreeMap::new(),
+            online: BTreeSet::new(),
+            left_at: BTreeMap::new(),
+        }
+    }
+
+    /// When [`Decision::fire_timer`] next has work.
+    pub fn next_timeout(&self) -> Option<Timestamp> {
+        self.timers.next_timeout()
+    }
+
+    /// The number of live contacts.
+    pub fn live_count(&self) -> usize {
+        self.contacts.len()
+    }
+}
+
+/// A request to agent-state.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Effect {
+    /// Ends a reservation.
+    Release(Reservation, ReleaseOutcome),
+    /// Keeps a reservation of an earlier tenure. If that is refused, the service calls [`Decision::reservation_lost`] with this time.
+    Confirm(Reservation, Timestamp),
+}
+
+/// The results of a decision.
+#[derive(Debug, Default)]
+pub struct Outputs {
+    /// One record of the threads log.
+    pub threads: Vec<Recorded<ThreadFact>>,
+    /// One record of the contacts log.
+    pub contacts: Vec<Recorded<ContactFact>>,
+    /// To be carried out when both are durable.
+    pub effects: Vec<Effect>,
+    /// The threads that changed, or whose contacts did.
+    pub changed_threads: BTreeSet<ThreadId>,
+    /// The agents whose desks changed.
+    pub changed_desks: BTreeSet<AgentId>,
+}
+
+/// The context and the results of one command.
+pub struct Decision<'a> {
+    /// The owner's state.
+    pub state: &'a mut OwnerState,
+    /// The rows, into which each fact is folded at once.
+    pub rows: &'a mut dyn RowsMut,
+    /// The configuration.
+    pub directory: &'a Directory,
+    /// The time.
+    pub now: Timestamp,
+    /// Seals the personal fields of a contact's fact. It runs before the fold, so the rows hold what the log does.
+    pub seal: &'a dyn Fn(&CompanyId, &mut Recorded<ContactFact>),
+    /// The trace of the request.
+    pub traceparent: &'a str,
+    /// What was decided so far.
+    pub outputs: Outputs,
+}
+
+impl Decision<'_> {
+    /// Reads the state, with everything decided so far.
+    pub fn index(&self) -> Index<'_> {
+        Index(&*self.rows)
+    }
+
+    fn record_thread(&mut self, fact: ThreadFact) {
+        let stream = fact.stream();
+        // An inbox's name may be too long to be part of an event id.
+        let name = format!("t-{}", &hex_digest(&stream)[..24]);
+        let meta = self.meta(&name, self.index().sequence(&stream) + 1, stream, self.now);
+        let recorded = Recorded { meta, fact };
+        fold_threads(self.rows, &recorded);
+        if let Ok(thread_id) = ThreadId::parse(&recorded.meta.stream) {
+            if let Some(contact) = self.index().live_of(&thread_id) {
+                self.outputs.changed_desks.extend(contact.agent_ids().cloned());
+                self.schedule(&contact.contact_id);
+            }
+            self.outputs.changed_threads.insert(thread_id);
+        }
+        self.outputs.threads.push(recorded);
+    }
+
+    /// Records facts of one contact that happened at `at`.
+    fn record_contact_at(&mut self, company_id: &CompanyId, at: Timestamp, facts: Vec<ContactFact>) {
+        let Some(contact_id) = facts.first().map(|fact| fact.contact_id().clone()) else { return };
+        let name = format!("c-{}", name_of(contact_id.as_str()));
+        let first = self.index().sequence(contact_id.as_str()) + 1;
+        let mut record = Vec::with_capacity(facts.len());
+        for (sequence, fact) in (first..).zip(facts) {
+            let meta = self.meta(&name, sequence, contact_id.to_string(), at);
+            let mut recorded =
+                Recorded { meta: Meta { correlation_id: Some(contact_id.clone()), ..meta }, fact };
+            (self.seal)(company_id, &mut recorded);
+            record.push(recorded);
+        }
+        let before = self.index().live(&contact_id);
+        fold_contacts(self.rows, &record);
+        let after = self.index().live(&contact_id);
+        for contact in before.iter().chain(&after) {
+            self.outputs.changed_desks.extend(contact.agent_ids().cloned());
+            self.outputs.changed_threads.extend(contact.thread_id().cloned());
+        }
+        self.schedule(&contact_id);
+        self.outputs.contacts.extend(record);
+    }
+
+    fn record_contact(&mut self, company_id: &CompanyId, facts: Vec<ContactFact>) {
+        self.record_contact_at(company_id, self.now, facts);
+    }
+
+    /// Event ids are a function of stream and sequence, as media's are, so an adopted contact's chain of causes goes on.
+    fn meta(&self, name: &str, sequence: u64, stream: String, occurred_at: Timestamp) -> Meta {
+        let event_id = |sequence: u64| {
+            EventId::from_name(&format!("{name}-{sequence}"))
+                .expect("a generated name and a number fit an id")
+        };
+        Meta {
+            event_id: event_id(sequence),
+            cell: self.state.cell,
+            stream,
+            sequence,
+            occurred_at,
+            recorded_at: self.now,
+            correlation_id: None,
+            causation_id: (sequence > 1).then(|| event_id(sequence - 1)),
+            traceparent: self.traceparent.to_owned(),
+        }
+    }
+}
+
+/// An id without its prefix.
+fn name_of(id: &str) -> &str {
+    id.split_once('_').map_or(id, |(_, name)| name)
+}
+
+/// The SHA-256 digest of a text, in hex.
+pub fn hex_digest(text: &str) -> String {
+    Sha256::digest(text).iter().fold(String::with_capacity(64), |mut hex, byte| {
+        let _ = write!(hex, "{byte:02x}");
+        hex
+    })
+}
