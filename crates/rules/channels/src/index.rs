@@ -207,6 +207,14 @@ impl Index<'_> {
         self.live(&self.work(thread_id).contact_id?)
     }
 
+    /// The contact of a thread that its bot has.
+    ///
+    /// # Errors
+    /// When the thread has left the bot, or never had one.
+    pub fn bot_contact(self, thread_id: &ThreadId) -> Result<LiveContact, Rejection> {
+        self.live_of(thread_id).filter(LiveContact::is_with_bot).ok_or(Rejection::NotWithBot)
+    }
+
     /// Every live contact that channels holds.
     pub fn held_contacts(self) -> Vec<LiveContact> {
         let mut all: Vec<LiveContact> = below(self.0, "live/", Ascending, usize::MAX);

@@ -146,7 +146,7 @@ impl<'a> Decision<'a> {
         queue_id: Option<QueueId>,
         summary: Option<NewMessage>,
     ) -> Result<(), Rejection> {
-        let (thread, contact) = (self.writable(thread_id)?, self.bot_contact(thread_id)?);
+        let (thread, contact) = (self.writable(thread_id)?, self.index().bot_contact(thread_id)?);
         if let Some(queue_id) = &queue_id {
             self.check_queue(&contact, queue_id)?;
         }
@@ -163,7 +163,7 @@ impl<'a> Decision<'a> {
     /// # Errors
     /// Unless the bot has the thread.
     pub fn resolve(&mut self, thread_id: &ThreadId) -> Result<(), Rejection> {
-        let contact = self.bot_contact(thread_id)?;
+        let contact = self.index().bot_contact(thread_id)?;
         self.record_contact(
             &contact.company_id,
             vec![ended(&contact, ContactEndCause::Completed, Party::System)],
@@ -422,10 +422,6 @@ impl<'a> Decision<'a> {
     fn served(&self, agent_id: &AgentId, contact_id: &ContactId) -> Result<LiveContact, Rejection> {
         let contact = self.held(contact_id)?;
         if contact.agent_id() == Some(agent_id) { Ok(contact) } else { Err(Rejection::NotTheirs) }
-    }
-
-    pub(super) fn bot_contact(&self, thread_id: &ThreadId) -> Result<LiveContact, Rejection> {
-        self.index().live_of(thread_id).filter(LiveContact::is_with_bot).ok_or(Rejection::NotWithBot)
     }
 
     /// The contact's queue, or its inbox's while the bot has it.

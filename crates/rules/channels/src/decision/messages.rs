@@ -253,7 +253,7 @@ impl Decision<'_> {
             return Ok(added);
         }
         let thread = self.writable(thread_id)?;
-        self.bot_contact(thread_id)?;
+        self.index().bot_contact(thread_id)?;
         self.check_sendable(&thread, false)?;
         let added = self.add(&thread, MessageKind::Bot, None, self.now, message);
         self.count_messages(thread_id);
