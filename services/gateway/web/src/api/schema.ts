@@ -440,6 +440,226 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/contacts/{contact_id}:addNote": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Adds an internal note.
+         * @description Adds an internal note.
+         */
+        post: operations["AddNote"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}:link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Links the customer with another address, or undoes a link.
+         * @description Links the customer with another address, or undoes a link.
+         */
+        post: operations["LinkCustomer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}:reply": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Queues a reply. It is refused with ABORTED if the customer has written after `last_seen_number`.
+         * @description Queues a reply. It is refused with ABORTED if the customer has written after `last_seen_number`.
+         */
+        post: operations["SendReply"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}:resend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Queues a failed or unconfirmed reply again.
+         * @description Queues a failed or unconfirmed reply again.
+         */
+        post: operations["ResendReply"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}:typing": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Shows the visitor for 6 seconds that the agent is typing. Nothing is stored.
+         * @description Shows the visitor for 6 seconds that the agent is typing. Nothing is stored.
+         */
+        post: operations["SignalAgentTyping"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/cannedReplies": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the canned replies for the contact's queue, with the known variables filled in.
+         * @description Lists the canned replies for the contact's queue, with the known variables filled in.
+         */
+        get: operations["ListCannedReplies"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/case": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Changes the thread's case. It opens one if the thread has none, or only a closed one.
+         * @description Changes the thread's case. It opens one if the thread has none, or only a closed one.
+         */
+        post: operations["SaveCase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/messages/{number}/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Downloads a file of a message.
+         * @description Downloads a file of a message.
+         */
+        get: operations["GetDeskFile"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/messages/{number}/html": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the sanitised HTML of an e-mail.
+         * @description Returns the sanitised HTML of an e-mail.
+         */
+        get: operations["GetDeskHtml"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/thread": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the thread of a contact, with notes.
+         * @description Returns the thread of a contact, with notes.
+         */
+        get: operations["GetDeskThread"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/timeline": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the customer's threads, cases and calls at this company.
+         * @description Returns the customer's threads, cases and calls at this company.
+         */
+        get: operations["GetTimeline"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/day": {
         parameters: {
             query?: never;
@@ -512,6 +732,26 @@ export interface paths {
          * @description Searches the colleagues and queues that an agent can call, consult or transfer to, with their presence.
          */
         get: operations["ListTransferTargets"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/work:watch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Streams the agent's digital contacts: the whole list at once, after each change, and at least every 5 seconds.
+         * @description Streams the agent's digital contacts: the whole list at once, after each change, and at least every 5 seconds.
+         */
+        get: operations["WatchWork"];
         put?: never;
         post?: never;
         delete?: never;
@@ -864,6 +1104,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/cases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists a company's cases, newest first.
+         * @description Lists a company's cases, newest first.
+         */
+        get: operations["ListCases"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/contacts": {
         parameters: {
             query?: never;
@@ -941,6 +1201,26 @@ export interface paths {
          *     NOT_FOUND when there is none for the company and contact, or when it was deleted.
          */
         get: operations["GetRecording"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/transcript": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the thread of a contact.
+         * @description Returns the thread of a contact.
+         */
+        get: operations["GetTranscript"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1053,6 +1333,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/erasures": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists a company's erasures, with its retention and legal hold.
+         * @description Lists a company's erasures, with its retention and legal hold.
+         */
+        get: operations["ListErasures"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/exports": {
         parameters: {
             query?: never;
@@ -1113,6 +1413,26 @@ export interface paths {
         get: operations["GetExportFile"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/inboxes/{inbox_id}/messages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes a customer's message for an API inbox. A repeat with the same external id returns the first result.
+         * @description Takes a customer's message for an API inbox. A repeat with the same external id returns the first result.
+         */
+        post: operations["PostMessage"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1340,6 +1660,67 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/personal-data:erase": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Erases a person, or every customer of a company, for good.
+         * @description Erases a person, or every customer of a company, for good.
+         *     Reports and invoices keep their figures. Refused under legal hold, and while one of the contacts is open.
+         */
+        post: operations["ErasePersonalData"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/personal-data:export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Returns everything that is held about a person, except audio.
+         * @description Returns everything that is held about a person, except audio.
+         */
+        post: operations["ExportPersonalData"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/personal-data:find": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Says what is held about a person.
+         * @description Says what is held about a person.
+         */
+        post: operations["FindPersonalData"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/report": {
         parameters: {
             query?: never;
@@ -1445,6 +1826,146 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/threads/{thread_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a thread with its messages.
+         * @description Returns a thread with its messages.
+         */
+        get: operations["GetThread"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/threads/{thread_id}:handOver": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Moves a thread from its bot to a queue. The waiting time starts here.
+         * @description Moves a thread from its bot to a queue. The waiting time starts here.
+         */
+        post: operations["HandOverThread"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/threads/{thread_id}:reply": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Sends a bot's reply. It is refused once the thread has left the bot.
+         * @description Sends a bot's reply. It is refused once the thread has left the bot.
+         */
+        post: operations["SendBotReply"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/threads/{thread_id}:resolve": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends the contact of a thread that its bot has resolved.
+         * @description Ends the contact of a thread that its bot has resolved.
+         */
+        post: operations["ResolveThread"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/threads/{thread_id}/messages/{number}:report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reports the delivery status of a reply of an API inbox. A status never moves back.
+         * @description Reports the delivery status of a reply of an API inbox. A status never moves back.
+         */
+        post: operations["ReportMessageStatus"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/threads/{thread_id}/messages/{number}/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Downloads a file of a message.
+         * @description Downloads a file of a message.
+         */
+        get: operations["GetThreadFile"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/threads/{thread_id}/messages/{number}/html": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the sanitised HTML of an e-mail.
+         * @description Returns the sanitised HTML of an e-mail.
+         */
+        get: operations["GetThreadHtml"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/voicemails": {
         parameters: {
             query?: never;
@@ -1476,7 +1997,7 @@ export interface paths {
         /**
          * Returns the audio of one message.
          * @description Returns the audio of one message.
-         *     NOT_FOUND when this node has no message for the company and contact.
+         *     NOT_FOUND when there is no message for the company and contact.
          */
         get: operations["GetVoicemail"];
         put?: never;
@@ -1987,6 +2508,26 @@ export interface paths {
          * @description Explains why a contact still waits, and what would end its wait.
          */
         get: operations["ExplainContact"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}/transcript": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the thread of a contact with its internal notes, for the operator's staff.
+         * @description Returns the thread of a contact with its internal notes, for the operator's staff.
+         */
+        get: operations["ReviewTranscript"];
         put?: never;
         post?: never;
         delete?: never;
@@ -4039,6 +4580,476 @@ export interface components {
             /** Format: uint64 */
             workCount: string;
         };
+        /** @description An internal note. */
+        "trunkline.channels.v1.AddNoteRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The client's id for the note. A repeat returns the first result. */
+            commandId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The text, at most 10,000 characters. */
+            text?: string;
+        };
+        /** @description The note is stored. */
+        "trunkline.channels.v1.AddNoteResponse": {
+            /**
+             * Format: uint64
+             * @description The message's number in its thread.
+             */
+            number: string;
+        };
+        "trunkline.channels.v1.Attribute": {
+            key: string;
+            value: string;
+        };
+        "trunkline.channels.v1.Capabilities": {
+            characterCountMax: number;
+            /** Format: uint64 */
+            fileByteCountMax: string;
+            templates: components["schemas"]["trunkline.channels.v1.Template"][];
+            /** Format: int64 */
+            windowEndsAtMs: string;
+        };
+        "trunkline.channels.v1.Case": {
+            /** Format: uint64 */
+            caseNumber: string;
+            /** Format: int64 */
+            changedAtMs: string;
+            /** Format: int64 */
+            dueAtMs: string;
+            /** Format: uint64 */
+            previousCaseNumber: string;
+            publicText: string;
+            /** @enum {string} */
+            status: "CASE_STATUS_UNSPECIFIED" | "CASE_STATUS_OPEN" | "CASE_STATUS_WAITING" | "CASE_STATUS_SOLVED" | "CASE_STATUS_CLOSED";
+            statusToken: string;
+            threadId: string;
+            title: string;
+        };
+        "trunkline.channels.v1.Customer": {
+            address: string;
+            aliases: string[];
+            claimedEmail: string;
+            customerId: string;
+            name: string;
+            optedOut: boolean;
+            verified: boolean;
+        };
+        /** @description A canned reply for one contact. */
+        "trunkline.channels.v1.DeskCannedReply": {
+            /** @description The canned reply, `rpl_…`. */
+            cannedReplyId: string;
+            /** @description Its language code. */
+            language: string;
+            /** @description Its shortcut. */
+            shortcut: string;
+            /** @description Its text. Variables without a known value stay as `{variable}`. */
+            text: string;
+            /** @description Its title. */
+            title: string;
+        };
+        "trunkline.channels.v1.FileInfo": {
+            /** Format: uint64 */
+            byteCount: string;
+            fileName: string;
+            mediaType: string;
+        };
+        "trunkline.channels.v1.FileUpload": {
+            content?: string;
+            fileName?: string;
+        };
+        /** @description The HTML of an e-mail. */
+        "trunkline.channels.v1.GetDeskHtmlResponse": {
+            /** @description The number of remote images that were removed. */
+            blockedImageCount: number;
+            /** @description The sanitised HTML, with inline images as `data:` URLs; empty if the mail has no HTML or more than 1 MB of it. */
+            html: string;
+        };
+        /** @description A thread, with notes. */
+        "trunkline.channels.v1.GetDeskThreadResponse": {
+            /** @description Its messages in order, at most 200. */
+            messages: components["schemas"]["trunkline.channels.v1.Message"][];
+            /** @description The thread. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+            /** @description Whether more messages follow. Ask again after the last one. */
+            truncated: boolean;
+        };
+        /** @description The HTML of an e-mail. */
+        "trunkline.channels.v1.GetThreadHtmlResponse": {
+            /** @description The number of remote images that were removed. */
+            blockedImageCount: number;
+            /** @description The sanitised HTML, with inline images as `data:` URLs; empty if the mail has no HTML or more than 1 MB of it. */
+            html: string;
+        };
+        /** @description A thread, without notes. */
+        "trunkline.channels.v1.GetThreadResponse": {
+            /** @description Its messages in order, at most 200. */
+            messages: components["schemas"]["trunkline.channels.v1.Message"][];
+            /** @description The thread. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+            /** @description Whether more messages follow. Ask again after the last one. */
+            truncated: boolean;
+        };
+        /** @description A customer's history at one company. */
+        "trunkline.channels.v1.GetTimelineResponse": {
+            /** @description Threads and calls, newest first; at most 50. */
+            items: components["schemas"]["trunkline.channels.v1.TimelineItem"][];
+            /** @description The customers that are linked with this one. */
+            linkedCustomers: components["schemas"]["trunkline.channels.v1.Customer"][];
+        };
+        /** @description A thread, without notes. */
+        "trunkline.channels.v1.GetTranscriptResponse": {
+            /** @description Its messages in order, at most 200. */
+            messages: components["schemas"]["trunkline.channels.v1.Message"][];
+            /** @description The thread. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+            /** @description Whether more messages follow. Ask again after the last one. */
+            truncated: boolean;
+        };
+        /** @description Moves a thread to a queue. */
+        "trunkline.channels.v1.HandOverThreadRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description A queue of the company with the same channel, `que_…`; empty for the inbox's queue. */
+            queueId?: string;
+            /** @description What the bot has learnt. The agent sees it as a note. */
+            summary?: string;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The contact waits in the queue. */
+        "trunkline.channels.v1.HandOverThreadResponse": Record<string, never>;
+        /** @description Links two customers. */
+        "trunkline.channels.v1.LinkCustomerRequest": {
+            /** @description A phone number (E.164) or an e-mail address to link with. */
+            address?: string;
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The linked customer to unlink instead, `cus_…`. */
+            unlinkCustomerId?: string;
+        };
+        /** @description The change is durable. */
+        "trunkline.channels.v1.LinkCustomerResponse": Record<string, never>;
+        /** @description Canned replies. */
+        "trunkline.channels.v1.ListCannedRepliesResponse": {
+            /** @description The replies, by title. */
+            replies: components["schemas"]["trunkline.channels.v1.DeskCannedReply"][];
+        };
+        /** @description Cases. */
+        "trunkline.channels.v1.ListCasesResponse": {
+            /** @description The cases, newest first; at most 100. */
+            cases: components["schemas"]["trunkline.channels.v1.Case"][];
+        };
+        "trunkline.channels.v1.Message": {
+            /** Format: int64 */
+            addedAtMs: string;
+            agentId: string;
+            content?: components["schemas"]["trunkline.channels.v1.MessageContent"];
+            failureReason: string;
+            /** @enum {string} */
+            kind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE";
+            /** Format: uint64 */
+            number: string;
+            /** @enum {string} */
+            status: "DELIVERY_STATUS_UNSPECIFIED" | "DELIVERY_STATUS_QUEUED" | "DELIVERY_STATUS_SENDING" | "DELIVERY_STATUS_UNCONFIRMED" | "DELIVERY_STATUS_SENT" | "DELIVERY_STATUS_FAILED" | "DELIVERY_STATUS_DELIVERED" | "DELIVERY_STATUS_READ";
+        };
+        "trunkline.channels.v1.MessageContent": {
+            aliases: string[];
+            attributes: components["schemas"]["trunkline.channels.v1.Attribute"][];
+            cc: string[];
+            claimedEmail: string;
+            externalId: string;
+            files: components["schemas"]["trunkline.channels.v1.FileInfo"][];
+            html: boolean;
+            originalStored: boolean;
+            senderAddress: string;
+            senderName: string;
+            subject: string;
+            template?: components["schemas"]["trunkline.channels.v1.Template"];
+            text: string;
+            verified: boolean;
+        };
+        /** @description A customer's message. */
+        "trunkline.channels.v1.PostMessageRequest": {
+            /** @description The customer's address or id in the channel. Required, at most 320 bytes. */
+            address?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The sender's id for the message. Required, at most 200 bytes. */
+            externalId?: string;
+            /** @description At most 10 files. */
+            files?: components["schemas"]["trunkline.channels.v1.FileUpload"][];
+            /** @description The inbox, `inb_…`. */
+            inboxId?: string;
+            /** @description The customer's name, at most 200 bytes. */
+            name?: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the customer sent it; zero for now.
+             */
+            sentAtMs?: string;
+            /** @description The subject, at most 1,000 bytes. */
+            subject?: string;
+            /** @description The text. Required unless there are files. */
+            text?: string;
+        };
+        /** @description The message is durable. */
+        "trunkline.channels.v1.PostMessageResponse": {
+            /** @description The thread's live contact, or else its last one, `ctc_…`. */
+            contactId: string;
+            /** @description Whether the inbox already had the external id. */
+            duplicate: boolean;
+            /**
+             * Format: uint64
+             * @description The message's number in its thread.
+             */
+            number: string;
+            /** @description The thread, `thr_…`. */
+            threadId: string;
+        };
+        /** @description The delivery status of a reply. */
+        "trunkline.channels.v1.ReportMessageStatusRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * Format: uint64
+             * @description The message's number in its thread.
+             */
+            number?: string;
+            /** @description Why it failed: a code of at most 40 of `a-z`, `0-9` and `_`. */
+            reason?: string;
+            /**
+             * @description Sent, delivered, read or failed.
+             * @enum {string}
+             */
+            status?: "DELIVERY_STATUS_UNSPECIFIED" | "DELIVERY_STATUS_QUEUED" | "DELIVERY_STATUS_SENDING" | "DELIVERY_STATUS_UNCONFIRMED" | "DELIVERY_STATUS_SENT" | "DELIVERY_STATUS_FAILED" | "DELIVERY_STATUS_DELIVERED" | "DELIVERY_STATUS_READ";
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The status is durable, or the message already had a later one. */
+        "trunkline.channels.v1.ReportMessageStatusResponse": Record<string, never>;
+        /** @description Queues a reply again. */
+        "trunkline.channels.v1.ResendReplyRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /**
+             * Format: uint64
+             * @description The message's number in its thread.
+             */
+            number?: string;
+        };
+        /** @description The reply is queued. */
+        "trunkline.channels.v1.ResendReplyResponse": Record<string, never>;
+        /** @description Ends a bot's contact. */
+        "trunkline.channels.v1.ResolveThreadRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The contact has ended. */
+        "trunkline.channels.v1.ResolveThreadResponse": Record<string, never>;
+        /** @description A thread, with notes. */
+        "trunkline.channels.v1.ReviewTranscriptResponse": {
+            /** @description Its messages in order, at most 200. */
+            messages: components["schemas"]["trunkline.channels.v1.Message"][];
+            /** @description The thread. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+            /** @description Whether more messages follow. Ask again after the last one. */
+            truncated: boolean;
+        };
+        /** @description Opens or changes a case. */
+        "trunkline.channels.v1.SaveCaseRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /**
+             * Format: int64
+             * @description The working time until the case is due, by the inbox's calendar; zero keeps the due time.
+             */
+            dueInMs?: string;
+            /** @description The text for the status page, at most 2,000 characters; absent keeps it. */
+            publicText?: string;
+            /**
+             * @description The status; unspecified keeps it.
+             * @enum {string}
+             */
+            status?: "CASE_STATUS_UNSPECIFIED" | "CASE_STATUS_OPEN" | "CASE_STATUS_WAITING" | "CASE_STATUS_SOLVED" | "CASE_STATUS_CLOSED";
+            /** @description The title, at most 200 characters; absent keeps it. */
+            title?: string;
+        };
+        /** @description The case is durable. */
+        "trunkline.channels.v1.SaveCaseResponse": {
+            /** @description The case. */
+            case?: components["schemas"]["trunkline.channels.v1.Case"];
+        };
+        /** @description A bot's reply. */
+        "trunkline.channels.v1.SendBotReplyRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The bot's id for the reply. Required; a repeat returns the first result. */
+            externalId?: string;
+            /** @description At most 10 files. */
+            files?: components["schemas"]["trunkline.channels.v1.FileUpload"][];
+            /** @description The text. Required unless there are files. */
+            text?: string;
+            /** @description The thread, `thr_…`. */
+            threadId?: string;
+        };
+        /** @description The reply is queued. */
+        "trunkline.channels.v1.SendBotReplyResponse": {
+            /**
+             * Format: uint64
+             * @description The message's number in its thread.
+             */
+            number: string;
+        };
+        /** @description An agent's reply. */
+        "trunkline.channels.v1.SendReplyRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The canned reply that the agent inserted, `rpl_…`. The reply is refused while one of its variables is unfilled. */
+            cannedReplyId?: string;
+            /** @description Further recipients of an e-mail; at most 10. */
+            cc?: string[];
+            /** @description The client's id for the reply. A repeat returns the first result. */
+            commandId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description At most 10 files. */
+            files?: components["schemas"]["trunkline.channels.v1.FileUpload"][];
+            /**
+             * Format: uint64
+             * @description The number of the last message that the agent has seen.
+             */
+            lastSeenNumber?: string;
+            /** @description An approved template with its parameters, instead of a text. */
+            template?: components["schemas"]["trunkline.channels.v1.Template"];
+            /** @description The text. Required unless there are files or a template. */
+            text?: string;
+        };
+        /** @description The reply is queued. */
+        "trunkline.channels.v1.SendReplyResponse": {
+            /**
+             * Format: uint64
+             * @description The message's number in its thread.
+             */
+            number: string;
+        };
+        /** @description An agent is typing. */
+        "trunkline.channels.v1.SignalAgentTypingRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The signal was passed on. */
+        "trunkline.channels.v1.SignalAgentTypingResponse": Record<string, never>;
+        "trunkline.channels.v1.Template": {
+            language: string;
+            parameters: string[];
+            template: string;
+            text: string;
+        };
+        "trunkline.channels.v1.Thread": {
+            capabilities?: components["schemas"]["trunkline.channels.v1.Capabilities"];
+            case?: components["schemas"]["trunkline.channels.v1.Case"];
+            companyId: string;
+            contactId: string;
+            customer?: components["schemas"]["trunkline.channels.v1.Customer"];
+            inboxId: string;
+            inboxKind: string;
+            /** Format: int64 */
+            lastMessageAtMs: string;
+            /** Format: uint64 */
+            lastNumber: string;
+            /** Format: int64 */
+            openedAtMs: string;
+            /** @enum {string} */
+            state: "THREAD_STATE_UNSPECIFIED" | "THREAD_STATE_BOT" | "THREAD_STATE_WAITING" | "THREAD_STATE_ACTIVE" | "THREAD_STATE_FINISHED" | "THREAD_STATE_ERASED";
+            subject: string;
+            threadId: string;
+        };
+        /** @description A thread or a call. */
+        "trunkline.channels.v1.TimelineItem": {
+            /** @description The last agent that served it, `agt_…`; empty if none did. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which it began.
+             */
+            beganAtMs: string;
+            /** @description The contact of a call, `ctc_…`. */
+            contactId: string;
+            /** @description The first 120 characters of the thread's first message. */
+            preview: string;
+            /**
+             * Format: int64
+             * @description The talk time of a call.
+             */
+            talkedMs: string;
+            /** @description The thread with its case; absent for a call. */
+            thread?: components["schemas"]["trunkline.channels.v1.Thread"];
+        };
+        /** @description An agent's digital contacts. */
+        "trunkline.channels.v1.WatchWorkResponse": {
+            /** @description The contacts that the agent is offered or serves, oldest first. */
+            items: components["schemas"]["trunkline.channels.v1.WorkItem"][];
+        };
+        /** @description A digital contact at an agent's desk. */
+        "trunkline.channels.v1.WorkItem": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description The customer's name, or else the address. */
+            customerName: string;
+            /** @description Whether a web chat visitor has the chat open. */
+            customerOnline: boolean;
+            /** @description Whether the customer is typing. */
+            customerTyping: boolean;
+            /** @description The kind of inbox, as in Thread. */
+            inboxKind: string;
+            /**
+             * @description The kind of the last message.
+             * @enum {string}
+             */
+            lastKind: "MESSAGE_KIND_UNSPECIFIED" | "MESSAGE_KIND_CUSTOMER" | "MESSAGE_KIND_AUTOMATIC" | "MESSAGE_KIND_BULK" | "MESSAGE_KIND_AGENT" | "MESSAGE_KIND_BOT" | "MESSAGE_KIND_RECEIPT" | "MESSAGE_KIND_NOTE";
+            /**
+             * Format: uint64
+             * @description The number of the last message or note.
+             */
+            lastNumber: string;
+            /** @description Whether the agent has yet to accept it. */
+            offered: boolean;
+            /** @description The first 120 characters of the last message. */
+            preview: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the contact returns to the queue without a reply; zero if never.
+             */
+            replyDueAtMs: string;
+            /**
+             * Format: uint64
+             * @description Grows with each change of the thread, including delivery statuses and its case.
+             */
+            revision: string;
+            /** @description The thread, `thr_…`; empty for a contact whose text is in another system. */
+            threadId: string;
+            /**
+             * Format: int64
+             * @description Unix time of the customer's oldest unanswered message; zero if it is the customer's turn.
+             */
+            unansweredSinceMs: string;
+        };
         "trunkline.common.v1.Money": {
             /** Format: int64 */
             amountMicros: string;
@@ -4756,7 +5767,7 @@ export interface components {
             /** Format: int64 */
             lengthMsMax: string;
             /** @enum {string} */
-            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED";
+            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED" | "MEASURE_AGENT_MESSAGES" | "MEASURE_CUSTOMER_MESSAGES" | "MEASURE_BOT_MESSAGES" | "MEASURE_CONVERSATIONS";
             name: string;
             passedBasisPoints: number;
             perCount: number;
@@ -5205,6 +6216,12 @@ export interface components {
             agentId?: string;
             /** @description The contact, `ctc_…`. */
             contactId?: string;
+            /**
+             * Format: uint64
+             * @description The number of the last message of the contact's thread that the agent has seen. The request is refused with ABORTED
+             *     if the customer has written since. Zero if the contact has no thread, or to complete it in any case.
+             */
+            lastSeenNumber?: string;
         };
         /** @description The contact has ended. The agent's wrap-up may follow. */
         "trunkline.media.v1.CompleteContactResponse": Record<string, never>;
@@ -5673,6 +6690,21 @@ export interface components {
              */
             dueAtMs: string;
         };
+        /** @description The contacts of one channel. */
+        "trunkline.reporting.v1.ChannelCount": {
+            /**
+             * Format: uint64
+             * @description Of these, those that an agent answered.
+             */
+            answeredCount: string;
+            /** @description `voice`, `chat`, `email` or `task`. */
+            channel: string;
+            /**
+             * Format: uint64
+             * @description Contacts that were offered.
+             */
+            enteredCount: string;
+        };
         "trunkline.reporting.v1.Colleague": {
             colleagueId: string;
             /** @enum {string} */
@@ -5699,6 +6731,8 @@ export interface components {
             about?: components["schemas"]["trunkline.contacts.v1.About"];
             /** @description The last agent that was in charge of it, `agt_…`. */
             agentId: string;
+            /** @description The messages that agents sent, without notes. */
+            agentMessageCount: number;
             /** @description The agents' parts in it, in order. */
             agentSegments: components["schemas"]["trunkline.reporting.v1.AgentSegment"][];
             /**
@@ -5706,6 +6740,8 @@ export interface components {
              * @description Unix time of arrival.
              */
             arrivedAtMs: string;
+            /** @description The messages that a bot sent. */
+            botMessageCount: number;
             /** @description The caller's number, E.164. */
             caller: string;
             /** @description The cause of the end, as `completed`; empty while live. */
@@ -5721,6 +6757,8 @@ export interface components {
             connectedAtMs: string;
             /** @description The contact, `ctc_…`. */
             contactId: string;
+            /** @description The messages that the customer wrote, without automatic mail. */
+            customerMessageCount: number;
             /** @description The dialled number, E.164. */
             dialled: string;
             /**
@@ -5747,6 +6785,8 @@ export interface components {
             queueId: string;
             /** @description Its queue visits, in order. */
             queueSegments: components["schemas"]["trunkline.reporting.v1.QueueSegment"][];
+            /** @description The response and resolution times that have ended with a reply or a completion; empty for a call. */
+            responses: components["schemas"]["trunkline.reporting.v1.ResponseTime"][];
             /** @description The SIP Call-ID of the caller's leg. */
             sipCallId: string;
             /** @description The final SIP status when the INVITE was never answered; zero otherwise. */
@@ -5843,6 +6883,39 @@ export interface components {
             /** @description The title. */
             title: string;
         };
+        /** @description Asks to erase a person, or every customer of a company. */
+        "trunkline.reporting.v1.ErasePersonalDataRequest": {
+            /** @description As in FindPersonalDataRequest. Empty with `everyone_of`. */
+            address?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description To erase every customer, as when the client leaves: the company's id once more. */
+            everyoneOf?: string;
+        };
+        /** @description The personal data is erased. */
+        "trunkline.reporting.v1.ErasePersonalDataResponse": {
+            /** @description What was erased. Its counts are zero when nothing was held. */
+            erasure?: components["schemas"]["trunkline.reporting.v1.Erasure"];
+        };
+        /** @description One erasure. It does not name the person. */
+        "trunkline.reporting.v1.Erasure": {
+            /**
+             * Format: uint64
+             * @description The contacts whose personal data it erased.
+             */
+            contactCount: string;
+            /**
+             * Format: int64
+             * @description Unix time.
+             */
+            erasedAtMs: string;
+            /** @description Its id, `ers_…`, which is the subject of its audit entry. */
+            erasureId: string;
+            /** @description Whether it erased every customer of the company. */
+            everyone: boolean;
+            /** @description The threads that it erased. */
+            threadCount: number;
+        };
         /** @description A value that is expected. */
         "trunkline.reporting.v1.ExpectedValue": {
             /** @description The upper end of the interval. */
@@ -5927,6 +7000,35 @@ export interface components {
             /** @description A mail address, or the name of a target. */
             to: string;
         };
+        /** @description A contact with all its personal values. */
+        "trunkline.reporting.v1.ExportedContact": {
+            /** @description The record, with the agents' notes. */
+            contact?: components["schemas"]["trunkline.reporting.v1.ContactRecord"];
+            /** @description The call recordings that were made; GetRecording returns each, numbered from 1, while it is kept. */
+            recordingCount: number;
+            /** @description The personal values of its facts, in order of time. */
+            values: components["schemas"]["trunkline.reporting.v1.PersonalValue"][];
+            /** @description Whether the caller left a voicemail, which GetVoicemail returns. */
+            voicemailLeft: boolean;
+        };
+        /** @description Asks for everything that is held about a person. */
+        "trunkline.reporting.v1.ExportPersonalDataRequest": {
+            /** @description As in FindPersonalDataRequest. */
+            address?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description `next_page_token` of the previous page; empty for the first page. */
+            pageToken?: string;
+        };
+        /** @description One page of what is held about a person. */
+        "trunkline.reporting.v1.ExportPersonalDataResponse": {
+            /** @description At most 50 contacts, newest first. */
+            contacts: components["schemas"]["trunkline.reporting.v1.ExportedContact"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description On the first page: the threads with their messages, as a JSON array; empty when there are none. */
+            threadsJson: string;
+        };
         /** @description One fact in plain text. */
         "trunkline.reporting.v1.FactLine": {
             /** @description The agent that the fact is about, `agt_…`; of a transfer or a requested consultation, the agent that had the caller. */
@@ -5999,6 +7101,8 @@ export interface components {
              * @description Callbacks, each once however often it was tried; they are in none of the numbers above.
              */
             callbackCount: string;
+            /** @description The channel mix: the offered contacts by channel. Channels without any are left out. */
+            channels: components["schemas"]["trunkline.reporting.v1.ChannelCount"][];
             /**
              * Format: uint64
              * @description Contacts in which an agent assisted as a consulted colleague or a conference member.
@@ -6055,6 +7159,8 @@ export interface components {
              * @description Contacts that waited again after a transfer or after their agent gave them back. That wait is in no service level.
              */
             requeuedCount: string;
+            /** @description The response and resolution times of digital contacts; kinds with nothing to measure are left out. */
+            responses: components["schemas"]["trunkline.reporting.v1.ResponseFigures"][];
             /**
              * Format: int64
              * @description The talk time of all agents without hold, callbacks and outbound calls included.
@@ -6082,6 +7188,33 @@ export interface components {
              * @description Wrap-up.
              */
             wrapUpMs: string;
+        };
+        /** @description Asks what is held about a person. */
+        "trunkline.reporting.v1.FindPersonalDataRequest": {
+            /** @description A whole telephone number, an e-mail address, a messenger id, or one contact, `ctc_…`. At most 320 bytes. */
+            address?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description What is held about a person. */
+        "trunkline.reporting.v1.FindPersonalDataResponse": {
+            /** @description Whether the number is on a blocklist. That is configuration, which erasure does not change. */
+            blocklisted: boolean;
+            /**
+             * Format: uint64
+             * @description All contacts.
+             */
+            contactCount: string;
+            /** @description The newest 100 contacts. */
+            contacts: components["schemas"]["trunkline.reporting.v1.ContactRecord"][];
+            /** @description The agents' notes on all contacts. */
+            noteCount: number;
+            /** @description The contacts that are in progress or wait for a callback. They prevent erasure. */
+            openContactIds: string[];
+            /** @description The threads of chat, e-mail and messengers. */
+            threadCount: number;
+            /** @description The voicemails. */
+            voicemailCount: number;
         };
         /** @description An agent's day so far. */
         "trunkline.reporting.v1.GetAgentDayResponse": {
@@ -6154,6 +7287,8 @@ export interface components {
              * @enum {string}
              */
             recordingState: "RECORDING_STATE_UNSPECIFIED" | "RECORDING_STATE_RECORDING" | "RECORDING_STATE_PAUSED";
+            /** @description The CRM page to open when the agent answers; empty when the queue has no screen pop, or a value for it is missing. */
+            screenPopUrl: string;
             /** @description The scripts for the queue, in the order of the configuration. */
             scripts: components["schemas"]["trunkline.reporting.v1.DeskScript"][];
             /** @description Whether the agent must say what the contact came to before wrap-up ends. */
@@ -6326,6 +7461,8 @@ export interface components {
              * @description The part of `wrap_up_ms` that belongs to callbacks.
              */
             callbackWrapUpMs: string;
+            /** @description The offered contacts by channel; channels without any are left out. */
+            channels: components["schemas"]["trunkline.reporting.v1.ChannelCount"][];
             /** @description The company, `cmp_…`. */
             companyId: string;
             /**
@@ -6365,6 +7502,8 @@ export interface components {
             outboundCount: string;
             /** @description The queue, `que_…`. */
             queueId: string;
+            /** @description The response and resolution times of digital contacts; kinds with nothing to measure are left out. */
+            responses: components["schemas"]["trunkline.reporting.v1.ResponseFigures"][];
             /**
              * Format: int64
              * @description The agents' talk time without hold, callbacks and outbound calls included.
@@ -6539,6 +7678,17 @@ export interface components {
              */
             totalCount: string;
         };
+        /** @description A company's erasures, and what governs them. */
+        "trunkline.reporting.v1.ListErasuresResponse": {
+            /** @description Whether the cluster has a key store. Without one, nothing can be erased. */
+            encrypted: boolean;
+            /** @description The newest 1,000 erasures, newest first. */
+            erasures: components["schemas"]["trunkline.reporting.v1.Erasure"][];
+            /** @description Whether the company is under legal hold. */
+            held: boolean;
+            /** @description Personal data is erased this many days after a contact's end; zero for never. */
+            personalDayCount: number;
+        };
         /** @description The exports. */
         "trunkline.reporting.v1.ListExportsResponse": {
             /** @description The exports, newest first. */
@@ -6666,6 +7816,21 @@ export interface components {
             /** @description What it came to, as the last agent said; empty when none did. */
             wrapUpCode: string;
         };
+        /** @description A personal value in a fact. */
+        "trunkline.reporting.v1.PersonalValue": {
+            /**
+             * @description `caller`, `forwarded_by`, `callback_number`, `external_number`, `digits`, `ivr_result`, `reference`, `subject`, `link`,
+             *     `sip_call_id` or `sip_dialog`.
+             */
+            kind: string;
+            /**
+             * Format: int64
+             * @description Unix time of the fact.
+             */
+            occurredAtMs: string;
+            /** @description The value. */
+            value: string;
+        };
         "trunkline.reporting.v1.QueueBacklog": {
             /** Format: int64 */
             longestWaitingSinceMs: string;
@@ -6726,6 +7891,53 @@ export interface components {
              * @description Unix time of its end, exclusive.
              */
             toMs: string;
+        };
+        /** @description The response times of one kind in a period, round the clock. */
+        "trunkline.reporting.v1.ResponseFigures": {
+            /**
+             * Format: uint64
+             * @description The waits that ended with an agent's reply; of `resolution`, with the completion of the contact.
+             */
+            answeredCount: string;
+            /** @description `first_response`, `next_response` or `resolution`. */
+            kind: string;
+            /**
+             * Format: int64
+             * @description The longest of them.
+             */
+            longestMs: string;
+            /**
+             * Format: int64
+             * @description Their median, by nearest rank.
+             */
+            medianMs: string;
+            /**
+             * Format: int64
+             * @description The sum of the answered waits.
+             */
+            totalMs: string;
+            /**
+             * Format: uint64
+             * @description The waits that go on, or that ended otherwise. They are in none of the times.
+             */
+            unansweredCount: string;
+        };
+        /** @description One wait of a customer for a reply, or for the completion of the contact. */
+        "trunkline.reporting.v1.ResponseTime": {
+            /** @description The agent that ended it, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description How long it took.
+             */
+            durationMs: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the wait began.
+             */
+            fromMs: string;
+            /** @description `first_response`, `next_response` or `resolution`. */
+            kind: string;
         };
         /** @description A regular export. */
         "trunkline.reporting.v1.Schedule": {
@@ -8199,6 +9411,423 @@ export interface operations {
             };
         };
     };
+    AddNote: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.AddNoteRequest"];
+            };
+        };
+        responses: {
+            /** @description The note is stored. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.AddNoteResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    LinkCustomer: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.LinkCustomerRequest"];
+            };
+        };
+        responses: {
+            /** @description The change is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.LinkCustomerResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SendReply: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SendReplyRequest"];
+            };
+        };
+        responses: {
+            /** @description The reply is queued. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SendReplyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ResendReply: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.ResendReplyRequest"];
+            };
+        };
+        responses: {
+            /** @description The reply is queued. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ResendReplyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SignalAgentTyping: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SignalAgentTypingRequest"];
+            };
+        };
+        responses: {
+            /** @description The signal was passed on. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SignalAgentTypingResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCannedReplies: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Canned replies. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListCannedRepliesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SaveCase: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SaveCaseRequest"];
+            };
+        };
+        responses: {
+            /** @description The case is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SaveCaseResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDeskFile: {
+        parameters: {
+            query?: {
+                /** @description The file's place in the message, from 0. */
+                fileIndex?: number;
+                /** @description Asks for the raw e-mail instead of a file. */
+                original?: boolean;
+                /** @description Another thread on the customer's timeline, `thr_…`; empty for the contact's own. */
+                threadId?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The message's number in its thread. */
+                number: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A part of a file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDeskHtml: {
+        parameters: {
+            query?: {
+                /** @description Another thread on the customer's timeline, `thr_…`; empty for the contact's own. */
+                threadId?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The message's number in its thread. */
+                number: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The HTML of an e-mail. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetDeskHtmlResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDeskThread: {
+        parameters: {
+            query?: {
+                /** @description Only messages after this number; zero for all. */
+                afterNumber?: string;
+                /** @description Another thread on the customer's timeline, `thr_…`; empty for the contact's own. */
+                threadId?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A thread, with notes. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetDeskThreadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetTimeline: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A customer's history at one company. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetTimelineResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetAgentDay: {
         parameters: {
             query?: never;
@@ -8313,6 +9942,38 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.ListTransferTargetsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WatchWork: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An agent's digital contacts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": components["schemas"]["trunkline.channels.v1.WatchWorkResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -8933,6 +10594,43 @@ export interface operations {
             };
         };
     };
+    ListCases: {
+        parameters: {
+            query?: {
+                /** @description Only cases with a lower number; zero for the newest. */
+                beforeCaseNumber?: string;
+                /** @description Only cases with this status; unspecified for all. */
+                status?: "CASE_STATUS_UNSPECIFIED" | "CASE_STATUS_OPEN" | "CASE_STATUS_WAITING" | "CASE_STATUS_SOLVED" | "CASE_STATUS_CLOSED";
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Cases. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListCasesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListContacts: {
         parameters: {
             query?: {
@@ -9153,6 +10851,43 @@ export interface operations {
             };
         };
     };
+    GetTranscript: {
+        parameters: {
+            query?: {
+                /** @description Only messages after this number; zero for all. */
+                afterNumber?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A thread, without notes. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetTranscriptResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListContracts: {
         parameters: {
             query?: never;
@@ -9351,6 +11086,38 @@ export interface operations {
             };
         };
     };
+    ListErasures: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A company's erasures, and what governs them. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListErasuresResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListExports: {
         parameters: {
             query?: never;
@@ -9474,6 +11241,44 @@ export interface operations {
                 };
                 content: {
                     "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PostMessage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The inbox, `inb_…`. */
+                inbox_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.PostMessageRequest"];
+            };
+        };
+        responses: {
+            /** @description The message is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.PostMessageResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -9879,6 +11684,114 @@ export interface operations {
             };
         };
     };
+    ErasePersonalData: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.reporting.v1.ErasePersonalDataRequest"];
+            };
+        };
+        responses: {
+            /** @description The personal data is erased. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ErasePersonalDataResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ExportPersonalData: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.reporting.v1.ExportPersonalDataRequest"];
+            };
+        };
+        responses: {
+            /** @description One page of what is held about a person. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ExportPersonalDataResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    FindPersonalData: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.reporting.v1.FindPersonalDataRequest"];
+            };
+        };
+        responses: {
+            /** @description What is held about a person. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.FindPersonalDataResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetReport: {
         parameters: {
             query?: {
@@ -10089,6 +12002,272 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.ListTermsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetThread: {
+        parameters: {
+            query?: {
+                /** @description Only messages after this number; zero for all. */
+                afterNumber?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A thread, without notes. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetThreadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    HandOverThread: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.HandOverThreadRequest"];
+            };
+        };
+        responses: {
+            /** @description The contact waits in the queue. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.HandOverThreadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SendBotReply: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.SendBotReplyRequest"];
+            };
+        };
+        responses: {
+            /** @description The reply is queued. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.SendBotReplyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ResolveThread: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.ResolveThreadRequest"];
+            };
+        };
+        responses: {
+            /** @description The contact has ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ResolveThreadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ReportMessageStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The message's number in its thread. */
+                number: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.ReportMessageStatusRequest"];
+            };
+        };
+        responses: {
+            /** @description The status is durable, or the message already had a later one. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ReportMessageStatusResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetThreadFile: {
+        parameters: {
+            query?: {
+                /** @description The file's place in the message, from 0. */
+                fileIndex?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The message's number in its thread. */
+                number: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A part of a file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetThreadHtml: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The message's number in its thread. */
+                number: string;
+                /** @description The thread, `thr_…`. */
+                thread_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The HTML of an e-mail. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.GetThreadHtmlResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -11056,6 +13235,41 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.routing.v1.ExplainContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ReviewTranscript: {
+        parameters: {
+            query?: {
+                /** @description Only messages after this number; zero for all. */
+                afterNumber?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A thread, with notes. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ReviewTranscriptResponse"];
                 };
             };
             /** @description What went wrong. */
