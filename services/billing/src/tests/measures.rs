@@ -1,9 +1,10 @@
 //! What billing measures besides the work of agents that has ended.
 
 use trunkline_model::facts::{
-    Activity, Company, Credit, Due, Fee, Figure, FiguresPublished, Measure, Price, ReportFact, Tariff,
+    Activity, Company, Credit, Due, Fee, Figure, FiguresPublished, Measure, MessageAuthor, Price, ReportFact,
+    Tariff,
 };
-use trunkline_model::vocabulary::{Party, Term, TermMetric, TermPeriod};
+use trunkline_model::vocabulary::{Channel, Party, Term, TermMetric, TermPeriod};
 use trunkline_proto::billing::v1::{GetWorkBalanceRequest, InvoiceLine, WorkFate};
 
 use super::*;
@@ -26,7 +27,11 @@ fn tariff() -> Tariff {
         contact_count_max: 0,
     };
     Tariff {
-        prices: vec![outside, Price::new("menu", Measure::AutomatedTime, euros("0.06"))],
+        prices: vec![
+            outside,
+            Price::new("menu", Measure::AutomatedTime, euros("0.06")),
+            Price::new("replies", Measure::AgentMessages, euros("0.25")),
+        ],
         fees: vec![Fee {
             name: "platform".to_owned(),
             price: euros("1000"),
@@ -122,6 +127,57 @@ async fn announcements_and_numbers_outside_have_lines_that_lead_to_their_facts()
         items.iter().map(|it| (it.item_id.as_str(), it.agent_id.as_str(), it.billed_ms)).collect();
     assert_eq!(told, [("itm_l-c1", "", 20_000)]);
     assert_eq!(items[0].cause_event_ids, ["evt_contacts-ctc-c1-2", "evt_contacts-ctc-c1-4"]);
+    owned.kill().await;
+}
+
+fn message(chat: &Call, number: u64, author: MessageAuthor) -> ContactFact {
+    ContactFact::ContactMessageAdded {
+        contact_id: chat.contact_id.clone(),
+        company_id: chat.company_id.clone(),
+        queue_id: chat.queue_id.clone(),
+        channel: Channel::Chat,
+        thread_id: "thr_1".to_owned(),
+        message_number: number,
+        author,
+        agent_id: (author == MessageAuthor::Agent).then(|| chat.agent_id.clone()),
+        first_reply: false,
+    }
+}
+
+#[tokio::test]
+async fn replies_are_charged_once_across_a_takeover_and_their_line_leads_to_their_facts() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    world.define_tariff().await;
+    let chat = Call { company_id: id("cmp_tariff"), ..call(1) };
+    let owned = world.own(1);
+    world
+        .contacts
+        .write(0, [message(&chat, 1, MessageAuthor::Customer), message(&chat, 2, MessageAuthor::Agent)])
+        .await;
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
+    lines_when(&bills, &chat.company_id, |lines| amount_of(lines, "replies") == Some(250_000)).await;
+    owned.kill().await;
+
+    world.contacts.write(9_000, [message(&chat, 3, MessageAuthor::Agent)]).await;
+    let owned = world.own(2);
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
+    lines_when(&bills, &chat.company_id, |lines| amount_of(lines, "replies") == Some(500_000)).await;
+    let request = ListRatedItemsRequest {
+        company_id: chat.company_id.to_string(),
+        line_id: "ctr_tariff/1/replies".to_owned(),
+        ..Default::default()
+    };
+    let items = bills.list_rated_items(Request::new(request)).await.unwrap().into_inner().items;
+    let traced: Vec<_> = items
+        .iter()
+        .map(|it| format!("{} {} {}", it.item_id, it.contact_id, it.cause_event_ids.concat()))
+        .collect();
+    assert_eq!(
+        traced,
+        ["itm_m-c1-2 ctc_c1 evt_contacts-ctc-c1-2", "itm_m-c1-3 ctc_c1 evt_contacts-ctc-c1-3"]
+    );
+    assert_eq!(world.billed().await.len(), 2);
     owned.kill().await;
 }
 

@@ -15,6 +15,7 @@ mod documents;
 mod exits;
 mod import;
 mod inboxes;
+mod integrations;
 mod parties;
 mod printing;
 mod rules;

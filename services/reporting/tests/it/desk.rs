@@ -234,3 +234,43 @@ async fn an_agents_day_and_callbacks_are_its_own_and_survive_a_restart() {
         running.stop().await;
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_screen_pop_has_the_number_and_the_digits_and_a_withheld_number_opens_nothing() {
+    use trunkline_model::facts::{ContactFact, Queue};
+
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut scribes = LogWriters::open(&log).await;
+    let screen_pop = "https://crm.example/{step.order}?phone={caller}".to_owned();
+    scribes
+        .directory
+        .write(0, [DirectoryFact::QueueDefined(Queue { screen_pop, ..samples::queue("orders") })])
+        .await;
+    let (known, withheld) = (call(1), call(2));
+    for call in [&known, &withheld] {
+        let mut arrived = call.arrived();
+        if let ContactFact::ContactArrived { caller, .. } = &mut arrived {
+            caller.take_if(|_| *call == withheld);
+        }
+        let entered = ContactFact::FlowStepTaken {
+            contact_id: call.contact_id.clone(),
+            company_id: company(),
+            flow_id: id("flw_main"),
+            step: "order".to_owned(),
+            outcome: String::new(),
+            digits: "4711".to_owned(),
+            language: String::new(),
+            failure: String::new(),
+        };
+        scribes.contacts.write(1_000, [arrived, entered, call.requested()]).await;
+        scribes.agents.write(2_000, [call.reserved()]).await;
+    }
+    let running = Running::start(&log, dir.path(), 50).await;
+    assert_eq!(
+        at_desk(&running, &known).await.unwrap().screen_pop_url,
+        "https://crm.example/4711?phone=%2B4930123456"
+    );
+    assert_eq!(at_desk(&running, &withheld).await.unwrap().screen_pop_url, "");
+    running.stop().await;
+}

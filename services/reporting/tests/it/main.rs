@@ -13,5 +13,6 @@ mod intraday;
 mod periods;
 mod rebuild;
 mod reports;
+mod responses;
 mod segments;
 mod voicemails;

@@ -1,6 +1,7 @@
 mod balance;
 mod costs;
 mod margin;
+mod messages;
 mod month;
 mod parts;
 mod segments;

@@ -1,5 +1,6 @@
 mod periods;
 mod publish;
+mod responses;
 mod scope;
 mod terms;
 

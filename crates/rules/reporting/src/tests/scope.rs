@@ -7,13 +7,13 @@ use trunkline_model::samples::{self, Call, FactRecorder, id, revision, signed_in
 use trunkline_model::vocabulary::{ContactEndCause, Millis};
 
 /// One contact of a company whose threshold is 20 s. Times are in seconds.
-struct Story {
+pub(super) struct Story {
     reporting: Reporting,
     pen: FactRecorder,
 }
 
 impl Story {
-    fn new() -> Self {
+    pub fn new() -> Self {
         let mut it = Self { reporting: Reporting::default(), pen: FactRecorder::default() };
         for fact in [revision(1, 0), DirectoryFact::CompanyDefined(samples::company("aurora"))] {
             it.reporting.definitions.fold(&it.pen.write(0, fact));
@@ -22,7 +22,7 @@ impl Story {
         it
     }
 
-    fn contacts(&mut self, secs: i64, facts: impl IntoIterator<Item = ContactFact>) {
+    pub fn contacts(&mut self, secs: i64, facts: impl IntoIterator<Item = ContactFact>) {
         facts.into_iter().for_each(|it| self.reporting.contacts.fold(&self.pen.write(secs * 1_000, it)));
     }
 
@@ -30,26 +30,26 @@ impl Story {
         facts.into_iter().for_each(|it| self.reporting.agents.fold(&self.pen.write(secs * 1_000, it)));
     }
 
-    fn answers(&mut self, secs: i64, call: &Call) {
+    pub fn answers(&mut self, secs: i64, call: &Call) {
         self.agents(secs, [call.reserved(), call.accepted()]);
         self.contacts(secs, [call.connected()]);
     }
 
     /// The agent leaves, and wraps up for 10 s.
-    fn leaves(&mut self, secs: i64, call: &Call) {
+    pub fn leaves(&mut self, secs: i64, call: &Call) {
         self.contacts(secs, [call.disconnected()]);
         self.agents(secs, [call.released(ReleaseOutcome::Completed), call.wrapping_up(0)]);
         self.agents(secs + 10, [call.wrapped_up()]);
     }
 
-    fn stays(&self) -> Vec<CountedVisit> {
+    pub fn stays(&self) -> Vec<CountedVisit> {
         let record = self.reporting.contacts.records().next().unwrap();
         let mut stays = stays(record, &self.reporting.agents.handlings, Timestamp(0));
         stays.iter_mut().for_each(|it| self.reporting.definitions.set_threshold(it));
         stays
     }
 
-    fn figures(&self, scope: Scope<'_>) -> Figures {
+    pub fn figures(&self, scope: Scope<'_>) -> Figures {
         let mut figures = Figures::default();
         figures.add_contact(&self.stays(), scope);
         figures
@@ -90,11 +90,11 @@ impl Story {
     }
 }
 
-fn anna() -> Call {
+pub(super) fn anna() -> Call {
     samples::call("one")
 }
 
-fn ben(queue_id: &str) -> Call {
+pub(super) fn ben(queue_id: &str) -> Call {
     Call { visit: 2, queue_id: id(queue_id), offer_id: id("ofr_ben"), agent_id: id("agt_ben"), ..anna() }
 }
 
@@ -259,4 +259,28 @@ fn an_unanswered_outbound_call_is_in_the_row_of_its_agent() {
     story.contacts(6, [anna.flowed_out(FlowOutReason::CallbackFailed)]);
     story.agents(6, [anna.released(ReleaseOutcome::CallerGone)]);
     assert_eq!(story.counted_in(Scope::agent(&anna.agent_id)), "outbound");
+}
+
+#[test]
+fn a_call_has_a_handle_time_only_when_its_last_agent_has_wrapped_up() {
+    let (mut story, anna, ben) = (Story::new(), anna(), ben("que_support"));
+    let handle_time = |story: &Story| {
+        let metrics = story.figures(Scope::COMPANY).metrics();
+        let found = metrics.into_iter().find(|it| it.name == "average_handling_time").unwrap();
+        let judged = Scope::COMPANY.offered(&story.stays()).unwrap();
+        assert_eq!(judged.in_progress, found.denominator == 0);
+        (found.numerator, found.denominator)
+    };
+    story.contacts(0, [anna.arrived(), anna.requested()]);
+    story.answers(5, &anna);
+    assert_eq!(handle_time(&story), (0, 0));
+    story.leaves(65, &anna);
+    story.contacts(65, [anna.transferred(None), ben.requested()]);
+    story.answers(80, &ben);
+    assert_eq!(handle_time(&story), (0, 0));
+    story.contacts(100, [ben.disconnected(), ben.ended(ContactEndCause::Completed)]);
+    story.agents(100, [ben.released(ReleaseOutcome::Completed), ben.wrapping_up(0)]);
+    assert_eq!(handle_time(&story), (0, 0));
+    story.agents(110, [ben.wrapped_up()]);
+    assert_eq!(handle_time(&story), (100_000, 1));
 }

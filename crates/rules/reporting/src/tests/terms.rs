@@ -4,12 +4,13 @@ use proptest::prelude::*;
 use crate::definitions::Definitions;
 use crate::measured::{Measured, VisitExit};
 use crate::periods::Period;
+use crate::responses::ResponseTime;
 use crate::terms::{TermMeter, TermPart, TermState, TermValue, Verdict};
 use trunkline_model::facts::{Calendar, Company, DirectoryFact, OpeningSpan};
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::{
-    CountedWhen, Millis, ServiceLevel, Term, TermMetric, TermPeriod, Timestamp,
+    Channel, CountedWhen, Millis, ResponseKind, ServiceLevel, Term, TermMetric, TermPeriod, Timestamp,
 };
 
 const HOUR: i64 = 3_600_000;
@@ -264,6 +265,77 @@ fn short_abandons_are_counted_beside_a_term_and_are_in_none_of_its_parts() {
         parts,
         [[false, true, false], [false, true, true], [false, true, false], [true, false, false]]
     );
+}
+
+/// An e-mail with response times, each as its kind, its minutes and whether it was answered.
+fn mail(from: Timestamp, times: &[(ResponseKind, i64, bool)]) -> Measured {
+    let time = |&(kind, minutes, answered): &(ResponseKind, i64, bool)| ResponseTime {
+        kind,
+        from,
+        to: from + Millis::from_secs(minutes * 60),
+        answered,
+        agent_id: None,
+    };
+    Measured {
+        channel: Channel::Email,
+        responses: times.iter().map(time).collect(),
+        ..visit(from, 0, VisitExit::Answered)
+    }
+}
+
+fn within_an_hour(metric: TermMetric) -> Term {
+    Term {
+        service_level: ServiceLevel { threshold_ms: Millis(HOUR), ..ServiceLevel::DEFAULT },
+        ..term(metric)
+    }
+}
+
+#[test]
+fn an_unanswered_wait_is_missed_once_it_is_longer_than_the_threshold() {
+    use ResponseKind::{First, Next, Resolution};
+    let today = now() - Millis(3 * HOUR);
+    let visits = [
+        mail(
+            today,
+            &[
+                (First, 60, true),
+                (Next, 10, true),
+                (Next, 70, true),
+                (Next, 5, false),
+                (Resolution, 150, true),
+            ],
+        ),
+        mail(today, &[(First, 61, false), (Resolution, 61, false)]),
+        mail(today, &[(First, 59, false), (Resolution, 59, false)]),
+        visit(today, 1, VisitExit::Answered),
+    ];
+    for (metric, expected) in [
+        (TermMetric::FirstResponseInTime, "1/2 = 5000"),
+        (TermMetric::NextResponseInTime, "1/2 = 5000"),
+        (TermMetric::ResolutionInTime, "0/2 = 0"),
+        (TermMetric::AverageFirstResponseTime, "3600000/1 = 3600000"),
+        (TermMetric::AverageNextResponseTime, "4800000/2 = 2400000"),
+        (TermMetric::AverageResolutionTime, "9000000/1 = 9000000"),
+        (TermMetric::DigitalShare, "3/4 = 7500"),
+    ] {
+        let state = measure(&definitions(&[(Timestamp(0), within_an_hour(metric))]), &visits);
+        assert_eq!((told(state.so_far).as_str(), state.verdict), (expected, Verdict::Missed), "{metric:?}");
+    }
+}
+
+#[test]
+fn a_response_clock_stands_still_outside_the_hours_of_its_term() {
+    // From Saturday noon to Monday at 08:40 and 09:20; the office opens at 08:00.
+    let saturday = at("2026-12-12T11:00:00Z");
+    let visits =
+        [44 * 60 + 40, 45 * 60 + 20].map(|minutes| mail(saturday, &[(ResponseKind::First, minutes, true)]));
+    for (metric, expected) in [
+        (TermMetric::FirstResponseInTime, "1/2 = 5000"),
+        (TermMetric::AverageFirstResponseTime, "7200000/2 = 3600000"),
+    ] {
+        let term = Term { calendar_id: Some(id("cal_office")), ..within_an_hour(metric) };
+        assert_eq!(told(measure(&definitions(&[(Timestamp(0), term)]), &visits).so_far), expected);
+    }
 }
 
 proptest! {

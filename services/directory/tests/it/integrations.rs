@@ -1,0 +1,25 @@
+//! Webhooks, screen pops and digital terms in a document.
+
+use crate::common::told;
+
+const GOOD: &str = include_str!("every_key.yaml");
+
+#[test]
+fn a_fault_in_an_integration_is_told_with_its_cause() {
+    for (good, bad, cause) in [
+        ("https://crm.example/events", "ftp://crm.example/events", "this is no URL"),
+        ("https://crm.example/events", "https://me:pw@crm.example/", "this is no URL"),
+        ("[contact.ended]", "[contact.over]", "`contact.over` is no event"),
+        ("id: whk_portal", "id: whk_crm", "webhook whk_crm is defined twice"),
+        ("/rest/1/", "/rest/1/s3cret/", "without the code: that is a secret"),
+        ("default_user: 1, ", "", "expected the id of a user in the portal"),
+        ("crm.example/find?phone={caller}", "{caller}.example/", "a host without variables"),
+        ("phone={caller}", "order={step.nothing}", "has a step `nothing`"),
+        ("target: 90 %, threshold: 4h", "target: 90 %", "first_response_in_time needs `threshold`"),
+        ("measure: results", "measure: conversations", "leave `wrap_up_codes` and `short` out"),
+    ] {
+        assert!(GOOD.contains(good), "{good}");
+        let problems = told(&GOOD.replacen(good, bad, 1));
+        assert!(problems.contains(cause) && !problems.contains("s3cret"), "{bad}: {problems}");
+    }
+}

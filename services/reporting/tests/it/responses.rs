@@ -1,0 +1,131 @@
+//! Response times and the channel mix, from memory, from the store, and after retention has erased the contact.
+
+use std::time::Duration;
+
+use trunkline_model::facts::{About, Company, ContactFact, DirectoryFact, MessageAuthor};
+use trunkline_model::samples::{self, Call, id, revision};
+use trunkline_model::vocabulary::{
+    Channel, ContactEndCause, Millis, ServiceLevel, Term, TermMetric, TermPeriod,
+};
+use trunkline_proto::reporting::v1::{GetReportRequest, ListContactsRequest, ListTermsRequest};
+
+use crate::support::*;
+
+fn described(chat: &Call) -> ContactFact {
+    let about = About { channel: Channel::Chat, ..About::default() };
+    ContactFact::ContactDescribed { contact_id: chat.contact_id.clone(), about }
+}
+
+fn message(chat: &Call, number: u64, author: MessageAuthor) -> ContactFact {
+    ContactFact::ContactMessageAdded {
+        contact_id: chat.contact_id.clone(),
+        company_id: chat.company_id.clone(),
+        queue_id: chat.queue_id.clone(),
+        channel: Channel::Chat,
+        thread_id: "thr_1".to_owned(),
+        message_number: number,
+        author,
+        agent_id: (author == MessageAuthor::Agent).then(|| chat.agent_id.clone()),
+        first_reply: false,
+    }
+}
+
+fn aurora(contact_day_count: u32) -> DirectoryFact {
+    let term = Term {
+        target_basis_points: 9_000,
+        service_level: ServiceLevel { threshold_ms: Millis::from_secs(30), ..ServiceLevel::DEFAULT },
+        ..Term::new("replies", TermMetric::NextResponseInTime, TermPeriod::Month)
+    };
+    DirectoryFact::CompanyDefined(Company {
+        terms: vec![term],
+        contact_day_count,
+        ..samples::company("aurora")
+    })
+}
+
+async fn check_figures(running: &mut Running) {
+    let (company_id, period) = (company().to_string(), "2026-01-01".to_owned());
+    let request = GetReportRequest {
+        company_id: company_id.clone(),
+        period,
+        by: "agent".to_owned(),
+        ..Default::default()
+    };
+    let report = running.client.get_report(request).await.unwrap().into_inner();
+    let rows = report.rows.iter().flat_map(|row| {
+        let responses = row.figures.iter().flat_map(|it| &it.responses);
+        responses.map(|it| (row.agent_id.as_str(), it.kind.as_str(), it.total_ms))
+    });
+    let expected = [
+        ("agt_anna", "first_response", 8_000),
+        ("agt_ben", "next_response", 45_000),
+        ("agt_ben", "resolution", 70_000),
+    ];
+    assert_eq!(rows.collect::<Vec<_>>(), expected);
+    let total = report.total.unwrap();
+    let mix: Vec<_> = total.channels.iter().map(|it| (it.channel.as_str(), it.entered_count)).collect();
+    assert_eq!(mix, [("voice", 1), ("chat", 1)]);
+    let request = ListTermsRequest { company_id, at_ms: 0, period: "2026-01".to_owned() };
+    let term = running.client.list_terms(request).await.unwrap().into_inner().terms.remove(0);
+    assert_eq!(
+        (term.verdict.as_str(), term.threshold_ms, term.so_far.unwrap().denominator),
+        ("missed", 30_000, 1)
+    );
+}
+
+fn chats() -> ListContactsRequest {
+    ListContactsRequest {
+        company_id: company().to_string(),
+        channel: "chat".to_owned(),
+        ..Default::default()
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_transferred_chat_keeps_its_figures_across_restarts_and_erasure() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut writers = LogWriters::open(&log).await;
+    writers.directory.write(-500, [revision(2, START - 500), aurora(0)]).await;
+    let anna = call(1);
+    let ben = Call {
+        visit: 2,
+        queue_id: id("que_support"),
+        offer_id: id("ofr_ben"),
+        agent_id: id("agt_ben"),
+        ..anna.clone()
+    };
+    let asked = message(&anna, 1, MessageAuthor::Customer);
+    writers.contacts.write(2_000, [anna.arrived(), described(&anna), asked, anna.requested()]).await;
+    writers.contacts.write(10_000, [anna.connected(), message(&anna, 2, MessageAuthor::Agent)]).await;
+    writers.contacts.write(20_000, [message(&anna, 3, MessageAuthor::Customer)]).await;
+    // The customer waits while reporting restarts.
+    Running::start(&log, dir.path(), 10).await.stop().await;
+    writers.contacts.write(30_000, [anna.disconnected(), anna.transferred(None), ben.requested()]).await;
+    writers.contacts.write(65_000, [ben.connected(), message(&ben, 4, MessageAuthor::Agent)]).await;
+    writers.contacts.write(72_000, [ben.disconnected(), ben.ended(ContactEndCause::Completed)]).await;
+    writers.call(2, 100_000).await;
+    let mut running = Running::start(&log, dir.path(), 10).await;
+    check_figures(&mut running).await;
+    let chat = running.client.list_contacts(chats()).await.unwrap().into_inner().contacts.remove(0);
+    assert_eq!((chat.customer_message_count, chat.agent_message_count, chat.responses.len()), (2, 2, 3));
+    running.stop().await;
+
+    let day = 86_400_000;
+    // The log goes past the chat, so the checkpoint at the end of this run moves it into the store.
+    let mut running = Running::start(&log, dir.path(), 60_000).await;
+    let fact_count = running.state().await.fact_count;
+    writers.contacts.write(3 * day, [call(3).arrived()]).await;
+    running.hash_at(fact_count + 1).await;
+    running.stop().await;
+    writers.directory.write(3 * day, [revision(3, START + 3 * day), aurora(1)]).await;
+    let mut running = Running::start(&log, dir.path(), 10).await;
+    let erased = async {
+        while running.client.list_contacts(chats()).await.unwrap().into_inner().total_count > 0 {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(60), erased).await.expect("retention erases the chat");
+    check_figures(&mut running).await;
+    running.stop().await;
+}
