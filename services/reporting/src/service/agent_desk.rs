@@ -53,10 +53,12 @@ impl ReportingApi {
 
         let mut queues = Vec::new();
         if let Some(contact_id) = contact_id {
-            let (company_id, _) = place(&book, &asker.agent_id, &contact_id).ok_or_else(not_at_desk)?;
+            let (company_id, queue_id) =
+                place(&book, &asker.agent_id, &contact_id).ok_or_else(not_at_desk)?;
+            let channel = directory.queue(&queue_id, now).map_or(Channel::Voice, |it| it.plan.channel);
             let mut found: Vec<&Queue> = directory
                 .queues(now)
-                .filter(|it| it.company_id == company_id && it.plan.channel == Channel::Voice)
+                .filter(|it| it.company_id == company_id && it.plan.channel == channel)
                 .filter(|it| matches(&it.name.to_lowercase()))
                 .collect();
             found.sort_by(|left, right| left.name.cmp(&right.name));

@@ -160,6 +160,32 @@ async fn a_minute_later(log: &SharedLog, dir: &Path) -> Running {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_chat_is_transferred_to_chat_queues_and_a_call_to_voice_queues() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut writers = LogWriters::open(&log).await;
+    let mut queue = samples::queue("chats");
+    queue.plan.channel = trunkline_model::vocabulary::Channel::Chat;
+    let chat = Call { queue_id: queue.queue_id.clone(), ..call(1) };
+    writers.directory.write(0, [DirectoryFact::QueueDefined(queue)]).await;
+    let contacts = [chat, call(2)];
+    for it in &contacts {
+        writers.contacts.write(4_000, [it.arrived(), it.requested(), it.connected()]).await;
+        writers.agents.write(4_000, [it.reserved(), it.accepted()]).await;
+    }
+
+    let running = a_minute_later(&log, dir.path()).await;
+    for it in &contacts {
+        let (agent_id, contact_id) = (it.agent_id.to_string(), it.contact_id.to_string());
+        let request = api::ListTransferTargetsRequest { agent_id, contact_id, search: String::new() };
+        let targets = running.client.clone().list_transfer_targets(request).await.unwrap().into_inner();
+        let queues: Vec<String> = targets.queues.into_iter().map(|it| it.backlog.unwrap().queue_id).collect();
+        assert_eq!(queues, [it.queue_id.to_string()]);
+    }
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_agent_finds_available_colleagues_first_and_only_the_queues_of_its_contact() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
