@@ -32,6 +32,7 @@ const PERMISSIONS = {
   dispute: 'disputes.write',
   export: 'exports.write',
   listen: 'recordings.listen',
+  threads: 'threads.read',
 } as const;
 export type Feature = keyof typeof PERMISSIONS;
 

@@ -96,8 +96,8 @@ export const desk = {
     body(api.POST('/v1/contacts/{contact_id}:take', { params: contact(id), body: { agentId } })),
   decline: (agentId: string, id: string) =>
     body(api.POST('/v1/contacts/{contact_id}:decline', { params: contact(id), body: { agentId } })),
-  complete: (agentId: string, id: string) =>
-    body(api.POST('/v1/contacts/{contact_id}:complete', { params: contact(id), body: { agentId } })),
+  complete: (agentId: string, id: string, lastSeenNumber?: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:complete', { params: contact(id), body: { agentId, lastSeenNumber } })),
   call: (agent: string, wanted: Placed) =>
     body(api.POST('/v1/agents/{agent_id}:call', { params: of(agent), body: wanted })),
   promise: (agent: string, wanted: Promised) =>

@@ -21,6 +21,7 @@ import { outcomeId } from '../../../report/contacts/outcome';
 import { Recordings } from '../../../report/recordings/Recordings';
 import { counted, merged, phases } from '../../../report/contacts/seconds';
 import { Story } from '../../../report/contacts/Story';
+import { Transcript } from '../../../report/threads/Transcript';
 import { CallCost, useCharges } from './CallCost';
 import { Segments } from './Segments';
 
@@ -44,6 +45,7 @@ export function Call(): ReactNode {
       <Recordings company={company} contact={id} facts={facts} />
       {contact && (
         <>
+          {contact.channel !== 'voice' && <Transcript company={company} contact={id} />}
           <Notes company={company} of={contact} />
           <Segments company={company} of={contact} />
           <LegQuality company={company} legs={legs} />

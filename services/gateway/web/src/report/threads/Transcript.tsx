@@ -1,0 +1,34 @@
+import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+
+import { transcriptQuery, transcriptSource } from '../../api/desk/threads';
+import { useNames } from '../../api/names';
+import { absent } from '../../api/problem';
+import { useMay } from '../../app/session';
+import { useText } from '../../i18n/text';
+import { Late } from '../../parts/Late';
+import { Messages, wordOf } from './Messages';
+
+/** The thread of a digital contact. Only the operator's staff get its internal notes. */
+export function Transcript({ company, contact }: { company: string; contact: string }): ReactNode {
+  const t = useText();
+  const name = useNames(company);
+  const read = useQuery({ ...transcriptQuery(company, contact, useMay('supervise')), enabled: useMay('threads') });
+  const { thread, messages = [] } = read.data ?? {};
+  // A contact whose text is in another system has no thread.
+  if (!thread) return !absent(read.error) && <Late of={read} />;
+  const { customer, case: ownCase } = thread;
+  const about = [
+    t('thread.channel', { kind: thread.inboxKind }),
+    customer?.name,
+    ownCase &&
+      `${t('case.number', { number: ownCase.caseNumber })}: ${t('case.status', { status: wordOf(ownCase.status) })}`,
+  ];
+  return (
+    <section className="transcript" aria-label={t('thread.transcript')}>
+      <h2>{t('thread.transcript')}</h2>
+      <p className="quiet">{about.filter(Boolean).join(' · ')}</p>
+      <Messages thread={thread} messages={messages} source={transcriptSource(thread)} agentName={name} />
+    </section>
+  );
+}
