@@ -1,15 +1,20 @@
 import { expect, test } from 'vitest';
 
-import { fill, searchBefore } from './variables';
+import { matching, searchBefore, variablesIn } from './variables';
 
-test.each([
-  ['Hello {customer}.', { customer: 'Inês' }, 'Hello Inês.', []],
-  ['Hello {customer}.', { customer: '' }, 'Hello {customer}.', ['{customer}']],
-  ['{сумма} by {refund date}, {сумма}', {}, '{сумма} by {refund date}, {сумма}', ['{сумма}', '{refund date}']],
-  ['{customer}, {agent}', { customer: '{agent} $&', agent: 'Vera' }, '{agent} $&, Vera', []],
-  ['{constructor} {} {"a": 1}', {}, '{constructor} {} {"a": 1}', ['{constructor}']],
-])('%s with %j', (text, values, filled, unfilled) => {
-  expect(fill(text, values)).toEqual({ text: filled, unfilled });
+test('variables are words in braces, each named once', () => {
+  expect(variablesIn('{сумма} by {refund_date}, {сумма} {} {"a": 1}')).toEqual(['{сумма}', '{refund_date}']);
+});
+
+test('a search finds shortcuts first, then titles, then texts', () => {
+  const replies = [
+    { shortcut: '', title: 'Copy', text: 'Your bill is attached.' },
+    { shortcut: '', title: 'Greeting', text: 'Hello.' },
+    { shortcut: '', title: 'Bill corrected', text: '' },
+    { shortcut: 'bill', title: 'Instalments', text: '' },
+  ];
+  expect(matching(replies, 'BILL').map((it) => it.title)).toEqual(['Instalments', 'Bill corrected', 'Copy']);
+  expect(matching(replies, '')).toEqual(replies);
 });
 
 test.each([

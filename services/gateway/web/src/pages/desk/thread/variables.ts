@@ -1,21 +1,25 @@
-/** The `{variables}` of canned replies, and the `#word` that searches for one. */
+/** The `{variables}` that a canned reply leaves to the agent, and the `#word` that searches for a canned reply. */
 
 const VARIABLE = /(\{[\p{L}\d_][\p{L}\d_ ]*\})/u;
 
 /** A text in pieces: the odd ones are variables, with their braces. */
 export const piecesOf = (text: string): string[] => text.split(VARIABLE);
 
+export const variablesIn = (text: string): string[] => [...new Set(piecesOf(text).filter((_, index) => index % 2))];
+
 /** `{refund_date}` as “refund date”. */
 export const nameOf = (variable: string): string => variable.slice(1, -1).replaceAll('_', ' ');
 
-/** Fills in the variables that have a value, and names the others. A value is never read as a variable. */
-export function fill(text: string, values: Record<string, string>): { text: string; unfilled: string[] } {
-  const known = new Map(Object.entries(values).map(([name, value]) => [`{${name}}`, value]));
-  const pieces = piecesOf(text);
-  const unfilled = pieces.filter((it, index) => index % 2 === 1 && !known.get(it));
-  return { text: pieces.map((it) => known.get(it) || it).join(''), unfilled: [...new Set(unfilled)] };
-}
-
-/** The word after a `#` that ends at the caret. */
+/** The word after a `#` that ends at the caret. A number, as of an order, is no search. */
 export const searchBefore = (text: string, caret: number): string | undefined =>
   /(?:^|\s)#(\p{L}[\p{L}\d_-]*|)$/u.exec(text.slice(0, caret))?.[1];
+
+/** The replies that have every word of the search. A match of the shortcut comes first, then one of the title. */
+export function matching<T extends { shortcut: string; title: string; text: string }>(all: T[], search: string): T[] {
+  const words = search.toLowerCase().split(/\s+/).filter(Boolean);
+  const has = (text: string) => words.every((it) => text.toLowerCase().includes(it));
+  const rank = (it: T) => (words.length > 0 && it.shortcut.toLowerCase() === words.join() ? 0 : has(it.title) ? 1 : 2);
+  return all
+    .filter((it) => has(`${it.shortcut} ${it.title} ${it.text}`))
+    .toSorted((one, other) => rank(one) - rank(other));
+}

@@ -1,0 +1,71 @@
+import { useMutation } from '@tanstack/react-query';
+import { useState, type FormEvent, type ReactNode } from 'react';
+
+import type { DeskThread, Thread } from '../../../api/desk/threads';
+import { useText } from '../../../i18n/text';
+import { Failed } from '../../../parts/Why';
+import { newCommandId } from './useSending';
+
+const PARAMETER = /\{\{(\d+)\}\}/g;
+
+/** Sends an approved template, which is all that the provider allows once the reply window has closed. */
+export function TemplateForm(props: { control: DeskThread; thread: Thread; lastSeenNumber: string }): ReactNode {
+  const { control, thread, lastSeenNumber } = props;
+  const t = useText();
+  const templates = thread.capabilities?.templates ?? [];
+  const [form, setForm] = useState(() => ({
+    index: 0,
+    values: {} as Record<number, string>,
+    commandId: newCommandId(),
+  }));
+  const change = (index: number, values: Record<number, string>) =>
+    setForm({ index, values, commandId: newCommandId() });
+  const chosen = templates[form.index];
+  const count = Math.max(0, ...Array.from(chosen?.text.matchAll(PARAMETER) ?? [], (it) => Number(it[1])));
+  const numbers = Array.from({ length: count }, (_, index) => index + 1);
+  const sending = useMutation({
+    mutationFn: async () => {
+      if (!chosen) return;
+      const template = { ...chosen, parameters: numbers.map((it) => form.values[it]?.trim() ?? '') };
+      await control.reply({ commandId: form.commandId, lastSeenNumber, template });
+      change(form.index, {});
+    },
+  });
+  if (!chosen) return <p className="missed">{t('template.none')}</p>;
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    sending.mutate();
+  };
+  return (
+    <form className="template" onSubmit={submit}>
+      <p className="small quiet">{t('template.only')}</p>
+      <select
+        aria-label={t('template.title')}
+        value={form.index}
+        onChange={(it) => change(Number(it.target.value), {})}
+      >
+        {templates.map(({ template, language }, index) => (
+          <option key={`${template} ${language}`} value={index}>
+            {template} ({language})
+          </option>
+        ))}
+      </select>
+      <p className="bubble">{chosen.text.replaceAll(PARAMETER, (all, number) => form.values[Number(number)] || all)}</p>
+      {numbers.map((number) => (
+        <input
+          key={number}
+          required
+          pattern=".*\S.*"
+          aria-label={t('template.parameter', { number })}
+          placeholder={t('template.parameter', { number })}
+          value={form.values[number] ?? ''}
+          onChange={({ target }) => change(form.index, { ...form.values, [number]: target.value })}
+        />
+      ))}
+      <Failed of={sending} />
+      <button type="submit" className="main" disabled={sending.isPending}>
+        {t('template.send')}
+      </button>
+    </form>
+  );
+}

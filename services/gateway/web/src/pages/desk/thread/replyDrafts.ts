@@ -1,0 +1,60 @@
+/** What an agent has typed and not sent, by contact. The texts survive a reload of the tab, and end with the contact. */
+
+import { useSyncExternalStore } from 'react';
+
+export interface ReplyDraft {
+  mode: 'reply' | 'note';
+  reply: string;
+  note: string;
+  cc: string;
+  files: File[];
+  cannedReplyId: string;
+  /** The variables of the inserted canned replies. The reply cannot be sent while it contains one. */
+  variables: string[];
+  /** The id of a failed attempt with this very content, so that sending it again makes one message. */
+  commandId: string;
+}
+
+const EMPTY: ReplyDraft = {
+  mode: 'reply',
+  reply: '',
+  note: '',
+  cc: '',
+  files: [],
+  cannedReplyId: '',
+  variables: [],
+  commandId: '',
+};
+const PREFIX = 'trunkline-reply ';
+const loaded = new Map<string, ReplyDraft>();
+const listeners = new Set<() => void>();
+
+/** `owner` is the agent's id and the contact's, with a space between them. */
+export function draftOf(owner: string): ReplyDraft {
+  const draft = loaded.get(owner) ?? { ...EMPTY, ...JSON.parse(sessionStorage.getItem(PREFIX + owner) ?? '{}') };
+  loaded.set(owner, draft);
+  return draft;
+}
+
+export function editDraft(owner: string, change: Partial<ReplyDraft>): void {
+  const draft = { ...draftOf(owner), commandId: '', ...change };
+  loaded.set(owner, draft);
+  sessionStorage.setItem(PREFIX + owner, JSON.stringify({ ...draft, files: [] }));
+  for (const listener of listeners) listener();
+}
+
+/** Forgets the agent's drafts for all other contacts. */
+export function keepDrafts(agentId: string, contactIds: string[]): void {
+  for (const key of Object.keys(sessionStorage)) {
+    if (!key.startsWith(`${PREFIX}${agentId} `) || contactIds.some((it) => key.endsWith(` ${it}`))) continue;
+    sessionStorage.removeItem(key);
+    loaded.delete(key.slice(PREFIX.length));
+  }
+}
+
+function listen(listener: () => void): () => void {
+  listeners.add(listener);
+  return () => listeners.delete(listener);
+}
+
+export const useReplyDraft = (owner: string): ReplyDraft => useSyncExternalStore(listen, () => draftOf(owner));
