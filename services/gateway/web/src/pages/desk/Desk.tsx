@@ -1,9 +1,10 @@
 import './desk.css';
 
 import { useNavigate, useSearch } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { lazy, Suspense, useEffect, type ReactNode } from 'react';
 
 import { useAgent, type Slot } from '../../api/desk/desk';
+import { useWork } from '../../api/desk/work';
 import { useNames } from '../../api/names';
 import { useAgents } from '../../api/operator';
 import { Missing } from '../../app/routes/Missing';
@@ -17,11 +18,15 @@ import { useSlotStatus } from '../staff/AgentState';
 import { CallBar } from './call/CallBar';
 import { InternalCall } from './call/InternalCall';
 import { useLine } from './call/line';
-import { Work } from './contact/Work';
 import { Idle } from './Idle';
 import { Rail } from './rail/Rail';
 import { useTabState } from './tabState';
+import { keepDrafts } from './thread/replyDrafts';
 import { UnsavedEdits } from './UnsavedEdits';
+
+/** The idle desk does not wait for it, but it is loaded at once: a ringing call must not. */
+const loadingWork = import('./contact/Work');
+const Work = lazy(() => loadingWork.then((it) => ({ default: it.Work })));
 
 /** Where an agent works. Supervisors can open any agent's desk. */
 export function Desk(): ReactNode {
@@ -44,7 +49,18 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
   const call = line?.slot;
   const [open, choose] = useOpenSlot(slots, call);
   const offered = slots.find((it) => slotState(it) === 'ringing');
-  useTitle(offered ? `${status(offered)}: ${name(offered.companyId)}` : t('nav.desk'));
+  const work = useWork(
+    agentId,
+    slots.some((it) => !isVoice(it)),
+  );
+  const items = work.all ?? [];
+  const unanswered = items.filter((it) => Number(it.unansweredSinceMs) > 0).length;
+  const title = unanswered > 0 ? `(${unanswered}) ${t('nav.desk')}` : t('nav.desk');
+  useTitle(offered ? `${status(offered)}: ${name(offered.companyId)}` : title);
+  const contactIds = agent?.slots.map((it) => it.contactId).join();
+  useEffect(() => {
+    if (contactIds !== undefined) keepDrafts(agentId, contactIds.split(','));
+  }, [agentId, contactIds]);
   if (!agent) {
     return (
       <main id="main" className="page">
@@ -56,11 +72,16 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
   }
   return (
     <main id="main" className="workplace desk">
-      <Rail agent={agent} slots={slots} open={open} choose={choose} outdated={Boolean(error)} />
+      <Rail agent={agent} slots={slots} items={items} open={open} choose={choose} outdated={Boolean(error)} />
       <div className="desk-main">
         {Boolean(error) && (
           <p className="desk-notice missed" role="status">
             {t('desk.noDataSince', { time: clock(heardAt) })} (<Why of={error} />)
+          </p>
+        )}
+        {!error && Boolean(work.error) && work.heardAt > 0 && (
+          <p className="desk-notice missed" role="status">
+            {t('thread.noMessagesSince', { time: clock(work.heardAt) })} (<Why of={work.error} />)
           </p>
         )}
         {line && open && call !== open && (
@@ -73,7 +94,17 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
           </CallBar>
         )}
         <UnsavedEdits agent={agent} />
-        {open && <Work key={open.offerId} agentId={agentId} slot={open} line={call === open ? line : undefined} />}
+        <Suspense>
+          {open && (
+            <Work
+              key={open.offerId}
+              agentId={agentId}
+              slot={open}
+              line={call === open ? line : undefined}
+              item={items.find((it) => it.contactId === open.contactId)}
+            />
+          )}
+        </Suspense>
         {!open && (line ? <InternalCall of={line} /> : <Idle agent={agent} outdated={Boolean(error)} />)}
       </div>
     </main>

@@ -16,6 +16,8 @@ const PATHS = {
   record: 'M2 8a6 6 0 1 0 12 0A6 6 0 0 0 2 8M6.5 8a1.5 1.5 0 1 0 3 0 1.5 1.5 0 0 0-3 0',
   hangUp: 'M1 9c4-4 10-4 14 0l-1.5 2.2-3-1.2V8.3a9 9 0 0 0-5 0V10l-3 1.2z',
   queue: 'M2.5 4h11M2.5 8h11M2.5 12h7',
+  attach: 'M12.5 7.5l-4.6 4.6a3 3 0 0 1-4.2-4.2l5-5a2 2 0 0 1 2.8 2.8l-4.8 4.8a1 1 0 0 1-1.4-1.4L9.5 5',
+  lock: 'M3.5 7h9v6.5h-9zM5.5 7V5a2.5 2.5 0 0 1 5 0v2',
   close: 'M4 4l8 8M12 4l-8 8',
 };
 export type IconName = keyof typeof PATHS;

@@ -4,14 +4,21 @@ import { useEffect, useState, type MouseEvent, type ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { Command } from '../Command';
+import { useScreenPop } from '../contact/screenPop';
 import { saveDraft, type Line } from './line';
 
 /** The second `Alt X` must follow within this time. */
 const CONFIRM_MS = 3000;
 
-export function Answer({ of: { call, control, browserPhone } }: { of: Line }): ReactNode {
+export function Answer({ of: { agentId, slot, call, control, browserPhone } }: { of: Line }): ReactNode {
   const t = useText();
+  const screenPop = useScreenPop(agentId, slot?.contactId);
   const possible = browserPhone !== undefined || call?.answerable;
+  const answer = () => {
+    const answered = browserPhone ? browserPhone.answer() : control.send('answer');
+    screenPop();
+    return answered;
+  };
   return (
     <>
       <Command
@@ -20,7 +27,7 @@ export function Answer({ of: { call, control, browserPhone } }: { of: Line }): R
         className="main"
         shortcut="Alt+A"
         disabled={!possible}
-        act={() => (browserPhone ? browserPhone.answer() : control.send('answer'))}
+        act={answer}
       />
       {call && !possible && <span className="quiet">{t('control.answerOnPhone')}</span>}
     </>

@@ -26,13 +26,15 @@ interface Props {
   agentId: string;
   /** The contact whose client's queues are listed. Without one there are only colleagues. */
   contactId?: string;
+  /** A digital contact cannot go to an external number. */
+  digital?: boolean;
   /** `Enter` chooses the first. */
   actions: DirectoryAction[];
   close: () => void;
 }
 
 /** Colleagues with their presence, queues with their backlog, and external numbers. */
-export function Directory({ title, help, agentId, contactId = '', actions, close }: Props): ReactNode {
+export function Directory({ title, help, agentId, contactId = '', digital, actions, close }: Props): ReactNode {
   const t = useText();
   const name = useNames();
   const queries = useQueryClient();
@@ -43,7 +45,7 @@ export function Directory({ title, help, agentId, contactId = '', actions, close
   const query = transferTargetsQuery(agentId, contactId, numberIn(search) ? '' : search);
   const read = useQuery({ ...query, placeholderData: keepPreviousData });
   const listed = (all: Destination[]) =>
-    all.filter((it) => (it.kind === 'number' ? contactId : kind === 'all' || it.kind === kind));
+    all.filter((it) => (it.kind === 'number' ? contactId && !digital : kind === 'all' || it.kind === kind));
 
   const all = destinations(read.data, search);
   const [order, setOrder] = useState<{ search?: string; ids: string[] }>({ ids: [] });
@@ -74,7 +76,7 @@ export function Directory({ title, help, agentId, contactId = '', actions, close
     event.preventDefault();
   };
   const counts = { all: 0, agent: read.data?.colleagueCount ?? 0, queue: read.data?.queues.length ?? 0 };
-  const label = t(contactId ? 'transfer.search' : 'transfer.searchColleagues');
+  const label = t(digital ? 'transfer.searchDigital' : contactId ? 'transfer.search' : 'transfer.searchColleagues');
   return (
     <DockPane title={title} close={close}>
       <input

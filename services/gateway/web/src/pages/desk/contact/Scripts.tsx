@@ -4,13 +4,13 @@ import type { AtDesk } from '../../../api/desk/desk';
 import { useText } from '../../../i18n/text';
 import { blocksOf, type Block, type Piece } from '../../../report/contacts/script';
 
-/** What to say and ask, as the client wants it. The first is open. */
-export function Scripts({ of }: { of: AtDesk['scripts'] }): ReactNode {
+/** What to say and ask, as the client wants it. The first is open, unless they are `folded` to leave room. */
+export function Scripts({ of, folded }: { of: AtDesk['scripts']; folded?: boolean }): ReactNode {
   const t = useText();
   return (
     <section className="scripts" aria-label={t('desk.script')}>
       {of.map((script, index) => (
-        <details key={script.title} open={index === 0}>
+        <details key={script.title} open={index === 0 && !folded}>
           <summary>{script.title}</summary>
           {inOrder(blocksOf(script.text), (block) => (
             <Shown of={block} />

@@ -1,21 +1,26 @@
-import type { ReactNode } from 'react';
+import { lazy, Suspense, type ReactNode } from 'react';
 
-import { desk, draftOwner, drafts, type AtDesk, type Slot } from '../../../api/desk/desk';
+import type { AtDesk, Slot } from '../../../api/desk/desk';
+import type { WorkItem } from '../../../api/desk/work';
 import { useNames } from '../../../api/names';
+import { useNow } from '../../../app/now';
 import { duration } from '../../../format/duration';
 import { phone } from '../../../format/names';
-import { useText } from '../../../i18n/text';
+import { Text, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { Since } from '../../../parts/Since';
 import { useCaller } from '../../../report/contacts/caller';
-import { isConnected, slotState } from '../../staff/activity';
+import { isConnected, isVoice, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
 import { CallControls, CallMeters, CallStatus } from '../call/CallControls';
 import { CallDock } from '../call/CallDock';
 import { Consultation } from '../call/Consultation';
 import { useDock } from '../call/Dock';
 import type { Line } from '../call/line';
-import { Command } from '../Command';
+import { useThread } from '../thread/useThread';
+import { CustomerHeading } from './CustomerHeading';
+import { DigitalControls } from './DigitalControls';
+import { DigitalTransfer } from './DigitalTransfer';
 import { History } from './History';
 import { Notes } from './Notes';
 import { ResultAndNote } from './ResultAndNote';
@@ -23,15 +28,19 @@ import { Scripts } from './Scripts';
 import { useContact } from './useContact';
 import { WrapUpControls } from './WrapUpControls';
 
+const ThreadPanes = lazy(() => import('../thread/ThreadPanes').then((it) => ({ default: it.ThreadPanes })));
+
 interface Props {
   agentId: string;
   slot: Slot;
   /** Present while the contact is a live call. */
   line: Line | undefined;
+  /** Present while channels has the contact at this desk. */
+  item: WorkItem | undefined;
 }
 
-/** The open contact: its client and controls, the customer, the script, and the result. */
-export function Work({ agentId, slot, line }: Props): ReactNode {
+/** The open contact: its client and controls, the customer, the script or the thread, and the result. */
+export function Work({ agentId, slot, line, item }: Props): ReactNode {
   const t = useText();
   const name = useNames();
   const status = useSlotStatus();
@@ -39,6 +48,13 @@ export function Work({ agentId, slot, line }: Props): ReactNode {
   const read = useContact(agentId, slot);
   const dock = useDock(slot.offerId);
   const { data } = read;
+  const { control, read: threadRead, threaded } = useThread(agentId, slot, item);
+  const { thread, messages = [] } = threadRead.data ?? {};
+  // A contact with a thread always names a message, so that none can be completed unread.
+  const lastSeenNumber = threaded ? (messages.at(-1)?.number ?? '1') : undefined;
+  const transfer = !isVoice(slot) && isConnected(slot) && dock.open === 'transfer' && (
+    <DigitalTransfer agentId={agentId} slot={slot} close={dock.close} />
+  );
   const client = data?.companyName || name(slot.companyId);
   const customer = data?.contact ? caller(data.contact) : t('desk.customer');
   const state = slotState(slot);
@@ -48,12 +64,16 @@ export function Work({ agentId, slot, line }: Props): ReactNode {
     : line?.call?.recording !== 'CALL_RECORDING_UNSPECIFIED';
   return (
     <section className="work" aria-label={client}>
-      <header className="pane work-head">
+      <header className={`pane work-head ${threaded ? 'threaded' : ''}`}>
         <div className="work-title">
           <h1>{client}</h1>
           <span className="quiet">
             {data?.queueName || name(slot.queueId)}
-            {waitedMs >= 1000 && ` · ${t('desk.waited', { time: duration(waitedMs) })}`}
+            {threaded ? (
+              <ThreadStatus slot={slot} item={item} kind={thread?.inboxKind ?? item?.inboxKind ?? ''} />
+            ) : (
+              waitedMs >= 1000 && ` · ${t('desk.waited', { time: duration(waitedMs) })}`
+            )}
           </span>
         </div>
         {line ? (
@@ -65,8 +85,8 @@ export function Work({ agentId, slot, line }: Props): ReactNode {
           </>
         ) : (
           <>
-            <p className="lead">{status(slot)}</p>
-            {isConnected(slot) && (
+            {!threaded && <p className="lead">{status(slot)}</p>}
+            {!threaded && isConnected(slot) && (
               <b className="call-meters work-timer" role="timer">
                 <Since at={data?.contact?.connectedAtMs ?? 0} />
               </b>
@@ -75,38 +95,54 @@ export function Work({ agentId, slot, line }: Props): ReactNode {
               {state === 'wrapUp' ? (
                 <WrapUpControls agentId={agentId} slot={slot} required={data?.wrapUpCodeRequired} />
               ) : (
-                <DigitalControls agentId={agentId} slot={slot} />
+                <DigitalControls agentId={agentId} slot={slot} dock={dock} lastSeenNumber={lastSeenNumber} />
               )}
             </div>
           </>
         )}
         {slot.unconfirmed && <p className="missed">{t('desk.unconfirmed')}</p>}
         <Late of={line?.error ? { error: line.error, dataUpdatedAt: 0 } : read} />
+        {threaded && <Late of={threadRead} />}
       </header>
-      <div className="work-panes">
-        <Customer of={data} title={customer} />
-        {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control */}
-        <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
-          {data && data.scripts.length > 0 && <Scripts of={data.scripts} />}
-          {state !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={data} />}
-        </section>
-        {line && <CallDock of={line} dock={dock} />}
-      </div>
+      {threaded ? (
+        <Suspense>
+          {thread && (
+            <ThreadPanes {...{ agentId, slot, item, control, thread, messages }} contact={data} dock={transfer} />
+          )}
+        </Suspense>
+      ) : (
+        <div className="work-panes">
+          <Customer of={data} title={customer} />
+          {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control */}
+          <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
+            {data && data.scripts.length > 0 && <Scripts of={data.scripts} />}
+            {state !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={data} />}
+          </section>
+          {line ? <CallDock of={line} dock={dock} /> : transfer}
+        </div>
+      )}
     </section>
   );
 }
 
-function DigitalControls({ agentId, slot }: { agentId: string; slot: Slot }): ReactNode {
+/** The channel, and the time left until the contact returns to its queue. */
+function ThreadStatus({ slot, item, kind }: { slot: Slot; item: WorkItem | undefined; kind: string }): ReactNode {
   const t = useText();
-  const { contactId } = slot;
-  if (isConnected(slot)) {
-    const complete = () => drafts.saveThen(draftOwner(agentId, slot), () => desk.complete(agentId, contactId));
-    return <Command key="complete" title={t('desk.complete')} act={complete} className="main" shortcut="Alt+W" />;
-  }
+  const status = useSlotStatus();
+  const now = useNow(1000);
+  const dueAt = Number(item?.replyDueAtMs ?? 0);
+  const time = <b role="timer">{duration(Math.max(0, dueAt - now))}</b>;
   return (
     <>
-      <Command title={t('desk.take')} act={() => desk.take(agentId, contactId)} className="main" shortcut="Alt+A" />
-      <Command title={t('desk.decline')} act={() => desk.decline(agentId, contactId)} />
+      {` · ${t('thread.channel', { kind })}`}
+      {isConnected(slot)
+        ? dueAt > 0 && (
+            <>
+              {' '}
+              · <Text id="thread.due" values={{ time }} />
+            </>
+          )
+        : ` · ${status(slot)}`}
     </>
   );
 }
@@ -124,14 +160,7 @@ function Customer({ of, title }: { of: AtDesk | undefined; title: string }): Rea
   return (
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control
     <section className="pane customer" aria-label={t('desk.customer')} tabIndex={0}>
-      <div className="spread">
-        <h2>{title}</h2>
-        {about && /^https?:\/\//.test(about.link) && (
-          <a href={about.link} target="_blank" rel="noreferrer">
-            {t('desk.openLink')}
-          </a>
-        )}
-      </div>
+      <CustomerHeading of={of} title={title} />
       {about && <p className="said">{about.subject || about.reference}</p>}
       <dl className="pairs">
         {details.map(([label, value]) => (

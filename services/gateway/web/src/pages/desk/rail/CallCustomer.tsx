@@ -8,7 +8,7 @@ import { Action } from '../../../parts/Action';
 import { usePhone } from '../../../phone';
 
 /** Calls a customer through the agent's phone. It is not there when the operator lets agents call no number. */
-export function CallCustomer({ agentId }: { agentId: string }): ReactNode {
+export function CallCustomer({ agentId, number }: { agentId: string; number?: string }): ReactNode {
   const t = useText();
   const { prepareCall } = usePhone();
   const queues = useQuery(callQueuesQuery(agentId)).data?.queueIds ?? [];
@@ -20,14 +20,19 @@ export function CallCustomer({ agentId }: { agentId: string }): ReactNode {
     return desk.call(agentId, { toNumber: text('number'), queueId: text('queue'), ...about });
   };
   return (
-    <Action title={t('desk.call')} effect={t('desk.callEffect')} act={(_, fields) => act(fields)} signed={false}>
-      <Fields agentId={agentId} queues={queues} />
+    <Action
+      title={t(number ? 'thread.call' : 'desk.call')}
+      effect={t('desk.callEffect')}
+      act={(_, fields) => act(fields)}
+      signed={false}
+    >
+      <Fields agentId={agentId} queues={queues} number={number} />
     </Action>
   );
 }
 
 /** They are drawn when the dialog opens, so that a request that is sent again makes one call. */
-function Fields({ agentId, queues }: { agentId: string; queues: string[] }): ReactNode {
+function Fields({ agentId, queues, number }: { agentId: string; queues: string[]; number?: string }): ReactNode {
   const name = useNames();
   const t = useText();
   const [opened] = useState(Date.now);
@@ -36,7 +41,7 @@ function Fields({ agentId, queues }: { agentId: string; queues: string[] }): Rea
       <input type="hidden" name="reference" value={`${agentId} ${opened}`} />
       <label>
         {t('desk.number')}
-        <input name="number" type="tel" required autoComplete="off" />
+        <input name="number" type="tel" defaultValue={number} required autoComplete="off" />
       </label>
       <label>
         {t('desk.callFor')}

@@ -62,6 +62,8 @@ export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { 
               ['Alt C', 'transfer.conference'],
               ['Alt R', 'shortcuts.recording'],
               ['Alt X, Alt X', 'control.hangUp'],
+              ['Alt E', 'thread.reply'],
+              ['#', 'canned.title'],
               ['Alt N', 'desk.note'],
               ['Alt W', 'shortcuts.finish'],
               ['Alt G', 'agent.available'],

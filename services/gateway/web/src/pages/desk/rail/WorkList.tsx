@@ -4,17 +4,19 @@ import type { ReactNode } from 'react';
 
 import { agentCallbacksQuery } from '../../../api/desk/day';
 import { atDeskQuery, type Slot } from '../../../api/desk/desk';
+import type { WorkItem } from '../../../api/desk/work';
 import { useNames } from '../../../api/names';
 import type { Agent } from '../../../api/operator';
 import { useNow } from '../../../app/now';
 import { phone } from '../../../format/names';
-import { useFormats, useText } from '../../../i18n/text';
+import { Text, useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { Since } from '../../../parts/Since';
 import { isConnected, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
 import { shortcutProps } from '../Command';
 import { channelIcon, Icon } from '../Icon';
+import { useReplyDraft } from '../thread/replyDrafts';
 import { CallCustomer } from './CallCustomer';
 
 /** My day lists all of them. */
@@ -23,12 +25,13 @@ const CALLBACK_COUNT_MAX = 2;
 interface Props {
   agent: Agent;
   slots: Slot[];
+  items: WorkItem[];
   open: Slot | undefined;
   choose: (slot: Slot) => void;
 }
 
 /** The agent's contacts, and the callbacks that are due next. */
-export function WorkList({ agent: { agentId, sessionId }, slots, open, choose }: Props): ReactNode {
+export function WorkList({ agent: { agentId, sessionId }, slots, items, open, choose }: Props): ReactNode {
   const t = useText();
   const name = useNames();
   const { time, day, dayTime } = useFormats();
@@ -53,7 +56,7 @@ export function WorkList({ agent: { agentId, sessionId }, slots, open, choose }:
               {...shortcutProps(index < 9 ? `Alt+${index + 1}` : undefined)}
               onClick={() => choose(slot)}
             >
-              <Summary agentId={agentId} slot={slot} />
+              <Summary agentId={agentId} slot={slot} item={items.find((it) => it.contactId === slot.contactId)} />
             </button>
           </li>
         ))}
@@ -76,21 +79,40 @@ export function WorkList({ agent: { agentId, sessionId }, slots, open, choose }:
   );
 }
 
-function Summary({ agentId, slot }: { agentId: string; slot: Slot }): ReactNode {
+function Summary({ agentId, slot, item }: { agentId: string; slot: Slot; item: WorkItem | undefined }): ReactNode {
+  const t = useText();
+  const draft = useReplyDraft(`${agentId} ${slot.contactId}`);
   const name = useNames();
   const status = useSlotStatus();
   const { data } = useQuery(atDeskQuery(agentId, slot.contactId));
   const client = data?.companyName || name(slot.companyId);
   const own = data?.contact?.agentSegments.findLast((it) => it.agentId === agentId);
+  const thread = item?.threadId ? item : undefined;
+  const anonymous = thread?.inboxKind === 'web_chat' && t('thread.visitor');
+  const title =
+    phone(thread?.customerName || data?.contact?.caller || '') || anonymous || data?.contact?.about?.subject;
+  const served = isConnected(slot) ? thread : undefined;
+  const waitingSince = Number(served?.unansweredSinceMs ?? 0);
+  const latest = ({ customerTyping, lastKind, preview }: WorkItem) => {
+    if (customerTyping) return t('thread.typingShort');
+    if (draft.reply) return t('thread.yourDraft');
+    return t('thread.preview', { kind: lastKind, text: preview || t('thread.file') });
+  };
   return (
     <>
       <Icon of={channelIcon(slot.channel)} />
-      <b className="cut">{phone(data?.contact?.caller ?? '') || data?.contact?.about?.subject || client}</b>
-      <span className="small">{own && isConnected(slot) && <Since at={own.beganAtMs} />}</span>
+      <b className="cut">{title || client}</b>
+      <span className={served && !waitingSince ? 'small quiet' : 'small'}>
+        {served && !waitingSince && t('thread.theirTurn')}
+        {waitingSince > 0 && <Text id="thread.waiting" values={{ time: <Since at={waitingSince} /> }} />}
+        {!thread && own && isConnected(slot) && <Since at={own.beganAtMs} />}
+      </span>
       <span className="cut small quiet">
         {client} · {data?.queueName || name(slot.queueId)}
       </span>
-      <span className={slotState(slot) === 'ringing' ? 'cut small missed' : 'cut small'}>{status(slot)}</span>
+      <span className={slotState(slot) === 'ringing' ? 'cut small missed' : 'cut small'}>
+        {served ? latest(served) : status(slot)}
+      </span>
     </>
   );
 }

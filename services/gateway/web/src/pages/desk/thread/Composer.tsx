@@ -122,7 +122,7 @@ function FreeText({ editor, control, thread, lastSeenNumber }: Props): ReactNode
       {mail && replying && (
         <div className="small mail-fields">
           <span className="quiet">{t('thread.to')}</span>
-          <span className="cut">{thread.customer?.address}</span>
+          <span className="cut">{thread.customer?.claimedEmail || thread.customer?.address}</span>
           <label className="quiet" htmlFor="reply-cc">
             {t('thread.cc')}
           </label>

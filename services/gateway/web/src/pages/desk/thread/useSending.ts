@@ -2,16 +2,12 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 
 import { randomId, upload } from '../../../api/attachments';
 import type { DeskThread } from '../../../api/desk/threads';
-import { Problem } from '../../../api/problem';
-import { useText } from '../../../i18n/text';
-import { Refusal } from '../../../parts/Why';
 import { draftOf, editDraft, type ReplyDraft } from './replyDrafts';
 
 export const newCommandId = (): string => `cmd_${randomId()}`;
 
 /** Sends the draft. The composer is free at once for the next message, and gets back what could not be sent. */
 export function useSending(owner: string, control: DeskThread, lastSeenNumber: string) {
-  const t = useText();
   const queries = useQueryClient();
   const deliver = async (draft: ReplyDraft, seen: string) => {
     const { commandId, cannedReplyId } = draft;
@@ -29,7 +25,7 @@ export function useSending(owner: string, control: DeskThread, lastSeenNumber: s
         await deliver(draft, seen);
       } catch (error) {
         restore(owner, draft);
-        throw error instanceof Problem && error.status === 409 ? new Refusal(t('thread.stale')) : error;
+        throw error;
       }
       if (solve) await control.saveCase({ status: 'CASE_STATUS_SOLVED' });
     },

@@ -1,0 +1,53 @@
+import { useQueryClient } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+
+import { desk, draftOwner, drafts, type Slot } from '../../../api/desk/desk';
+import { Problem } from '../../../api/problem';
+import { useText } from '../../../i18n/text';
+import { Refusal } from '../../../parts/Why';
+import { isConnected } from '../../staff/activity';
+import type { Dock } from '../call/Dock';
+import { Command, Control } from '../Command';
+import { useScreenPop } from './screenPop';
+
+interface Props {
+  agentId: string;
+  slot: Slot;
+  dock: Dock;
+  /** The last message on the screen; absent for a contact without a thread. */
+  lastSeenNumber: string | undefined;
+}
+
+/** Accepts, declines, transfers or completes a chat, an e-mail or a task. */
+export function DigitalControls({ agentId, slot, dock, lastSeenNumber }: Props): ReactNode {
+  const t = useText();
+  const queries = useQueryClient();
+  const { contactId } = slot;
+  const screenPop = useScreenPop(agentId, contactId);
+  if (!isConnected(slot)) {
+    const take = () => {
+      screenPop();
+      return desk.take(agentId, contactId);
+    };
+    return (
+      <>
+        <Command title={t('desk.take')} act={take} className="main" shortcut="Alt+A" />
+        <Command title={t('desk.decline')} act={() => desk.decline(agentId, contactId)} />
+      </>
+    );
+  }
+  const refused = (error: unknown) => {
+    if (!(error instanceof Problem && error.reason === 'NEWER_MESSAGE')) throw error;
+    void queries.invalidateQueries({ queryKey: ['desk thread', agentId, contactId] });
+    throw new Refusal(t('thread.staleComplete'));
+  };
+  const complete = () =>
+    drafts.saveThen(draftOwner(agentId, slot), () => desk.complete(agentId, contactId, lastSeenNumber).catch(refused));
+  const title = t(lastSeenNumber && slot.channel === 'CHANNEL_CHAT' ? 'thread.endChat' : 'desk.complete');
+  return (
+    <>
+      <Control title={t('transfer.open')} icon="transfer" shortcut="Alt+T" {...dock.toggle('transfer')} />
+      <Command key="complete" title={title} act={complete} className={lastSeenNumber ? '' : 'main'} shortcut="Alt+W" />
+    </>
+  );
+}

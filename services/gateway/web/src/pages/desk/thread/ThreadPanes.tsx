@@ -1,0 +1,107 @@
+import './thread.css';
+
+import { useQuery } from '@tanstack/react-query';
+import { useMemo, useState, type ReactNode } from 'react';
+
+import type { AtDesk, Slot } from '../../../api/desk/desk';
+import { deskThread, type DeskThread, type Thread, type ThreadMessage } from '../../../api/desk/threads';
+import type { WorkItem } from '../../../api/desk/work';
+import { useNames } from '../../../api/names';
+import { useText } from '../../../i18n/text';
+import { Late } from '../../../parts/Late';
+import { Messages } from '../../../report/threads/Messages';
+import { isConnected, slotState } from '../../staff/activity';
+import { Command } from '../Command';
+import { ResultAndNote } from '../contact/ResultAndNote';
+import { Scripts } from '../contact/Scripts';
+import { CannedReplies } from './CannedReplies';
+import { Composer } from './Composer';
+import { CustomerPane } from './CustomerPane';
+import { useEditor } from './useEditor';
+
+interface Props {
+  agentId: string;
+  slot: Slot;
+  item: WorkItem | undefined;
+  contact: AtDesk | undefined;
+  control: DeskThread;
+  thread: Thread;
+  messages: ThreadMessage[];
+  /** Takes the place of the right pane. */
+  dock: ReactNode;
+}
+
+/** A contact with a thread: the customer, the messages with the composer, canned replies and the result. */
+export function ThreadPanes({ agentId, slot, item, contact, control, thread, messages, dock }: Props): ReactNode {
+  const t = useText();
+  const name = useNames();
+  const serving = isConnected(slot);
+  const editor = useEditor(`${agentId} ${slot.contactId}`, control, serving);
+  const [earlierId, setEarlierId] = useState('');
+  const agentName = (id: string) => (id === agentId ? t('thread.you') : name(id));
+  const customer = thread.customer?.name || t('desk.customer');
+  const resend = ({ number }: ThreadMessage) =>
+    serving && <Command title={t('thread.resend')} className="link" act={() => control.resend(number)} />;
+  return (
+    <div className="work-panes threaded">
+      <CustomerPane
+        {...{ agentId, contact, control, thread, messages, serving }}
+        write={editor.write}
+        show={setEarlierId}
+      />
+      <section className="pane thread" aria-label={t('thread.title')}>
+        {earlierId && (
+          <p className="spread earlier">
+            {t('thread.earlier')}
+            <button type="button" className="link" onClick={() => setEarlierId('')}>
+              {t('thread.back')}
+            </button>
+          </p>
+        )}
+        {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- it scrolls and may hold no control */}
+        <div key={earlierId} className="thread-scroll" tabIndex={0}>
+          {earlierId ? (
+            <EarlierThread agentId={agentId} contactId={slot.contactId} threadId={earlierId} agentName={agentName} />
+          ) : (
+            <Messages
+              thread={thread}
+              messages={messages}
+              source={control.source}
+              agentName={agentName}
+              remedy={resend}
+            />
+          )}
+        </div>
+        <p className="small quiet presence-line">
+          {item?.customerTyping && t('thread.typing', { name: customer })}
+          {item?.inboxKind === 'web_chat' && !item.customerOnline && t('thread.visitorAway')}
+        </p>
+        {serving && !earlierId && (
+          <Composer editor={editor} control={control} thread={thread} lastSeenNumber={messages.at(-1)?.number ?? '0'} />
+        )}
+      </section>
+      {dock || (
+        // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control
+        <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
+          {serving && <CannedReplies editor={editor} />}
+          {contact && contact.scripts.length > 0 && <Scripts of={contact.scripts} folded={serving} />}
+          {slotState(slot) !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={contact} />}
+        </section>
+      )}
+    </div>
+  );
+}
+
+/** Another thread on the customer's timeline. */
+function EarlierThread(props: {
+  agentId: string;
+  contactId: string;
+  threadId: string;
+  agentName: (id: string) => string;
+}): ReactNode {
+  const { agentId, contactId, threadId, agentName } = props;
+  const { messages, source } = useMemo(() => deskThread(agentId, contactId, threadId), [agentId, contactId, threadId]);
+  const read = useQuery(messages);
+  if (!read.data?.thread) return <Late of={read} />;
+  return <Messages thread={read.data.thread} messages={read.data.messages} source={source} agentName={agentName} />;
+}
