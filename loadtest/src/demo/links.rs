@@ -15,10 +15,10 @@ const PEOPLE: [(&str, &str); 5] = [
     ("administrator", "ada"),
 ];
 
-/// Prints them. They work in a browser on this machine.
-pub async fn print(cluster: &Cluster) {
+/// Prints them, and one for the `extra` role and login. They work in a browser on this machine.
+pub async fn print(cluster: &Cluster, extra: Option<(&'static str, &'static str)>) {
     let rest = cluster.rest(OPERATOR_KEY);
-    for (role, login) in PEOPLE {
+    for (role, login) in PEOPLE.into_iter().chain(extra) {
         match rest.post("/session/links", &json!({ "login": login })).await {
             Ok(made) => {
                 println!("{role:<14} http://{}/#link={}  ({login})", cluster.http(), text(&made, "link"))

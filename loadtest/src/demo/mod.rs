@@ -1,5 +1,6 @@
 //! The demo: one cluster with weeks of history, issued invoices, disputes, and a simulated working day.
 
+mod chats;
 mod history;
 mod links;
 mod roster;
@@ -10,9 +11,11 @@ mod user_agent;
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use tokio::net::TcpListener;
 use trunkline_rig::http::{Rest, int, list, text};
 use trunkline_rig::{Cluster, ClusterGuard, Failure, clear, interrupted, unix_ms, until};
 
+use self::chats::Chats;
 use self::history::{CLIENTS, Weeks};
 use self::simulation::{Endpoints, Simulation};
 use crate::past;
@@ -39,7 +42,9 @@ pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
     say(if keep_calling { "calls keep coming; Ctrl-C ends it" } else { "still up; Ctrl-C ends it" });
     let calls = async {
         match simulation {
-            Some(simulation) => simulation.run().await,
+            Some((calls, chats)) => {
+                futures::future::join(Box::pin(calls.run()), Box::pin(chats.run())).await;
+            }
             None => std::future::pending().await,
         }
     };
@@ -56,11 +61,14 @@ pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
 async fn prepare(
     mut options: Options,
     keep_calling: bool,
-) -> Result<(ClusterGuard, Option<Simulation>), Failure> {
+) -> Result<(ClusterGuard, Option<(Simulation, Chats)>), Failure> {
     let endpoints = Endpoints::open().await?;
+    let site = TcpListener::bind("127.0.0.1:0").await?;
+    let site_address = site.local_addr()?;
     let mut document = roster::with_teams(&std::fs::read_to_string(&options.document)?);
     if keep_calling {
         document = roster::with_live_calls(&document, endpoints.carrier());
+        document = chats::with_chats(&document, site_address);
     }
     clear(&options.dir)?;
     std::fs::create_dir_all(&options.dir)?;
@@ -74,15 +82,17 @@ async fn prepare(
     let document = options.document.display().to_string();
     let (cluster, simulation) = if keep_calling {
         let simulation = Simulation::start(endpoints, &cluster, &options.prompt_dir, options.seed).await?;
+        let chats = Chats::start(site, &cluster, options.seed).await?;
         summary.extend([
-            ("now", format!("{} of 60 agents are on shift, in three teams", simulation.agent_count())),
+            ("now", format!("{} of 60 agents take calls, in three teams", simulation.agent_count())),
             (
                 "take a call",
                 "open the agent's link, use the browser as phone, and choose Available".to_owned(),
             ),
             ("call us", format!("http://{}/call/{}", cluster.http(), roster::CALL_BUTTON_FLOW)),
+            ("chat with us", format!("http://{site_address}/")),
         ]);
-        (cluster, Some(simulation))
+        (cluster, Some((simulation, chats)))
     } else {
         let mut stage = Stage::open(options, cluster).await?;
         stage.place_calls().await?;
@@ -97,7 +107,7 @@ async fn prepare(
         ("data", format!("{}, for the commands' --data", cluster.dir.display())),
     ]);
     println!();
-    links::print(&cluster).await;
+    links::print(&cluster, keep_calling.then_some(("chat agent", chats::VISITOR_LOGIN))).await;
     println!();
     for (what, line) in summary {
         println!("{what:<14} {line}");
