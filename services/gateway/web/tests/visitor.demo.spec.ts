@@ -28,3 +28,12 @@ test('the visitor’s agent gets a call in the browser phone once it is availabl
   await page.getByRole('button', { name: 'End shift' }).click();
   await expect(page.getByRole('heading', { name: 'Your shift has not started' })).toBeVisible();
 });
+
+test('a simulated agent answers the chat on the sample page', async ({ cluster, signIn }) => {
+  const page = await signIn(null, cluster.site);
+  await page.getByRole('button', { name: 'Chat', exact: true }).click();
+  const chat = page.frameLocator('iframe');
+  await chat.getByRole('textbox', { name: 'Message' }).fill('Hello');
+  await chat.getByRole('button', { name: 'Send' }).click();
+  await expect(chat.getByRole('log')).toContainText('What is your booking number?');
+});

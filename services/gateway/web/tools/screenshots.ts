@@ -1,6 +1,7 @@
 // Takes the pictures of docs/images from the demo: npm run screenshots
-import type { Page } from '@playwright/test';
+import type { FrameLocator, Page } from '@playwright/test';
 
+import { submit } from '../tests/support/dialog';
 import { AURORA, lastInvoice } from '../tests/support/figures';
 import { expect, test } from '../tests/support/fixtures';
 
@@ -44,6 +45,61 @@ test('the desk', async ({ signIn }) => {
   await page.getByRole('button', { name: 'Hang up' }).last().click();
   await page.getByRole('button', { name: 'End shift' }).click();
   await expect(page.getByRole('button', { name: 'Start shift' })).toBeVisible();
+});
+
+test('a chat', async ({ cluster, signIn }) => {
+  const desk = await signIn({ login: 'leon' });
+  const press = (name: string) => desk.getByRole('button', { name, exact: true }).click();
+  const work = desk.getByRole('region', { name: 'My work' });
+  for (const name of ['Start shift', 'Available']) await press(name);
+  await expect(desk.getByRole('heading', { name: /^Waiting for|^Aurora/ })).toBeVisible();
+  const site = await signIn(null, cluster.site, { viewport: { width: 1100, height: 720 } });
+  await site.getByRole('button', { name: 'Chat', exact: true }).click();
+  const chat = site.frameLocator('iframe');
+  const write = async (within: Page | FrameLocator, name: string, text: string) => {
+    await within.getByRole('textbox', { name, exact: true }).fill(text);
+    await within.getByRole('textbox', { name, exact: true }).press('Enter');
+    await desk.getByRole('log').getByText(text).waitFor();
+  };
+  await chat.getByRole('textbox', { name: /^Your name/ }).fill('Katrin Vogel');
+  await Promise.all([
+    write(chat, 'Message', 'Can I fly to Lisbon a week later?'),
+    work.getByRole('button', { name: /Katrin/ }).click(),
+  ]);
+  await press('Accept');
+  await write(desk, 'Reply', 'Of course, Katrin. What is your booking number?');
+  await write(chat, 'Message', 'It is AT-48213, for two adults on 9 May.');
+  await write(desk, 'Reply', 'Thank you. I am checking the seats with the airline.');
+  await press('Internal note');
+  await write(desk, 'Internal note', 'Two seats held on 16 May, same hotel. The fee is €35.');
+  await press('Reply to Katrin');
+  await write(chat, 'Message', 'So can you move it?');
+  await press('Open a case');
+  await submit(desk, 'Open a case', {
+    Subject: 'Move the trip by a week',
+    'Due in working hours (empty: unchanged)': '8',
+  });
+  for (const [name, text] of [
+    ['Inês Duarte', 'Which hotels have a pool?'],
+    ['Helen Marsh', 'My name is misspelt.'],
+  ]) {
+    const inbox = { ...AURORA, inbox_id: 'inb_aurora-app' };
+    await cluster.post('/v1/companies/{company_id}/inboxes/{inbox_id}/messages', {
+      ...inbox,
+      externalId: name,
+      address: name,
+      name,
+      text,
+    });
+  }
+  await desk.getByLabel('Booking changed').check();
+  await desk.getByRole('textbox', { name: 'Note', exact: true }).fill('Moved from 9 to 16 May.');
+  await desk.getByRole('searchbox', { name: 'Find a reply' }).fill('booking');
+  await desk.getByRole('button', { name: /^Booking changed/ }).click();
+  await desk.keyboard.type('16 May');
+  await save(desk, 'desk-chat');
+  await save(site, 'web-chat');
+  await press('End shift');
 });
 
 // Last, because Borealis' queue takes a minute or two to back up.

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-import { expect, type Page } from '@playwright/test';
+import { expect, type Frame, type Page } from '@playwright/test';
 import type axe from 'axe-core';
 
 const AXE = readFileSync(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8');
@@ -22,14 +22,19 @@ export async function expectAccessible(page: Page, { width = 1440, colorScheme =
     await expect.poll(overflow, { message: `overflow at ${each} px`, intervals: [50] }).toBeLessThanOrEqual(0);
   }
   await page.emulateMedia({ colorScheme });
+  expect.soft(await axeFindings(page), `axe, ${colorScheme}, ${width} px`).toEqual([]);
+  if (before) await page.setViewportSize(before);
+}
+
+/** What axe finds in one document. */
+export async function axeFindings(page: Page | Frame): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(AXE);
-  const findings = await page.evaluate(async (runOnly) => {
+  return page.evaluate(async (runOnly) => {
     const { violations } = await (window as unknown as { axe: typeof axe }).axe.run(document, {
       runOnly,
+      iframes: false,
       resultTypes: ['violations'],
     });
     return violations.map(({ id, nodes: [it] }) => `${id}: ${it?.html.slice(0, 160)} (${it?.failureSummary})`);
   }, RULES);
-  expect.soft(findings, `axe, ${colorScheme}, ${width} px`).toEqual([]);
-  if (before) await page.setViewportSize(before);
 }

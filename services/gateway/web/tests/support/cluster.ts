@@ -51,6 +51,8 @@ class Program {
 export class Cluster extends Api {
   /** The configuration document that was applied last through this object. */
   document = '';
+  /** The address of the demo's sample page. */
+  site = '';
 
   private constructor(
     http: string,
@@ -93,6 +95,7 @@ export class Cluster extends Api {
       const [http, sip] = [field(/^REST +(http:\/\/[^/]+)/m), field(/^SIP +(\S+)/m)];
       const cluster = new Cluster(http, sip, path.join(dir, 'data'), child.log);
       cluster.document = readFileSync(field(/^document +(.+)/m), 'utf8');
+      cluster.site = field(/^chat with us +(.+)/m);
       await provide(cluster);
     } finally {
       await child.stop('SIGINT');

@@ -108,13 +108,14 @@ export const test = base.extend<Fixtures, WorkerOptions & { demo: Cluster | unde
 /** Replaces the portal in the gateway's binary with the build in `dist`, under the gateway's own headers. */
 async function serveBuild(context: BrowserContext, cluster: Cluster, dist: string): Promise<void> {
   // Under another name than loopback's, Chromium would refuse such a page its requests.
-  await context.route(/^http:\/\/127\.0\.0\.1:\d+\/(?!v1\/|session)/, async (route) => {
+  await context.route(new RegExp(`^${cluster.http}/(?!v1/|session|mail-frame|(chat|case)/.+/)`), async (route) => {
     const { pathname } = new URL(route.request().url());
     const file = path.join(dist, pathname);
-    if (pathname.startsWith('/assets/') && existsSync(file)) return route.fulfill({ path: file });
+    if (/^\/(assets\/|chat\.js$)/.test(pathname) && existsSync(file)) return route.fulfill({ path: file });
     if (!route.request().isNavigationRequest()) return route.fallback();
-    const { status, headers } = await fetch(cluster.http + pathname, { headers: { accept: 'text/html' } });
+    const { headers } = await fetch(cluster.http + pathname, { headers: { accept: 'text/html' } });
     const policy = { 'content-security-policy': headers.get('content-security-policy') ?? '' };
-    return route.fulfill({ status, path: path.join(dist, 'index.html'), headers: policy });
+    const document = /^\/(chat|case)\//.exec(pathname)?.[1] ?? 'index';
+    return route.fulfill({ path: path.join(dist, `${document}.html`), headers: policy });
   });
 }
