@@ -69,7 +69,7 @@ tests:
     alertname: TrunklineMediaDown
     exp_alerts:
     - exp_labels: {severity: critical, job: media, namespace: t, pod: m-0}
-      exp_annotations: {summary: "Media node m-0 does not answer: its calls are lost, new ones go to the others"}
+      exp_annotations: {summary: "Media node m-0 does not answer: other nodes take over its calls, and new ones go to them"}
   - eval_time: 5m
     alertname: TrunklineCallsLost
     exp_alerts:
@@ -137,3 +137,255 @@ tests:
     exp_alerts:
     - exp_labels: {severity: warning, namespace: t}
       exp_annotations: {summary: "More than one request in twenty to the gateway fails"}
+
+# The tests below list every alert that fires, so each also shows that the others stay quiet.
+- name: nothing is scraped
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x4 stale'}
+  promql_expr_test:
+  - expr: &firing count by (alertname) (ALERTS{alertstate="firing"})
+    eval_time: 5m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 7m
+    exp_samples:
+    - {labels: '{alertname="TrunklineNoMetrics"}', value: 1}
+
+- name: the pods of one service vanish, and those of another do not answer
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'up{namespace="t", job="routing", pod="r-0"}', values: '1x4 stale'}
+  - {series: 'up{namespace="t", job="billing", pod="b-0"}', values: '1x4 0x80'}
+  - {series: 'up{namespace="t", job="gateway", pod="g-0"}', values: '0x84'}
+  - {series: 'up{namespace="t", job="gateway", pod="g-1"}', values: '1x84'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 2m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 20m
+    exp_samples:
+    - {labels: '{alertname="TrunklineServiceAbsent"}', value: 1}
+    - {labels: '{alertname="TrunklineServiceDown"}', value: 1}
+
+- name: the last media node is not ready
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x8 0x20'}
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-1"}', values: '0x28'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 2m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 3m
+    exp_samples:
+    - {labels: '{alertname="TrunklineNoMediaNode"}', value: 1}
+
+- name: no media node exists
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="routing", pod="r-0"}', values: '1x8'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 1m
+    exp_samples:
+    - {labels: '{alertname="TrunklineNoMediaNode"}', value: 1}
+
+- name: leases are vacant; a follower's view does not count
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_agent_state_raft_leads{namespace="t", pod="a-0"}', values: '1x160'}
+  - {series: 'trunkline_agent_state_raft_leads{namespace="t", pod="a-1"}', values: '0x60'}
+  - {series: 'trunkline_agent_state_leases_vacant{namespace="t", pod="a-1", kind="routing"}', values: '1x60'}
+  - {series: 'trunkline_agent_state_leases_vacant{namespace="t", pod="a-0", kind="routing"}', values: '0 1 0x6 1x52'}
+  - {series: 'trunkline_agent_state_leases_vacant{namespace="t", pod="a-0", kind="billing"}', values: '1x60'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 2m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 3m
+    exp_samples:
+    - {labels: '{alertname="TrunklineNoRoutingOwner"}', value: 1}
+  - expr: *firing
+    eval_time: 6m
+    exp_samples:
+    - {labels: '{alertname="TrunklineNoRoutingOwner"}', value: 1}
+    - {labels: '{alertname="TrunklineNoOwner"}', value: 1}
+
+- name: callers wait beside free agents once the offers stop
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_routing_contacts_unoffered{namespace="t", pod="r-0"}', values: '7x60'}
+  - {series: 'trunkline_routing_offers_made_total{namespace="t", pod="r-0"}', values: '0+3x20 60x40'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 6m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 9m
+    exp_samples:
+    - {labels: '{alertname="TrunklineCallersWaitBesideFreeAgents"}', value: 1}
+
+- name: a component stays unready, and audio is lost
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_component_ready{namespace="t", pod="p-0", component="reporting/fold"}', values: '0x60'}
+  - {series: 'trunkline_media_rtp_packets_lost_total{namespace="t", pod="m-0"}', values: '0+30x60'}
+  - {series: 'trunkline_media_rtp_packets_received_total{namespace="t", pod="m-0"}', values: '0+1000x60'}
+  - {series: 'trunkline_media_rtp_packets_lost_total{namespace="t", pod="m-1"}', values: '0+10x60'}
+  - {series: 'trunkline_media_rtp_packets_received_total{namespace="t", pod="m-1"}', values: '0+1000x60'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 9m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 12m
+    exp_samples:
+    - {labels: '{alertname="TrunklineNotReady"}', value: 1}
+    - {labels: '{alertname="TrunklineAudioLoss"}', value: 1}
+
+- name: the archive fails and falls behind
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_log_archive_failures_total{namespace="t", pod="d-0"}', values: '0+1x80'}
+  - {series: 'trunkline_log_archive_lag_seconds{namespace="t", pod="d-0"}', values: '0+15x80'}
+  - {series: 'trunkline_log_archive_recovery_point_seconds{namespace="t", pod="d-0"}', values: '60x80'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 7m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 12m
+    exp_samples:
+    - {labels: '{alertname="TrunklineArchiveFails"}', value: 1}
+    - {labels: '{alertname="TrunklineArchiveBehind"}', value: 1}
+
+- name: the histories differ
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_history_mismatch{namespace="t", pod="a-0"}', values: '0x4 1x8'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 1m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 2m
+    exp_samples:
+    - {labels: '{alertname="TrunklineHistoryMismatch"}', value: 1}
+
+- name: one disk is low and then full, one fills fast, and one is only well used
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_process_disk_state{namespace="t", pod="m-0"}', values: '1x60 2x20'}
+  - {series: 'trunkline_process_disk_free_bytes{namespace="t", pod="m-1"}', values: '250-1x80'}
+  - {series: 'trunkline_process_disk_size_bytes{namespace="t", pod="m-1"}', values: '1000x80'}
+  - {series: 'trunkline_process_disk_free_bytes{namespace="t", pod="m-2"}', values: '250x80'}
+  - {series: 'trunkline_process_disk_size_bytes{namespace="t", pod="m-2"}', values: '1000x80'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 9m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 12m
+    exp_samples:
+    - {labels: '{alertname="TrunklineDiskLow"}', value: 2}
+  - expr: *firing
+    eval_time: 16m
+    exp_samples:
+    - {labels: '{alertname="TrunklineDiskLow"}', value: 1}
+    - {labels: '{alertname="TrunklineDiskFull"}', value: 1}
+
+- name: a certificate has 30 days left, then 10, then 1
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_tls_certificate_expiry_timestamp_seconds{namespace="t", job="media", certificate="sip"}', values: '2592000x60 864000x60 86400x20'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 15m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 29m
+    exp_samples:
+    - {labels: '{alertname="TrunklineCertificateExpiring"}', value: 1}
+  - expr: *firing
+    eval_time: 32m
+    exp_samples:
+    - {labels: '{alertname="TrunklineCertificateExpiring"}', value: 1}
+    - {labels: '{alertname="TrunklineCertificateAboutToExpire"}', value: 1}
+
+- name: file descriptors run out; another program's do not count
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'process_open_fds{namespace="t", pod="m-0"}', values: '900x40'}
+  - {series: 'process_max_fds{namespace="t", pod="m-0"}', values: '1024x40'}
+  - {series: 'process_open_fds{namespace="t", pod="other"}', values: '900x40'}
+  - {series: 'process_max_fds{namespace="t", pod="other"}', values: '1024x40'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 4m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 6m
+    exp_samples:
+    - {labels: '{alertname="TrunklineFileDescriptorsLow"}', value: 1}
+
+- name: an inbox fails, and one cell's replies stay queued
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_channels_inbox_failing{namespace="t", inbox="inb_mail"}', values: '1x80'}
+  - {series: 'trunkline_channels_messages_queued{namespace="t", pod="c-0"}', values: '4x80'}
+  - {series: 'trunkline_channels_messages_queued{namespace="t", pod="c-1"}', values: '4x80'}
+  - {series: 'trunkline_channels_messages_statuses_total{namespace="t", pod="c-1"}', values: '0+1x80'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 9m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 17m
+    exp_samples:
+    - {labels: '{alertname="TrunklineInboxFails"}', value: 1}
+    - {labels: '{alertname="TrunklineRepliesNotSent"}', value: 1}
+
+- name: one webhook is behind and one is disabled
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_webhooks_delay_seconds{namespace="t", webhook="crm"}', values: '3500+15x40'}
+  - {series: 'trunkline_webhooks_disabled{namespace="t", webhook="old"}', values: '1x40'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 4m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 8m
+    exp_samples:
+    - {labels: '{alertname="TrunklineWebhookBehind"}', value: 1}
+    - {labels: '{alertname="TrunklineWebhookDisabled"}', value: 1}
+
+- name: calls are refused before they have a contact
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x40'}
+  - {series: 'trunkline_media_sip_messages_refused_total{namespace="t", pod="m-0", reason="malformed"}', values: '0+5x40'}
+  - {series: 'trunkline_media_sip_messages_refused_total{namespace="t", pod="m-0", reason="overloaded"}', values: '_x16 1+9x24'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 3m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 7m
+    exp_samples:
+    - {labels: '{alertname="TrunklineCallsRefused"}', value: 1}

@@ -1,4 +1,4 @@
-# Runbook: docs/kubernetes.md, section Alerts. A series begins with the first thing that it counts, which `increase` does not see:
+# Runbook: docs/runbooks/alerts.md. A series begins with the first thing that it counts, which `increase` does not see:
 # what was not there five minutes ago counts whole.
 groups:
 - name: trunkline
@@ -17,7 +17,7 @@ groups:
     expr: up{job="media"} == 0
     for: 30s
     labels: {severity: critical}
-    annotations: {summary: "Media node {{ $labels.pod }} does not answer: its calls are lost, new ones go to the others"}
+    annotations: {summary: "Media node {{ $labels.pod }} does not answer: other nodes take over its calls, and new ones go to them"}
   - alert: TrunklineCallsLost
     expr: |
       sum by (namespace) (
@@ -27,7 +27,12 @@ groups:
     labels: {severity: critical}
     annotations: {summary: "{{ $value | printf \"%.0f\" }} calls in {{ $labels.namespace }} ended in the last 5 minutes because their media node was lost"}
   - alert: TrunklineCallsRefused
-    expr: sum by (namespace) (increase(trunkline_media_contacts_ended_total{cause="overloaded"}[5m])) > 0
+    # A call is refused before it has a contact, or its contact ends at once.
+    expr: |
+      sum by (namespace) (
+        increase(trunkline_media_sip_messages_refused_total{reason="overloaded"}[5m])
+        or increase(trunkline_media_contacts_ended_total{cause="overloaded"}[5m])
+      ) > 0
     for: 1m
     labels: {severity: warning}
     annotations: {summary: "Media in {{ $labels.namespace }} has no room for {{ $value | printf \"%.0f\" }} calls of the last 5 minutes"}
@@ -68,3 +73,118 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations: {summary: "More than one request in twenty to the gateway fails"}
+  - alert: TrunklineNoMetrics
+    expr: absent(trunkline_process_ready)
+    for: 5m
+    labels: {severity: critical}
+    annotations: {summary: "Prometheus has no metrics of any Trunkline process: the cluster is gone, or it is not scraped"}
+  - alert: TrunklineServiceAbsent
+    expr: |
+      max by (namespace, job) (last_over_time(up{job=~"agent-state|billing|channels|directory|gateway|media|reporting|routing"}[6h]))
+      unless max by (namespace, job) (up{job=~"agent-state|billing|channels|directory|gateway|media|reporting|routing"})
+    for: 2m
+    labels: {severity: critical}
+    annotations: {summary: "{{ $labels.job }} in {{ $labels.namespace }} has no pod with an address: all are pending or deleted"}
+  - alert: TrunklineServiceDown
+    expr: max by (namespace, job) (up{job=~"billing|channels|directory|gateway|reporting|routing"}) == 0
+    for: 1m
+    labels: {severity: critical}
+    annotations: {summary: "No pod of {{ $labels.job }} in {{ $labels.namespace }} answers"}
+  - alert: TrunklineNoMediaNode
+    expr: count by (namespace) (trunkline_process_ready) unless sum by (namespace) (trunkline_process_ready{job="media"}) > 0
+    for: 30s
+    labels: {severity: critical}
+    annotations: {summary: "No media node in {{ $labels.namespace }} is ready: callers get no answer"}
+  - alert: TrunklineNoRoutingOwner
+    expr: max by (namespace) (trunkline_agent_state_leases_vacant{kind="routing"} and on (namespace, pod) trunkline_agent_state_raft_leads == 1) > 0
+    for: 30s
+    labels: {severity: critical}
+    annotations: {summary: "{{ $value }} cells in {{ $labels.namespace }} have no routing owner: their callers wait and no phone rings"}
+  - alert: TrunklineNoOwner
+    expr: |
+      max by (namespace, kind) (
+        trunkline_agent_state_leases_vacant{kind=~"billing|channels|directory|reports"} and on (namespace, pod) trunkline_agent_state_raft_leads == 1
+      ) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $value }} leases of {{ $labels.kind }} in {{ $labels.namespace }} have no holder"}
+  - alert: TrunklineCallersWaitBesideFreeAgents
+    expr: |
+      sum by (namespace, pod) (trunkline_routing_contacts_unoffered) > 0
+      unless sum by (namespace, pod) (increase(trunkline_routing_offers_made_total[1m])) > 0
+    for: 2m
+    labels: {severity: critical}
+    annotations: {summary: "{{ $value }} contacts at {{ $labels.pod }} wait in queues with available agents, and no offer is made"}
+  - alert: TrunklineNotReady
+    expr: trunkline_component_ready == 0
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.component }} of {{ $labels.pod }} is not ready; its /readyz says why"}
+  - alert: TrunklineAudioLoss
+    expr: |
+      sum by (namespace, pod) (rate(trunkline_media_rtp_packets_lost_total[5m]))
+      > 0.02 * sum by (namespace, pod) (rate(trunkline_media_rtp_packets_received_total[5m]))
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "More than 2 % of the audio packets to {{ $labels.pod }} are lost: conversations break up"}
+  - alert: TrunklineHistoryMismatch
+    expr: max by (namespace) (trunkline_history_mismatch) == 1
+    labels: {severity: critical}
+    annotations: {summary: "Voters, log and archive in {{ $labels.namespace }} are not of one history: nothing is served"}
+  - alert: TrunklineArchiveFails
+    expr: sum by (namespace) (increase(trunkline_log_archive_failures_total[5m])) > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "The archive in {{ $labels.namespace }} fails: Kafka has the only copy of new records"}
+  - alert: TrunklineArchiveBehind
+    expr: trunkline_log_archive_lag_seconds > 3 * trunkline_log_archive_recovery_point_seconds
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "The archive's recovery point is {{ $value | humanizeDuration }} old: a loss of Kafka would lose that much"}
+  - alert: TrunklineDiskLow
+    expr: |
+      trunkline_process_disk_state == 1
+      or predict_linear(trunkline_process_disk_free_bytes[1h], 4 * 3600) < 0 and trunkline_process_disk_free_bytes < 0.3 * trunkline_process_disk_size_bytes
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "The disk of {{ $labels.pod }} is low on space, or will be full within four hours"}
+  - alert: TrunklineDiskFull
+    expr: trunkline_process_disk_state == 2
+    labels: {severity: critical}
+    annotations: {summary: "The disk of {{ $labels.pod }} is full: a media node refuses new calls"}
+  - alert: TrunklineCertificateExpiring
+    expr: min by (namespace, job, certificate) (trunkline_tls_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+    for: 10m
+    labels: {severity: warning}
+    annotations: {summary: "The {{ $labels.certificate }} certificate of {{ $labels.job }} expires in {{ $value | humanizeDuration }}"}
+  - alert: TrunklineCertificateAboutToExpire
+    expr: min by (namespace, job, certificate) (trunkline_tls_certificate_expiry_timestamp_seconds) - time() < 2 * 86400
+    labels: {severity: critical}
+    annotations: {summary: "The {{ $labels.certificate }} certificate of {{ $labels.job }} expires within two days, or has expired"}
+  - alert: TrunklineFileDescriptorsLow
+    expr: process_open_fds > 0.8 * process_max_fds and on (namespace, pod) trunkline_process_ready
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $labels.pod }} uses more than 80 % of its file descriptors: at the limit, calls and connections fail"}
+  - alert: TrunklineInboxFails
+    expr: max by (namespace, inbox) (trunkline_channels_inbox_failing) == 1
+    for: 10m
+    labels: {severity: critical}
+    annotations: {summary: "Inbox {{ $labels.inbox }} cannot receive or send: customers' messages go unanswered"}
+  - alert: TrunklineRepliesNotSent
+    expr: |
+      min_over_time(trunkline_channels_messages_queued[15m]) > 0
+      unless on (namespace, pod) sum by (namespace, pod) (increase(trunkline_channels_messages_statuses_total[15m])) > 0
+    for: 15m
+    labels: {severity: warning}
+    annotations: {summary: "{{ $value }} replies at {{ $labels.pod }} wait to be sent, and none has left"}
+  - alert: TrunklineWebhookBehind
+    expr: max by (namespace, webhook) (trunkline_webhooks_delay_seconds) > 3600
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "Webhook {{ $labels.webhook }} is {{ $value | humanizeDuration }} behind"}
+  - alert: TrunklineWebhookDisabled
+    expr: max by (namespace, webhook) (trunkline_webhooks_disabled) == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "Webhook {{ $labels.webhook }} is disabled: its client gets no events"}
