@@ -23,3 +23,16 @@ billing: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}
 reporting: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}
 gateway: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}
 networkPolicy: {enabled: true, nodeNetworks: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]}
+chaos: {enabled: true}
+load:
+  enabled: true
+  keySecret: load
+  setup: true
+  resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}
+  scenario:
+    company: cmp_load
+    number: "+49 30 23125 999"
+    agents: 10
+    talk: 3s
+    stages: [{duration: 20s, rate: 0.5, ramp_to: 1.5}]
+    thresholds: {failed: 0 %, abandoned: 0 %}

@@ -130,7 +130,7 @@ under_calls() {
 # The pod that leads agent-state.
 leader() { raft '.leader | split(".")[0]'; }
 
-settled() { kube wait pods --for condition=Ready --selector "app.kubernetes.io/instance=trunkline,app.kubernetes.io/component notin (test, topics)" --timeout 900s; }
+settled() { kube wait pods --for condition=Ready --selector "app.kubernetes.io/instance=trunkline,app.kubernetes.io/component notin (load, test, topics)" --timeout 900s; }
 
 drain() {
     inside kubectl drain "$1" --ignore-daemonsets --delete-emptydir-data --timeout 900s &&
@@ -172,6 +172,30 @@ check_logs() {
     fi
 }
 
+# The commands that ask other services, in a pod whose certificate and network policy reach all of them.
+commands() {
+    local words
+    for words in 'report cmp_aurora' 'invoice cmp_aurora' 'margin cmp_aurora' 'queues --once' 'agents --once' sites 'get --key-file /dev/stdin'; do
+        # shellcheck disable=SC2086 # a command with its arguments
+        kube exec -i deploy/trunkline-gateway -- trunkline $words <<<demo-operator-key >/dev/null || return
+    done
+    kube exec -i deploy/trunkline-gateway -- env TRUNKLINE_KEY=demo-operator-key trunkline apply -f /dev/stdin <deploy/demo/operator.yaml
+}
+
+# Runs the chart's load Job; its log is kept.
+load_job() {
+    kube create secret generic load --from-literal=key=demo-operator-key && chart upgrade --reuse-values --set load.run=check &&
+        within 900 load_ended && kube logs --selector app.kubernetes.io/component=load --tail -1 >"$calls/load.json" || return
+    tail -n 1 "$calls/load.json" | jq -e .passed || { tail -n 2 "$calls/load.json" | cut -c -2000; return 1; }
+}
+load_ended() { [[ $(kube get pods --selector app.kubernetes.io/component=load -o 'jsonpath={.items[*].status.phase}') =~ ^(Succeeded|Failed)$ ]]; }
+
+# The machines share one machine's processors, so silences are not judged closely.
+chaos_round() {
+    inside "${TRUNKLINE_ROUNDS:-${CARGO_TARGET_DIR:-target}/debug/trunkline-rounds}" kube "$@" --namespace "$namespace" --silence-ms-max 10000 |
+        tee "$calls/rounds.txt"
+}
+
 # What people wrote stays: volumes, and what is in Kafka. So does the pod of a test that failed, for its log.
 uninstall() {
     kube delete pod trunkline-test --ignore-not-found &&
@@ -209,7 +233,7 @@ short() {
 }
 
 # What happens to the cluster while calls come and go, in the order of a whole run.
-happenings=(upgrade drain kill power volume)
+happenings=(upgrade drain kill power volume load)
 happens() {
     local machine
     case $1 in
@@ -241,10 +265,15 @@ long() {
     must "a document" define
     step "helm test" inside helm test trunkline --namespace "$namespace"
     ! cluster_is_ours || step "a stranger's pod does not reach routing" stranger
+    step "commands in the gateway's pod" commands
     must "phones and agents" begin_calls
     for what in "$@"; do happens "$what"; done
     touch "$calls/stop"
     check_logs
+    # After the recount, which knows only sipp's calls.
+    if [[ " $* " == *' load '* ]]; then
+        step "the load Job" load_job && step "a chaos round" chaos_round kill-routing-owner
+    fi
     step "uninstall" uninstall
 }
 
