@@ -168,6 +168,36 @@ async fn a_promise_outlives_the_node_that_gave_it() {
     node.served.await.unwrap().unwrap();
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_starts_without_its_key_store_takes_calls_and_keeps_its_callbacks() {
+    let world = World::with_key_store().await;
+    let carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    define_callback(&world, &carrier).await;
+    let node = world.start(world.config()).await;
+    let contact_id = asks_for_a_callback(&world, &node, "kept").await;
+    let (_, enqueued_at) = visit(&world, 2).await;
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+
+    world.key_store_away(true);
+    let mut node = world.start(world.config()).await;
+    let mut caller = Ua::new(node.sip).await;
+    let (invite, ok) = caller.call("4930555555", SALES, "outage").await;
+    caller.bye(&invite, &ok).await;
+    for recorded in world.ended(1).await {
+        match recorded.fact {
+            ContactFact::ContactArrived { caller, .. } => assert!(caller.unwrap().is_sealed()),
+            ContactFact::ContactEnded { contact_id: ended, .. } => assert_ne!(ended, contact_id),
+            _ => {}
+        }
+    }
+    world.key_store_away(false);
+    assert_eq!(visit(&world, 3).await, (contact_id.clone(), enqueued_at));
+    let phone = phone(&world, &node).await;
+    let ringing = offer_in_visit(3, &world, &mut node, &phone, &contact_id).await;
+    assert!(ringing.value("from").unwrap().contains(&format!("<sip:+{CALLER}@")));
+}
+
 /// The caller hears a tone, and waits on.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_without_a_number_hears_that_it_cannot_be_called_back() {

@@ -31,7 +31,10 @@ struct Talk {
 
 impl Talk {
     async fn new() -> Self {
-        let world = World::new().await;
+        Self::in_world(World::new().await).await
+    }
+
+    async fn in_world(world: World) -> Self {
         let mut node = world.start(world.config()).await;
         let (mut caller, mut mouth) = (Ua::new(node.sip).await, Rtp::new());
         let (invite, ok) = caller.call_with("4930111111", SALES, "goes-on", mouth.sdp()).await;
@@ -253,4 +256,22 @@ async fn a_caller_that_withholds_its_number_outlives_its_node_anonymously() {
     caller.1.hear();
     caller.0.bye(&invite, &ok).await;
     assert_eq!(causes(&world.ended(1).await), [ContactEndCause::Abandoned]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_sealed_conversation_is_taken_over_while_the_key_store_is_away() {
+    let Talk { world, node, mut caller, mut phone, ok, .. } =
+        Talk::in_world(World::with_key_store().await).await;
+    let ContactFact::LegAnswered { dialog, .. } = world.fact("LegAnswered").await.fact else {
+        unreachable!("it was asked for by name")
+    };
+    assert!(dialog.unwrap().is_sealed());
+    let next = world.start_as(&id("nod_next"), world.config()).await;
+    world.key_store_away(true);
+    node.served.abort();
+    let (resource, holder) = (format!("media/{}", world.node_id), world.node_id.clone());
+    world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+    assert_eq!(go_along(&mut caller, &next).await.call_id(), ok.call_id());
+    go_along(&mut phone, &next).await;
+    assert!(caller.1.reaches(&phone.1, CALLER) && phone.1.reaches(&caller.1, ANNA));
 }

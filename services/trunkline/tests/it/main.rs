@@ -22,6 +22,7 @@ mod invoices;
 mod kafka;
 mod kill;
 mod portal;
+mod privacy;
 mod rate;
 mod rebuild;
 mod replay_day;

@@ -32,11 +32,13 @@ use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
 use trunkline_proto::media::v1::recording_service_client::RecordingServiceClient;
 use trunkline_proto::media::v1::voicemail_service_client::VoicemailServiceClient;
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::event_log::archive::Folder;
 use trunkline_runtime::event_log::embedded::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime::event_log::{ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::key_store::KeyStore;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
@@ -60,6 +62,8 @@ pub struct World {
     pub agent_state: Arc<FakeAgentState>,
     pub node_id: NodeId,
     address: String,
+    /// Whether its nodes share a key store.
+    sealed: bool,
 }
 
 /// A running media node.
@@ -92,7 +96,39 @@ impl World {
         let log: SharedLog = Arc::new(log);
         apply_directory(&log).await;
         let (agent_state, address) = FakeAgentState::start(log.clone()).await;
-        Self { dir, outage: Outage::of(&log), log, agent_state, node_id: id("nod_media"), address }
+        Self {
+            dir,
+            outage: Outage::of(&log),
+            log,
+            agent_state,
+            node_id: id("nod_media"),
+            address,
+            sealed: false,
+        }
+    }
+
+    /// A world whose nodes seal personal data.
+    pub async fn with_key_store() -> Self {
+        let world = Self { sealed: true, ..Self::new().await };
+        KeyStore::local(world.dir.path()).unwrap();
+        world
+    }
+
+    /// Takes the key store away, or brings it back.
+    pub fn key_store_away(&self, away: bool) {
+        let [store, elsewhere] = ["keys/store", "keys/away"].map(|it| self.dir.path().join(it));
+        if away { std::fs::rename(store, elsewhere) } else { std::fs::rename(elsewhere, store) }.unwrap();
+    }
+
+    /// A process's handle of the key store.
+    fn keys(&self) -> KeyStore {
+        if !self.sealed {
+            return KeyStore::default();
+        }
+        let store = Arc::new(Folder::new(self.dir.path().join("keys/store")));
+        let keys = KeyStore::new(store, self.dir.path().join("keys/master.key"));
+        tokio::spawn(keys.clone().maintain(Health::new().component("key_store")));
+        keys
     }
 
     /// Adds definitions to those that every world has.
@@ -137,7 +173,7 @@ impl World {
             node_id: node_id.clone(),
             health: health.clone(),
             endpoints: Endpoints { agent_state: vec![self.address.clone()], ..Endpoints::default() },
-            keys: Default::default(),
+            keys: self.keys(),
         };
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let grpc = listener.local_addr().unwrap().to_string();

@@ -25,6 +25,8 @@ pub struct Span {
     pub id: String,
     /// Empty for a root.
     pub parent: String,
+    /// Its attributes and events, as text.
+    pub details: String,
 }
 
 /// Collects until the end of the test.
@@ -45,6 +47,7 @@ impl TraceService for Collector {
             let service = service.split('"').nth(1).unwrap_or_default().to_owned();
             for it in resource.scope_spans.into_iter().flat_map(|scope| scope.spans) {
                 let span = Span {
+                    details: format!("{:?} {:?}", it.attributes, it.events),
                     name: it.name,
                     service: service.clone(),
                     trace: hex(&it.trace_id),
