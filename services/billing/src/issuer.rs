@@ -47,9 +47,17 @@ pub(crate) async fn run(
     shutdown: &Shutdown,
 ) {
     let seat = OwnerSpec { resource: LANE.to_owned(), address: address.to_owned(), ttl };
-    let idle = |idle: IdleReason| component.not_ready(idle.to_string());
+    let idle = |idle: IdleReason| {
+        let elsewhere = matches!(idle, IdleReason::OwnedElsewhere { .. });
+        view.lock().issuer_elsewhere = elsewhere;
+        match elsewhere {
+            true => component.ready_with(format!("stands by: {idle}")),
+            false => component.not_ready(idle.to_string()),
+        }
+    };
     let tenure = |epoch| async move {
         let closing = Closing(view);
+        view.lock().issuer_elsewhere = false;
         let store = view.lock().store.session();
         let ended = own(platform, epoch, view, &store, || component.ready()).await;
         drop(closing);
@@ -79,7 +87,7 @@ pub(crate) async fn own(
     ready: impl Fn(),
 ) -> Result<(), Stopped> {
     let (writer, fence) = FactWriter::open(&platform.log, PARTITION, LANE, epoch).await?;
-    let mut log = LedgerLog::open(&platform.log, PARTITION, store, "documents").await?;
+    let mut log = LedgerLog::open_after(&platform.log, PARTITION, store, "documents", "ledger").await?;
     log.read_to(fence, |_| {}).await?;
     // Nothing is left to fold: this checks that the fence holds.
     log.reader.catch_up(&writer, fence, |_| {}).await?;

@@ -46,7 +46,23 @@ impl LedgerLog {
         store: &Store,
         fold: &'static str,
     ) -> Result<Self, Stopped> {
-        let known = store.run(move |store| store.read_to(fold, BillingFact::LOG, cell)).await?;
+        Self::open_after(log, cell, store, fold, fold).await
+    }
+
+    /// As [`LedgerLog::open`], but skips what the fold `other` has entered already.
+    pub async fn open_after(
+        log: &SharedLog,
+        cell: Cell,
+        store: &Store,
+        fold: &'static str,
+        other: &'static str,
+    ) -> Result<Self, Stopped> {
+        let known = store.run(move |store| {
+            let both =
+                [store.read_to(fold, BillingFact::LOG, cell)?, store.read_to(other, BillingFact::LOG, cell)?];
+            Ok(both.into_iter().flatten().max_by_key(|it| it.mark.position))
+        });
+        let known = known.await?;
         if let Some(known) = &known
             && !same_log(log, cell, known).await?
         {

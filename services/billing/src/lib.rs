@@ -17,6 +17,7 @@ mod price;
 mod print;
 mod release;
 mod service;
+mod standby;
 mod store;
 #[cfg(test)]
 mod tests;
@@ -26,10 +27,11 @@ use std::net::TcpListener;
 use std::sync::Arc;
 
 use tonic::service::Routes;
-use trunkline_model::vocabulary::Cell;
 use trunkline_proto::agreements::v1::agreement_service_server::AgreementServiceServer;
 use trunkline_proto::billing::v1::billing_service_server::BillingServiceServer;
 use trunkline_runtime::grpc::ServeError;
+use trunkline_runtime::host::cells::each_cell;
+use trunkline_runtime::host::placement::Placement;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -59,9 +61,10 @@ pub enum BillingError {
     Task(#[from] tokio::task::JoinError),
 }
 
-/// Runs billing until shutdown: answers on `listener`, owns every cell whose lease it gets.
+/// Runs billing until shutdown: answers on `listener`, owns its share of the cells, and follows the owners of the others.
 ///
-/// Ready once every cell is owned here and has priced everything that was there when its owner began.
+/// Ready once every cell has caught up: it is owned here and has priced everything that was there when its owner began, or this
+/// process has everything that another one has priced.
 ///
 /// # Errors
 /// When gRPC cannot be served, or the store cannot be opened.
@@ -81,13 +84,16 @@ pub async fn run(
     let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
     let view = SharedView::new(store, component, cell_count);
     let ledger = HostedLedger { platform: platform.clone(), view: view.clone() };
-    for cell in (0..cell_count).map(Cell) {
+    let placement = Placement::join(&platform, "billing", &address, config.lease_ttl(), &shutdown);
+    each_cell(&platform.log, &shutdown, {
         let (platform, view, group) = (platform.clone(), view.clone(), shutdown.clone());
-        let (ttl, address) = (config.lease_ttl(), address.clone());
-        shutdown.spawn("billing/owner", async move {
-            owner::run(&platform, cell, ttl, &address, &view, &group).await;
-        });
-    }
+        move |cell| {
+            let (platform, view, placement) = (platform.clone(), view.clone(), placement.clone());
+            group.spawn("billing/owner", async move {
+                Box::pin(owner::run(&platform, cell, &placement, &view)).await;
+            });
+        }
+    });
     let issuer = (platform.clone(), view.clone(), shutdown.clone());
     let (component, ttl) = (platform.health.component("billing/documents"), config.lease_ttl());
     shutdown.spawn("billing/issuer", async move {

@@ -8,6 +8,8 @@
 //! A contract may apply retroactively. The owner then prices the stored work that had no price.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
@@ -15,56 +17,104 @@ use tokio::time::Instant;
 use trunkline_billing_rules::{Terms, Work};
 use trunkline_model::facts::{BillingFact, Delivered, DirectoryFact};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
+use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, LogName, Position, Timestamp};
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::facts::{FactReader, FactWriter};
-use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
+use trunkline_runtime::host::owner::{Grant, IdleReason};
+use trunkline_runtime::host::placement::Placement;
 use trunkline_runtime::platform::Platform;
-use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
 
 use crate::figures::Figures;
 use crate::inputs::{DIRECTORY, Inputs, reader};
 use crate::ledger_log::{LedgerLog, Stopped};
-use crate::store::{Store, StoreError};
+use crate::standby::LedgerStandby;
+use crate::store::{OpenWork, Place, Store, StoreError};
 use crate::view::SharedView;
 
 /// How often the open work is saved. A killed process rereads this much of the logs.
-const KEPT_EVERY: Duration = Duration::from_secs(10);
+pub(crate) const KEPT_EVERY: Duration = Duration::from_secs(10);
 /// The capacity of the queue of decisions about suspended work.
 const RELEASE_COUNT_MAX: usize = 64;
 /// The batch size for rechecking unpriced work.
-const WAITING_COUNT: usize = 512;
+pub(crate) const WAITING_COUNT: usize = 512;
 
 /// The lease and the lane of a cell's one writer.
 pub(crate) fn lane_of(cell: Cell) -> String {
     format!("billing/{cell}")
 }
 
-/// Owns the billing of `cell` whenever no other process does, until shutdown begins. After any failure the state is dropped, and
-/// the next round starts by acquiring the lease. `address` is where this process answers.
-pub(crate) async fn run(
-    platform: &Platform,
-    cell: Cell,
-    ttl: Millis,
-    address: &str,
-    view: &SharedView,
-    shutdown: &Shutdown,
-) {
-    let seat = OwnerSpec { resource: lane_of(cell), address: address.to_owned(), ttl };
-    let idle = |idle: IdleReason| view.lock().fell_behind(cell, idle.to_string());
-    let tenure = |epoch| async move {
-        let store = view.lock().store.session();
-        let ended = own(platform, cell, epoch, view, &store).await;
-        if let Err(Stopped::Store(error)) = &ended
-            && !matches!(error, StoreError::Replaced)
-        {
-            // redb must be reopened after a failure. If reopening fails, the next attempt reports it.
-            let _ = store.run(|store| store.reopen()).await;
+/// Owns the billing of `cell` while it is assigned here, and follows its owner otherwise, until shutdown begins. After any failure
+/// the state is dropped, and the next round starts from the store.
+pub(crate) async fn run(platform: &Platform, cell: Cell, placement: &Placement, view: &SharedView) {
+    let elsewhere = Arc::new(AtomicBool::new(false));
+    let idle = |idle: IdleReason| {
+        let standing_by = matches!(idle, IdleReason::OwnedElsewhere { .. });
+        elsewhere.store(standing_by, Ordering::Relaxed);
+        if !standing_by {
+            view.lock().fell_behind(cell, idle.to_string());
         }
-        ended
     };
-    hold(platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| tenure(grant.epoch)).await;
+    let stand_by = || LedgerStandby::begin(platform, cell, view, elsewhere.clone());
+    let tenure = |grant: Grant, standby: Box<LedgerStandby>| {
+        drop(standby);
+        let epoch = grant.epoch;
+        Box::pin(async move {
+            let store = view.lock().store.session();
+            reopen_after(&store, own(platform, cell, epoch, view, &store).await).await
+        })
+    };
+    placement.hold(cell, idle, stand_by, tenure).await;
+}
+
+/// Passes a result on. redb must be reopened after a failure; if reopening fails, the next attempt reports it.
+pub(crate) async fn reopen_after<T>(store: &Store, result: Result<T, Stopped>) -> Result<T, Stopped> {
+    if matches!(&result, Err(Stopped::Store(error)) if !matches!(error, StoreError::Replaced)) {
+        let _ = store.run(|store| store.reopen()).await;
+    }
+    result
+}
+
+/// The companies with a retroactive contract, whose unpriced work must be checked again.
+pub(crate) struct LookBacks {
+    /// The directory position at which unpriced work was last checked.
+    known: Option<Position>,
+    /// For each company, the time from which its work may now have a price.
+    from: BTreeMap<CompanyId, Timestamp>,
+}
+
+impl LookBacks {
+    /// For the contracts that come after the open work was saved.
+    pub(crate) fn after(open_work: &OpenWork) -> Self {
+        let known = open_work.marks.0.get(&(LogName::Directory, DIRECTORY)).map(|it| it.position);
+        Self { known, from: BTreeMap::new() }
+    }
+
+    /// The next company, and the place in its unpriced work after which the check begins.
+    pub(crate) fn pop(&mut self) -> Option<(CompanyId, Place)> {
+        self.from.pop_first().map(|(company_id, from)| (company_id, (from, String::new())))
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.from.is_empty()
+    }
+}
+
+/// Folds a record of the directory log into the terms, and notes its contracts.
+pub(crate) fn fold_directory(
+    terms: &mut Terms,
+    look_backs: &mut LookBacks,
+    delivered: &Delivered<DirectoryFact>,
+) {
+    for event in &delivered.outcome.facts {
+        terms.fold(event);
+        if let DirectoryFact::ContractDefined(it) = &event.fact
+            && Some(delivered.position) > look_backs.known
+        {
+            let from = look_backs.from.entry(it.company_id.clone()).or_insert(it.effective_at);
+            *from = it.effective_at.min(*from);
+        }
+    }
 }
 
 /// Owns the billing of `cell` under `epoch` until a log or the store fails.
@@ -92,12 +142,11 @@ pub(crate) async fn own(
     ledger.reader.catch_up(&writer, fence, |_| {}).await?;
 
     let open_work = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default();
-    let known = open_work.marks.0.get(&(LogName::Directory, DIRECTORY)).map(|it| it.position);
+    let look_backs = LookBacks::after(&open_work);
     let directory = reader(log, DIRECTORY, None).await?;
     let mut inputs = Inputs::open(log, cell, open_work).await?;
-    let (terms, looks_back) = (Terms::default(), BTreeMap::new());
-    let mut owner =
-        Owner { platform, cell, view, store, writer, ledger, directory, terms, known, looks_back };
+    let terms = Terms::default();
+    let mut owner = Owner { platform, cell, view, store, writer, ledger, directory, terms, look_backs };
     owner.read_directory().await?;
     owner.look_back(&mut inputs).await?;
     tracing::info!(%cell, %epoch, "billing is owned");
@@ -162,10 +211,7 @@ pub(crate) struct Owner<'a> {
     pub ledger: LedgerLog,
     pub directory: FactReader<DirectoryFact>,
     pub terms: Terms,
-    /// The directory position at which unpriced work was last checked.
-    known: Option<Position>,
-    /// Companies with a retroactive contract, and the time from which their work may now have a price.
-    looks_back: BTreeMap<CompanyId, Timestamp>,
+    look_backs: LookBacks,
 }
 
 impl Owner<'_> {
@@ -174,37 +220,24 @@ impl Owner<'_> {
         if let Some(end) = self.platform.log.end(LogName::Directory, DIRECTORY).await? {
             let mut learned = false;
             while let Some(delivered) = self.directory.next_to(end).await? {
-                self.fold(&delivered);
+                fold_directory(&mut self.terms, &mut self.look_backs, &delivered);
                 learned = true;
             }
             if learned {
-                self.view.lock().terms = self.terms.clone().into();
+                self.view.lock().learn(&self.terms);
             }
         }
         Ok(())
     }
 
     fn learn(&mut self, delivered: &Delivered<DirectoryFact>) {
-        self.fold(delivered);
-        self.view.lock().terms = self.terms.clone().into();
-    }
-
-    fn fold(&mut self, delivered: &Delivered<DirectoryFact>) {
-        for event in &delivered.outcome.facts {
-            self.terms.fold(event);
-            if let DirectoryFact::ContractDefined(it) = &event.fact
-                && Some(delivered.position) > self.known
-            {
-                let from = self.looks_back.entry(it.company_id.clone()).or_insert(it.effective_at);
-                *from = it.effective_at.min(*from);
-            }
-        }
+        fold_directory(&mut self.terms, &mut self.look_backs, delivered);
+        self.view.lock().learn(&self.terms);
     }
 
     /// Prices the unpriced work that a later contract now covers.
     async fn look_back(&mut self, inputs: &mut Inputs) -> Result<(), Stopped> {
-        while let Some((company_id, from)) = self.looks_back.pop_first() {
-            let mut place = (from, String::new());
+        while let Some((company_id, mut place)) = self.look_backs.pop() {
             loop {
                 let (whose, behind) = (company_id.clone(), place);
                 let page =

@@ -4,6 +4,7 @@ mod issuing;
 mod measures;
 mod recovery;
 mod releasing;
+mod standby;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -1,6 +1,6 @@
 //! The state that RPCs read: the store, the terms, the agents' engagements, and the cells that have not caught up.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use parking_lot::{Mutex, MutexGuard};
@@ -18,16 +18,20 @@ use crate::store::Store;
 pub(crate) struct View {
     /// The ledger and all documents.
     pub store: Store,
-    /// The terms, from the owner that read the directory last.
+    /// The terms, from the cell that has read the directory furthest.
     pub terms: Arc<Terms>,
     /// The agents' engagements in each cell.
     pub engagements: BTreeMap<Cell, SharedEngagements>,
     /// Command channel of the issuer; `None` unless it runs in this process.
     pub orders: Option<mpsc::Sender<IssuerRequest>>,
+    /// Whether another process is the issuer.
+    pub issuer_elsewhere: bool,
     /// Channels for decisions about suspended work, one for each cell whose owner is running.
     pub releases: BTreeMap<Cell, mpsc::Sender<Releasing>>,
     /// Why a cell is not caught up; absent when it is.
     behind: BTreeMap<Cell, String>,
+    /// The cells that have caught up with an owner in another process.
+    standing_by: BTreeSet<Cell>,
     component: Component,
 }
 
@@ -44,6 +48,8 @@ impl SharedView {
             terms: Arc::default(),
             engagements: BTreeMap::new(),
             orders: None,
+            issuer_elsewhere: false,
+            standing_by: BTreeSet::new(),
             releases: BTreeMap::new(),
             behind,
             component,
@@ -64,6 +70,13 @@ impl View {
         going_on(&self.terms, engagements.iter().map(|it| &**it), company_id, now)
     }
 
+    /// Takes a cell's terms, unless another cell has read further.
+    pub fn learn(&mut self, terms: &Terms) {
+        if terms.newer_than(&self.terms) {
+            self.terms = Arc::new(terms.clone());
+        }
+    }
+
     /// Marks a cell as not caught up, with the reason.
     pub fn fell_behind(&mut self, cell: Cell, reason: impl Into<String>) {
         self.behind.insert(cell, reason.into());
@@ -72,6 +85,14 @@ impl View {
 
     /// Marks a cell as caught up: it has everything that existed when its owner started.
     pub fn caught_up(&mut self, cell: Cell) {
+        self.standing_by.remove(&cell);
+        self.behind.remove(&cell);
+        self.tell();
+    }
+
+    /// Marks a cell as caught up with its owner in another process.
+    pub fn stands_by(&mut self, cell: Cell) {
+        self.standing_by.insert(cell);
         self.behind.remove(&cell);
         self.tell();
     }
@@ -83,7 +104,12 @@ impl View {
 
     fn tell(&self) {
         match self.behind() {
-            None => self.component.ready(),
+            None if self.standing_by.is_empty() => self.component.ready(),
+            None => {
+                let cells: Vec<String> =
+                    self.standing_by.iter().map(|cell| format!("billing/{cell}")).collect();
+                self.component.ready_with(format!("stands by for {}", cells.join(", ")));
+            }
             Some((cell, reason)) => self.component.not_ready(format!("cell {cell}: {reason}")),
         }
     }

@@ -143,6 +143,11 @@ impl Projection for Terms {
 }
 
 impl Terms {
+    /// Whether these terms were folded further than the `other` ones.
+    pub fn newer_than(&self, other: &Self) -> bool {
+        self.sequence > other.sequence
+    }
+
     /// Reinstates the contract as it was when retired.
     fn restore(&mut self, contract_id: &ContractId, known_at: Timestamp, revision_at: Timestamp) {
         let Some(definitions) = self.contracts.get_mut(contract_id) else { return };

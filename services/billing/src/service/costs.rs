@@ -99,6 +99,7 @@ pub(super) async fn list(bills: &BillingApi, request: ListCostsRequest) -> Resul
     };
     let (month, from, to) = {
         let view = bills.view.lock();
+        super::issued::at_issuer(&view)?;
         caught_up(&view)?;
         if view.terms.company_name(&company_id).is_none() {
             return Err(refused(&InvoiceError::UnknownCompany));

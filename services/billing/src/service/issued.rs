@@ -104,8 +104,17 @@ pub(super) fn invoice(text: &str) -> Result<InvoiceId, Status> {
     InvoiceId::parse(text).map_err(|error| bad_id(&error))
 }
 
+/// Leaves a request to the issuer's process, if that is another one: only there a client is sure to read what it has just written.
+pub(super) fn at_issuer(view: &View) -> Result<(), Status> {
+    match view.issuer_elsewhere {
+        true => Err(status_of(RejectionKind::Unavailable, "NOT_ISSUING", "another process issues documents")),
+        false => Ok(()),
+    }
+}
+
 /// Documents are served once all of them are read back.
 pub(super) fn read_back(view: &View) -> Result<(), Status> {
+    at_issuer(view)?;
     caught_up(view)?;
     if view.orders.is_some() {
         return Ok(());
@@ -204,6 +213,7 @@ pub(super) async fn preview(
             }
             text => bills.month(&view, text)?,
         };
+        at_issuer(&view)?;
         let missing = caught_up(&view).and_then(|()| read_back(&view)).err();
         if view.terms.company_name(&company_id).is_none()
             && let Some(missing) = missing

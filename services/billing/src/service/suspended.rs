@@ -124,10 +124,13 @@ pub(super) async fn release(
     let owner = {
         let view = bills.view.lock();
         // Any owner can answer for work that is already released.
-        let cell = cell.or_else(|| view.releases.keys().next().copied());
+        let cell =
+            cell.or_else(|| view.releases.iter().find(|(_, it)| !it.is_closed()).map(|(cell, _)| *cell));
         cell.and_then(|it| view.releases.get(&it).cloned())
     };
-    let owner = owner.ok_or_else(|| unavailable("the owner of the company's cell is not at work"))?;
+    let owner = owner
+        .filter(|it| !it.is_closed())
+        .ok_or_else(|| unavailable("the owner of the company's cell is not at work"))?;
     let (answer, answered) = oneshot::channel();
     let release = Release { worked, reason: request.reason };
     owner

@@ -1,0 +1,270 @@
+//! The standby of a cell: keeps this process's store as the owner keeps its own, without writing to the log.
+//!
+//! The billing log has the priced items, but neither the work in progress nor the work without a price. So the standby also folds the
+//! inputs, in one batch a second. It saves the open work only while the ledger has everything that an owner would write for the
+//! work that has ended. A tenure starts from the store alone, so it can miss nothing.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep_until};
+use trunkline_billing_rules::{Terms, Work, rate};
+use trunkline_model::facts::{BillingFact, DirectoryFact};
+use trunkline_model::vocabulary::{Cell, CompanyId, ItemId, LogName, Millis, Position};
+use trunkline_runtime::event_log::Pace;
+use trunkline_runtime::facts::FactReader;
+use trunkline_runtime::host::owner::Standby;
+use trunkline_runtime::platform::Platform;
+
+use crate::figures::Figures;
+use crate::inputs::{DIRECTORY, Inputs, reader};
+use crate::ledger_log::{LedgerLog, Stopped};
+use crate::owner::{KEPT_EVERY, LookBacks, WAITING_COUNT, fold_directory, reopen_after};
+use crate::price::waiting_of;
+use crate::store::{Place, Store};
+use crate::view::SharedView;
+
+/// The pause between two batches.
+const BATCH_EVERY: Duration = Duration::from_secs(1);
+/// The most work that waits for the owner's items. At this limit the standby reads no further inputs.
+const PENDING_COUNT_MAX: usize = 8_192;
+/// When the owner has not priced work that ended so long ago, the sums of this process are incomplete.
+const OWNER_LAG_MAX: Millis = Millis::from_secs(10);
+
+/// Work for which the owner may still have to write something.
+struct PendingWork {
+    work: Work,
+    origin: Origin,
+}
+
+enum Origin {
+    /// A record of an input log ended the work.
+    Input(LogName, Position),
+    /// The work was stored without a price under this company, which has a retroactive contract now.
+    Unpriced(CompanyId),
+}
+
+/// Follows the owner of one cell.
+pub(crate) struct LedgerStandby {
+    platform: Platform,
+    cell: Cell,
+    view: SharedView,
+    store: Store,
+    /// Whether another process holds the lease. Without an owner, this process does not answer.
+    owned_elsewhere: Arc<AtomicBool>,
+    ledger: LedgerLog,
+    directory: FactReader<DirectoryFact>,
+    terms: Terms,
+    look_backs: LookBacks,
+    /// The company whose unpriced work is being checked again, and how far.
+    looking_back: Option<(CompanyId, Place)>,
+    inputs: Inputs,
+    figures: Figures,
+    pending: Vec<PendingWork>,
+    saved_at: Instant,
+    due_at: Instant,
+}
+
+impl LedgerStandby {
+    /// Resumes from the store, and follows the logs as far as the owner has decided.
+    pub(crate) async fn begin(
+        platform: &Platform,
+        cell: Cell,
+        view: &SharedView,
+        owned_elsewhere: Arc<AtomicBool>,
+    ) -> Result<Box<Self>, Stopped> {
+        let store = view.lock().store.session();
+        let begun = Box::pin(async {
+            let log = &platform.log;
+            let ledger = LedgerLog::open(log, cell, &store, "ledger").await?;
+            let open_work = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default();
+            let mut directory = reader(log, DIRECTORY, None).await?;
+            let (mut terms, mut look_backs) = (Terms::default(), LookBacks::after(&open_work));
+            directory.fold_to_end(|it| fold_directory(&mut terms, &mut look_backs, &it)).await?;
+            view.lock().learn(&terms);
+            let mut standby = Box::new(Self {
+                platform: platform.clone(),
+                cell,
+                view: view.clone(),
+                store: store.clone(),
+                owned_elsewhere,
+                ledger,
+                directory,
+                terms,
+                look_backs,
+                looking_back: None,
+                inputs: Inputs::open(log, cell, open_work).await?,
+                figures: Figures::open(log, cell, view, &store).await,
+                pending: Vec::new(),
+                saved_at: Instant::now(),
+                due_at: Instant::now(),
+            });
+            standby.catch_up().await?;
+            Ok::<_, Stopped>(standby)
+        });
+        let mut standby = reopen_after(&store, begun.await).await?;
+        standby.due_at = Instant::now() + BATCH_EVERY / 4;
+        standby.inputs.unhurried();
+        standby.ledger.reader.pace(Pace::Unhurried);
+        standby.directory.pace(Pace::Unhurried);
+        view.lock().engagements.insert(cell, standby.inputs.engagements.clone());
+        Ok(standby)
+    }
+
+    /// Reads every log to its end, or until the limit of pending work is reached. Returns whether it reached the ends.
+    async fn catch_up(&mut self) -> Result<bool, Stopped> {
+        let (log, cell) = (self.platform.log.clone(), self.cell);
+        let (contacts_end, agents_end) =
+            (log.end(LogName::Contacts, cell).await?, log.end(LogName::Agents, cell).await?);
+        if let Some(end) =
+            log.end(LogName::Billing, cell).await?.filter(|it| Some(*it) > self.ledger.reader.position())
+        {
+            self.ledger.read_to(end, |_| {}).await?;
+        }
+        // After the ends were taken, so that whatever was known when work ended is known here.
+        let (terms, look_backs, mut learned) = (&mut self.terms, &mut self.look_backs, false);
+        let fold = self.directory.fold_to_end(|it| {
+            fold_directory(terms, look_backs, &it);
+            learned = true;
+        });
+        fold.await?;
+        if learned {
+            self.view.lock().learn(&self.terms);
+        }
+        loop {
+            self.settle().await?;
+            if self.pending.len() >= PENDING_COUNT_MAX {
+                return Ok(false);
+            }
+            self.save_when_due().await?;
+            self.look_back().await?;
+            while let Some(end) = contacts_end.filter(|_| self.pending.len() < PENDING_COUNT_MAX) {
+                let Some(record) = self.inputs.contacts.next_to(end).await? else { break };
+                let work = self.inputs.talked_alone(&record);
+                self.await_items(work, LogName::Contacts, record.position);
+            }
+            while let Some(end) = agents_end.filter(|_| self.pending.len() < PENDING_COUNT_MAX) {
+                let Some(record) = self.inputs.agents.next_to(end).await? else { break };
+                let work = self.inputs.engagements.fold(&record.outcome);
+                self.await_items(work, LogName::Agents, record.position);
+            }
+            // The owner needs a moment for the newest work: the next batch settles it.
+            if self.pending.len() < PENDING_COUNT_MAX {
+                return Ok(true);
+            }
+        }
+    }
+
+    fn await_items(&mut self, work: Vec<Work>, log: LogName, position: Position) {
+        self.pending
+            .extend(work.into_iter().map(|work| PendingWork { work, origin: Origin::Input(log, position) }));
+    }
+
+    /// Makes the unpriced work pending that a retroactive contract may cover.
+    async fn look_back(&mut self) -> Result<(), Stopped> {
+        while self.pending.len() < PENDING_COUNT_MAX {
+            let next = self.looking_back.take().or_else(|| self.look_backs.pop());
+            let Some((company_id, place)) = next else { break };
+            let whose = company_id.clone();
+            let page =
+                self.store.run(move |store| store.waiting(&whose, &place, true, WAITING_COUNT)).await?;
+            self.looking_back = page.last().map(|last| (company_id.clone(), last.place()));
+            for it in page.into_iter().filter(|it| it.cell == self.cell) {
+                self.pending
+                    .push(PendingWork { work: it.work, origin: Origin::Unpriced(company_id.clone()) });
+            }
+        }
+        Ok(())
+    }
+
+    /// Drops the pending work for which an owner would write nothing more, and stores its unpriced parts.
+    async fn settle(&mut self) -> Result<(), Stopped> {
+        // Before the billing log's first record, the store takes no unpriced work.
+        if self.pending.is_empty() || self.ledger.reader.position().is_none() {
+            return Ok(());
+        }
+        let rated: Vec<Vec<BillingFact>> =
+            self.pending.iter().map(|it| rate(&self.terms, &it.work)).collect();
+        let mut item_ids: BTreeSet<ItemId> = self.pending.iter().map(|it| it.work.item_id.clone()).collect();
+        item_ids.extend(rated.iter().flatten().filter_map(|it| it.item_id().cloned()));
+        let known: BTreeMap<_, _> = self.store.run(move |store| store.standing(item_ids)).await?;
+        let mut waiting = Vec::new();
+        for (it, facts) in std::mem::take(&mut self.pending).into_iter().zip(rated) {
+            let written = |fact: &BillingFact| fact.item_id().is_some_and(|id| known.contains_key(id));
+            if !known.contains_key(&it.work.item_id) && !facts.iter().all(written) {
+                self.pending.push(it);
+                continue;
+            }
+            let again = match &it.origin {
+                Origin::Input(..) => None,
+                Origin::Unpriced(company_id) => Some(company_id),
+            };
+            waiting.extend(waiting_of(&self.terms, self.cell, &[(it.work, facts)], &known, again));
+        }
+        if !waiting.is_empty() {
+            self.ledger.enter(Vec::new(), waiting).await?;
+        }
+        Ok(())
+    }
+
+    async fn save_when_due(&mut self) -> Result<(), Stopped> {
+        let settled = self.pending.is_empty() && self.looking_back.is_none() && self.look_backs.is_empty();
+        if settled && self.saved_at.elapsed() >= KEPT_EVERY {
+            let (cell, open_work) = (self.cell, self.inputs.open_work(&self.directory));
+            self.store.run(move |store| store.save_open_work(cell, open_work)).await?;
+            self.saved_at = Instant::now();
+        }
+        Ok(())
+    }
+
+    /// Whether the owner has yet to read the record that ended some work long ago.
+    fn owner_lags(&self) -> bool {
+        let now = self.platform.clock.now();
+        self.pending.iter().any(|it| match it.origin {
+            Origin::Input(log, position) => {
+                self.ledger.consumed(log) < Some(position) && it.work.ended_at + OWNER_LAG_MAX < now
+            }
+            Origin::Unpriced(_) => false,
+        })
+    }
+
+    async fn batch(&mut self) -> Result<(), Stopped> {
+        let mut complete = self.catch_up().await?;
+        if self.owner_lags() {
+            // Old work that was only just read, as after an import, may have its items already.
+            self.settle().await?;
+            complete &= !self.owner_lags();
+        }
+        match self.owned_elsewhere.load(Ordering::Relaxed) {
+            true if complete => self.view.lock().stands_by(self.cell),
+            true => self.view.lock().fell_behind(self.cell, "waits for the owner's items"),
+            false => {}
+        }
+        Ok(())
+    }
+}
+
+impl Standby for Box<LedgerStandby> {
+    type Error = Stopped;
+
+    /// A cancelled step leaves the store consistent, and the standby is dropped with it.
+    async fn step(&mut self) -> Result<(), Stopped> {
+        let published = tokio::select! {
+            biased;
+            () = sleep_until(self.due_at) => None,
+            published = self.figures.next() => Some(published),
+        };
+        match published {
+            Some(Some(published)) => self.figures.take(published).await,
+            Some(None) => {}
+            None => {
+                let done = Box::pin(self.batch()).await;
+                reopen_after(&self.store, done).await?;
+                self.due_at = Instant::now() + BATCH_EVERY;
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,63 @@
+//! A second process follows the owner of a cell, and takes the cell over from its own store.
+
+use std::sync::atomic::AtomicBool;
+
+use trunkline_runtime::host::owner::Standby;
+
+use super::*;
+use crate::standby::LedgerStandby;
+
+/// Steps the standby until it has caught up with `item_count` items and `unpriced_count` kinds of unpriced work.
+async fn follow(
+    standby: &mut Box<LedgerStandby>,
+    (view, bills): (&SharedView, &BillingApi),
+    item_count: u64,
+    unpriced_count: usize,
+) {
+    loop {
+        standby.step().await.unwrap();
+        let items = view.lock().store.totals().unwrap().item_count;
+        let unpriced = bills.list_unpriced_work(Request::new(ListUnpricedWorkRequest {})).await;
+        if items == item_count && unpriced.is_ok_and(|it| it.get_ref().work.len() == unpriced_count) {
+            return;
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_standby_has_the_owners_ledger_and_bills_a_call_that_spans_the_hand_over_once() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    let company_only = DirectoryFact::CompanyDefined(samples::company(&name(UsageUnit::TalkTime)));
+    world.directory.write(-1_000, [revision(1, START - 1_000), company_only]).await;
+    let owner = world.own(1);
+    owner.until_items(0).await;
+    world.call(1, 0, UsageUnit::TalkTime).await;
+
+    let store = world.store("standby");
+    let view = SharedView::new(store.clone(), world.platform.health.component("standby"), 1);
+    let bills = BillingApi::new(view.clone(), world.platform.clock.clone());
+    let elsewhere = Arc::new(AtomicBool::new(true));
+    let mut standby = LedgerStandby::begin(&world.platform, Cell(0), &view, elsewhere).await.unwrap();
+    // Without a contract, the talk time and the work time have no price.
+    follow(&mut standby, (&view, &bills), 0, 2).await;
+
+    // The contracts are retroactive.
+    world.define(60_000).await;
+    world.call(2, 100_000, UsageUnit::TalkTime).await;
+    owner.until_items(2).await;
+    follow(&mut standby, (&view, &bills), 2, 0).await;
+    assert_eq!(store.state_hash().unwrap().to_string(), owner.hash());
+
+    let third = Call { company_id: company(UsageUnit::TalkTime), ..call(3) };
+    world.agents.write(200_000, [third.reserved(), third.accepted()]).await;
+    world.contacts.write(200_000, [third.connected()]).await;
+    owner.kill().await;
+    drop(standby);
+    world.contacts.write(231_000, [third.disconnected(), third.ended(ContactEndCause::Completed)]).await;
+    world.agents.write(231_000, [third.released(ReleaseOutcome::Completed), third.wrapped_up()]).await;
+    let successor = world.own_with(2, &store);
+    successor.until_items(3).await;
+    assert_eq!(world.items_once().await.len(), 3);
+    successor.kill().await;
+}
