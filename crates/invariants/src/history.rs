@@ -1,10 +1,13 @@
 //! The decoded content of the logs, without void records.
 
+use std::collections::{BTreeMap, VecDeque};
+
 use trunkline_model::facts::{
     AgentFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, LogFact, Meta, Recorded,
     ReportFact, RoutingFact,
 };
-use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{AgentId, Cell, LogName, Position};
+use trunkline_reporting_rules::signs_in_early;
 
 /// All non-void records of each log, by cell and position.
 #[derive(Debug, Clone, Default)]
@@ -64,6 +67,29 @@ pub fn facts<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> impl Iterator<Item
 }
 
 impl History {
+    /// Interleaves the partitions of the agents log, so that the facts of an agent who has changed cell are in order. Each partition
+    /// keeps its own order, and without such an agent nothing changes.
+    #[must_use]
+    pub fn with_agents_in_order(mut self) -> Self {
+        let mut partitions: BTreeMap<Cell, VecDeque<_>> = BTreeMap::new();
+        for (cell, record) in std::mem::take(&mut self.agents) {
+            partitions.entry(cell).or_default().push_back(record);
+        }
+        let mut last: BTreeMap<AgentId, u64> = BTreeMap::new();
+        loop {
+            let heads = || partitions.iter().filter_map(|(cell, records)| Some((*cell, records.front()?)));
+            let folded = |agent_id: &AgentId| last.get(agent_id).copied().unwrap_or(0);
+            let due = |(_, record): &(Cell, &Delivered<AgentFact>)| !signs_in_early(&record.outcome, folded);
+            // If no record is due, facts were lost; `streams_have_no_gaps` reports that.
+            let Some((cell, _)) = heads().find(due).or_else(|| heads().next()) else { return self };
+            let Some(record) = partitions.get_mut(&cell).and_then(VecDeque::pop_front) else { return self };
+            for event in &record.outcome.facts {
+                last.extend(event.fact.agent_id().map(|agent_id| (agent_id.clone(), event.meta.sequence)));
+            }
+            self.agents.push((cell, record));
+        }
+    }
+
     /// The facts of the contacts log.
     pub fn contact_facts(&self) -> impl Iterator<Item = LocatedFact<'_, ContactFact>> {
         facts(&self.contacts)

@@ -244,6 +244,7 @@ impl Leading {
                     delivered?.outcome.facts.iter().for_each(|fact| directory.fold(fact));
                 }
                 () = self.one_finished(&finishing) => {}
+                () = Box::pin(self.sign_out_moved_agents()) => {}
                 // The directory may have put agents into an added cell before this voter learnt of it.
                 _ = cells::added(&self.log, cell_count) => {}
                 () = self.consensus.clocks().sleep_until(wake) => if !settled { tokio::time::sleep(PAUSE).await },

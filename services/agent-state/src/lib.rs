@@ -9,6 +9,7 @@ mod config;
 pub mod convert;
 mod history;
 mod lead;
+mod moves;
 mod notes;
 mod outbox;
 pub mod raft;

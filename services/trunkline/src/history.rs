@@ -59,7 +59,7 @@ pub(crate) async fn open_to_read(settings: &LogSettings, data: &Path) -> Result<
 /// Reads everything that counts, up to where each partition ends now.
 pub(crate) async fn read(log: &SharedLog) -> Result<History, Failure> {
     let failed = |error: LogError| Failure::world(error.to_string());
-    Ok(History {
+    let history = History {
         directory: read_all(log).await.map_err(failed)?,
         contacts: read_all(log).await.map_err(failed)?,
         routing: read_all(log).await.map_err(failed)?,
@@ -67,7 +67,8 @@ pub(crate) async fn read(log: &SharedLog) -> Result<History, Failure> {
         billing: read_all(log).await.map_err(failed)?,
         reports: read_all(log).await.map_err(failed)?,
         audit: read_all(log).await.map_err(failed)?,
-    })
+    };
+    Ok(history.with_agents_in_order())
 }
 
 async fn read_all<F: WireFact>(log: &SharedLog) -> Result<Vec<(Cell, Delivered<F>)>, LogError> {

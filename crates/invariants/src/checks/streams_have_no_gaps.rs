@@ -1,6 +1,7 @@
 //! The facts of a stream have the numbers from 1 without a gap, and each fact is there once.
 //!
-//! Otherwise an acknowledged fact was lost, or happened twice.
+//! Otherwise an acknowledged fact was lost, or happened twice. The stream of an agent or a company that has moved goes on in another
+//! cell, so a cell may skip the numbers that other cells have.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,12 +32,20 @@ pub fn check(history: &History) -> Vec<Violation> {
 
 fn one<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> Vec<Violation> {
     let mut last: BTreeMap<(Cell, &str), u64> = BTreeMap::new();
+    let mut cells: BTreeMap<(&str, u64), Vec<Cell>> = BTreeMap::new();
+    if records.iter().any(|(cell, _)| *cell != records[0].0) {
+        for seen in facts(records) {
+            cells.entry((seen.meta.stream.as_str(), seen.meta.sequence)).or_default().push(seen.place.cell);
+        }
+    }
     let mut ids = BTreeSet::new();
     let mut found = Vec::new();
     for seen in facts(records) {
         let stream = seen.meta.stream.as_str();
         let before = last.insert((seen.place.cell, stream), seen.meta.sequence).unwrap_or_default();
-        if seen.meta.sequence != before + 1 {
+        let elsewhere =
+            |number| cells.get(&(stream, number)).is_some_and(|it| !it.contains(&seen.place.cell));
+        if seen.meta.sequence <= before || !(before + 1..seen.meta.sequence).all(elsewhere) {
             let message = format!("sequence {} came after {before}", seen.meta.sequence);
             found.push(Violation::at(INVARIANT.name, seen.place, stream, message));
         }

@@ -80,6 +80,9 @@ pub const FEATURE_LEVEL_CHANNELS_LEASE: u32 = 8;
 /// From this level on the voters know the id of their history, and can take up a recovery.
 pub const FEATURE_LEVEL_HISTORY: u32 = 8;
 
+/// From this level on, a sign-in in another cell registers the agent's phones there.
+pub const FEATURE_LEVEL_MOVES: u32 = 8;
+
 /// An agent whose presence has not changed for this long is steady.
 pub const STEADY_AFTER: Millis = Millis::from_secs(60);
 
@@ -137,6 +140,9 @@ pub const REASON_SIGNED_IN: &str = "signed in";
 
 /// The sign-out reason of an agent who was removed from the directory.
 pub const REASON_RETIRED: &str = "no longer in the directory";
+
+/// Why the session of an agent ends whom the directory has moved to another cell.
+pub const REASON_MOVED: &str = "moved to another cell";
 
 /// The fencing token for reservation request number `ordinal` (from 0) at Raft index `index`: `index · 1024 + ordinal`. Tokens
 /// are unique, increasing and never zero (Raft indexes of commands begin at 1).

@@ -1,5 +1,6 @@
 //! The fold of the directory log.
 
+mod cells;
 mod hash;
 mod inboxes;
 pub(super) mod names;
@@ -20,8 +21,8 @@ use trunkline_model::facts::{
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
-    AgentId, CalendarId, Cell, CompanyId, ContractId, FlowId, Millis, PhoneNumber, QueueId, SkillId,
-    Timestamp, TrunkId,
+    AgentId, CalendarId, CompanyId, ContractId, FlowId, Millis, PhoneNumber, QueueId, SkillId, Timestamp,
+    TrunkId,
 };
 
 /// Everything ever defined, and what of it is in force at an instant.
@@ -186,11 +187,6 @@ impl Directory {
     /// Whether the company was defined as a test company, also if it is retired or only planned; `None` for a new one.
     pub(crate) fn is_test_company(&self, company_id: &CompanyId) -> Option<bool> {
         self.companies.stated(company_id.as_str()).next().map(|it| it.test)
-    }
-
-    /// Whether the contacts of a company wait in a cell. An undefined company counts as being in every cell.
-    pub fn is_in_cell(&self, company_id: &CompanyId, cell: Cell, at: Timestamp) -> bool {
-        self.company(company_id, at).is_none_or(|company| company.cell == cell)
     }
 
     /// The client companies, by id.

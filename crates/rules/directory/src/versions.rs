@@ -186,6 +186,12 @@ impl<T: Rebase + Debug> Table<T> {
         self.by_key.iter().map(|(key, versions)| (key.as_str(), versions))
     }
 
+    /// Every version of a key that has been in force up to an instant.
+    pub(super) fn until(&self, key: &str, at: Timestamp) -> impl Iterator<Item = &T> {
+        let past = self.by_key.get(key).into_iter().flat_map(move |it| it.counts.range(..=(at, u64::MAX)));
+        past.filter_map(|(_, definition)| definition.as_deref())
+    }
+
     /// Every version that a revision stated for a key, planned ones included.
     pub(super) fn stated(&self, key: &str) -> impl Iterator<Item = &T> {
         let stated = self.by_key.get(key).into_iter().flat_map(|versions| versions.stated.values());

@@ -5,8 +5,11 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::{AgentFact, Recorded};
 use trunkline_model::kernel::{Projection, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
-    AgentId, AgentPhones, ContactId, DeviceId, NodeId, OfferId, Phone, Timestamp,
+    AgentId, AgentPhones, ContactId, DeviceId, Millis, NodeId, OfferId, Phone, Timestamp,
 };
+
+/// How far a node's clock, which dates its own registrations, may be ahead of agent-state's.
+const CLOCK_SKEW_MAX: Millis = Millis::from_secs(5);
 
 /// A live reservation of an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,6 +59,13 @@ impl Phones {
         }
     }
 
+    /// Whether a phone is known to have registered after an instant. The facts of an agent who has changed cell are in two
+    /// partitions, and the older one may be read last.
+    fn registered_after(&self, agent_id: &AgentId, device_id: &DeviceId, at: Timestamp) -> bool {
+        let mut devices = self.by_agent.get(agent_id).into_iter().flat_map(AgentPhones::all);
+        devices.any(|(id, phone)| id == device_id && phone.registered_at > at)
+    }
+
     /// The live reservations for contacts of one node, by offer.
     pub fn reservations_of(&self, node_id: &NodeId) -> Vec<(OfferId, Reservation)> {
         self.reservations
@@ -83,6 +93,9 @@ impl Projection for Phones {
 
     fn fold(&mut self, event: &Recorded<AgentFact>) {
         match &event.fact {
+            AgentFact::DeviceRegistered { agent_id, device_id, .. }
+            | AgentFact::DeviceUnregistered { agent_id, device_id, .. }
+                if self.registered_after(agent_id, device_id, event.meta.occurred_at + CLOCK_SKEW_MAX) => {}
             AgentFact::DeviceRegistered { agent_id, device_id, contact_uri, expires_at, .. } => {
                 let (contact_uri, expires_at) = (contact_uri.clone(), *expires_at);
                 let registered_at = event.meta.occurred_at;

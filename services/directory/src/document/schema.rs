@@ -222,7 +222,7 @@ parts! {
         id: Text = NEEDED, "`cmp_…`";
         /// Its name, as on invoices.
         name: Text = NEEDED, "text";
-        /// The partition of the logs that its contacts are in. It never changes.
+        /// The partition of the logs that its new contacts are in. A change moves the company; its agents must move with it.
         cell: Option<DocumentSchema> = "0", "number";
         /// Whether it is a test company, which `trunkline load` may call. It has no contract and is never invoiced. This never changes.
         test: bool = "false", "`true` or `false`";
@@ -332,7 +332,7 @@ parts! {
         id: Text = NEEDED, "`agt_…`";
         /// The name that is shown.
         name: Text = NEEDED, "text";
-        /// The partition of the logs that it serves. It never changes.
+        /// The partition of the logs that it serves. After a change, the agent is signed out when idle.
         cell: Option<DocumentSchema> = "0", "number";
         /// Its number in the personnel records, by which an import recognises it.
         staff_number: Option<Text> = NOTHING, "text";

@@ -1,6 +1,7 @@
 //! `trunkline apply`: what would change, then the change. Also what is planned for later.
 
 mod in_use;
+mod moves;
 mod restore;
 
 use std::io::{BufRead, IsTerminal, Write};
@@ -43,7 +44,8 @@ pub(crate) struct ApplyArgs {
     /// Go back to the configuration of this revision. People, API keys and passwords stay as they are.
     #[arg(long, value_name = "REVISION", conflicts_with_all = ["file", "planned", "withdraw"])]
     restore: Option<u64>,
-    /// Let the definitions in the document override what the portal changed last.
+    /// Let the definitions in the document override what the portal changed last, and move a company to another cell although it
+    /// has open callbacks.
     #[arg(long, requires = "file")]
     force: bool,
     /// Why the revision is made, for the history.
@@ -157,6 +159,10 @@ impl Cluster {
         if effective_at_ms == 0 && args.withdraw.is_none() {
             let in_use = in_use::notices(&plan.changes, args.server.as_ref(), &args.data, &self.key).await;
             in_use.iter().for_each(|it| eprintln!("notice: {it}"));
+            if !args.force {
+                moves::refuse_open_callbacks(&plan.changes, args.server.as_ref(), &args.data, &self.key)
+                    .await?;
+            }
         }
         if plan.changes.is_empty() && args.withdraw.is_none() {
             say(args.json, "nothing", plan.base_revision, &plan.changes);

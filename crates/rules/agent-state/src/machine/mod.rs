@@ -140,10 +140,15 @@ impl Machine {
                 // A separate change, because the agent's cell may change between the two sessions.
                 self.change(turn, &agent_id, now, |it, moment| it.make_way(&session_id, moment));
                 let (session_id, client_sequence) = self.change(turn, &agent_id, now, |agent, moment| {
-                    if agent.session.is_none() {
-                        agent.cell = cell;
+                    let moves = agent.session.is_none() && std::mem::replace(&mut agent.cell, cell) != cell;
+                    let signed_in = agent.sign_in(session_id, site_id, lease, moment);
+                    if moves && moment.feature_level >= crate::FEATURE_LEVEL_MOVES {
+                        // The router of a cell knows only the phones in its own partition.
+                        for (device_id, device) in std::mem::take(&mut agent.devices) {
+                            agent.register(device_id, device, moment);
+                        }
                     }
-                    agent.sign_in(session_id, site_id, lease, moment)
+                    signed_in
                 })?;
                 Ok(CommandResult::SignedIn { session_id, client_sequence })
             }

@@ -32,11 +32,6 @@ impl Check<'_> {
                 let company_cell = self.company_known(path.clone(), company_id);
                 self.same_cell(path, company_cell, agent.cell);
             }
-            let known = self.directory.agent(&agent.agent_id, self.effective_at);
-            if let Some(known) = known.filter(|known| known.cell != agent.cell) {
-                let reason = format!("an agent cannot move between cells: it is in cell {}", known.cell);
-                self.problem(format!("{path}.cell"), reason);
-            }
         }
     }
 

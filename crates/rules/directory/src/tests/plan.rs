@@ -248,7 +248,6 @@ fn what_makes_no_sense_by_itself_is_refused() {
             calendars[0].closed_dates[2]: 2026-12-25 is listed twice
             companies[0].service_level_threshold: -1ms is outside 1ms to 1h
             companies[1].cell: there is no cell 1: the logs have 1, from 0
-            companies[1].cell: a company cannot move between cells: it is in cell 0
             companies[0].queues[0].priority: a priority is from -1000 to 1000
             companies[0].queues[0].offer_timeout: 500ms is outside 1s to 5m
             companies[0].queues[0].wrap_up: -1ms is outside 0s to 8h
@@ -256,7 +255,6 @@ fn what_makes_no_sense_by_itself_is_refused() {
             agents[0].sip_user: a SIP user is 1 to 64 of A-Z, a-z, 0-9, `.`, `_`, `-`
             agents[0].sip_ha1_md5: a digest here is 32 hex digits in lower case
             agents[1].cell: there is no cell 7: the logs have 1, from 0
-            agents[1].cell: an agent cannot move between cells: it is in cell 0
             api_keys[1].key_sha256: this is the key of all already (see api_keys[0].key_sha256)
             blocklist[0].reason: an auditor will ask why: say a reason
         "#]],
