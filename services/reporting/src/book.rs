@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_directory_rules::{AgentNumbers, Directory};
 use trunkline_model::facts::{
-    AgentFact, BillingFact, Company, ContactFact, Delivered, DirectoryFact, Recorded, RoutingFact,
+    AgentFact, BillingFact, Company, ContactFact, Delivered, DirectoryFact, Outcome, Recorded, RoutingFact,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
@@ -13,7 +13,7 @@ use trunkline_model::vocabulary::{
 };
 use trunkline_proto::convert::WireFact;
 use trunkline_reporting_rules::{
-    AudioPeer, AudioTotals, ContactHandlings, ContactRecord, INTERVAL, Quarter, Reporting,
+    AudioPeer, AudioTotals, ContactHandlings, ContactRecord, INTERVAL, Quarter, Reporting, signs_in_early,
 };
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::FenceState;
@@ -111,6 +111,10 @@ pub trait Folded: WireFact {
     const RECALLS: bool = false;
     /// Applies one fact.
     fn fold(book: &mut ReportState, event: &Recorded<Self>);
+    /// Whether a record continues a stream of another partition, which has not been folded that far.
+    fn is_early(_: &ReportState, _: &Outcome<Self>) -> bool {
+        false
+    }
 }
 
 impl Folded for ContactFact {
@@ -136,6 +140,11 @@ impl Folded for ContactFact {
 
 impl Folded for AgentFact {
     const RECALLS: bool = true;
+
+    fn is_early(book: &ReportState, outcome: &Outcome<Self>) -> bool {
+        let sheets = book.reporting.agents.sheets();
+        signs_in_early(outcome, |agent_id| sheets.get(agent_id).map_or(0, |it| it.sequence))
+    }
 
     fn fold(book: &mut ReportState, event: &Recorded<Self>) {
         if let AgentFact::AgentSignedOut { agent_id, .. } = &event.fact {

@@ -90,6 +90,11 @@ impl CatchUp {
         (!behind.partitions.is_empty()).then(|| behind.phrase())
     }
 
+    /// Whether a partition cannot be read now.
+    pub fn any_stopped(&self) -> bool {
+        !self.behind().stopped.is_empty()
+    }
+
     /// Resolves once no partition is behind. Cancel-safe.
     pub async fn done(&self) {
         self.until(|behind| behind.partitions.is_empty()).await;

@@ -1,7 +1,8 @@
 //! The settings of reporting.
 
 use serde::Deserialize;
-use trunkline_model::vocabulary::Cell;
+use trunkline_directory_rules::Directory;
+use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
 use trunkline_runtime::config::within;
 
 use crate::exports::ExportsConfig;
@@ -13,7 +14,8 @@ pub struct ReportingConfig {
     /// How often what was folded is stored, in milliseconds: 50 to 60,000. After a crash at most this much is folded
     /// again from the logs.
     pub checkpoint_every_ms: u64,
-    /// The cells whose companies this process reports; all of them when empty. Several processes can share the cells of a cluster.
+    /// The cells whose companies this process reports; all of them when empty. It folds no contacts of other cells. For a company that
+    /// has moved, it must name the former cells too.
     pub cells: Vec<u32>,
     /// The report store is copied to the archive after so many new records, 1 to 1,000,000,000. A process on an empty disk begins with
     /// the copy.
@@ -37,6 +39,11 @@ impl ReportingConfig {
     /// Whether this process reports the companies of a cell.
     pub(crate) fn serves(&self, cell: Cell) -> bool {
         self.cells.is_empty() || self.cells.contains(&cell.0)
+    }
+
+    /// Whether this process has a company's whole history, which is in every cell that the company has been in.
+    pub(crate) fn reports(&self, directory: &Directory, company_id: &CompanyId, now: Timestamp) -> bool {
+        self.cells.is_empty() || directory.cells_of(company_id, now).into_iter().all(|cell| self.serves(cell))
     }
 
     /// Checks everything that can be checked before a socket opens.

@@ -2,10 +2,13 @@
 //!
 //! Each has a thread of its own: a large import takes the processor for seconds.
 
+use std::ops::Range;
+
 use tokio::sync::mpsc;
 use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, DirectoryFact, RoutingFact};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime::host::cells;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -22,17 +25,18 @@ pub(crate) struct Folds {
 }
 
 /// What the folds of a book have in common.
-struct Spawner<'a> {
-    platform: &'a Platform,
-    process: &'a Shutdown,
+struct Spawner {
+    platform: Platform,
+    config: ReportingConfig,
+    process: Shutdown,
     stop: Shutdown,
     running: mpsc::Sender<()>,
-    book: &'a SharedBook,
-    catch_up: &'a CatchUp,
+    book: SharedBook,
+    catch_up: CatchUp,
 }
 
 impl Folds {
-    /// Folds every partition from the book's watermarks on.
+    /// Folds every partition from the book's watermarks on, including those of cells that are added later.
     pub(crate) fn begin(
         platform: &Platform,
         config: &ReportingConfig,
@@ -41,17 +45,31 @@ impl Folds {
         catch_up: &CatchUp,
     ) -> Self {
         let (stop, (sender, running)) = (Shutdown::new(), mpsc::channel(1));
-        let spawner = Spawner { platform, process, stop: stop.clone(), running: sender, book, catch_up };
-        for (log, cell) in partitions(&platform.log, config) {
-            match log {
-                LogName::Directory => spawner.spawn::<DirectoryFact>(cell),
-                LogName::Agents => spawner.spawn::<AgentFact>(cell),
-                LogName::Contacts => spawner.spawn::<ContactFact>(cell),
-                LogName::Routing => spawner.spawn::<RoutingFact>(cell),
-                LogName::Billing => spawner.spawn::<BillingFact>(cell),
-                LogName::Reports | LogName::Audit | LogName::Threads => {}
+        let spawner = Spawner {
+            platform: platform.clone(),
+            config: config.clone(),
+            process: process.clone(),
+            stop: stop.clone(),
+            running: sender,
+            book: book.clone(),
+            catch_up: catch_up.clone(),
+        };
+        let cell_count = platform.log.cell_count();
+        spawner.spawn_cells(0..cell_count);
+        let (ended, stopped) = (process.clone(), stop.clone());
+        process.spawn("reporting/cells", async move {
+            let mut known_count = cell_count;
+            loop {
+                let cell_count = tokio::select! {
+                    biased;
+                    () = ended.begun() => return,
+                    () = stopped.begun() => return,
+                    cell_count = cells::added(&spawner.platform.log, known_count) => cell_count,
+                };
+                spawner.spawn_cells(known_count..cell_count);
+                known_count = cell_count;
             }
-        }
+        });
         Self { stop, running }
     }
 
@@ -62,12 +80,26 @@ impl Folds {
     }
 }
 
-impl Spawner<'_> {
+impl Spawner {
+    fn spawn_cells(&self, cells: Range<u32>) {
+        for (log, cell) in partitions(&self.platform.log, &self.config) {
+            match log {
+                _ if !cells.contains(&cell.0) => {}
+                LogName::Directory => self.spawn::<DirectoryFact>(cell),
+                LogName::Agents => self.spawn::<AgentFact>(cell),
+                LogName::Contacts => self.spawn::<ContactFact>(cell),
+                LogName::Routing => self.spawn::<RoutingFact>(cell),
+                LogName::Billing => self.spawn::<BillingFact>(cell),
+                LogName::Reports | LogName::Audit | LogName::Threads => {}
+            }
+        }
+    }
+
     fn spawn<F: Folded + Traced>(&self, cell: Cell) {
-        let Self { platform, process, stop, running, book, catch_up } = self;
+        let Self { platform, process, stop, running, book, catch_up, .. } = self;
         let (log, telemetry) = (platform.log.clone(), platform.telemetry.clone());
-        let task = follow::<F>(log, cell, (*book).clone(), (*catch_up).clone(), telemetry);
-        let (ended, stop, running) = ((*process).clone(), stop.clone(), running.clone());
+        let task = follow::<F>(log, cell, book.clone(), catch_up.clone(), telemetry);
+        let (ended, stop, running) = (process.clone(), stop.clone(), running.clone());
         process.spawn_thread("reporting/fold", async move {
             tokio::select! {
                 biased;

@@ -1,12 +1,12 @@
 //! Follows a partition: reads, folds, and reports when it has caught up.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 use trunkline_model::facts::{
-    AgentFact, BillingFact, ContactFact, DirectoryFact, LogFact, Recorded, RoutingFact,
+    AgentFact, BillingFact, ContactFact, DirectoryFact, LogFact, Outcome, Recorded, RoutingFact,
 };
 use trunkline_model::vocabulary::{Cell, Position};
 use trunkline_reporting_rules::INTERVAL;
@@ -20,6 +20,10 @@ use crate::catch_up::CatchUp;
 
 /// The pause before a partition that could not be read is read again.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
+
+/// How long the sign-in of a moved agent waits for the agent's earlier facts, and how often it checks for them.
+const FORMER_CELL_TIME_MAX: Duration = Duration::from_secs(60);
+const FORMER_CELL_CHECK_EVERY: Duration = Duration::from_millis(5);
 
 /// The book, shared by the folds and the RPCs. Held for the time of one record or one answer.
 #[derive(Clone, Default)]
@@ -114,6 +118,12 @@ async fn read<F: Folded + Traced>(
     if let Some(end) = log.end(F::LOG, cell).await? {
         catch_up.sets_out(partition, reader.position(), end);
         while let Some(delivered) = reader.next_to(end).await? {
+            if log.cell_count() > 1 && F::is_early(&book.lock(), &delivered.outcome) {
+                // The other partitions wait for the slowest one, so this one tells them how far to read.
+                let at = delivered.outcome.facts.iter().map(|event| event.meta.occurred_at).max();
+                catch_up.advanced(partition, delivered.position, at.unwrap_or_default(), 0).await;
+                await_former_cell(book, catch_up, &delivered.outcome).await;
+            }
             book.lock().take(cell, &delivered, reader.fence());
             reached(delivered.position);
             folded.add(delivered.outcome.facts.len() as u64);
@@ -131,6 +141,10 @@ async fn read<F: Folded + Traced>(
     reader.pace(Pace::Unhurried);
     loop {
         let delivered = reader.next().await?;
+        if log.cell_count() > 1 && F::is_early(&book.lock(), &delivered.outcome) {
+            catch_up.done().await;
+            await_former_cell(book, catch_up, &delivered.outcome).await;
+        }
         let mut book = book.lock();
         book.take(cell, &delivered, reader.fence());
         reached(delivered.position);
@@ -138,6 +152,19 @@ async fn read<F: Folded + Traced>(
             F::tell(telemetry, &book, event);
         }
         folded.add(delivered.outcome.facts.len() as u64);
+    }
+}
+
+/// Waits until the facts that precede a moved agent's sign-in are folded from the former cell: a timesheet drops facts that come
+/// out of order. If every partition can be read and they do not come, the log has lost them.
+async fn await_former_cell<F: Folded>(book: &SharedBook, catch_up: &CatchUp, outcome: &Outcome<F>) {
+    let began = Instant::now();
+    while F::is_early(&book.lock(), outcome) {
+        if began.elapsed() > FORMER_CELL_TIME_MAX && !catch_up.any_stopped() {
+            tracing::warn!("an agent's earlier facts are in no cell: the timesheet goes on without them");
+            return;
+        }
+        tokio::time::sleep(FORMER_CELL_CHECK_EVERY).await;
     }
 }
 

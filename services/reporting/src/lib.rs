@@ -1,8 +1,8 @@
 //! Reporting: interval cells, contact records, timesheets and live counts, folded from all logs.
 //!
 //! Live state is in memory ([`book`]), and history on disk ([`mod@store`]). The store is disposable: deleting it costs only the
-//! time of a rebuild. Any number of processes may run reporting; one of them for each cell writes the reports log
-//! ([`publisher`]).
+//! time of a rebuild. Any number of processes may run reporting. They share the cells: the owner of a cell gets its requests
+//! from the gateway, and writes its reports log ([`publisher`]).
 
 mod book;
 mod call_state;

@@ -33,7 +33,9 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
+use trunkline_runtime::host::cells::each_cell;
+use trunkline_runtime::host::owner::{ColdStandby, IdleReason};
+use trunkline_runtime::host::placement::Placement;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -84,31 +86,41 @@ pub(crate) fn begin(
 ) {
     let component = platform.health.component("reporting/publisher");
     component.ready_with("has not begun to publish");
-    for cell in (0..platform.log.cell_count()).map(Cell).filter(|cell| config.serves(*cell)) {
-        let (log, all, ended) = (platform.log.clone(), published.clone(), shutdown.clone());
+    let only = config.cells.iter().copied().map(Cell).collect();
+    let has_voters = !platform.endpoints.agent_state.is_empty();
+    let placement =
+        has_voters.then(|| Placement::join_for(platform, "reports", only, address, LEASE_TTL, shutdown));
+    let template = Publisher {
+        platform: platform.clone(),
+        config: config.clone(),
+        cell: Cell(0),
+        source,
+        published: published.clone(),
+        folded: folded.clone(),
+        component,
+    };
+    let group = shutdown.clone();
+    each_cell(&platform.log, shutdown, move |cell| {
+        if !template.config.serves(cell) {
+            return;
+        }
+        let (log, all, ended) = (template.platform.log.clone(), template.published.clone(), group.clone());
         all.begin(cell);
-        shutdown.spawn_thread("reporting/published", async move {
+        group.spawn_thread("reporting/published", async move {
             tokio::select! {
                 biased;
                 () = ended.begun() => {}
                 () = read_on(&log, cell, &all) => {}
             }
         });
-        if platform.endpoints.agent_state.is_empty() {
-            component.ready_with("publishes no figures: endpoints.agent_state names no voter");
-            continue;
-        }
-        let publisher = Publisher {
-            platform: platform.clone(),
-            cell,
-            source: source.clone(),
-            published: published.clone(),
-            folded: folded.clone(),
-            component: component.clone(),
+        let Some(placement) = placement.clone() else {
+            return template
+                .component
+                .ready_with("publishes no figures: endpoints.agent_state names no voter");
         };
-        let (address, group) = (address.to_owned(), shutdown.clone());
-        shutdown.spawn_thread("reporting/publisher", async move { publisher.run(address, &group).await });
-    }
+        let publisher = Publisher { cell, ..template.clone() };
+        group.spawn_thread("reporting/publisher", async move { Box::pin(publisher.run(&placement)).await });
+    });
 }
 
 /// Folds the reports log of a cell until it is cancelled.
@@ -190,6 +202,7 @@ fn lane_of(cell: Cell) -> String {
 #[derive(Clone)]
 struct Publisher {
     platform: Platform,
+    config: ReportingConfig,
     cell: Cell,
     source: Arc<dyn FigureSource>,
     published: Revisions,
@@ -198,11 +211,16 @@ struct Publisher {
 }
 
 impl Publisher {
-    async fn run(self, address: String, shutdown: &Shutdown) {
-        let seat = OwnerSpec { resource: lane_of(self.cell), address, ttl: LEASE_TTL };
+    async fn run(self, placement: &Placement) {
         let idle = |idle: IdleReason| self.component.ready_with(format!("publishes no figures: {idle}"));
-        hold(&self.platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| self.own(grant.epoch))
-            .await;
+        // A process gets no cell, and so no requests, before it has caught up.
+        let stand_by = || async {
+            while !self.folded.is_ready() {
+                tokio::time::sleep(LOOK_EVERY / 10).await;
+            }
+            ColdStandby::begin().await
+        };
+        placement.hold(self.cell, idle, stand_by, |grant, _| self.own(grant.epoch)).await;
     }
 
     /// Publishes under `epoch` until something fails.
@@ -212,7 +230,8 @@ impl Publisher {
         let mut ledger = reader_at(log, self.cell, &self.published.mark(self.cell)?).await?;
         self.learn(&mut ledger, fence).await?;
         check_still_owner(&ledger, &writer, self.cell)?;
-        while !self.folded.is_ready() || self.source.outdated() {
+        // A company that has moved here has publications in the log of its former cell.
+        while !self.folded.is_ready() || self.source.outdated() || !self.published.complete() {
             tokio::time::sleep(LOOK_EVERY).await;
         }
         // Where nothing was published yet, nothing can have changed.
@@ -348,13 +367,16 @@ impl Owner<'_> {
         let learn =
             |it: Delivered<DirectoryFact>| it.outcome.facts.iter().for_each(|it| definitions.fold(it));
         self.directory.fold_to_end(learn).await?;
-        let Publisher { cell, source, published, .. } = self.of;
+        let Publisher { cell, source, published, config, .. } = self.of;
         let zone = self.definitions.operator(heard_to).map_or("UTC", |it| it.time_zone.as_str());
         let published = published.published();
         let defined = self.definitions.companies(heard_to).map(|company| &company.company_id);
         // A removed company may still have an unpublished month.
         let companies: BTreeSet<_> = defined.chain(published.companies(*cell)).collect();
-        let ours = companies.into_iter().filter(|it| self.definitions.is_in_cell(it, *cell, heard_to));
+        let ours = companies.into_iter().filter(|it| {
+            self.definitions.is_in_cell(it, *cell, heard_to)
+                && config.reports(&self.definitions, it, heard_to)
+        });
         let awaited = ours.flat_map(|company_id| {
             let first_since = |since| source.first_visit_since(company_id, since);
             // The directory accepts only valid zones.
@@ -376,6 +398,9 @@ impl Owner<'_> {
         for (span, measurement) in measured {
             self.earlier.remove(&span);
             let cause = self.touched.remove(&span);
+            if !self.of.config.reports(&self.definitions, &span.company_id, heard_to) {
+                continue;
+            }
             let because = cause.as_ref().map(|(event_id, _)| event_id);
             let before = self.of.published.newest_figures(&span.company_id, &span.period)?;
             let decided = span.decide(before.as_ref(), measurement, heard_to, because);

@@ -113,6 +113,7 @@ impl World {
     fn own(&self, epoch: u64) -> (Revisions, JoinHandle<Stopped>) {
         let publisher = Publisher {
             platform: self.platform.clone(),
+            config: crate::ReportingConfig::default(),
             cell: Cell(0),
             source: Arc::new(self.book.clone()),
             published: self.kept(epoch),

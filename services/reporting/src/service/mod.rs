@@ -84,9 +84,8 @@ impl ReportingApi {
         if !book.reporting.definitions.thresholds.contains_key(&company_id) {
             return Err(status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company"));
         }
-        let company = book.directory.last_company(&company_id, self.clock.now());
-        if company.is_some_and(|it| !self.config.serves(it.cell)) {
-            let message = "another process reports this company";
+        if !self.config.reports(&book.directory, &company_id, self.clock.now()) {
+            let message = "another process reports this company: one whose reporting.cells has every cell that it has been in";
             return Err(status_of(RejectionKind::Unavailable, "REPORTED_ELSEWHERE", message));
         }
         Ok(company_id)

@@ -19,14 +19,14 @@ pub(super) fn answer(reports: &ReportingApi) -> Result<api::GetTodayFiguresRespo
     let now = reports.clock.now();
     let today =
         Period::holding(TermPeriod::Day, now, &reports.time_zone()).map_err(|error| bad_period(&error))?;
-    let companies: Vec<Company> = reports
-        .book
-        .lock()
-        .directory
-        .companies(now)
-        .filter(|it| reports.config.serves(it.cell))
-        .cloned()
-        .collect();
+    let companies: Vec<Company> = {
+        let directory = &reports.book.lock().directory;
+        directory
+            .companies(now)
+            .filter(|it| reports.config.reports(directory, &it.company_id, now))
+            .cloned()
+            .collect()
+    };
     let mut answer = api::GetTodayFiguresResponse::default();
     for company in &companies {
         add_company(reports, company, &(today.from..today.to), now, &mut answer)?;
