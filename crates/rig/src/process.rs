@@ -256,6 +256,12 @@ impl Process {
         line.split(' ').nth(1)?.parse().ok()
     }
 
+    /// How many cells it owns under leases of a kind, such as `billing`; 0 when it does not answer.
+    pub async fn owned_cell_count(&self, kind: &str) -> usize {
+        let count = self.metric(&format!("trunkline_host_cells_owned{{resource=\"{kind}\"}}")).await;
+        count.unwrap_or(0.0) as usize
+    }
+
     /// All its metrics; nothing when it does not answer.
     pub async fn metrics(&self) -> String {
         self.told("/metrics").await.unwrap_or_default()

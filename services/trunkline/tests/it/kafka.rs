@@ -10,14 +10,14 @@ use tempfile::TempDir;
 use trunkline_rig::Brokers;
 
 /// One broker, in a directory that goes away with it.
-struct Kafka {
+pub struct Kafka {
     brokers: Brokers,
     runtime: tokio::runtime::Runtime,
     dir: TempDir,
 }
 
 impl Kafka {
-    fn up() -> Self {
+    pub fn up() -> Self {
         let runtime = tokio::runtime::Runtime::new().unwrap();
         let dir = TempDir::new().unwrap();
         let brokers = runtime.block_on(Brokers::up(&dir.path().join("kafka"), 1)).unwrap();
@@ -33,7 +33,7 @@ impl Kafka {
     }
 
     /// A data directory whose settings name this broker and a cluster.
-    fn data(&self, name: &str, cluster: &str, more: &str) -> PathBuf {
+    pub fn data(&self, name: &str, cluster: &str, more: &str) -> PathBuf {
         let data = self.dir.path().join(name);
         std::fs::create_dir_all(&data).unwrap();
         let brokers = self.brokers.addresses();
@@ -51,7 +51,7 @@ impl Drop for Kafka {
 }
 
 /// `trunkline topics …` on a data directory.
-fn topics(action: &str, data: &Path, more: &[&str]) -> (Option<i32>, String, String) {
+pub fn topics(action: &str, data: &Path, more: &[&str]) -> (Option<i32>, String, String) {
     let data = data.display().to_string();
     told(&trunkline(&[&["topics", action, "--replicas", "1", "--data", &data], more].concat()))
 }

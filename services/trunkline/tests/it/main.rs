@@ -13,6 +13,7 @@ mod ua;
 
 mod bad_disk;
 mod bad_input;
+mod cells;
 mod cli;
 mod configuration;
 mod contacts;
