@@ -50,7 +50,7 @@ bench() {
     'log --log kafka')
         brokers=$(./dev kafka up)
         run_release trunkline-loadtest bench "$@" --brokers "$brokers" ;;
-    call | assign)
+    call | assign | cells*)
         need_calls
         need_kafka
         # The broker is on the path of each call, so it runs as on a machine of its own: at normal priority and with its JIT compiler.
@@ -58,7 +58,7 @@ bench() {
         export KAFKA_JVM_PERFORMANCE_OPTS=${KAFKA_JVM_PERFORMANCE_OPTS:--XX:+UseSerialGC}
         # A dozen processes share the processors: with one worker each they wake each other half as often.
         export TOKIO_WORKER_THREADS=${TOKIO_WORKER_THREADS:-1}
-        run_release trunkline-loadtest bench "$1" --dir "$dir" ;;
+        run_release trunkline-loadtest bench "$1" --dir "$dir" "${@:2}" ;;
     raft)
         need_etcd
         run_release trunkline-loadtest bench raft --dir "$dir" ;;
@@ -67,6 +67,7 @@ bench() {
     start)
         need_kafka
         run_release trunkline-loadtest bench start --dir "$dir" "${@:2}" ;;
+    agents) run_release trunkline-loadtest bench agents --dir "$dir" "${@:2}" ;;
     rtp)
         need_rtpengine
         run_release trunkline-bench-rtp --rtpengine "$rtpengine" "${@:2}" ;;

@@ -8,6 +8,7 @@
 //! clock.
 
 mod cast;
+pub mod cells;
 mod hops;
 mod phones;
 mod records;
@@ -145,7 +146,8 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<(),
     cluster.up().await?;
     say("cluster is up");
     let (kind, agent_count) = (options.kind, options.kind.agent_count());
-    let stage = Stage::open(dir, &cluster, agent_count).await?;
+    let staff = (vec![cast::document(agent_count)], agent_count);
+    let stage = Stage::open(dir, &cluster, staff, vec![cast::DIALLED.to_owned()]).await?;
     say(&format!("{agent_count} agents are ready"));
 
     let before = Cpu::now(&cluster);
@@ -198,21 +200,30 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<(),
 struct Stage {
     dir: PathBuf,
     servers: Vec<String>,
+    /// The numbers that callers dial in turn.
+    dialled: Vec<String>,
     phones: PhoneLine,
     /// Holds the port that all audio is sent to; it is never read, so the kernel drops what comes.
     audio: UdpSocket,
 }
 
 impl Stage {
-    async fn open(dir: PathBuf, cluster: &Cluster, agent_count: usize) -> Result<Self, Failure> {
-        let document = dir.join("operator.yaml");
-        std::fs::write(&document, cast::document(agent_count))?;
-        let document = document.display().to_string();
-        cluster.trunkline().demand(&["apply", "-f", &document, "--author", "bench"]).await?;
+    /// Applies the documents one after the other, and makes their agents ready.
+    async fn open(
+        dir: PathBuf,
+        cluster: &Cluster,
+        (documents, agent_count): (Vec<String>, usize),
+        dialled: Vec<String>,
+    ) -> Result<Self, Failure> {
+        let path = dir.join("operator.yaml").display().to_string();
+        for document in documents {
+            std::fs::write(&path, document)?;
+            cluster.trunkline().demand(&["apply", "-f", &path, "--author", "bench"]).await?;
+        }
         let audio = UdpSocket::bind(("127.0.0.1", 0))?;
         let phones = PhoneLine::open(audio.local_addr()?.port())?;
         cast::sign_in(&cluster.grpc("agent-state"), phones.local, agent_count).await?;
-        Ok(Self { dir, servers: cluster.sip(), phones, audio })
+        Ok(Self { dir, servers: cluster.sip(), dialled, phones, audio })
     }
 
     /// The calls of one round of a case, and what they cost.
@@ -231,18 +242,19 @@ impl Stage {
     /// Places calls, in turns on each media node, and waits until all callers are gone.
     async fn place(&self, case: Case, prefix: &str) -> Result<(), Failure> {
         let Case { calls_per_s, call_count, .. } = case;
-        let nodes = self.servers.len().max(1);
+        let nodes = self.servers.len().max(self.dialled.len());
         let between = Duration::from_secs_f64(1.0 / calls_per_s as f64);
         let audio_port = self.audio.local_addr()?.port();
         let mut callers = Vec::new();
-        for (nth, server) in self.servers.iter().enumerate() {
+        let lines = self.servers.iter().cycle().zip(self.dialled.iter().cycle());
+        for (nth, (server, dialled)) in lines.take(nodes).enumerate().collect::<Vec<_>>() {
             if nth > 0 {
                 // Otherwise both would always call at the same instant.
                 tokio::time::sleep(between).await;
             }
             let mut args = Vec::new();
             let mut arg = |name: &str, value: String| args.extend([name.to_owned(), value]);
-            arg("-s", cast::DIALLED.to_owned());
+            arg("-s", dialled.clone());
             arg("-r", calls_per_s.to_string());
             arg("-rp", (nodes * 1_000).to_string());
             arg("-m", call_count.div_ceil(nodes).to_string());

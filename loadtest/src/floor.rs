@@ -89,7 +89,11 @@ impl Floor {
         decided(|| client.define_roster(roster.clone())).await?;
         let floor = Self { voters: voters.to_vec(), client, mint, routing_epoch, media_epoch };
         let agents = stream::iter((0..agent_count).map(Ok::<_, Failure>));
-        agents.try_for_each_concurrent(AT_ONCE, |agent| floor.make_ready(agent)).await?;
+        tokio::select! {
+            biased;
+            failure = floor.keep() => return Err(failure),
+            done = agents.try_for_each_concurrent(AT_ONCE, |agent| floor.make_ready(agent)) => done?,
+        }
         Ok(floor)
     }
 

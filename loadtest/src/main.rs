@@ -129,6 +129,10 @@ enum Bench {
     Assign(CallArgs),
     /// Measures reservations of three voters, beside compare-and-swap of three etcd members on the same disk.
     Raft(RaftArgs),
+    /// Measures the work of each process and the cost of a call in many cells, with one process of each service and with two.
+    Cells(bench_call::cells::Options),
+    /// Measures three voters of agent-state with very many agents: memory, snapshots, restarts and reservations.
+    Agents(bench_raft::crowd::Options),
     /// Measures how long each service takes to start on an empty disk in an old cluster, whose log has lost almost everything to its
     /// archive, and its memory beside that of a young cluster.
     Start(StartArgs),
@@ -257,6 +261,12 @@ async fn main() -> ExitCode {
             ended(Box::pin(bench_call(bench_call::Kind::Assign, args)).await)
         }
         Command::Bench(Bench::Raft(args)) => judged(Box::pin(bench_raft(args)).await),
+        Command::Bench(Bench::Cells(options)) => {
+            judged(Box::pin(bench_call::cells::run(options, &mut std::io::stdout())).await)
+        }
+        Command::Bench(Bench::Agents(options)) => {
+            judged(Box::pin(bench_raft::crowd::run(options, &mut std::io::stdout())).await)
+        }
         Command::Bench(Bench::Start(args)) => judged(Box::pin(bench_start(args)).await),
         Command::Bench(Bench::Webrtc(options)) => {
             judged(Box::pin(bench_webrtc::run(options, &mut std::io::stdout())).await)

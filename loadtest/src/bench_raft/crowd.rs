@@ -1,23 +1,35 @@
-//! Measures the voters with many agents: memory, the time of a snapshot, the time of a restart.
+//! Measures the voters with many agents: memory, the time of a snapshot, the time of a restart, and reservations a second.
 
 use std::fs;
 use std::io::Write;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use futures::stream::{self, TryStreamExt};
 use serde::Serialize;
-use trunkline_rig::{Cluster, Failure, Place};
+use trunkline_rig::{Cluster, DirectoryLock, Failure, Place, beside_us, machine};
 
 use super::VOTER_COUNT;
 use crate::floor::{Floor, Offer, decided, token};
 
-const AGENT_COUNT: usize = 10_000;
-const RESERVATION_COUNT: usize = 2_000;
+/// The number of agents that [`BAR`] is for.
+pub(super) const AGENT_COUNT: usize = 10_000;
 /// Reservations asked for at the same time.
 const AT_ONCE: usize = 64;
-/// So few that snapshots are made while the floor fills, each of a larger state.
-const SETTINGS: &[&str] = &["agent_state.snapshot_every=1000"];
+
+/// The options of the benchmark.
+#[derive(Debug, Clone, clap::Args)]
+pub struct Options {
+    /// The directory for data and logs. It is emptied first.
+    #[arg(long, default_value = "target/bench-agents")]
+    dir: PathBuf,
+    /// The `trunkline` program. Default: the one in the directory of this program.
+    #[arg(long)]
+    program: Option<PathBuf>,
+    /// The agents that are signed in. A fifth of them get a reservation.
+    #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(100..))]
+    agents: u32,
+}
 
 /// Limits on memory, snapshot time and restart time.
 #[derive(Debug, Clone, Copy, Serialize)]
@@ -33,6 +45,15 @@ struct Needs {
 const BAR: Needs = Needs { memory_mib: 512, snapshot_ms: 1_000, restart_ms: 3_000 };
 
 impl Needs {
+    fn times(self, factor: u64) -> Self {
+        let Self { memory_mib, snapshot_ms, restart_ms } = self;
+        Self {
+            memory_mib: memory_mib * factor,
+            snapshot_ms: snapshot_ms * factor,
+            restart_ms: restart_ms * factor,
+        }
+    }
+
     fn within(self, bar: Self) -> bool {
         self.memory_mib <= bar.memory_mib
             && self.snapshot_ms <= bar.snapshot_ms
@@ -49,8 +70,28 @@ struct ResultLine<'a> {
     pass: bool,
     /// The largest snapshot file, in bytes.
     snapshot_bytes: u64,
+    /// Agents that were signed in, given a phone and made ready, a second.
+    sign_ins_per_s: u64,
+    reservations_per_s: u64,
     build: &'static str,
     machine: &'a str,
+}
+
+/// Runs the benchmark alone, and writes one line of JSON to `out`. Returns whether the needs grow no faster than the agents.
+///
+/// # Errors
+/// When the voters do not come up, refuse, or differ after their restarts.
+pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
+    let program = options.program.map_or_else(beside_us, Ok)?;
+    let _alone = DirectoryLock::in_dir(&options.dir)?;
+    if options.dir.exists() {
+        fs::remove_dir_all(&options.dir)?;
+    }
+    tokio::select! {
+        biased;
+        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
+        done = measured(&options.dir, &program, options.agents as usize, out) => done,
+    }
 }
 
 /// Sets up the agents, and writes one line of JSON to `out`; returns whether the limits are met.
@@ -60,15 +101,26 @@ struct ResultLine<'a> {
 pub(super) async fn measured(
     dir: &Path,
     program: &Path,
-    machine: &str,
+    agent_count: usize,
     out: &mut (dyn Write + Send),
 ) -> Result<bool, Failure> {
     let places = vec![Place::default(); VOTER_COUNT];
-    let voters = Cluster::voters(dir, program, places, SETTINGS).await?;
-    let floor = Floor::open(&voters.grpc("agent-state"), AGENT_COUNT).await?;
-    eprintln!("bench: {AGENT_COUNT} agents are signed in and ready");
-    let offers = stream::iter((0..RESERVATION_COUNT).map(Ok::<_, Failure>));
-    offers.try_for_each_concurrent(AT_ONCE, |agent| reserve(&floor, agent)).await?;
+    // Several snapshots are made while the floor fills, each of a larger state.
+    let snapshots = format!("agent_state.snapshot_every={}", agent_count / 10);
+    let voters = Cluster::voters(dir, program, places, &[&snapshots]).await?;
+    let per_s = |count: usize, since: Instant| (count as f64 / since.elapsed().as_secs_f64()) as u64;
+    let begun = Instant::now();
+    let floor = Floor::open(&voters.grpc("agent-state"), agent_count).await?;
+    let sign_ins_per_s = per_s(agent_count, begun);
+    eprintln!("bench: {agent_count} agents are signed in and ready");
+    let (reservation_count, begun) = (agent_count / 5, Instant::now());
+    let offers = stream::iter((0..reservation_count).map(Ok::<_, Failure>));
+    tokio::select! {
+        biased;
+        failure = floor.keep() => return Err(failure),
+        done = offers.try_for_each_concurrent(AT_ONCE, |agent| reserve(&floor, agent)) => done?,
+    }
+    let reservations_per_s = per_s(reservation_count, begun);
     voters.published().await?;
     let (mut needs, mut snapshot_bytes) = (Needs { memory_mib: 0, snapshot_ms: 0, restart_ms: 0 }, 0);
     for voter in &voters.processes {
@@ -102,15 +154,18 @@ pub(super) async fn measured(
         "bench: state {} at {} before the restarts, {} at {} after",
         before.1, before.0, after.1, after.0
     );
+    let (bar, machine) = (BAR.times(agent_count.div_ceil(AGENT_COUNT) as u64), machine(dir));
     let line = ResultLine {
         bench: "raft",
-        case: format!("crowd/agents={AGENT_COUNT},reservations={RESERVATION_COUNT}"),
+        case: format!("crowd/agents={agent_count},reservations={reservation_count}"),
         ours: needs,
-        bar: BAR,
-        pass: needs.within(BAR),
+        bar,
+        pass: needs.within(bar),
         snapshot_bytes,
+        sign_ins_per_s,
+        reservations_per_s,
         build: if cfg!(debug_assertions) { "debug" } else { "release" },
-        machine,
+        machine: &machine,
     };
     writeln!(out, "{}", serde_json::to_string(&line).map_err(Failure::new)?)?;
     voters.down().await?;

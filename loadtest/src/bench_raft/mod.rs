@@ -12,7 +12,7 @@
 //! log. In this bench that is the embedded log of the leading voter, on the same disk and with its own `fdatasync`; no
 //! broker runs. Its outbox is empty before etcd has its turn.
 
-mod crowd;
+pub mod crowd;
 mod etcd;
 mod seats;
 
@@ -129,7 +129,7 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<boo
     }
     voters.down().await?;
     drop(etcd);
-    passed &= crowd::measured(&dir.join("crowd"), &options.program, &machine, out).await?;
+    passed &= crowd::measured(&dir.join("crowd"), &options.program, crowd::AGENT_COUNT, out).await?;
     Ok(passed)
 }
 

@@ -1,0 +1,284 @@
+//! Measures how work divides in a cluster of many cells, and what a call costs there beside a cluster of one cell.
+//!
+//! Three cases get the same calls at the same rate: one cell; all cells with one process of routing, billing and reporting; and all
+//! cells after a second process of each has joined. Every cell has the same number of agents. The cells are added to the running
+//! cluster.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use serde::Serialize;
+use trunkline_rig::{Cluster, Failure, Process, Shape, beside_us, clear, machine, within};
+
+use super::usage::Cpu;
+use super::{Case, PAUSE, Stage, say};
+
+/// The services that divide the cells, and the kinds of their leases.
+const OWNERS: [(&str, &str); 3] = [("routing", "routing"), ("billing", "billing"), ("reporting", "reports")];
+/// The most agents that one revision adds: its record must fit into `log.record_bytes_max`.
+const REVISION_AGENT_COUNT: usize = 2_000;
+/// How long a joining process may take to catch up and get its cells.
+const SPREAD_WITHIN: Duration = Duration::from_secs(300);
+/// The target for the cost of a call, relative to one cell.
+const COST_RATIO_MAX: f64 = 1.2;
+/// The target for the work of the busier process, relative to a single one: a half, with the same allowance.
+const WORK_RATIO_MAX: f64 = 0.6;
+
+/// The options of the benchmark.
+#[derive(Debug, Clone, clap::Args)]
+pub struct Options {
+    /// The directory for data and logs. It is emptied first.
+    #[arg(long, default_value = "target/bench-cells")]
+    dir: PathBuf,
+    /// The `trunkline` program. Default: the one in the directory of this program.
+    #[arg(long)]
+    program: Option<PathBuf>,
+    /// The agents of all cells together.
+    #[arg(long, default_value_t = 20_000)]
+    agents: usize,
+    /// The number of cells, and of companies.
+    #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u16).range(2..=64))]
+    cells: u16,
+    /// New calls a second. The default is the busiest hour of 20,000 agents.
+    #[arg(long, default_value_t = 56, value_parser = clap::value_parser!(u16).range(1..))]
+    rate: u16,
+    /// The measured calls of each case. Half as many warm it up.
+    #[arg(long, default_value_t = 2_400, value_parser = clap::value_parser!(u32).range(2..))]
+    calls: u32,
+    /// The voters of agent-state.
+    #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=5))]
+    voters: u8,
+}
+
+/// The CPU time of one case, in ms per call.
+#[derive(Debug, Serialize)]
+struct Cost {
+    /// Of Trunkline's processes and the broker together.
+    cpu_ms_per_call: f64,
+    by_service: BTreeMap<String, f64>,
+    by_process: BTreeMap<String, f64>,
+    memory_mib: BTreeMap<String, u64>,
+}
+
+#[derive(Debug, Serialize)]
+struct ResultLine<'a> {
+    bench: &'static str,
+    case: String,
+    ours: &'a Cost,
+    /// The cost of a call, relative to one cell.
+    cost_ratio: f64,
+    /// For each service, the work of its busier process relative to a single one.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    work_ratio: BTreeMap<&'static str, f64>,
+    /// From the start of the second processes until each owns half of the cells.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    spread_ms: Option<u128>,
+    pass: bool,
+    build: &'static str,
+    machine: &'a str,
+}
+
+/// Runs the benchmark, and writes one line of JSON per case to `out`. Ends every process that it started, also when it fails or is
+/// interrupted. Returns whether the targets are met.
+///
+/// # Errors
+/// When a cluster does not come up, the cells do not spread, or more than 1 % of the calls fail.
+pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
+    tokio::select! {
+        biased;
+        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
+        done = Box::pin(measured(&options, out)) => done,
+    }
+}
+
+async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
+    let program = options.program.clone().map_or_else(beside_us, Ok)?;
+    let (cell_count, agent_count) = (usize::from(options.cells), options.agents);
+    let shape = Shape { voters: usize::from(options.voters), routing: 1, ..Shape::default() };
+    let case = Case::new(usize::from(options.rate), options.calls as usize, 1, None);
+
+    let cluster = start(&options.dir.join("one"), &program, shape).await?.hold();
+    let stage = staff(&cluster, (cell_count, 1), agent_count / cell_count).await?;
+    let one_cell = cost(&cluster, &stage, case, "one-").await?;
+    check_answered(stage, case, 1)?;
+    cluster.down().await?;
+
+    let cluster = start(&options.dir.join("many"), &program, shape).await?.hold();
+    let add = ["topics", "create", "--replicas", "1", "--cells", &cell_count.to_string()];
+    cluster.trunkline().demand(&add).await?;
+    spread(&cluster, cell_count).await?;
+    let stage = staff(&cluster, (cell_count, cell_count), agent_count).await?;
+    let single = cost(&cluster, &stage, case, "single-").await?;
+
+    let begun = Instant::now();
+    let doubled = with_second_processes(&cluster)?.hold();
+    for process in doubled.processes.iter().filter(|it| it.pid().is_none()) {
+        process.start(&doubled.program)?;
+    }
+    spread(&doubled, cell_count).await?;
+    let spread_ms = begun.elapsed().as_millis();
+    let double = cost(&doubled, &stage, case, "double-").await?;
+    check_answered(stage, case, 2)?;
+    doubled.down().await?;
+
+    let machine = machine(&doubled.dir);
+    let busiest = |cost: &Cost, service: &str| {
+        let processes = cost.by_process.iter().filter(|(name, _)| name.starts_with(service));
+        processes.map(|(_, ms)| *ms).fold(0.0, f64::max)
+    };
+    let work =
+        OWNERS.map(|(service, _)| (service, ratio(busiest(&double, service), busiest(&single, service))));
+    let cases = [
+        (&one_cell, (1, agent_count / cell_count, 1), BTreeMap::new(), None),
+        (&single, (cell_count, agent_count, 1), BTreeMap::new(), None),
+        (&double, (cell_count, agent_count, 2), BTreeMap::from(work), Some(spread_ms)),
+    ];
+    let mut passed = true;
+    for (ours, (cells, agents, processes), work_ratio, spread_ms) in cases {
+        let cost_ratio = ratio(ours.cpu_ms_per_call, one_cell.cpu_ms_per_call);
+        let line = ResultLine {
+            bench: "cells",
+            case: format!("cells={cells},agents={agents},processes={processes},calls_per_s={}", options.rate),
+            ours,
+            cost_ratio,
+            pass: cost_ratio <= COST_RATIO_MAX && work_ratio.values().all(|it| *it <= WORK_RATIO_MAX),
+            work_ratio,
+            spread_ms,
+            build: if cfg!(debug_assertions) { "debug" } else { "release" },
+            machine: &machine,
+        };
+        passed &= line.pass;
+        writeln!(out, "{}", serde_json::to_string(&line).map_err(Failure::new)?)?;
+    }
+    Ok(passed)
+}
+
+fn ratio(part: f64, whole: f64) -> f64 {
+    (part / whole * 100.0).round() / 100.0
+}
+
+/// Starts a cluster of one cell.
+async fn start(dir: &Path, program: &Path, shape: Shape) -> Result<Cluster, Failure> {
+    clear(dir)?;
+    let guard = Cluster::make(&dir.join("data"), program, shape).await?.hold();
+    guard.up().await?;
+    let cluster = Cluster::clone(&guard);
+    guard.leave();
+    Ok(cluster)
+}
+
+fn with_second_processes(cluster: &Cluster) -> Result<Cluster, Failure> {
+    let mut doubled = cluster.clone();
+    for (service, _) in OWNERS {
+        let name = format!("{service}-2");
+        let mut process = Process::new(&name, service, &cluster.dir.join(&name), "127.0.0.1")?;
+        process.config = Some(cluster.dir.join("trunkline.toml"));
+        // Before the gateway, so that it stops before the voters.
+        doubled.processes.insert(doubled.processes.len() - 1, process);
+    }
+    Ok(doubled)
+}
+
+/// Waits until the processes of each service own equal shares of all cells.
+async fn spread(cluster: &Cluster, cell_count: usize) -> Result<(), Failure> {
+    for (service, kind) in OWNERS {
+        let even = async || {
+            let mut counts = Vec::new();
+            for process in cluster.of(service) {
+                counts.push(process.owned_cell_count(kind).await);
+            }
+            let even = counts.iter().all(|count| *count >= cell_count / counts.len());
+            match even && counts.iter().sum::<usize>() == cell_count {
+                true => Ok(()),
+                false => Err(format!("the processes own {counts:?}")),
+            }
+        };
+        within(SPREAD_WITHIN, &format!("an even spread of {service}"), even).await?;
+    }
+    cluster.ready().await
+}
+
+/// Defines the companies and their agents, and makes the agents ready. `counts` are those of companies and of cells.
+async fn staff(cluster: &Cluster, counts: (usize, usize), agent_count: usize) -> Result<Stage, Failure> {
+    let dir = cluster.dir.parent().unwrap_or(&cluster.dir).to_owned();
+    let sizes =
+        (0..agent_count).step_by(REVISION_AGENT_COUNT).map(|it| agent_count.min(it + REVISION_AGENT_COUNT));
+    let documents: Vec<String> = sizes.map(|size| document(counts, size)).collect();
+    let stage =
+        Stage::open(dir, cluster, (documents, agent_count), (0..counts.0).map(dialled).collect()).await?;
+    say(&format!("{agent_count} agents in {} cells are ready", counts.1));
+    Ok(stage)
+}
+
+/// The number of a company, from the range reserved for fiction.
+fn dialled(company: usize) -> String {
+    format!("4930231255{company:02}")
+}
+
+/// Companies and agents take turns in the cells. An agent serves every company of the same cell.
+fn document((company_count, cell_count): (usize, usize), agent_count: usize) -> String {
+    let mut text = "operator: { id: opr_bench, name: Bench, time_zone: Europe/Berlin }\n\
+         skills: [{ id: skl_voice, name: Voice }]\n\
+         companies:\n"
+        .to_owned();
+    for n in 0..company_count {
+        let (cell, number) = (n % cell_count, dialled(n));
+        // Writing to a String cannot fail.
+        let _ = writeln!(
+            text,
+            "  - {{ id: cmp_{n}, name: Company {n}, cell: {cell}, service_level_threshold: 20s, \
+             queues: [{{ id: que_{n}, name: Queue {n}, required_skills: [skl_voice], offer_timeout: 15s, wrap_up: 0s }}], \
+             flows: [{{ id: flw_{n}, greeting_prompt: beep, music: macroform-cold_day, queue: que_{n} }}], \
+             numbers: [{{ number: \"+{number}\", flow: flw_{n} }}], \
+             contracts: [{{ id: ctr_{n}, version: 1, unit: talk_time, price: 0.12 EUR per minute, first_increment: 6s, increment: 6s }}] }}"
+        );
+    }
+    text.push_str("agents:\n");
+    for n in 1..=agent_count {
+        let cell = n % cell_count;
+        let _ = writeln!(
+            text,
+            "  - {{ id: agt_{n}, name: Agent {n}, cell: {cell}, skills: [skl_voice], sip_user: \"{n}\", sip_password: bench-{n} }}"
+        );
+    }
+    text
+}
+
+/// Warms the cluster up, and measures the calls of one case.
+async fn cost(cluster: &Cluster, stage: &Stage, case: Case, prefix: &str) -> Result<Cost, Failure> {
+    stage.place(Case { call_count: case.call_count / 2, ..case }, &format!("warm-up-{prefix}")).await?;
+    tokio::time::sleep(PAUSE).await;
+    say(&format!("{} calls at {}/s", case.call_count, case.calls_per_s));
+    let used = || cluster.processes.iter().map(|it| it.cpu_ms().unwrap_or(0)).collect::<Vec<_>>();
+    let (cpu, before) = (Cpu::now(cluster), used());
+    stage.place(case, prefix).await?;
+    // Standbys work in batches.
+    tokio::time::sleep(2 * PAUSE).await;
+    let call_count = case.call_count as f64;
+    let mut by_service = Cpu::now(cluster).since(&cpu, call_count);
+    by_service.retain(|name, _| name == "kafka" || cluster.processes.iter().any(|it| it.service == *name));
+    let processes = cluster.processes.iter().zip(used().into_iter().zip(before));
+    let by_process = processes
+        .map(|(it, (now, before))| (it.name.clone(), ratio(now.saturating_sub(before) as f64, call_count)));
+    let memory = cluster.processes.iter().map(|it| (it.name.clone(), it.memory_kib().unwrap_or(0) >> 10));
+    Ok(Cost {
+        cpu_ms_per_call: ratio(by_service.values().sum(), 1.0),
+        by_process: by_process.collect(),
+        by_service,
+        memory_mib: memory.collect(),
+    })
+}
+
+/// Checks that agents have answered 99 % of the calls of `case_count` cases.
+fn check_answered(stage: Stage, case: Case, case_count: usize) -> Result<(), Failure> {
+    let placed = case_count * (case.call_count + case.call_count / 2);
+    let answered = stage.phones.close()?.iter().filter(|it| it.acked_at > 0).count();
+    say(&format!("agents answered {answered} of {placed} calls"));
+    match answered * 100 >= placed * 99 {
+        true => Ok(()),
+        false => Err(Failure::new(format!("agents answered only {answered} of {placed} calls"))),
+    }
+}
