@@ -104,6 +104,26 @@ def check_pods(where, things):
                 check(spec["terminationGracePeriodSeconds"] * 1000 > drain_ms, f"{at} is killed before it has drained")
 
 
+def allowed_calls():
+    """The pairs of caller and called service in the table that the services enforce with certificates."""
+    hosts = {"agent_state": "agent-state", "agreements": "billing", "audit": "directory"}
+    table = (ROOT / "crates/runtime/src/tls/callers.rs").read_text(encoding="utf-8").split("\n];")[0]
+    for package, rows in re.findall(r'\("trunkline\.(\w+)\.v1\.\w+", &\[(.*?)\n    \]\),', table, re.DOTALL):
+        for callers in re.findall(r"\(&\[([\w, ]+)\]", rows):
+            for caller in callers.split(", "):
+                yield caller.replace("AgentState", "agent-state").lower(), hosts.get(package, package)
+
+
+def check_policies(where, things):
+    """The network policies let through every call that a service may make."""
+    for thing in (thing for thing in things if thing["kind"] == "NetworkPolicy"):
+        service = thing["spec"]["podSelector"]["matchLabels"]["app.kubernetes.io/component"]
+        peers = [peer for rule in thing["spec"]["ingress"] if rule["ports"] == [{"port": "grpc"}] for peer in rule["from"]]
+        admitted = {name for peer in peers if "podSelector" in peer for name in peer["podSelector"]["matchExpressions"][0]["values"]}
+        blocked = {caller for caller, called in allowed_calls() if called == service} - admitted
+        check(not blocked, f"{where}: the network policy of {service} blocks {sorted(blocked)}")
+
+
 def mounted(folder):
     """What Secrets put into the folders of a pod."""
     subprocess.run([ROOT / "deploy/certificates", folder, "tls", "media.trunkline.contact"], check=True)
@@ -179,6 +199,7 @@ def check_topology(chart, values, program):
     names = [(thing["kind"], thing["metadata"]["name"]) for thing in things]
     check(len(names) == len(set(names)), f"{where}: two objects have one name")
     check_pods(where, things)
+    check_policies(where, things)
     if program:
         with tempfile.TemporaryDirectory() as folder:
             mounted(folder)

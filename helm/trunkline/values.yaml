@@ -10,6 +10,7 @@ image:
   pullSecrets: []          # names of Secrets
 
 # Partitions of each log. A cell is a set of companies and the agents that serve them; one is right up to thousands of agents.
+# An upgrade can add cells, and cannot remove any.
 cells: 1
 
 kafka:
@@ -96,22 +97,25 @@ media:
 
 # One owns, the others stand by.
 routing:
-  replicas: 2
+  replicas: 2              # they share the cells, and each is the standby of the others
   resources: {requests: {cpu: 500m, memory: 512Mi}, limits: {memory: 2Gi}}
   nodeSelector: {}
   tolerations: []
 
 directory:
+  replicas: 1              # a second one is a standby
   resources: {requests: {cpu: 50m, memory: 128Mi}, limits: {memory: 512Mi}}
   nodeSelector: {}
   tolerations: []
 
 billing:
+  replicas: 1              # they share the cells, and each is the standby of the others
   resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 2Gi}}
   nodeSelector: {}
   tolerations: []
 
 reporting:
+  replicas: 1              # each has all reports on its volume; they share the cells' requests and publications
   storage: 20Gi
   storageClass: ""
   files: []                # Secrets whose files are in /files/NAME of this pod alone, as the password of the mail server

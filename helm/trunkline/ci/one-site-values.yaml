@@ -39,7 +39,9 @@ media:
   soundsClaim: sounds
   tlsSecret: trunkline-sip-tls
   files: [trunk-passwords, trunkline-recordings]
-reporting: {files: [trunkline-mail]}
+directory: {replicas: 2}
+billing: {replicas: 2}
+reporting: {replicas: 2, files: [trunkline-mail]}
 gateway:
   files: [trunkline-login]
   autoscaling: {enabled: true}

@@ -10,6 +10,9 @@ media:
   nodeSelector: {trunkline/calls: "yes"}
   autoscaling: {enabled: true, min: 4, max: 12, prometheus: "http://prometheus.monitoring:9090"}
 routing: {replicas: 3, nodeSelector: {trunkline/calls: "yes"}}
+directory: {replicas: 2}
+billing: {replicas: 2}
+reporting: {replicas: 2}
 gateway: {replicas: 4}
 networkPolicy: {enabled: true, nodeNetworks: [10.0.0.0/8]}
 monitoring:

@@ -62,6 +62,8 @@ to pod is an argument of its command.
 {{- $log := dict "kind" "kafka" "brokers" (include "trunkline.brokers" .) "cluster" .Values.cluster "cells" .Values.cells "topic_prefix" .Values.kafka.topicPrefix }}
 {{- with include "trunkline.client" . | fromYaml }}{{ $_ := set $log "client" . }}{{ end }}
 {{- $log = merge $log (include "trunkline.archive" . | fromYaml) }}
+{{- $reporting := list }}
+{{- range $number := until (int .Values.reporting.replicas) }}{{ $reporting = append $reporting (printf $at (printf "reporting-%d" $number)) }}{{ end }}
 {{- $given := dict
   "log" $log
   "agent_state" (dict "cluster" .Values.cluster)
@@ -70,7 +72,7 @@ to pod is an argument of its command.
     "routing" (splitList "," (include "trunkline.pods" (list . "routing" .Values.routing.replicas)))
     "directory" (printf $at "directory")
     "billing" (printf $at "billing")
-    "reporting" (printf $at "reporting"))
+    "reporting" (ternary (printf $at "reporting") (join "," $reporting) (eq (len $reporting) 1)))
   "gateway" (dict "http_listen" "0.0.0.0:7400")
   "media" (dict
     "trunks" $media.trunks

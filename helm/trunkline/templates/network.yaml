@@ -1,14 +1,16 @@
 {{- if .Values.networkPolicy.enabled }}
+{{- /* The callers of each service. ./dev chart compares them with crates/runtime/src/tls/callers.rs. */}}
 {{- $grpc := dict
-  "agent-state" (list "agent-state" "directory" "routing" "billing" "reporting" "media" "gateway")
-  "directory" (list "gateway" "billing" "agent-state")
-  "routing" (list "gateway")
+  "agent-state" (list "agent-state" "billing" "channels" "directory" "gateway" "media" "reporting" "routing")
   "billing" (list "gateway")
-  "reporting" (list "gateway")
-  "media" (list "routing" "media" "gateway") }}
+  "channels" (list "gateway" "reporting" "routing")
+  "directory" (list "agent-state" "billing" "directory" "gateway" "reporting")
+  "media" (list "directory" "gateway" "media" "routing")
+  "reporting" (list "billing" "channels" "gateway")
+  "routing" (list "directory" "gateway" "media") }}
 # Nothing may connect to a pod but what is named below. Media on the host network is beyond a policy's reach: there the
 # machine's own firewall counts.
-{{- range $service := list "agent-state" "directory" "routing" "billing" "reporting" "media" "gateway" }}
+{{- range $service := list "agent-state" "directory" "routing" "billing" "reporting" "channels" "media" "gateway" }}
 {{- if not (and (eq $service "media") $.Values.media.hostNetwork) }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -40,7 +42,7 @@ spec:
     - podSelector:
         matchLabels: {{ include "trunkline.selector" (list $ "") }}
         matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [{{ join ", " (append . "test") }}]}]
-    {{- if and (eq $service "agent-state") $.Values.media.hostNetwork }}
+    {{- if and (has "media" .) $.Values.media.hostNetwork }}
     {{- range $.Values.networkPolicy.nodeNetworks }}
     - ipBlock: {cidr: {{ . }}}
     {{- end }}

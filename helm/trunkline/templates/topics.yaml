@@ -42,7 +42,7 @@ spec:
 
 {{- $strimzi := eq .Values.kafka.mode "strimzi" }}
 {{- $pod := include "trunkline.topicsPod" . }}
-# Makes the topics that are missing and claims them for this cluster; those that are there stay as they are.
+# Creates the missing topics for this cluster, and adds partitions when `cells` has grown.
 apiVersion: batch/v1
 kind: Job
 metadata:
