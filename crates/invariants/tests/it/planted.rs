@@ -11,7 +11,7 @@ use trunkline_model::facts::{
     FlowOutReason, ReleaseOutcome, UsageUnit,
 };
 use trunkline_model::samples::signed_out;
-use trunkline_model::vocabulary::{ContactEndCause, Currency, Epoch, EventId, Millis, Position, Ring};
+use trunkline_model::vocabulary::{Cell, ContactEndCause, Currency, Epoch, EventId, Millis, Position, Ring};
 
 /// Two agents; contact 1 is missed by agent 1 and answered by agent 2, contact 2 waits behind it, contact 3 leaves,
 /// contact 4 is live.
@@ -289,6 +289,26 @@ fn a_forgotten_fact_and_a_repeated_one_are_found() {
         pen.routing(110_000, vec![]);
         pen.history.routing.last_mut().unwrap().1.outcome.facts = again;
     });
+}
+
+#[test]
+fn an_agents_stream_goes_on_in_another_cell_and_back() {
+    let mut pen = HistoryBuilder::default();
+    for (at, cell) in [(1_000, 0), (2_000, 1), (3_000, 0)] {
+        let first = pen.history.agents.len();
+        pen.sign_in(at, 1);
+        pen.agents(at + 500, vec![signed_out(&agent(1))]);
+        pen.history.agents[first..].iter_mut().for_each(|it| it.0 = Cell(cell));
+    }
+    let cells = |history: &History| history.agents.iter().map(|it| it.0).collect::<Vec<_>>();
+    let written = cells(&pen.history);
+    pen.history.agents.sort_by_key(|it| it.0);
+    let mut history = pen.history.clone().with_agents_in_order();
+    assert_eq!(cells(&history), written);
+    let gaps = |history: &History| check_all(history).iter().any(|it| it.invariant == "streams_have_no_gaps");
+    assert!(!gaps(&history));
+    history.agents.retain(|it| it.0 == Cell(0));
+    assert!(gaps(&history));
 }
 
 #[test]
