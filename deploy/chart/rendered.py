@@ -141,7 +141,7 @@ def give_files(folder, spec):
         if mount["mountPath"].startswith("/files/"):
             place = Path(folder, mount["mountPath"][1:])
             place.mkdir(parents=True)
-            for name in ("key", "secret", "password"):
+            for name in ("key", "secret", "password", "master_keys", "access_key_id", "secret_access_key"):
                 Path(place, name).write_text("0" * 64, encoding="utf-8")
 
 
@@ -287,7 +287,7 @@ def check_reference(chart):
     reference = (ROOT / "docs/reference.md").read_text(encoding="utf-8").split("## Settings")[1]
     count = 0
     for section, text in re.findall(r"^### `([a-z_.]+)`\n(.*?)(?=^### |\Z)", reference, re.MULTILINE | re.DOTALL):
-        if section in ("listen", "endpoints", "tls"):
+        if section in ("listen", "endpoints", "tls", "key_store"):
             continue  # Whole sections that the chart makes.
         known = schema["properties"]["settings"]
         for name in section.split("."):

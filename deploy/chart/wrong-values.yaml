@@ -20,6 +20,7 @@
 - {values: {tls: {enabled: true, mode: maybe}}, says: "at '/tls/mode': value must be one of 'offer', 'prefer', 'require'"}
 - {values: {env: {otel-endpoint: x}}, says: "at '/env': additional properties 'otel-endpoint' not allowed"}
 - {values: {archive: {bucket: "s3://old/trunkline"}}, says: "archive: a bucket needs a secret"}
+- {values: {keyStore: {bucket: "s3://keys"}}, says: "keyStore: a bucket needs a secret"}
 - {values: {archive: {bucket: /srv/archive}}, says: "at '/archive/bucket': '/srv/archive' does not match pattern"}
 - {values: {settings: {media: {ring: 500}}}, says: "at '/settings/media': additional properties 'ring' not allowed"}
 - {values: {settings: {media: {ring_ms: soon}}}, says: "at '/settings/media/ring_ms': got string, want integer"}

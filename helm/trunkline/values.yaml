@@ -38,6 +38,14 @@ archive:
   region: us-east-1
   secret: ""               # a Secret with access_key_id and secret_access_key
 
+# The keys that encrypt personal data, so that it can be erased: a bucket of its own, without versioning. Without one, callers'
+# numbers and agents' notes are written in the clear. In a running release, set it after the upgrade to this version.
+keyStore:
+  bucket: ""               # s3://bucket/folder
+  endpoint: ""             # of another service than Amazon, as https://minio.example:9000
+  region: us-east-1
+  secret: ""               # a Secret with master_keys (64 hex digits a line), access_key_id and secret_access_key
+
 # Encryption between the services, and who may call what. Each has a Secret of the type kubernetes.io/tls with its certificate,
 # for the name SERVICE.RELEASE.NAMESPACE, and ca.crt: RELEASE-SERVICE-tls. cert-manager makes them, or you do.
 tls:

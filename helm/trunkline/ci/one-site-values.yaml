@@ -7,6 +7,7 @@ kafka:
   clientSecret: trunkline-kafka
   files: [trunkline-kafka-files]
 archive: {bucket: "s3://trunkline/logs", endpoint: "https://minio.storage:9000", secret: trunkline-archive}
+keyStore: {bucket: "s3://trunkline-keys", endpoint: "https://minio.storage:9000", secret: trunkline-keys}
 tls: {enabled: true, issuer: trunkline}
 env: {OTEL_EXPORTER_OTLP_ENDPOINT: "https://collector.monitoring:4317"}
 settings:

@@ -15,6 +15,11 @@
 {{- if ne (empty .Values.archive.bucket) (empty .Values.archive.secret) }}
 {{- fail "archive: a bucket needs a secret, and a secret a bucket" }}
 {{- end }}
+{{- with .Values.keyStore }}
+{{- if ne (empty .bucket) (empty .secret) }}
+{{- fail "keyStore: a bucket needs a secret, and a secret a bucket" }}
+{{- end }}
+{{- end }}
 {{- if and .Values.tls.issuer (not .Values.tls.enabled) }}
 {{- fail "tls.issuer: certificates are made only when tls.enabled is true" }}
 {{- end }}

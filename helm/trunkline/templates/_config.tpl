@@ -83,6 +83,14 @@ to pod is an argument of its command.
 {{- $_ := set $given.media.plane "prompt_dir" "/sounds/prompts" }}
 {{- $_ := set $given.media.plane "music_dir" "/sounds/music" }}
 {{- end }}
+{{- with .Values.keyStore }}
+{{- if .bucket }}
+{{- $_ := set $given "key_store" (dict
+  "place" .bucket "s3_endpoint" .endpoint "s3_region" .region "master_key_file" "/files/key-store/master_keys"
+  "s3_access_key_id" (dict "file" "/files/key-store/access_key_id")
+  "s3_secret_access_key" (dict "file" "/files/key-store/secret_access_key")) }}
+{{- end }}
+{{- end }}
 {{- if .Values.tls.enabled }}
 {{- $_ := set $given "tls" (dict "files" "/tls" "domain" (include "trunkline.domain" .) "mode" .Values.tls.mode) }}
 {{- end }}

@@ -123,6 +123,9 @@ spec:
     {{- with .mounts }}
     {{- . | nindent 4 }}
     {{- end }}
+    {{- if ($root.Values.keyStore).secret }}
+    - {name: key-store, mountPath: /files/key-store, readOnly: true}
+    {{- end }}
     {{- range $nth, $secret := .of.files }}
     - {name: files-{{ $nth }}, mountPath: /files/{{ $secret }}, readOnly: true}
     {{- end }}
@@ -136,6 +139,9 @@ spec:
   {{- end }}
   {{- with .volumes }}
   {{- . | nindent 2 }}
+  {{- end }}
+  {{- with ($root.Values.keyStore).secret }}
+  - {name: key-store, secret: {secretName: {{ . }}, defaultMode: 0440}}
   {{- end }}
   {{- range $nth, $secret := .of.files }}
   - {name: files-{{ $nth }}, secret: {secretName: {{ $secret }}, defaultMode: 0440}}
