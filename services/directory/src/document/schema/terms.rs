@@ -47,14 +47,14 @@ parts! {
 
     /// How long reports keep the contacts of a company. Counts and sums stay for ever.
     Retention at "companies[].retention" {
-        /// This long after the end of a contact, reports erase the caller's number, agents' notes and other personal data; 0s
-        /// for never.
+        /// This long after the end of a contact, the caller's number, agents' notes and other personal data are erased for
+        /// good; 0s for never.
         personal: Option<Text> = "0s", "span of whole days, as `90d`";
-        /// This long after its end, they erase the contact; 0s for never. Not before its personal data.
+        /// This long after its end, reports delete the contact; 0s for never. Not before its personal data.
         contacts: Option<Text> = "0s", "span of whole days, as `730d`";
         /// This long after a recording was made, it is deleted. Without it, recordings are deleted after the time of `personal`.
         recordings: Option<Text> = NOTHING, "span of whole days, as `180d`";
-        /// Whether no recording is deleted for now, as when a court has asked for them.
+        /// Whether the company is under legal hold: retention deletes nothing, and no person can be erased.
         hold: Option<Text> = "no", "`yes` or `no`";
     }
 }
