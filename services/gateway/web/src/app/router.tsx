@@ -145,13 +145,31 @@ const keys = createRoute({
   validateSearch: values('person'),
   component: lazyRouteComponent(() => import('../pages/admin/access/PeopleAndKeys'), 'PeopleAndKeys'),
 });
+const privacy = createRoute({
+  getParentRoute: () => setup,
+  path: '/privacy',
+  validateSearch: values('client'),
+  component: lazyRouteComponent(() => import('../pages/admin/privacy/Privacy'), 'Privacy'),
+});
 const audit = createRoute({
   getParentRoute: () => setup,
   path: '/audit',
   validateSearch: values('from', 'to', 'action', 'actor', 'client', 'subject'),
   component: lazyRouteComponent(() => import('../pages/admin/audit/Audit'), 'Audit'),
 });
-const ofSetup = [firstSection, section, agents, agentImport, clients, flows, revisions, configuration, keys, audit];
+const ofSetup = [
+  firstSection,
+  section,
+  agents,
+  agentImport,
+  clients,
+  flows,
+  revisions,
+  configuration,
+  keys,
+  privacy,
+  audit,
+];
 /** Keeps the bookmarks of a page that had another address. */
 const moved = <From extends string>(from: From, to: string) =>
   createRoute({

@@ -24,6 +24,7 @@ const PERMISSIONS = {
   margins: 'margins.read',
   access: 'access.read',
   audit: 'audit.read',
+  privacy: 'privacy.manage',
   reports: 'reports.read',
   contacts: 'contacts.read',
   invoices: 'invoices.read',

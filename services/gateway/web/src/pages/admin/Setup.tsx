@@ -57,6 +57,7 @@ const GROUPS: [MessageId, Entry[]][] = [
       ['settings', 'setup.nav.settings'],
       ['revisions', 'setup.nav.revisions'],
       ['document', 'setup.nav.document'],
+      ['privacy', 'privacy.title'],
       ['audit', 'nav.audit'],
     ],
   ],

@@ -1,0 +1,185 @@
+import '../../client/reports/reports.css';
+import './privacy.css';
+
+import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { Link, useNavigate, useSearch } from '@tanstack/react-router';
+import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
+
+import { erase, erasuresQuery, findPerson, type Erasure } from '../../../api/admin/privacy';
+import { Missing } from '../../../app/routes/Missing';
+import { may, useSession } from '../../../app/session';
+import { useTitle } from '../../../app/title';
+import { useFormats, useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
+import type { Column } from '../../../parts/DataTable';
+import { Late } from '../../../parts/Late';
+import { Rows } from '../../../parts/Rows';
+import { Failed, Refusal } from '../../../parts/Why';
+import { Person } from './Person';
+
+/** Requests of data subjects: finds a client's customer, exports what is held, and erases it. */
+export function Privacy(): ReactNode {
+  const t = useText();
+  const session = useSession();
+  const { client } = useSearch({ from: '/administrator/setup/privacy' });
+  const navigate = useNavigate({ from: '/setup/privacy' });
+  useTitle(t('privacy.title'));
+  if (!may(session, 'privacy')) return <Missing />;
+  const company = session.companies.find((it) => it.companyId === client) ?? session.companies[0];
+  const clients = (
+    <label>
+      {t('shell.client')}
+      <select
+        value={company?.companyId}
+        onChange={({ target }) => void navigate({ search: { client: target.value }, replace: true })}
+      >
+        {session.companies.map((it) => (
+          <option key={it.companyId} value={it.companyId}>
+            {it.companyName}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+  return (
+    <main id="main" className="page privacy">
+      <div className="heading">
+        <h1>{t('privacy.title')}</h1>
+      </div>
+      <p className="lead">{t(company ? 'privacy.lead' : 'privacy.noClients')}</p>
+      {company && (
+        <OfClient key={company.companyId} id={company.companyId} name={company.companyName} choice={clients} />
+      )}
+    </main>
+  );
+}
+
+function OfClient({ id, name, choice }: { id: string; name: string; choice: ReactNode }): ReactNode {
+  const t = useText();
+  const { number } = useFormats();
+  const queries = useQueryClient();
+  const read = useQuery(erasuresQuery(id));
+  const [erased, setErased] = useState<Erasure>();
+  // A mutation, because each search is audited and must not be repeated in the background.
+  const search = useMutation({ mutationFn: (address: string) => findPerson(id, address), gcTime: 0 });
+  const submit = (event: FormEvent<HTMLFormElement>) => {
+    event.preventDefault();
+    setErased(undefined);
+    search.mutate(String(new FormData(event.currentTarget).get('address')).trim());
+  };
+  const eraseData = async (whom: Parameters<typeof erase>[1]) => {
+    setErased((await erase(id, whom)).erasure);
+    search.reset();
+    // Lists of calls in the cache still have the erased numbers.
+    await queries.invalidateQueries();
+  };
+  const eraseEveryone = (fields: FormData) =>
+    String(fields.get('name')).trim() === name
+      ? eraseData({ everyoneOf: id })
+      : Promise.reject(new Refusal(t('privacy.wrongName')));
+  const state = read.data;
+  const erasable = Boolean(state?.encrypted && !state.held);
+  return (
+    <>
+      <form className="controls" role="search" onSubmit={submit}>
+        {choice}
+        <label>
+          {t('privacy.address')}
+          <input
+            key={erased?.erasureId}
+            name="address"
+            required
+            maxLength={320}
+            autoComplete="off"
+            placeholder="+49 171 3920001"
+          />
+        </label>
+        <button type="submit" className="main" disabled={search.isPending}>
+          {t('privacy.find')}
+        </button>
+      </form>
+      <Failed of={search} />
+      <Late of={read} />
+      {state?.held && <p className="late">{t('privacy.held')}</p>}
+      {state && !state.encrypted && <p className="late">{t('privacy.noKeyStore')}</p>}
+      <p role="status" className="lead">
+        {erased && t('privacy.erased', { contacts: number(erased.contactCount), threads: number(erased.threadCount) })}
+      </p>
+      {search.data && (
+        <Person
+          companyId={id}
+          address={search.variables}
+          found={search.data}
+          erase={erasable ? () => eraseData({ address: search.variables }) : undefined}
+        />
+      )}
+      {state && <Erasures of={state.erasures} />}
+      {state && (
+        <section>
+          <h2>{t('privacy.everyone')}</h2>
+          <p className="quiet">
+            {state.personalDayCount > 0
+              ? t('privacy.retention', { count: state.personalDayCount })
+              : t('privacy.noRetention')}{' '}
+            <Link to="/setup/clients" search={{ id }}>
+              {t('privacy.change')}
+            </Link>
+          </p>
+          {erasable && (
+            <div className="acts">
+              <Action
+                title={t('privacy.eraseEveryone')}
+                about={name}
+                effect={t('privacy.eraseEveryoneEffect')}
+                act={(_, fields) => eraseEveryone(fields)}
+                signed={false}
+              >
+                <label>
+                  {t('privacy.typeName', { name })}
+                  <input name="name" required autoComplete="off" />
+                </label>
+              </Action>
+            </div>
+          )}
+        </section>
+      )}
+    </>
+  );
+}
+
+function Erasures({ of }: { of: Erasure[] }): ReactNode {
+  const t = useText();
+  const { moment, number } = useFormats();
+  const columns = useMemo(
+    (): Column<Erasure>[] => [
+      { id: 'at', title: t('audit.when'), cell: (it) => moment(it.erasedAtMs) },
+      {
+        id: 'whose',
+        title: t('privacy.whose'),
+        cell: (it) => t(it.everyone ? 'privacy.everyone' : 'privacy.onePerson'),
+      },
+      { id: 'contacts', title: t('privacy.contacts'), cell: (it) => number(it.contactCount), figure: true },
+      { id: 'threads', title: t('privacy.threads'), cell: (it) => number(it.threadCount), figure: true },
+      {
+        id: 'audit',
+        title: t('privacy.auditEntry'),
+        cell: (it) => (
+          <Link to="/setup/audit" search={{ subject: it.erasureId }} className="token">
+            {it.erasureId}
+          </Link>
+        ),
+        wide: true,
+      },
+    ],
+    [t, moment, number],
+  );
+  return (
+    <Rows
+      title={t('privacy.erasures')}
+      none={t('privacy.noErasures')}
+      columns={columns}
+      rows={of}
+      id={(it) => it.erasureId}
+    />
+  );
+}
