@@ -6,6 +6,8 @@
 
 pub mod checks;
 mod history;
+mod recovered;
 
 pub use checks::{INVARIANTS, Invariant, Violation, check_all};
 pub use history::{History, LocatedFact, RecordLocation};
+pub use recovered::{Explained, RecoveryCut};

@@ -4,12 +4,12 @@
 //! by its own time.
 //!
 //! Work that ended before the position that billing has consumed must have an item, if a contract priced it at that
-//! time.
+//! time. Work time is measured from the agents log, so that log must have every answered call.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_billing_rules::{Engagements, Item, Ledger, Talks, Terms, Work, billed, rate};
-use trunkline_model::facts::{BillingFact, ContactFact, LogFact, Recorded};
+use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, LogFact, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
     Cell, Channel, ContactId, EventId, ItemId, LogName, Millis, Position, Timestamp,
@@ -69,6 +69,7 @@ pub fn check(history: &History) -> Vec<Violation> {
     }
     found.extend(spans.into_values().flat_map(overlaps));
     found.extend(left_out(history, &ledger));
+    found.extend(unmeasured(history));
     found
 }
 
@@ -173,4 +174,31 @@ fn left_out(history: &History, ledger: &Ledger) -> Vec<Violation> {
     let missing: BTreeSet<&ItemId> =
         priced.iter().filter_map(BillingFact::item_id).filter(|it| !ledger.contains(it)).collect();
     missing.into_iter().map(|it| Violation::of(INVARIANT.name, it, "work without its item")).collect()
+}
+
+/// Answered calls whose reservation the agents log lacks, although it goes on after the answer. No audio is connected before
+/// agent-state has accepted the reservation, and agent-state publishes in order.
+fn unmeasured(history: &History) -> Vec<Violation> {
+    let (mut accepted, mut published_until) = (BTreeSet::new(), BTreeMap::<Cell, Timestamp>::new());
+    for seen in history.agent_facts() {
+        let until = published_until.entry(seen.place.cell).or_default();
+        *until = seen.meta.occurred_at.max(*until);
+        if let AgentFact::ReservationAccepted { offer_id, .. } = seen.fact {
+            accepted.insert(offer_id);
+        }
+    }
+    let mut found = Vec::new();
+    for seen in history.contact_facts() {
+        if let ContactFact::ContactConnected { contact_id, offer_id, .. }
+        | ContactFact::ContactJoined { contact_id, offer_id: Some(offer_id), .. } = seen.fact
+            && !accepted.contains(offer_id)
+            && published_until.get(&seen.place.cell).is_some_and(|until| *until > seen.meta.occurred_at)
+        {
+            let message = format!(
+                "answered under {offer_id}, which the agents log lacks: billing never measured its work"
+            );
+            found.push(Violation::at(INVARIANT.name, seen.place, contact_id, message));
+        }
+    }
+    found
 }

@@ -5,13 +5,15 @@ use crate::pen;
 
 use pen::*;
 use trunkline_invariants::checks::contacts_end_once::live;
-use trunkline_invariants::{History, INVARIANTS, check_all};
+use trunkline_invariants::{History, INVARIANTS, RecoveryCut, check_all};
 use trunkline_model::facts::{
     AgentFact, BillingFact, CallFailure, ContactFact, DefinitionKind, DequeueReason, DirectoryFact,
     FlowOutReason, ReleaseOutcome, UsageUnit,
 };
 use trunkline_model::samples::signed_out;
-use trunkline_model::vocabulary::{Cell, ContactEndCause, Currency, Epoch, EventId, Millis, Position, Ring};
+use trunkline_model::vocabulary::{
+    Cell, ContactEndCause, Currency, Epoch, EventId, LogName, Millis, Position, Ring,
+};
 
 /// Two agents; contact 1 is missed by agent 1 and answered by agent 2, contact 2 waits behind it, contact 3 leaves,
 /// contact 4 is live.
@@ -369,6 +371,39 @@ fn work_left_out_or_billed_twice_is_found() {
         let record = pen.record(120_000, vec![again]);
         pen.history.billing.push(record);
     });
+}
+
+/// Contact 4 is answered, and the voters drop its facts, as those of another history did. Later facts are published again.
+fn answer_unpublished(pen: &mut HistoryBuilder) {
+    let call = call(4, 8, 1);
+    pen.routing(110_000, vec![offer_made(4, 8, 1)]);
+    pen.contacts(111_000, vec![call.connected()]);
+    pen.routing(111_000, vec![call.taken(), call.dequeued(DequeueReason::Answered)]);
+    pen.contacts(119_000, vec![call.disconnected(), call.ended(ContactEndCause::Completed)]);
+}
+
+#[test]
+fn an_answered_call_that_billing_never_measured_is_found_unless_a_recovery_explains_it() {
+    let unmeasured = |history: &History| -> Vec<_> {
+        check_all(history).into_iter().filter(|it| it.invariant == "billed_as_measured").collect()
+    };
+    let cut = |history: &History| {
+        let counts = [(LogName::Contacts, history.contacts.len()), (LogName::Agents, history.agents.len())];
+        let kept_counts = counts.map(|(log, count)| ((log, CELL), count as u64 + 1)).into();
+        RecoveryCut { kept_counts, ..RecoveryCut::default() }
+    };
+    let mut pen = billed();
+    answer_unpublished(&mut pen);
+    assert_eq!(unmeasured(&pen.history), [], "the facts may still be under way");
+    let at_once = cut(&pen.history);
+    pen.sign_in(130_000, 3);
+    let found = unmeasured(&pen.history);
+    assert_eq!(found.iter().map(|it| it.subject.as_str()).collect::<Vec<_>>(), ["ctc_c4"]);
+    assert!(at_once.explained(&pen.history).covers(&found[0]));
+    // Neither an earlier recovery excuses it, nor one after the agents log went on.
+    for other in [RecoveryCut::default(), cut(&pen.history)] {
+        assert!(!other.explained(&pen.history).covers(&found[0]));
+    }
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! `trunkline verify`: checks the promises over the logs.
 
 use clap::Args;
-use trunkline_invariants::INVARIANTS;
+use trunkline_invariants::{INVARIANTS, RecoveryCut};
+use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_runtime::event_log::history::{Recovery, recoveries};
 
 use crate::{Failure, history, table};
 
@@ -20,20 +22,44 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     let mut rows = Vec::new();
     let mut checks = Vec::new();
     let mut violations = Vec::new();
+    let recoveries = recoveries(&log).await.map_err(|error| Failure::world(error.to_string()))?;
+    let losses: Vec<_> =
+        recoveries.iter().map(|it| (&it.history_id, cut(it, log.cell_count()).explained(&history))).collect();
+    let mut explained = Vec::new();
     for invariant in INVARIANTS {
-        let found: Vec<String> = (invariant.check)(&history).iter().map(ToString::to_string).collect();
+        let mut found = Vec::new();
+        for violation in (invariant.check)(&history) {
+            match losses.iter().find(|(_, lost)| lost.covers(&violation)) {
+                Some((history_id, _)) => {
+                    explained.push(format!("explained by recovery {history_id}: {violation}"))
+                }
+                None => found.push(violation.to_string()),
+            }
+        }
         rows.push(vec![invariant.name.to_owned(), found.len().to_string(), invariant.promise.to_owned()]);
         checks.push(serde_json::json!({"invariant": invariant.name, "violations": &found}));
         violations.extend(found);
     }
     if args.json {
-        println!("{}", serde_json::json!({"violation_count": violations.len(), "checks": checks}));
+        println!(
+            "{}",
+            serde_json::json!({"violation_count": violations.len(), "checks": checks, "explained": explained})
+        );
     } else {
         print!("{}", table::render(&["invariant", "violations", "promise"], &rows));
-        violations.iter().for_each(|violation| println!("{violation}"));
+        explained.iter().chain(&violations).for_each(|violation| println!("{violation}"));
     }
     match violations.len() {
         0 => Ok(()),
         count => Err(Failure::world(format!("{count} violation(s) of the promises"))),
+    }
+}
+
+fn cut(recovery: &Recovery, cell_count: u32) -> RecoveryCut {
+    let partitions =
+        LogName::ALL.into_iter().flat_map(|log| (0..cell_count).map(move |cell| (log, Cell(cell))));
+    RecoveryCut {
+        kept_counts: partitions.map(|(log, cell)| ((log, cell), recovery.kept_count(log, cell))).collect(),
+        skipped_numbers: recovery.skipped_numbers.clone(),
     }
 }
