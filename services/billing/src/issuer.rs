@@ -6,6 +6,11 @@
 //!
 //! A command is answered once its record is durable and has been read back. If that fails, the issuer restarts from the log, and
 //! a retry of the command returns the earlier decision.
+//!
+//! A log that is lost takes its last documents with it. Each number is therefore noted in the archive before it is used, and a
+//! recovery tells the issuer which numbers to skip.
+
+use std::time::Duration;
 
 use tokio::sync::mpsc;
 use trunkline_billing_rules::{
@@ -14,7 +19,10 @@ use trunkline_billing_rules::{
     withdraw,
 };
 use trunkline_model::facts::{BillingFact, LogFact, Meta, Outcome, Recorded};
-use trunkline_model::vocabulary::{Cell, CompanyId, DisputeId, Epoch, EventId, LogName, Millis, Timestamp};
+use trunkline_model::vocabulary::{
+    Cell, CompanyId, DisputeId, Epoch, EventId, LogName, Millis, SellerId, Timestamp,
+};
+use trunkline_runtime::event_log::history::recoveries;
 use trunkline_runtime::event_log::{LogError, Pace};
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::health::Component;
@@ -36,6 +44,8 @@ const PARTITION: Cell = Cell(0);
 const ORDER_COUNT_MAX: usize = 256;
 /// The number of other writers' records after which the read position is saved to the store.
 const PASSED_COUNT_MAX: u32 = 4_096;
+/// How long the archive may take to note a number.
+const RESERVED_WITHIN: Duration = Duration::from_secs(10);
 
 /// Issues whenever no other process does, until shutdown begins. `address` is where this process answers.
 pub(crate) async fn run(
@@ -91,12 +101,15 @@ pub(crate) async fn own(
     log.read_to(fence, |_| {}).await?;
     // Nothing is left to fold: this checks that the fence holds.
     log.reader.catch_up(&writer, fence, |_| {}).await?;
+    let skipped = recoveries(&platform.log).await?.into_iter().flat_map(|it| it.skipped_numbers);
+    let skipped =
+        skipped.filter_map(|(seller, (_, last))| Some((SellerId::parse(&seller).ok()?, last))).collect();
     let (sender, mut orders) = mpsc::channel(ORDER_COUNT_MAX);
     view.lock().orders = Some(sender);
     tracing::info!(%epoch, "documents are issued here");
     ready();
     log.reader.pace(Pace::Unhurried);
-    let mut issuer = Issuer { platform, view, store, writer, log };
+    let mut issuer = Issuer { platform, view, store, writer, log, skipped };
     let mut passed_count = 0;
     loop {
         tokio::select! {
@@ -125,6 +138,8 @@ struct Issuer<'a> {
     writer: FactWriter<BillingFact>,
     /// Positioned after the last record that this issuer wrote.
     log: LedgerLog,
+    /// The last numbers that recoveries skipped.
+    skipped: Vec<(SellerId, u64)>,
 }
 
 impl Issuer<'_> {
@@ -132,8 +147,15 @@ impl Issuer<'_> {
         let IssuerRequest { company_id, order, answer } = asked;
         let now = self.platform.clock.now();
         let (terms, mint) = (self.view.lock().terms.clone(), self.platform.mint.clone());
-        let decided = self.store.run(move |store| decide(&mint, store, &terms, &company_id, &order, now));
-        let settled = match decided.await? {
+        let skipped = self.skipped.clone();
+        let decide = move |store: &Store| decide(&mint, store, &terms, &skipped, &company_id, &order, now);
+        let mut decided = self.store.run(decide).await?;
+        if let Ok((Decision::Decided(_, facts), _)) = &decided
+            && let Err(refused) = reserve_numbers(self.platform, facts).await
+        {
+            decided = Err(refused);
+        }
+        let settled = match decided {
             Ok((Decision::Stands(done), _)) => Ok(done),
             Ok((Decision::Decided(done, facts), settling)) => {
                 let lines = facts.iter().find_map(|fact| match fact {
@@ -143,6 +165,8 @@ impl Issuer<'_> {
                     _ => None,
                 });
                 self.append(facts, now).await?;
+                // Without an archive, the ledger is the only other place that knows the number.
+                self.store.run(|store| store.sync()).await?;
                 if let Some((settling, mut lines)) = settling.zip(lines) {
                     lines.retain(|it| it.corrected_month.is_empty());
                     self.store.run(move |store| store.settle(&settling, lines)).await?;
@@ -212,6 +236,23 @@ impl Issuer<'_> {
     }
 }
 
+/// Notes the numbers of new documents in the archive, if there is one.
+async fn reserve_numbers(platform: &Platform, facts: &[BillingFact]) -> Result<(), Refused> {
+    let Some(snapshots) = platform.log.snapshots() else { return Ok(()) };
+    for fact in facts {
+        if let BillingFact::InvoiceIssued { number, document: Some(says), .. }
+        | BillingFact::CreditNoteIssued { number, document: Some(says), .. } = fact
+        {
+            let reserved = snapshots.archive().reserve_number(says.seller.seller_id.as_str(), *number);
+            let reserved = tokio::time::timeout(RESERVED_WITHIN, reserved).await;
+            let reserved =
+                reserved.map_err(|_| Refused::NumberNotReserved("it does not answer".to_owned()))?;
+            reserved.map_err(|error| Refused::NumberNotReserved(error.to_string()))?;
+        }
+    }
+    Ok(())
+}
+
 /// The decision and, for an invoice, its month's reserved entry in the cache of settled months.
 type Decided = Result<(Decision<IssuerResult>, Option<Settling>), Refused>;
 
@@ -220,12 +261,17 @@ fn decide(
     mint: &IdGenerator,
     store: &Store,
     terms: &Terms,
+    skipped: &[(SellerId, u64)],
     company_id: &CompanyId,
     order: &IssuerCommand,
     now: Timestamp,
 ) -> Result<Decided, StoreError> {
+    let skip = |docs: &mut CompanyDocuments| {
+        skipped.iter().for_each(|(seller_id, last)| docs.documents.reach(seller_id, *last))
+    };
     if let IssuerCommand::Issue { month, without_figures } = order {
-        let folio = InvoiceMonth::read(store, terms, company_id, *month, Purpose::Issue)?;
+        let mut folio = InvoiceMonth::read(store, terms, company_id, *month, Purpose::Issue)?;
+        skip(&mut folio.docs);
         let decision = issue(&folio.books(terms, *without_figures), company_id, *month, &mint.invoice(), now);
         let decision = decision.and_then(|mut decision| {
             if let Decision::Decided(_, facts) = &mut decision {
@@ -236,7 +282,8 @@ fn decide(
         });
         return Ok(decision.map(|it| (it.map(IssuerResult::Document), folio.settling)));
     }
-    let docs = store.company_documents(company_id)?;
+    let mut docs = store.company_documents(company_id)?;
+    skip(&mut docs);
     let (documents, disputes) = (&docs.documents, &docs.disputes);
     let document = |it: Decision<_>| it.map(IssuerResult::Document);
     let dispute = |it: Decision<_>| it.map(IssuerResult::Dispute);

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::{BillingFact, Delivered, LogFact as _};
 use trunkline_model::vocabulary::{Cell, EventId, LogName, Position};
 use trunkline_proto::convert::WireFact as _;
+use trunkline_runtime::event_log::history::recoveries;
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::host::sources::Mark;
@@ -64,9 +65,9 @@ impl LedgerLog {
         });
         let known = known.await?;
         if let Some(known) = &known
-            && !same_log(log, cell, known).await?
+            && (!same_log(log, cell, known).await? || outlived_recovery(log, cell, store, known).await?)
         {
-            tracing::warn!(%cell, "the ledger's store is of other logs, rebuilding");
+            tracing::warn!(%cell, "the ledger's store has records that the logs lack; it is set aside and rebuilt");
             store.run(|store| store.reset()).await?;
             return Err(StoreError::Replaced.into());
         }
@@ -166,4 +167,24 @@ async fn same_log(log: &SharedLog, cell: Cell, known: &ReadPosition) -> Result<b
             _ => return Ok(false),
         }
     }
+}
+
+/// Whether a store has read records of any of a cell's logs that a recovery lost.
+async fn outlived_recovery(
+    log: &SharedLog,
+    cell: Cell,
+    store: &Store,
+    known: &ReadPosition,
+) -> Result<bool, Stopped> {
+    let recoveries = recoveries(log).await?;
+    if recoveries.is_empty() {
+        return Ok(false);
+    }
+    let mut marks = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default().marks.0;
+    let figures = store.run(move |store| store.read_to("reports", LogName::Reports, cell)).await?;
+    marks.extend(figures.map(|it| ((LogName::Reports, cell), it.mark)));
+    marks.insert((BillingFact::LOG, cell), known.mark.clone());
+    Ok(marks.iter().any(|((name, cell), mark)| {
+        recoveries.iter().any(|it| it.outdates(*name, *cell, mark.position, &mark.fence))
+    }))
 }

@@ -1,9 +1,9 @@
-//! Runs billing for one cell without leases or RPCs, to measure how fast it prices.
+//! Billing without leases or RPCs: prices one cell, to measure how fast that is, and reads a stopped process's ledger.
 
 use std::path::Path;
 use std::time::Duration;
 
-use trunkline_model::vocabulary::{Cell, Epoch};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_runtime::platform::Platform;
 
 use crate::BillingError;
@@ -47,4 +47,28 @@ pub async fn price_all(platform: &Platform, path: &Path, epoch: Epoch) -> Result
     let unpriced = store.run(|store| store.unpriced(None)).await?;
     let item_count = store.run(Store::totals).await?.item_count;
     Ok(Priced { item_count, waiting_count: unpriced.all().map(|(.., count)| count.work_count).sum() })
+}
+
+/// What a ledger knows of issued documents.
+#[derive(Debug, Clone)]
+pub struct Series {
+    /// The last number of each seller.
+    pub last_numbers: Vec<(String, u64)>,
+    /// How many records of the partition with the documents it has read.
+    pub record_count: u64,
+}
+
+/// Reads the ledger of a stopped process, for a recovery. Blocks.
+///
+/// # Errors
+/// When the file is missing, damaged or in use.
+pub fn read_series(path: &Path) -> Result<Series, BillingError> {
+    std::fs::metadata(path).map_err(|error| crate::store::StoreError::file(path, error))?;
+    let store = Store::open(path)?;
+    let mut record_count = 0;
+    for fold in ["ledger", "documents"] {
+        let read = store.read_to(fold, LogName::Billing, Cell(0))?;
+        record_count = record_count.max(read.map_or(0, |it| it.mark.position.0 + 1));
+    }
+    Ok(Series { last_numbers: store.last_numbers()?, record_count })
 }

@@ -31,6 +31,7 @@ use tonic::service::Routes;
 use trunkline_proto::reporting::v1::intraday_service_server::IntradayServiceServer;
 use trunkline_proto::reporting::v1::privacy_service_server::PrivacyServiceServer;
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
+use trunkline_runtime::event_log::history::recoveries;
 use trunkline_runtime::event_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::platform::Platform;
@@ -163,11 +164,14 @@ async fn up_to_date(
     store: Store,
     book: ReportState,
 ) -> Result<(Store, ReportState), ReportingError> {
+    let recoveries = if book.watermarks.is_empty() { Vec::new() } else { recoveries(log).await? };
     for ((name, cell), watermark) in &book.watermarks {
         let known = cell.0 < log.cell_count();
         let end = if known { log.end(*name, *cell).await? } else { None };
-        if end < Some(watermark.position) {
-            tracing::warn!(log = %name, %cell, stored = %watermark.position, "report store is ahead of the log, rebuilding");
+        let lost =
+            recoveries.iter().any(|it| it.outdates(*name, *cell, watermark.position, &watermark.fence));
+        if lost || end < Some(watermark.position) {
+            tracing::warn!(log = %name, %cell, stored = %watermark.position, "report store is ahead of the log; it is set aside and rebuilt");
             drop(book);
             return Ok(tokio::task::spawn_blocking(move || store.begin_anew()).await??);
         }

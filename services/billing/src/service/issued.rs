@@ -90,6 +90,7 @@ pub(super) fn refused(refusal: &Refused) -> Status {
         Refused::MonthNotBegun(_) => (FailedPrecondition, "MONTH_NOT_BEGUN"),
         Refused::PaidOn(_) => (InvalidArgument, "MALFORMED_DAY"),
         Refused::TooManyDisputes(_) => (ResourceExhausted, "TOO_MANY_DISPUTES"),
+        Refused::NumberNotReserved(_) => (RejectionKind::Unavailable, "ARCHIVE_AWAY"),
         Refused::OutOfRange => (FailedPrecondition, "OUT_OF_RANGE"),
         Refused::Cost { .. } => (InvalidArgument, "MALFORMED_COST"),
     };

@@ -43,6 +43,19 @@ pub(super) fn put_document(
 }
 
 impl Store {
+    /// The last number of each seller.
+    ///
+    /// # Errors
+    /// When the store cannot be read.
+    pub fn last_numbers(&self) -> Result<Vec<(String, u64)>, StoreError> {
+        let series = self.reading()?.open_table(SERIES).map_err(failed("read"))?;
+        let rows = series.iter().map_err(failed("read"))?;
+        rows.map(|row| {
+            row.map(|(seller_id, last)| (seller_id.value().to_owned(), last.value())).map_err(failed("read"))
+        })
+        .collect()
+    }
+
     /// Everything that was issued to a company.
     ///
     /// # Errors

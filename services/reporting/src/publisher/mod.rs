@@ -181,10 +181,14 @@ pub(crate) async fn up_to_date(
     published: Revisions,
 ) -> Result<Revisions, StoreError> {
     for cell in (0..log.cell_count()).map(Cell).filter(|cell| config.serves(*cell)) {
-        let Some((position, _)) = published.mark(cell)?.read else { continue };
+        let Some((position, fence)) = published.mark(cell)?.read else { continue };
         // A missing topic is reported where it is needed.
         let end = log.end(LogName::Reports, cell).await.unwrap_or(Some(position));
-        if end < Some(position) {
+        // The check of the report store has the same need of the directory log, and reports its failure.
+        let recoveries = trunkline_runtime::event_log::history::recoveries(log).await.unwrap_or_default();
+        if end < Some(position)
+            || recoveries.iter().any(|it| it.outdates(LogName::Reports, cell, position, &fence))
+        {
             tracing::warn!(%cell, stored = %position, "published figures are ahead of their log, reading it again");
             let begun = tokio::task::spawn_blocking(move || published.begin_anew()).await;
             return begun.unwrap_or(Err(StoreError::Panicked));

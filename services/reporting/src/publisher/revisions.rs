@@ -161,7 +161,8 @@ impl Revisions {
     pub(super) fn begin_anew(self) -> Result<Self, StoreError> {
         let path = self.0.path.clone();
         drop(self);
-        std::fs::remove_file(&path).map_err(|source| StoreError::File { path: path.clone(), source })?;
+        trunkline_runtime::store::quarantine(&path)
+            .map_err(|source| StoreError::File { path: path.clone(), source })?;
         Self::read(&path)
     }
 

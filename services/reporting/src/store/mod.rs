@@ -70,11 +70,11 @@ impl Store {
         Ok((store, book))
     }
 
-    /// Deletes the store and opens an empty one.
+    /// Sets the store aside, because it may have figures that the logs have lost, and opens an empty one.
     pub fn begin_anew(self) -> Result<(Self, ReportState), StoreError> {
         let path = self.file.path().to_owned();
         drop(self);
-        std::fs::remove_file(&path).map_err(|error| StoreError::file(&path, error))?;
+        trunkline_runtime::store::quarantine(&path).map_err(|error| StoreError::file(&path, error))?;
         Self::open(&path)
     }
 }

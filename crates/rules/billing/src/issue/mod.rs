@@ -139,6 +139,9 @@ pub enum Refused {
     /// The company has too many open disputes.
     #[error("the company has {0} open disputes, which is the most")]
     TooManyDisputes(usize),
+    /// The archive does not take the note that keeps the document's number from being used twice.
+    #[error("no document is issued while its number cannot be noted in the archive: {0}")]
+    NumberNotReserved(String),
     /// A sum overflowed 64-bit micro-units.
     #[error("the sum is out of range")]
     OutOfRange,
