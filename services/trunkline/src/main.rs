@@ -12,6 +12,7 @@ mod load;
 mod logs;
 mod privacy;
 mod raft;
+mod recovery;
 mod reference;
 mod reports;
 mod server;
@@ -77,6 +78,10 @@ enum Command {
     Topics(inspect::topics::TopicsArgs),
     /// Take snapshots of the states of the services, from which this version of the program starts fast.
     Snapshot(server::snapshots::SnapshotArgs),
+    /// Copy the logs, the key store and the objects that facts refer to, while the cluster runs.
+    Backup(recovery::backup::BackupArgs),
+    /// Bring a cluster back from what is left of its voters, log, archive and backup, and say what was lost.
+    Recover(recovery::recover::RecoverArgs),
     /// Copy the logs into an embedded log that can be read anywhere.
     Export(inspect::export::ExportArgs),
     /// Import another ACD's call history into the logs of a data directory, for a company of their own.
@@ -182,6 +187,8 @@ fn main() -> ExitCode {
             Command::Rate(args) => billing::rate::run(&args),
             Command::Topics(args) => inspect::topics::run(args).await,
             Command::Snapshot(args) => server::snapshots::run(args).await,
+            Command::Backup(args) => Box::pin(recovery::backup::run(args)).await,
+            Command::Recover(args) => Box::pin(recovery::recover::run(args)).await,
             Command::Export(args) => inspect::export::run(args).await,
             Command::Verify(args) => inspect::verify::run(args).await,
             Command::Audit(args) => inspect::audit::run(args).await,

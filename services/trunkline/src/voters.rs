@@ -22,15 +22,15 @@ use crate::settings::{EndpointsSection, identify};
 pub(crate) struct VoterArgs {
     /// A data directory of the cluster, whose settings name the voters.
     #[arg(long, default_value = DATA_DIR, env = "TRUNKLINE_DATA_DIR")]
-    data: PathBuf,
+    pub data: PathBuf,
     /// A TOML file whose sections `endpoints` and `agent_state` name the voters.
     #[arg(long)]
-    config: Option<PathBuf>,
+    pub config: Option<PathBuf>,
     /// The addresses of the voters, instead of those in the settings.
     #[arg(long, value_name = "HOST:PORT,HOST:PORT", value_delimiter = ',')]
-    voters: Vec<String>,
+    pub voters: Vec<String>,
     #[command(flatten)]
-    key: KeyArgs,
+    pub key: KeyArgs,
 }
 
 /// The voters of one cluster.

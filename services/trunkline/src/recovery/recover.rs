@@ -1,0 +1,429 @@
+//! `trunkline recover`: brings a cluster back from what is left of its voters, its log, its archive and a backup.
+//!
+//! The command writes only to the log and the archive, so it runs wherever those can be reached. It appends what the log lacks,
+//! records what is lost, and begins a new history. The voters take that up by themselves, with or without their data.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use clap::Args;
+use trunkline_agent_state::{LOG_MISMATCH, VOTERS_MISMATCH};
+use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
+use trunkline_proto::agent_state::v1::ListLeasesRequest;
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime::error_chain;
+use trunkline_runtime::event_log::archive::{Archive, ArchiveStore, RecoveryPoint, record_count};
+use trunkline_runtime::event_log::history::{Recovery, lane_end, recoveries};
+use trunkline_runtime::event_log::settings::{LOG_DIR, LogKind, LogSettings};
+use trunkline_runtime::event_log::{EmbeddedLog, KafkaLog, OpenError, SharedLog};
+use trunkline_runtime::grpc::reason_of;
+use trunkline_runtime::id_generator::IdGenerator;
+
+use super::losses::Interrupted;
+use super::numbers::{self, UsedNumbers};
+use super::restore::{Appender, Difference, differences, last_records, partitions, restore};
+use super::stores::Stores;
+use super::{ClusterArgs, backup_place, failed, failed_at, manifest};
+use crate::config::apply::author;
+use crate::history::open_to_read;
+use crate::key::KeyArgs;
+use crate::logs::OpenLog;
+use crate::voters::VoterArgs;
+use crate::{Failure, table};
+
+/// How long and how often the voters are asked whether they serve: an election may be under way.
+const ASK_TIME_MAX: Duration = Duration::from_secs(2);
+const ASK_COUNT: usize = 3;
+/// A new history's epochs begin at the seconds since 2020 times this rate, which no group of voters commits on average. They are
+/// therefore above those of every earlier history, also of one that only a spool or a store remembers.
+const EPOCHS_PER_SECOND: u64 = 10_000;
+const YEAR_2020_MS: i64 = 1_577_836_800_000;
+/// They are also this far above the last epoch in the log, in case a clock is wrong.
+const EPOCH_MARGIN: u64 = 1_000_000_000;
+
+#[derive(Args)]
+pub(crate) struct RecoverArgs {
+    /// A backup from `trunkline backup`. The log is filled up from it, and then from `log.archive`.
+    #[arg(long, value_name = "PLACE")]
+    from: Option<String>,
+    /// Say what would be done, and append nothing.
+    #[arg(long)]
+    dry_run: bool,
+    /// Keep a log that went on beside a newer archive. The archive's other records are moved to its folder `superseded`.
+    #[arg(long, conflicts_with = "from")]
+    keep_log: bool,
+    /// The last number that a seller has used for an invoice or credit note; may be repeated. Needed when records are lost and
+    /// neither the archive nor a ledger is left.
+    #[arg(long, value_name = "SELLER=NUMBER", value_parser = numbers::parse)]
+    last_invoice: Vec<(String, u64)>,
+    /// State that no invoice or credit note was issued after the last one in the log.
+    #[arg(long, conflicts_with = "last_invoice")]
+    no_later_invoices: bool,
+    /// The file `ledger.redb` of a stopped billing process, for its invoice numbers; may be repeated. Default: the one in the data
+    /// directory.
+    #[arg(long, value_name = "FILE")]
+    ledger: Vec<PathBuf>,
+    /// The cluster whose archive fills a lost embedded log: the name of its folder in `log.archive`.
+    #[arg(long, value_name = "ID")]
+    cluster_id: Option<String>,
+    /// Print the reports of earlier recoveries, and do nothing else.
+    #[arg(long)]
+    list: bool,
+    /// The author to record; the login name when absent, or `unknown`.
+    #[arg(long, env = "TRUNKLINE_AUTHOR")]
+    author: Option<String>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
+}
+
+/// A backup or the archive.
+struct Source {
+    name: String,
+    archive: Archive,
+    point: Option<RecoveryPoint>,
+}
+
+impl Source {
+    async fn open(name: &str, archive: Archive) -> Result<Self, Failure> {
+        let point = archive.recovery_point().await.map_err(failed_at(name))?;
+        Ok(Self { name: name.to_owned(), archive, point })
+    }
+}
+
+pub(crate) async fn run(args: RecoverArgs) -> Result<(), Failure> {
+    let (mut section, mut settings) = args.cluster.read()?;
+    let data = &args.cluster.data;
+    if args.list {
+        for recovery in recoveries(&open_to_read(&section, data).await?).await.map_err(failed)? {
+            println!("{} at {} by {}", recovery.history_id, Timestamp(recovery.at_ms), recovery.author);
+            recovery.report.iter().for_each(|line| println!("  {line}"));
+        }
+        return Ok(());
+    }
+    let stores = Stores::of(&mut settings, section.kind, data)?;
+    let (backup, cluster) = identify(&args, &section).await?;
+    let mut sources = Vec::new();
+    if let Some((name, place)) = args.from.as_ref().zip(backup.clone()) {
+        sources.push(Source::open(name, Archive::new(place, &cluster)).await?);
+    }
+    if let Some(archive) = section.archive(&cluster) {
+        sources.push(Source::open(&section.archive, archive).await?);
+    }
+    let cell_count = sources.iter().filter_map(|it| Some(it.point.as_ref()?.cell_count)).max().unwrap_or(0);
+    section.cluster = cluster;
+    let log = open(&mut section, &args, cell_count).await?;
+    let plain = log.shared();
+    let recovered = recover(&args, &section, &plain, &sources, backup.map(|place| (place, stores))).await;
+    log.close().await;
+    recovered
+}
+
+/// The backup, and the id of the cluster.
+async fn identify(
+    args: &RecoverArgs,
+    section: &LogSettings,
+) -> Result<(Option<Arc<dyn ArchiveStore>>, String), Failure> {
+    let dir = args.cluster.data.join(LOG_DIR);
+    let own = match section.kind {
+        LogKind::Embedded => {
+            EmbeddedLog::cluster_of(&dir).map_err(|error| Failure::world(error_chain(&error)))?
+        }
+        LogKind::Kafka => {
+            let found = KafkaLog::cluster_of(&section.kafka()).await;
+            let advice = "on a new Kafka, first run `trunkline topics create` with the old `log.cluster`";
+            Some(found.map_err(|error| Failure::world(format!("{error}; {advice}")))?)
+        }
+    };
+    let (mut backup, mut wanted) = (None, args.cluster_id.clone());
+    if let Some(from) = &args.from {
+        let place = backup_place(from, section)?;
+        let found = manifest(&*place, from)
+            .await?
+            .ok_or_else(|| Failure::usage(format!("{from} holds no complete backup")))?;
+        (backup, wanted) = (Some(place), Some(found.cluster));
+    }
+    match (own, wanted) {
+        (Some(own), Some(wanted)) if own != wanted => Err(Failure::usage(format!(
+            "the log belongs to cluster {own}, not to {wanted}; recover into an empty data directory, or into topics created with `log.cluster={wanted}`"
+        ))),
+        (Some(cluster), _) | (None, Some(cluster)) => Ok((backup, cluster)),
+        (None, None) => Err(Failure::usage(format!(
+            "there is no log in {}; name a backup with --from, or the cluster's folder in `log.archive` with --cluster-id",
+            dir.display()
+        ))),
+    }
+}
+
+/// Opens the log for writing, with at least `cell_count` cells.
+async fn open(section: &mut LogSettings, args: &RecoverArgs, cell_count: u32) -> Result<OpenLog, Failure> {
+    if section.kind == LogKind::Kafka {
+        let log = KafkaLog::open(section.kafka()).await.map_err(|error| Failure::world(error.to_string()))?;
+        log.add_late_topics().await.map_err(|error| Failure::world(error.to_string()))?;
+        let log = OpenLog::Kafka(Arc::new(log));
+        if log.shared().cell_count() < cell_count {
+            return Err(Failure::usage(format!(
+                "the topics have too few cells; run `trunkline topics create --cells {cell_count}`"
+            )));
+        }
+        return Ok(log);
+    }
+    let (data, refused) = (&args.cluster.data, |error: OpenError| Failure::world(error_chain(&error)));
+    let dir = data.join(LOG_DIR);
+    if EmbeddedLog::in_use(&dir) {
+        return Err(Failure::world(format!(
+            "the log in {} is in use; stop its process first",
+            dir.display()
+        )));
+    }
+    section.cells =
+        section.cells.max(cell_count).max(EmbeddedLog::cells_of(&dir).map_err(refused)?.unwrap_or(0));
+    let (log, _) = EmbeddedLog::open(section.embedded(data, section.cluster.clone())).map_err(refused)?;
+    Ok(OpenLog::Embedded(Arc::new(log)))
+}
+
+/// What the voters say, as a line of the report, and whether it means that the log has lost records.
+async fn ask_voters(args: &ClusterArgs, kind: LogKind) -> Result<(String, bool), Failure> {
+    if kind == LogKind::Embedded {
+        return Ok(("the process is stopped".to_owned(), false));
+    }
+    let voters = VoterArgs {
+        data: args.data.clone(),
+        config: args.config.clone(),
+        voters: Vec::new(),
+        key: KeyArgs::default(),
+    };
+    // A stopped all-in-one process leaves no address.
+    let Ok(voters) = voters.read() else { return Ok(("no voter is known".to_owned(), false)) };
+    let client = voters.client(ASK_TIME_MAX);
+    // A question may end at a follower, which does not say why its leader refuses.
+    for _ in 0..ASK_COUNT {
+        let Err(status) = client.list_leases(ListLeasesRequest { stale_ok: false }).await else {
+            return Err(Failure::world(
+                "the voters serve this log, so there is nothing to recover; to replace the log or the archive, stop all processes first",
+            ));
+        };
+        if let Some(reason @ (LOG_MISMATCH | VOTERS_MISMATCH)) = reason_of(&status) {
+            return Ok((
+                status.message().split(';').next().unwrap_or_default().to_owned(),
+                reason == LOG_MISMATCH,
+            ));
+        }
+    }
+    Ok(("no leader of the voters answers".to_owned(), false))
+}
+
+async fn recover(
+    args: &RecoverArgs,
+    section: &LogSettings,
+    log: &SharedLog,
+    sources: &[Source],
+    backup: Option<(Arc<dyn ArchiveStore>, Stores)>,
+) -> Result<(), Failure> {
+    let (found, log_is_older) = ask_voters(&args.cluster, section.kind).await?;
+    let archive = sources.last().filter(|_| !section.archive.is_empty());
+    let mut plan = Vec::new();
+    for source in sources {
+        plan.extend(lacking(args, log, source).await?.into_iter().map(|it| (source, it)));
+    }
+    let unfinished = archive.and_then(|it| it.point.as_ref()).is_some_and(|point| point.recovering);
+    let waiting = lane_end(&section.whole(log.clone(), &section.cluster), Cell(0)).await.map_err(failed)?;
+    if waiting.recovered_at.is_some() && plan.is_empty() && !unfinished && args.last_invoice.is_empty() {
+        println!(
+            "the recovery {} is complete, and waits for the voters; start the cluster",
+            waiting.history_id
+        );
+        return Ok(());
+    }
+    let (used, complete, newer_ledger) = used_numbers(args, log, sources, archive).await?;
+    let log_lost = log_is_older || newer_ledger || unfinished || backup.is_some() || !plan.is_empty();
+    if log_lost && !complete && !args.dry_run {
+        return Err(Failure::usage(
+            "the lost records may hold invoices, and neither the archive nor a ledger knows their numbers; name each seller's last with --last-invoice, or give --no-later-invoices",
+        ));
+    }
+    print_plan(&plan, args.keep_log);
+    if args.dry_run {
+        println!("found: {found}\nnothing was appended; without --dry-run a new history begins");
+        return Ok(());
+    }
+
+    let clock = Clock::system();
+    let mut recovery = Recovery {
+        history_id: format!("his_{}", IdGenerator::system(clock.clone()).name()),
+        author: author(args.author.as_ref()),
+        report: vec![format!("found: {found}")],
+        ..Recovery::default()
+    };
+    // Processes that start meanwhile wait for this flag.
+    set_point(archive, |point| point.recovering = true).await?;
+    let mut known_until = Timestamp(0);
+    for source in sources {
+        let lacking = lacking(args, log, source).await?;
+        let count: u64 = lacking.iter().map(|it| it.archive_count - it.common_count).sum();
+        for difference in &lacking {
+            let Difference { name, cell, common_count, .. } = *difference;
+            match args.keep_log {
+                true => source
+                    .archive
+                    .supersede(name, cell, Position(common_count), &recovery.history_id)
+                    .await
+                    .map_err(failed)?,
+                false => restore(log, &source.archive, difference).await?,
+            }
+        }
+        if count > 0 && args.keep_log {
+            let folder = format!("{}/superseded/{}", section.cluster, recovery.history_id);
+            recovery.report.push(format!(
+                "lost: {count} records that only {} had; they are in its folder {folder}",
+                source.name
+            ));
+        } else if count > 0 {
+            recovery.report.push(format!("restored: {count} records from {}", source.name));
+            known_until = known_until.max(Timestamp(source.point.as_ref().map_or(0, |it| it.at_ms)));
+        }
+    }
+    if let Some((place, stores)) = &backup {
+        recovery.report.extend(stores.restore(place).await?);
+    }
+
+    let whole = section.whole(log.clone(), &section.cluster);
+    let last = last_records(&whole).await.map_err(failed)?;
+    let now = clock.now();
+    let until = known_until.max(last.recorded_at).min(now);
+    recovery.report.push(match log_lost && !args.keep_log {
+        true => format!("lost: whatever the cluster did after {until}"),
+        false => format!("kept: the whole log, up to {until}"),
+    });
+    recovery.report.extend(Interrupted::read(&whole).await.map_err(failed)?.lines(until));
+    recovery.skipped_numbers = used.missing_in(&whole).await.map_err(failed)?;
+    for (seller, (first, last)) in &recovery.skipped_numbers {
+        recovery.report.push(format!(
+            "lost: the documents {first} to {last} of seller {seller}, which may have been sent; the next number is {}",
+            last + 1
+        ));
+    }
+    let by_time = u64::try_from(now.0 - YEAR_2020_MS).unwrap_or(0) / 1_000 * EPOCHS_PER_SECOND;
+    (recovery.at_ms, recovery.known_until_ms, recovery.epoch) =
+        (now.0, until.0, by_time.max(last.epoch + EPOCH_MARGIN));
+    let consumed = |name, cell| last.consumed_counts.get(&(name, cell)).copied().unwrap_or_default();
+    record(log, &mut recovery, consumed).await?;
+    set_point(archive, |point| {
+        (point.recovering, point.history_id) = (false, recovery.history_id.clone());
+        point.ends.retain(|_| !args.keep_log);
+    })
+    .await?;
+    recovery.report.iter().for_each(|line| println!("{line}"));
+    println!(
+        "recorded as {}; start the processes that are stopped, and then run `trunkline verify`",
+        recovery.history_id
+    );
+    Ok(())
+}
+
+/// What a source has and the log lacks. Refuses a fork unless the log is to be kept.
+async fn lacking(args: &RecoverArgs, log: &SharedLog, source: &Source) -> Result<Vec<Difference>, Failure> {
+    let found = differences(log, &source.archive).await.map_err(failed)?;
+    match found.iter().find(|it| it.forked() && !args.keep_log) {
+        Some(Difference { name, cell, common_count, .. }) => Err(Failure::world(format!(
+            "the log and {} have different records in {name}/{cell} from position {common_count} on; recover into an empty log to keep the latter's history, or give --keep-log",
+            source.name
+        ))),
+        None => Ok(found),
+    }
+}
+
+/// The invoice numbers that are known outside the log, whether those are all, and whether a ledger has read more than the log has.
+async fn used_numbers(
+    args: &RecoverArgs,
+    log: &SharedLog,
+    sources: &[Source],
+    archive: Option<&Source>,
+) -> Result<(UsedNumbers, bool, bool), Failure> {
+    let mut used = UsedNumbers::default();
+    used.add(args.last_invoice.iter().cloned());
+    for source in sources {
+        used.add(source.archive.reserved_numbers().await.map_err(failed_at(&source.name))?);
+    }
+    // The releases that write a recovery point also note each number in the archive before they use it.
+    let noted = archive.and_then(|it| it.point.as_ref()).is_some_and(|point| point.at_ms > 0);
+    let own = Some(args.cluster.data.join("billing/ledger.redb"))
+        .filter(|it| args.ledger.is_empty() && it.exists());
+    let (mut has_ledger, mut newer) = (false, false);
+    let count = record_count(log, LogName::Billing, Cell(0)).await.map_err(failed)?;
+    for path in args.ledger.iter().chain(&own) {
+        match trunkline_billing::offline::read_series(path) {
+            Ok(series) => {
+                (has_ledger, newer) = (true, newer || series.record_count > count);
+                used.add(series.last_numbers);
+            }
+            // Billing may be running on it, or it was damaged with the rest.
+            Err(error) if own.is_some() => {
+                eprintln!("trunkline: the ledger is not used: {}", error_chain(&error))
+            }
+            Err(error) => return Err(Failure::world(error_chain(&error))),
+        }
+    }
+    Ok((used, noted || has_ledger || args.no_later_invoices || !args.last_invoice.is_empty(), newer))
+}
+
+fn print_plan(plan: &[(&Source, Difference)], keep_log: bool) {
+    let row = |(source, it): &(&Source, Difference)| {
+        let point = source
+            .point
+            .as_ref()
+            .map_or_else(|| "unknown".to_owned(), |point| Timestamp(point.at_ms).to_string());
+        let beyond = (it.archive_count - it.common_count).to_string();
+        vec![format!("{}/{}", it.name, it.cell), it.log_count.to_string(), beyond, source.name.clone(), point]
+    };
+    if !plan.is_empty() {
+        let head =
+            ["log", "records", if keep_log { "to set aside" } else { "to restore" }, "in", "recovery point"];
+        print!("{}", table::render(&head, &plan.iter().map(row).collect::<Vec<_>>()));
+    }
+}
+
+async fn set_point(archive: Option<&Source>, change: impl FnOnce(&mut RecoveryPoint)) -> Result<(), Failure> {
+    let Some(Source { name, archive, point }) = archive else { return Ok(()) };
+    let mut point = point.clone().unwrap_or_default();
+    change(&mut point);
+    archive.set_recovery_point(&point).await.map_err(failed_at(name))
+}
+
+/// Marks every partition, and then tells the voters. A partition that has fewer records than another log has `consumed` of it is
+/// filled up with markers, so that no position names two records.
+async fn record(
+    log: &SharedLog,
+    recovery: &mut Recovery,
+    consumed: impl Fn(LogName, Cell) -> u64,
+) -> Result<(), Failure> {
+    let mut counts = Vec::new();
+    for (name, cell) in partitions(log) {
+        let count = record_count(log, name, cell).await.map_err(failed)?;
+        recovery.kept_counts.insert(format!("{name}/{cell}"), count);
+        if let Some(lacking @ 1..) = consumed(name, cell).checked_sub(count) {
+            recovery.report.push(format!(
+                "lost: {lacking} records of {name}/{cell}; the facts derived from them are kept"
+            ));
+        }
+        counts.push((name, cell, count));
+    }
+    // The report comes first, so that it is there whatever else an interrupted run has written.
+    let reports = |name, cell| (name, cell) == (LogName::Directory, Cell(0));
+    counts.sort_by_key(|(name, cell, _)| !reports(*name, *cell));
+    for (name, cell, count) in counts {
+        let mut appender = Appender::new(log, name, cell);
+        appender
+            .append(Position(count), if reports(name, cell) { recovery.record() } else { recovery.marker() })
+            .await?;
+        for position in count + 1..consumed(name, cell) {
+            appender.append(Position(position), recovery.marker()).await?;
+        }
+        appender.finish().await?;
+    }
+    // The voters look at the first cell.
+    for cell in (0..log.cell_count()).rev().map(Cell) {
+        log.append(LogName::Agents, cell, recovery.voters_fence()).map_err(failed)?.await.map_err(failed)?;
+    }
+    Ok(())
+}
