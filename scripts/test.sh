@@ -177,6 +177,7 @@ run_chaos() {
     need_command chromium chromium
     [[ -d services/gateway/web/node_modules ]] || (cd services/gateway/web && npm ci --silent) || stop "no Playwright for the round real-phones"
     step 'real phones' closing_line rounds real-phones
+    step 'full disk' closing_line rounds fill-disk
     step 'thousand kills' closing_line rounds raft-kill-leader --times 1000
 }
 

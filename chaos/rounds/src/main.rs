@@ -5,6 +5,7 @@
 //! show damage which an earlier one did not. Rounds of the voters alone ([`raft`]) come first, each with its own group
 //! of voters.
 
+mod disasters;
 mod faults;
 mod judge;
 mod kube;
@@ -88,6 +89,7 @@ impl RunArgs {
                 "all" => chosen.extend(FAULTS.iter().filter(|fault| !fault.needs_namespaces())),
                 "short" => chosen.extend(FAULTS.iter().filter(|fault| fault.short)),
                 name if raft::ROUNDS.iter().any(|round| round.name == name) => {}
+                name if disasters::ROUNDS.iter().any(|round| round.name == name) => {}
                 taking_over::NAME | real_phones::NAME => {}
                 name => {
                     let fault = FAULTS.iter().find(|fault| fault.name == name);
@@ -135,6 +137,14 @@ async fn main() -> ExitCode {
             }
             println!("{:<28} {}; a cluster of its own", taking_over::NAME, taking_over::WHAT);
             println!("{:<28} {}; a cluster of its own", real_phones::NAME, real_phones::WHAT);
+            for round in &disasters::ROUNDS {
+                println!(
+                    "{:<28} {}; a disaster{}",
+                    round.name,
+                    round.what,
+                    if round.short { " (short)" } else { "" }
+                );
+            }
             for round in raft::ROUNDS {
                 println!(
                     "{:<28} {}; voters alone{}",
@@ -200,6 +210,15 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
         };
         println!("{}", outcome.json());
         rows.push(Row::of_kept_calls(&outcome));
+    }
+    if disasters::ROUNDS.iter().any(|round| round.chosen(&args.names)) {
+        let _alone = DirectoryLock::in_dir(&args.dir)?;
+        let outcomes = tokio::select! {
+            biased;
+            () = interrupted() => return Err(Failure::new("interrupted")),
+            outcomes = Box::pin(disasters::play(&args.names, &args.dir, &program)) => outcomes?,
+        };
+        rows.extend(outcomes.iter().map(Row::of_kept_calls));
     }
     if !faults.is_empty() {
         calls(&args, &faults, &program, &mut rows).await?;

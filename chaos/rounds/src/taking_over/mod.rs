@@ -3,7 +3,7 @@
 //! Each caller and each agent plays its own tone and listens for the other's, so the round knows for every call whether it
 //! survived, and how long each side heard nothing.
 
-mod party;
+pub mod party;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};

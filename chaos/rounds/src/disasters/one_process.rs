@@ -1,0 +1,82 @@
+//! The disasters of an all-in-one process.
+
+use std::fs::File;
+use std::io::Write as _;
+use std::path::Path;
+
+use serde_json::{Value, json};
+use trunkline_rig::{Failure, until};
+
+use super::stage::{Stage, demand};
+
+/// `docs/runbooks/backup.md`.
+pub async fn restore_backup(stage: &mut Stage) -> Result<Value, Failure> {
+    let backup = stage.cluster.dir.join("backup").display().to_string();
+    let (items, caller) = (stage.item_count().await?, stage.talk().await?);
+    eprint!("{}", stage.trunkline.demand(&["backup", "--to", &backup]).await?);
+    stage.still_talks(&caller).await?;
+    let last_number = stage.issue().await? + 1;
+    stage.kill("").await?;
+    std::fs::remove_dir_all(&stage.trunkline.data)?;
+
+    let unknown = stage.trunkline.run(&["recover", "--from", &backup]).await?;
+    demand(
+        unknown.stderr.contains("--last-invoice"),
+        format!("invoice numbers could be used twice: {unknown:?}"),
+    )?;
+    let flags = ["--from", &backup, "--last-invoice", &format!("sel_rescue={last_number}")];
+    let report = stage
+        .recover(
+            &flags,
+            &["lost: whatever the cluster did after", "contacts in progress", "of seller sel_rescue"],
+        )
+        .await?;
+    stage.cluster.up().await?;
+    stage.all_ended(&caller).await?;
+    demand(stage.item_count().await? >= items, "items of the backup are lost")?;
+    let number = stage.issue().await?;
+    demand(number == last_number + 1, format!("invoice {number} follows {last_number}"))?;
+    stage.sign_in(false).await?;
+    Ok(json!({"report": report, "explained": stage.bills_a_call().await?}))
+}
+
+/// Grows a file until its file system has at most `free` bytes left.
+fn fill(path: &Path, free: u64) -> Result<(), Failure> {
+    let mut file = File::options().create(true).append(true).open(path)?;
+    let zeros = vec![0; 1 << 16];
+    while rustix::fs::fstatvfs(&file).is_ok_and(|it| it.f_bavail * it.f_frsize > free)
+        && file.write_all(&zeros).is_ok()
+    {}
+    Ok(())
+}
+
+/// `docs/runbooks/disk-full.md`.
+pub async fn fill_disk(stage: &mut Stage) -> Result<Value, Failure> {
+    let (ballast, process) =
+        (stage.trunkline.data.join("ballast"), stage.cluster.process("trunkline")?.clone());
+    let state = async |wanted: f64| {
+        let found = process.metric("trunkline_process_disk_state").await;
+        demand(found == Some(wanted), format!("the disk's state is {found:?}"))
+    };
+    let staying = stage.talk().await?;
+    fill(&ballast, 15 << 20)?;
+    until("the warning", async || state(1.0).await).await?;
+    let leaving = stage.talk().await?;
+
+    fill(&ballast, 0)?;
+    stage.refuses("media", "is full").await?;
+    // Whatever fills the disk takes the process's reserve too, so that nothing at all can be written.
+    fill(&ballast, 0)?;
+    stage.refuses("agent-state", "waits for room").await?;
+    leaving.hang_up().await?;
+    demand(stage.dial().await.is_err(), "a call was taken on a full disk")?;
+    stage.still_talks(&staying).await?;
+
+    std::fs::remove_file(ballast)?;
+    until("room", async || state(0.0).await).await?;
+    stage.cluster.ready().await?;
+    stage.still_talks(&staying).await?;
+    stage.all_ended(&staying).await?;
+    stage.sign_in(false).await?;
+    Ok(json!({"explained": stage.bills_a_call().await?}))
+}
