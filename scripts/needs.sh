@@ -40,6 +40,15 @@ need_cargo() {
 # The second has the prompts, the first only the name `en` for their directory.
 need_calls() { need_packages sip-tester asterisk-core-sounds-en asterisk-core-sounds-en-wav asterisk-moh-opsound-wav; }
 
+# Tests start Dovecot themselves, on loopback. The package would also start a server for the whole network.
+need_dovecot() {
+    need_command openssl openssl
+    need_command npm nodejs npm
+    [[ ! -x /usr/lib/dovecot/imap ]] || return 0
+    need_packages dovecot-imapd
+    [[ ! -d /run/systemd/system ]] || as_root systemctl disable --now dovecot >/dev/null 2>&1 || say "could not stop the system's Dovecot"
+}
+
 need_buf() {
     need_command npm nodejs npm
     [[ -x proto/node_modules/.bin/buf ]] || (cd proto && npm ci --silent) || stop "could not install buf (npm ci in proto/)"

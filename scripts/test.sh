@@ -89,11 +89,15 @@ ignored_tests() {
 
 can_mount() { unshare "$@" mount -t tmpfs tmpfs "$results" 2>/dev/null; }
 
+# Debian has no package of Mailpit, so it comes from the PATH or from conda-forge. The continuous build never skips its tests.
+has_mailpit() { [[ -n ${CI:-} ]] || command -v mailpit >/dev/null || command -v micromamba >/dev/null; }
+
 # Whether the need that a test names is met. The step installs and starts everything that is not listed here.
 met() {
     case $1 in
     'needs the outside data'*) [[ -d $TRUNKLINE_DATA ]] ;;
     'needs --long'*) [[ -n ${TRUNKLINE_LONG:-} ]] ;;
+    'needs TRUNKLINE_INBOX_PEERS') has_mailpit ;;
     'needs a mount namespace') can_mount -m || can_mount -r -m ;;
     *) [[ $1 == needs* ]] ;;
     esac
@@ -122,7 +126,8 @@ build_all() {
 lint_scripts() {
     local linters
     linters=$(target)/python-linters
-    shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready || return
+    shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready \
+        crates/connectors/tests/peers/ready || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
     "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
     "$linters/bin/ruff" check --no-cache chaos/rounds/peers || return
@@ -153,6 +158,11 @@ run_tests() {
     TRUNKLINE_WEBHOOK_LIBRARY=$(crates/webhooks/tests/peers/ready) || stop "no library for the tests of webhooks"
     export TRUNKLINE_WEBHOOK_LIBRARY
     TRUNKLINE_INVOICE_VALIDATORS=$(crates/invoices/tests/validators/ready) || stop "no validators for the tests of invoices"
+    if has_mailpit; then
+        need_dovecot
+        TRUNKLINE_INBOX_PEERS=$(crates/connectors/tests/peers/ready) || stop "no servers for the tests of inboxes"
+        export TRUNKLINE_INBOX_PEERS
+    fi
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
     export TRUNKLINE_PEERS TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA
     choose_tests

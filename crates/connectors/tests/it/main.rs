@@ -1,5 +1,9 @@
 //! All integration tests of this crate, in one program.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
+#[path = "../peers/mod.rs"]
+mod peers;
+
 mod mail;
 mod samples;
+mod servers;
