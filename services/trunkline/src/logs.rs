@@ -141,7 +141,11 @@ pub(crate) async fn open(
     }
     let mut said = false;
     loop {
-        match KafkaLog::open(section.kafka()).await {
+        let opened = async {
+            let log = KafkaLog::open(section.kafka()).await?;
+            log.check_retention(!section.archive.is_empty()).await.map(|()| log)
+        };
+        match opened.await {
             Ok(log) => {
                 if said {
                     tracing::info!("the event log is there");

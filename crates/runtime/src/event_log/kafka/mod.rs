@@ -173,6 +173,16 @@ impl KafkaLog {
         Ok(())
     }
 
+    /// Refuses topics from which the brokers would delete the only copy of records. `archived` is whether the log has an archive.
+    /// Nothing is found without the right to DescribeConfigs.
+    ///
+    /// # Errors
+    /// [`KafkaOpenError::WrongTopics`], or when the brokers cannot be asked.
+    pub async fn check_retention(&self, archived: bool) -> Result<(), KafkaOpenError> {
+        let findings = topics::expiring(&self.options, &self.asker, archived).await?;
+        if findings.is_empty() { Ok(()) } else { Err(KafkaOpenError::WrongTopics { findings }) }
+    }
+
     fn lacks(&self, log: LogName) -> bool {
         self.missing.borrow().contains(&log)
     }

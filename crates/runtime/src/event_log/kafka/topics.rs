@@ -156,9 +156,8 @@ async fn make(
     let min_insync = shape.min_insync_replicas.to_string();
     let retention = shape.retention.map_or_else(|| "-1".to_owned(), |kept| kept.as_millis().to_string());
     let identity_topic = options.identity_topic();
-    let new: Vec<_> = missing
-        .iter()
-        .map(|(name, partitions)| {
+    let new = || {
+        missing.iter().map(|(name, partitions)| {
             let replicas =
                 TopicReplication::Fixed(i32::try_from(shape.replication_factor).unwrap_or(i32::MAX));
             let kept = if *name == identity_topic { "-1" } else { &retention };
@@ -168,10 +167,15 @@ async fn make(
                 .set("max.message.bytes", &batch)
                 .set("retention.ms", kept)
                 .set("retention.bytes", "-1")
-                .set("unclean.leader.election.enable", "false")
         })
-        .collect();
-    let made = client.create_topics(&new, &admin_options(options)).await.map_err(client_error)?;
+    };
+    let strict: Vec<_> = new().map(|topic| topic.set("unclean.leader.election.enable", "false")).collect();
+    let mut made = client.create_topics(&strict, &admin_options(options)).await.map_err(client_error)?;
+    // Managed brokers forbid that setting. `check` reports it if their own value is unsafe.
+    if made.iter().any(|it| matches!(it, Err((_, Code::PolicyViolation | Code::InvalidConfig)))) {
+        let plain: Vec<_> = new().collect();
+        made = client.create_topics(&plain, &admin_options(options)).await.map_err(client_error)?;
+    }
     for outcome in made {
         match outcome {
             // Another process is creating them concurrently.
@@ -275,6 +279,35 @@ pub async fn examine(
     }
     findings.sort_by_key(|finding| !finding.grave);
     Ok(findings)
+}
+
+/// The topics from which the brokers would delete the only copy of records: that which names the cluster, and without an archive
+/// all of them.
+pub async fn expiring(
+    options: &KafkaOptions,
+    asker: &MetadataClient,
+    archived: bool,
+) -> Result<Vec<Finding>, KafkaOpenError> {
+    let found = describe(options, &asker.metadata(options).await?).await?;
+    Ok(found.into_iter().filter_map(|(topic, found)| expiry(options, topic, &found, archived)).collect())
+}
+
+fn expiry(
+    options: &KafkaOptions,
+    topic: String,
+    found: &TopicDescription,
+    archived: bool,
+) -> Option<Finding> {
+    let names_cluster = topic == options.identity_topic();
+    let finite = |name: &'static str| Some((name, found.number(name).filter(|kept| *kept >= 0)?));
+    let (name, kept) =
+        finite("retention.ms").or(finite("retention.bytes")).filter(|_| names_cluster || !archived)?;
+    let remedy = if names_cluster { "set it to -1" } else { "set it to -1, or name a `log.archive`" };
+    Some(Finding {
+        grave: true,
+        topic,
+        words: format!("has {name} {kept}, so the brokers would delete records for good; {remedy}"),
+    })
 }
 
 /// Checks the settings that the log's guarantees depend on.
@@ -449,6 +482,22 @@ mod tests {
             ("unclean.leader.election.enable", "false"),
         ];
         says(&found(4, 3, &config), &[]);
+    }
+
+    #[test]
+    fn a_finite_retention_is_refused_where_it_deletes_the_only_copy() {
+        let options = KafkaOptions::new("127.0.0.1:9092", "cluster", 1);
+        let (contacts, cluster) = (options.topic(LogName::Contacts), options.identity_topic());
+        for (topic, setting, archived, refused) in [
+            (&contacts, ("retention.ms", "-1"), false, false),
+            (&contacts, ("retention.ms", "604800000"), false, true),
+            (&contacts, ("retention.bytes", "1000"), false, true),
+            (&contacts, ("retention.ms", "604800000"), true, false),
+            (&cluster, ("retention.ms", "604800000"), true, true),
+        ] {
+            let finding = expiry(&options, topic.clone(), &found(1, 3, &[setting]), archived);
+            assert_eq!(finding.is_some(), refused, "{topic} {setting:?} {archived}");
+        }
     }
 
     #[test]
