@@ -37,6 +37,7 @@ const GROUPS: [MessageId, Entry[]][] = [
       ['queues', 'setup.nav.queues', 'queue'],
       ['numbers', 'setup.nav.numbers', 'number'],
       ['flows', 'setup.nav.flows', 'flow'],
+      ['inboxes', 'setup.nav.inboxes', 'inbox'],
       ['hours', 'setup.nav.hours', 'calendar'],
       ['prompts', 'setup.nav.prompts', 'prompt'],
       ['trunks', 'setup.nav.trunks', 'trunks'],
@@ -49,6 +50,7 @@ const GROUPS: [MessageId, Entry[]][] = [
       ['clients', 'setup.nav.clients', 'company'],
       ['contracts', 'setup.nav.contracts', 'contract'],
       ['scripts', 'setup.nav.scripts', 'script'],
+      ['replies', 'setup.nav.replies', 'canned_reply'],
     ],
   ],
   [

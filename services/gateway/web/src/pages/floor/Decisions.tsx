@@ -79,7 +79,7 @@ function Remedy({
       </Link>
     );
   }
-  const understaffed = maySkills && kind !== 'ALERT_KIND_QUEUE_STOPPED';
+  const understaffed = maySkills && (kind === 'ALERT_KIND_LONG_WAIT' || kind === 'ALERT_KIND_SERVICE_LEVEL');
   return (
     <>
       {understaffed && (

@@ -56,6 +56,7 @@ export function useAlertText(
     });
     const detail = () => {
       if (kind === 'ALERT_KIND_LONG_WAIT') return t('alert.longest', { time, count: queue?.readyAgentCount ?? 0 });
+      if (kind === 'ALERT_KIND_INBOX_FAILING') return t('alert.inboxFailing', { time });
       if (kind === 'ALERT_KIND_QUEUE_STOPPED') return [queue?.switched?.author, queue?.switched?.reason].join(': ');
       const [level, target] = [
         percent(worst.levelBasisPoints / 10_000),

@@ -23,6 +23,8 @@ const PREFIXES: Partial<Record<Kind, string>> = {
   agent: 'agt',
   contract: 'ctr',
   script: 'scr',
+  inbox: 'inb',
+  canned_reply: 'rpl',
 };
 const KINDS = new Map(Object.entries(PREFIXES).map(([kind, prefix]) => [prefix, kind as Kind]));
 

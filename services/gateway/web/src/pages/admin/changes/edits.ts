@@ -21,6 +21,8 @@ export type Kind =
   | 'agent'
   | 'contract'
   | 'script'
+  | 'inbox'
+  | 'canned_reply'
   | 'blocklist_entry'
   | 'person'
   | 'api_key';

@@ -24,6 +24,8 @@ export const SECTIONS: Record<Kind, string> = {
   agent: 'agents',
   contract: 'contracts',
   script: 'scripts',
+  inbox: 'inboxes',
+  canned_reply: 'replies',
   blocklist_entry: 'blocklist',
   person: 'access',
   api_key: 'access',
@@ -42,6 +44,11 @@ const TEXTS = new Set([
   'sip_user',
   'term',
   'next',
+  'receipt',
+  'greeting',
+  'signature',
+  'shortcut',
+  'sender_name',
 ]);
 
 export interface Words {

@@ -104,6 +104,13 @@ function Client({ of }: { of: Item }): ReactNode {
             ))}
             <Owned
               client={of.key}
+              kind="inbox"
+              title={t('setup.nav.inboxes')}
+              add={t('setup.client.addInbox')}
+              about={() => ''}
+            />
+            <Owned
+              client={of.key}
               kind="script"
               title={t('setup.nav.scripts')}
               add={t('setup.client.addScript')}

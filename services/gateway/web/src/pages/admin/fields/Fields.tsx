@@ -121,14 +121,14 @@ export function TextField(props: TypedProps): ReactNode {
   );
 }
 
-export function LongText(props: FieldProps): ReactNode {
+export function LongText({ rows = 16, ...props }: FieldProps & { rows?: number }): ReactNode {
   const bound = useBound(props.k);
   return (
     <Labelled {...props} wide bound={bound}>
       {(control) => (
         <textarea
           {...control}
-          rows={16}
+          rows={rows}
           value={textOf(bound.value)}
           onChange={({ target }) => bound.set(target.value)}
         />

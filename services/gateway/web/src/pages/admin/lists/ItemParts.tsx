@@ -10,8 +10,8 @@ import { OwnProblems } from '../fields/Groups';
 import { useAddress } from './address';
 
 const TAGS = { added: 'setup.tag.added', edited: 'setup.tag.edited', removed: 'setup.tag.removed' } as const;
-const OF_CLIENT: Kind[] = ['queue', 'flow', 'number', 'script', 'contract'];
-const COPIED = new Set<Kind>(['queue', 'flow', 'calendar', 'script']);
+const OF_CLIENT: Kind[] = ['queue', 'flow', 'number', 'script', 'contract', 'inbox', 'canned_reply'];
+const COPIED = new Set<Kind>(['queue', 'flow', 'calendar', 'script', 'canned_reply']);
 
 export function Tag({ of }: { of: Item }): ReactNode {
   const t = useText();
@@ -38,7 +38,7 @@ export function ItemActions({ of }: { of: Item }): ReactNode {
     change((edits) => all.forEach((it) => remove(edits, it)));
   };
   const duplicate = () => {
-    const key = of.kind === 'script' ? 'title' : 'name';
+    const key = of.value.name === undefined && of.value.title !== undefined ? 'title' : 'name';
     const name = t('setup.copyOf', { name: textOf(of.value[key]) });
     const id = newId(of.kind, name);
     change((edits) => add(edits, { kind: of.kind, key: id }, { ...of.value, id, [key]: name }, of.companyId));

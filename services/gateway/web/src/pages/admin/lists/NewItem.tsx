@@ -7,9 +7,10 @@ import { useSetup, type Setup } from '../changes/context';
 import { add, textOf, type Fields, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { Options, optionsOf } from '../fields/Fields';
+import { BLANK_INBOXES, channelOf, INBOX_KINDS, type InboxKind } from '../forms/inboxKinds';
 import { AUDIO_FILES, FilePicker, useNewPrompt } from '../prompts/PromptField';
 
-const OF_CLIENT = new Set<Kind>(['queue', 'flow', 'number', 'script', 'contract']);
+const OF_CLIENT = new Set<Kind>(['queue', 'flow', 'number', 'script', 'contract', 'inbox', 'canned_reply']);
 const NUMBERED = new Set<Kind>(['number', 'blocklist_entry']);
 const E164 = '\\+[0-9][0-9 \\(\\)\\-]{6,24}';
 const FIRST_EXTENSION = 1001;
@@ -29,6 +30,7 @@ function blank({ items, name: nameOf, newId }: Setup, kind: Kind, name: string, 
     case 'flow':
       return { id, name, queue: first('queue') };
     case 'script':
+    case 'canned_reply':
       return { id, title: name, text: '' };
     case 'calendar':
       return { id, name, time_zone: items('operator')[0]?.value.time_zone, open: ['mon-fri 09:00-18:00'] };
@@ -47,6 +49,15 @@ function blank({ items, name: nameOf, newId }: Setup, kind: Kind, name: string, 
     default:
       return { id, name };
   }
+}
+
+/** The keys of a new inbox, and the queue to add if its client has none of the right channel. */
+function inboxParts(setup: Setup, kind: InboxKind, name: string, client: string): [Fields, Fields | undefined] {
+  const channel = channelOf(kind) ?? 'chat';
+  const queues = setup.items('queue').filter((it) => it.companyId === client && it.change !== 'removed');
+  const queue = queues.find((it) => it.value.channel === channel)?.key;
+  const added = queue ? undefined : ({ ...blank(setup, 'queue', name, client), channel } as Fields);
+  return [{ queue: queue ?? added?.id, [kind]: BLANK_INBOXES[kind] }, added];
 }
 
 interface Props {
@@ -84,8 +95,10 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
       fields.prices = [{ name: t('setup.contract.calls'), measure: 'contact_time', price: '0.00 EUR per minute' }];
     const key = kind === 'contract' ? `${textOf(fields.id)}/1` : textOf(fields.id) || name;
     const [queue, flow] = [setup.newId('queue', name), setup.newId('flow', name)];
+    const [inbox, inboxQueue] = kind === 'inbox' ? inboxParts(setup, text('transport') as InboxKind, name, owner) : [];
     setup.change((edits) => {
-      add(edits, { kind, key }, fields, owner);
+      if (inboxQueue) add(edits, { kind: 'queue', key: textOf(inboxQueue.id) }, inboxQueue, owner);
+      add(edits, { kind, key }, { ...fields, ...inbox }, owner);
       if (kind !== 'company' || !number) return;
       add(edits, { kind: 'queue', key: queue }, { ...blank(setup, 'queue', t('setup.mainQueue'), ''), id: queue }, key);
       add(edits, { kind: 'flow', key: flow }, { id: flow, name: t('setup.mainFlow'), queue }, key);
@@ -106,6 +119,14 @@ export function NewItem({ kind, client, title, done }: Props): ReactNode {
           {words.kind('company')}
           <select name="client" required>
             <Options of={optionsOf(setup.items('company'))} />
+          </select>
+        </label>
+      )}
+      {kind === 'inbox' && (
+        <label>
+          {words.label('channel')}
+          <select name="transport">
+            <Options of={INBOX_KINDS.map((it) => [it, words.label(it)])} />
           </select>
         </label>
       )}

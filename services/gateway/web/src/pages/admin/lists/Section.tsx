@@ -5,6 +5,7 @@ import { Missing } from '../../../app/routes/Missing';
 import type { MessageId } from '../../../i18n/languages';
 import type { Kind } from '../changes/edits';
 import { ContractForm } from '../forms/ContractForm';
+import { CannedReplyForm, InboxForm } from '../forms/InboxForm';
 import { BreakReasons, OperatorForm, Trunks } from '../forms/OperatorForms';
 import { QueueForm } from '../forms/QueueForm';
 import { BlockedForm, CalendarForm, GroupForm, NumberForm, ScriptForm } from '../forms/SmallForms';
@@ -21,6 +22,8 @@ const LISTS: Record<string, [Kind, MessageId, () => ReactNode]> = {
   blocklist: ['blocklist_entry', 'setup.nav.blocklist', BlockedForm],
   contracts: ['contract', 'setup.nav.contracts', ContractForm],
   scripts: ['script', 'setup.nav.scripts', ScriptForm],
+  inboxes: ['inbox', 'setup.nav.inboxes', InboxForm],
+  replies: ['canned_reply', 'setup.nav.replies', CannedReplyForm],
 };
 
 const OF_OPERATOR: Record<string, [MessageId, () => ReactNode]> = {

@@ -1,0 +1,36 @@
+/** The kinds of inboxes, as the keys of the operator's document. */
+
+import { partOf, type Fields } from '../changes/edits';
+
+/** The keys with which an inbox of each kind begins. */
+export const BLANK_INBOXES = {
+  web_chat: {},
+  email: { address: '', imap: '', smtp: '' },
+  telegram: {},
+  whatsapp: { phone_number_id: '' },
+  sms: { url: '', account: '', sender: '' },
+  api: {},
+} satisfies Record<string, Fields>;
+
+export type InboxKind = keyof typeof BLANK_INBOXES;
+
+export const INBOX_KINDS = Object.keys(BLANK_INBOXES) as InboxKind[];
+
+export const kindOf = (inbox: Fields): InboxKind => INBOX_KINDS.find((it) => inbox[it] !== undefined) ?? 'api';
+
+/** The channel that the queue of an inbox must have; any digital one for the channel API. */
+export const channelOf = (kind: InboxKind): string | undefined =>
+  kind === 'api' ? undefined : kind === 'email' ? 'email' : 'chat';
+
+/** The endings of the files that hold the secrets of an inbox. */
+export function secretsOf(inbox: Fields): string[] {
+  const secrets: Record<InboxKind, string[]> = {
+    web_chat: ['identity_secret'],
+    email: partOf(inbox.email).oauth ? ['client_secret', 'refresh_token'] : ['password'],
+    telegram: ['token'],
+    whatsapp: ['token', 'app_secret', 'verify_token'],
+    sms: ['password'],
+    api: ['webhook_secret'],
+  };
+  return [...secrets[kindOf(inbox)], ...(inbox.bot ? ['bot_secret'] : [])];
+}
