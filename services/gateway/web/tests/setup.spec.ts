@@ -153,3 +153,23 @@ test('one of 5,000 agents is found and changed, beside 500 queues', async ({ clu
   await apply(page, 4);
   expect(await cluster.run('get', '--history'), 'a key signs with its name').toContain('operator');
 });
+
+test('dates are typed in the order of the portal’s language, not the browser’s', async ({ signIn }) => {
+  const page = await signIn('administrator', '/setup/hours', {
+    locale: 'en-US',
+    prepare: (it) => it.addInitScript(() => localStorage.setItem('trunkline-language', 'ru')),
+  });
+  await button(page, /^Создать/).click();
+  await submit(page, 'Создать', { Название: 'Office' });
+  await button(page, 'Добавить выходной').click();
+  await page.locator('.hours-row').getByRole('spinbutton').first().click();
+  await page.keyboard.type('31012099');
+  await expect(page.locator('.hours-row .date-field')).toHaveText('31.01.2099');
+
+  // A day without its time does not apply the changes at once.
+  const effective = page.getByRole('complementary').getByRole('spinbutton');
+  await effective.first().click();
+  await page.keyboard.type('31012099');
+  await button(page, /^Применить/).click();
+  await expect(effective.nth(3)).toBeFocused();
+});

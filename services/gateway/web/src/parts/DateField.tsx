@@ -17,6 +17,20 @@ import { useFormats } from '../i18n/text';
 /** A field without `label` has an `aria-label` or `aria-labelledby`. */
 type Props<T extends DateValue> = DateFieldProps<T> & { label?: string };
 
+/** A partly typed date has no value, so its form would be sent as if it were empty: “now” instead of “next Monday”. */
+function blockPartialDate(field: HTMLDivElement): () => void {
+  const check = (event: Event) => {
+    const empty = field.querySelector<HTMLElement>('[role=spinbutton][data-placeholder]');
+    if (!empty || !field.querySelector('[role=spinbutton]:not([data-placeholder], [data-type=dayPeriod])')) return;
+    event.preventDefault();
+    event.stopPropagation();
+    empty.focus();
+  };
+  const form = field.closest('form');
+  form?.addEventListener('submit', check);
+  return () => form?.removeEventListener('submit', check);
+}
+
 /** A date, or a date and time, in the order of the portal's language. The browser's own field follows the browser's. */
 export function DateField<T extends DateValue>({ label, ...props }: Props<T>): ReactNode {
   const { locale } = useFormats();
@@ -24,7 +38,7 @@ export function DateField<T extends DateValue>({ label, ...props }: Props<T>): R
     <I18nProvider locale={locale}>
       <Field className="range" {...props}>
         {label && <Label>{label}</Label>}
-        <div className="field date-field">
+        <div className="field date-field" ref={blockPartialDate}>
           <DateInput>{(segment) => <DateSegment segment={segment} />}</DateInput>
         </div>
       </Field>
