@@ -43,6 +43,7 @@ const STAFF_PAGES: View[] = [
   '/setup/import',
   '/setup/queues?id=que_aurora-bookings',
   '/setup/clients?id=cmp_aurora',
+  '/setup/integrations',
   '/setup/settings',
   '/setup/revisions',
   '/setup/document',

@@ -129,6 +129,11 @@ const flows = createRoute({
   path: '/flows',
   component: lazyRouteComponent(() => import('../pages/admin/flows/Flows'), 'Flows'),
 });
+const integrations = createRoute({
+  getParentRoute: () => setup,
+  path: '/integrations',
+  component: lazyRouteComponent(() => import('../pages/admin/integrations/Integrations'), 'Integrations'),
+});
 const revisions = createRoute({
   getParentRoute: () => setup,
   path: '/revisions',
@@ -164,6 +169,7 @@ const ofSetup = [
   agentImport,
   clients,
   flows,
+  integrations,
   revisions,
   configuration,
   keys,

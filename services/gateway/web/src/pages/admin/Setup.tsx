@@ -51,6 +51,7 @@ const GROUPS: [MessageId, Entry[]][] = [
       ['contracts', 'setup.nav.contracts', 'contract'],
       ['scripts', 'setup.nav.scripts', 'script'],
       ['replies', 'setup.nav.replies', 'canned_reply'],
+      ['integrations', 'setup.nav.integrations'],
     ],
   ],
   [

@@ -34,6 +34,13 @@ const OTHERS: Record<string, MessageId> = {
   average_wrap_up_time: 'def.wrapUp',
   transfer_rate: 'def.transferRate',
   longest_wait: 'def.longest',
+  first_response_in_time: 'def.firstInTime',
+  next_response_in_time: 'def.nextInTime',
+  resolution_in_time: 'def.resolvedInTime',
+  average_first_response_time: 'def.firstResponse',
+  average_next_response_time: 'def.nextResponse',
+  average_resolution_time: 'def.resolution',
+  digital_share: 'def.digitalShare',
 };
 
 /** A message that may use `time`, the threshold. */

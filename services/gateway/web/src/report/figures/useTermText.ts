@@ -78,7 +78,7 @@ export function useTermText(company: string) {
           ...formula(term),
           term.shortAbandonMs !== '0' && t('def.shortExcluded', { time: seconds(term.shortAbandonMs) }),
           term.queueIds.length > 0 && t('def.queues', { queues: term.queueIds.map(name).join(', ') }),
-          term.calendarId && t('def.hours'),
+          term.calendarId && t(/response|resolution/.test(term.metric) ? 'def.clockHours' : 'def.hours'),
           when && t(when),
         ];
         return parts.filter(Boolean).join('. ');

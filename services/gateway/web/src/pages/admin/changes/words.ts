@@ -42,6 +42,7 @@ const TEXTS = new Set([
   'login',
   'staff_number',
   'sip_user',
+  'screen_pop',
   'term',
   'next',
   'receipt',

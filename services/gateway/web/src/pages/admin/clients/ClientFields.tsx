@@ -33,6 +33,13 @@ const METRICS: Record<string, Fields> = {
   average_speed_of_answer: { target: '20s' },
   average_handling_time: { target: '5m' },
   longest_wait: { target: '10m' },
+  first_response_in_time: { target: '80 %', threshold: '1m' },
+  next_response_in_time: { target: '80 %', threshold: '2m' },
+  resolution_in_time: { target: '80 %', threshold: '24h' },
+  average_first_response_time: { target: '1m' },
+  average_next_response_time: { target: '2m' },
+  average_resolution_time: { target: '24h' },
+  digital_share: { target: '30 %' },
 };
 const UNTAXED = ['reverse_charge', 'outside_scope', 'export', 'exempt', 'zero'];
 
@@ -53,7 +60,9 @@ function Term({ of }: { of: Fields }): ReactNode {
   const [term, bound] = [useBound(), useBound('metric')];
   const metric = textOf(of.metric);
   const level = metric === 'service_level' || metric === 'intervals_kept';
-  const label = t(level ? 'setup.term.least' : 'setup.term.most');
+  const inTime = metric.endsWith('_in_time');
+  const least = level || inTime || metric === 'digital_share';
+  const label = t(least ? 'setup.term.least' : 'setup.term.most');
   const choose = (next: string) => {
     const { period, queues, calendar } = of;
     term.set({
@@ -74,11 +83,12 @@ function Term({ of }: { of: Fields }): ReactNode {
           </select>
         )}
       </Labelled>
-      {level || metric === 'abandonment' ? (
+      {least || metric === 'abandonment' ? (
         <PercentField k="target" label={label} />
       ) : (
         <SpanField k="target" label={label} />
       )}
+      {inTime && <SpanField k="threshold" unit="minutes" label={t('setup.term.within')} />}
       <More
         title={`${textOf(of.name)} · ${option(textOf(of.period))}`}
         keys="name period threshold short_abandons interval_target queues calendar"

@@ -27,7 +27,9 @@ import { QueuesField } from './SmallForms';
 
 const TIMED = ['per minute', 'per hour'];
 const COUNTED = ['each', 'per 100', 'per 1000'];
-const MEASURES = ['contact_time', 'team_time', 'automated_time', 'contacts', 'results', 'messages', 'passed_costs'];
+const OF_CONTACTS = ['contact_time', 'team_time', 'automated_time', 'contacts', 'results', 'messages'];
+const OF_MESSAGES = ['agent_messages', 'customer_messages', 'bot_messages', 'conversations'];
+const MEASURES = [...OF_CONTACTS, ...OF_MESSAGES, 'passed_costs'];
 const ACTIVITIES = ['ring', 'talk', 'hold', 'consultation', 'wrap_up', 'outside', 'automated', 'idle', 'paused'];
 /** An amount in the JSON of a definition. */
 const AMOUNT = /("(?:price|amount|flat|monthly_minimum)":"\S* )([A-Z]{3})/g;
@@ -259,7 +261,7 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
           )}
           {timed && <SpanField k="first_increment" fallback={1} />}
           {timed && <WordField k="rounding" of="up nearest" />}
-          <SpanField k="short" />
+          {!OF_MESSAGES.includes(textOf(of.measure)) && <SpanField k="short" />}
           {quantity('free')}
           <QueuesField />
           <Rows k="bands" add={t('setup.contract.addBand')} blank={{ price: zero }}>

@@ -48,6 +48,7 @@ export function QueueForm(): ReactNode {
           of="longest_idle fewest_contacts least_talk_time round_robin random linear most_skilled fewest_skills"
         />
         <SpanField k="offer_timeout" />
+        <TextField k="screen_pop" type="url" placeholder="https://crm.example.net/find?phone={caller}" wide />
       </Section>
       <Section title={t('setup.queue.after')}>
         <SpanField k="wrap_up" fallback={0} />

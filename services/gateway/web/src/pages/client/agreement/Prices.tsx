@@ -24,6 +24,10 @@ const MEASURES: Record<Price['measure'], MessageId | null> = {
   MEASURE_RESULTS: 'price.results',
   MEASURE_MESSAGES: 'price.messages',
   MEASURE_PASSED: 'price.passed',
+  MEASURE_AGENT_MESSAGES: 'price.agentMessages',
+  MEASURE_CUSTOMER_MESSAGES: 'price.customerMessages',
+  MEASURE_BOT_MESSAGES: 'price.botMessages',
+  MEASURE_CONVERSATIONS: 'price.conversations',
 };
 
 const timed = (price: Price) => price.perMs !== '0';

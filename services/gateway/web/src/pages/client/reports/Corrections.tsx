@@ -24,6 +24,9 @@ const FIGURES: Record<string, [MessageId, string]> = {
   average_handling_time: ['term.handlingTime', 'ms'],
   average_time_to_abandon: ['metric.toAbandon', 'ms'],
   longest_wait: ['term.longestWait', 'ms'],
+  average_first_response_time: ['responses.first_response', 'ms'],
+  average_next_response_time: ['responses.next_response', 'ms'],
+  average_resolution_time: ['responses.resolution', 'ms'],
 };
 
 /** The figures that were published at an earlier time, beside today's. Only totals are published, no steps. */

@@ -13,6 +13,7 @@ import { USUAL } from '../../../report/figures/tally';
 import { AgreedTerms } from './AgreedTerms';
 import { Comparison } from './Comparison';
 import { Corrections } from './Corrections';
+import { ChannelMix, ResponseTimes } from './DigitalFigures';
 import type { Period } from './period';
 import { Counts, Results } from './ReportCounts';
 import { callsOfReport, type Asked } from './reported';
@@ -25,6 +26,9 @@ interface Props {
   /** The verdicts on the period; `null` for a report of a part of the company. */
   terms: UseQueryResult<Terms> | null;
 }
+
+/** The metrics that have sections of their own. */
+const SHOWN_APART = /response|resolution|digital/;
 
 /** How long callers waited, every usual metric with its definition, and how final all of it is. */
 export default function ReportDetails({ company, report, period, asked, terms }: Props): ReactNode {
@@ -51,8 +55,10 @@ export default function ReportDetails({ company, report, period, asked, terms }:
       <Comparison company={company} report={report} period={period} asked={asked} />
       {figures && <Counts company={company} of={figures} calls={calls} />}
       <Results company={company} calls={calls} />
+      {figures && <ChannelMix company={company} of={figures} calls={calls} />}
+      {figures && <ResponseTimes of={figures} />}
       {figures && <Waits of={figures} />}
-      {figures && <Metrics of={figures.metrics} terms={terms?.data} />}
+      {figures && <Metrics of={figures.metrics.filter((it) => !SHOWN_APART.test(it.metric))} terms={terms?.data} />}
       <State of={report} />
     </>
   );

@@ -1,0 +1,65 @@
+import type { ReactNode } from 'react';
+
+import { useText } from '../../../i18n/text';
+import { useSetup } from '../changes/context';
+import { partsOf, slug, textOf, titleOf, unused, type Fields } from '../changes/edits';
+import { CountField, ReferenceField, TextField, TickField, type Option } from '../fields/Fields';
+import { ChipsField, Rows } from '../fields/Groups';
+import { Part, usePlace } from '../fields/scope';
+
+const EVENTS = [
+  'contact.created',
+  'contact.queued',
+  'contact.connected',
+  'contact.transferred',
+  'contact.abandoned',
+  'contact.ended',
+  'voicemail.received',
+  'message.received',
+  'message.sent',
+  'case.changed',
+].map((it): Option => [it, it]);
+
+/** The webhooks of the present company. */
+export function WebhookFields(): ReactNode {
+  const t = useText();
+  const { item } = usePlace();
+  const all = useSetup()
+    .items('company')
+    .flatMap((it) => partsOf(it.value.webhooks));
+  const id = unused(`whk_${slug(titleOf(item)) || 'crm'}`, (key) => all.some((it) => it.id === key));
+  return (
+    <Rows k="webhooks" note={t('setup.webhook.note')} add={t('setup.webhook.add')} blank={{ id, url: '' }}>
+      {(webhook) => <Webhook of={webhook} />}
+    </Rows>
+  );
+}
+
+function Webhook({ of }: { of: Fields }): ReactNode {
+  const t = useText();
+  const example = of.bitrix24 ? 'https://example.bitrix24.ru/rest/1/' : 'https://crm.example.net/events';
+  return (
+    <>
+      <TextField k="name" />
+      <TextField k="id" required hint={t('setup.webhook.secret', { file: `${textOf(of.id)}.secret` })} />
+      <TextField k="url" type="url" placeholder={example} required wide />
+      {(!of.bitrix24 || of.events) && <ChipsField k="events" options={EVENTS} empty={t('setup.webhook.allEvents')} />}
+      {(!of.bitrix24 || of.personal_data) && <TickField k="personal_data" />}
+      <TickField k="bitrix24" on={{ default_user: 1 }} />
+      {of.bitrix24 && (
+        <Part at="bitrix24">
+          <CountField k="default_user" />
+          <TickField k="create_leads" />
+          <Rows k="users" add={t('setup.add')} blank={{ agent: '', user: 1 }}>
+            {() => (
+              <>
+                <ReferenceField k="agent" to="agent" />
+                <CountField k="user" label={t('setup.webhook.user')} />
+              </>
+            )}
+          </Rows>
+        </Part>
+      )}
+    </>
+  );
+}
