@@ -33,7 +33,7 @@ const CELL_KEY: &str = "trunkline-cell";
 /// The metadata key with which a service tells how many cells it has.
 const CELL_COUNT_KEY: &str = "trunkline-cell-count";
 /// The reason of a process that does not own the cell.
-const NOT_OWNED: &str = "NOT_OWNED";
+pub const NOT_OWNED: &str = "NOT_OWNED";
 /// The reason of an owner when the request concerns another cell.
 pub const OTHER_CELL: &str = "OTHER_CELL";
 /// The reasons of a process that lacks the lease that a request needs, or has only just got it. A hand-over may be under way.

@@ -60,7 +60,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.DeskService", &[
         (&[Gateway], &[
             "WatchWork", "GetDeskThread", "SendReply", "AddNote", "ResendReply", "SignalAgentTyping", "GetDeskFile", "GetDeskHtml",
-            "ListCannedReplies", "GetTimeline", "LinkCustomer", "SaveCase",
+            "ListCannedReplies", "GetTimeline", "LinkCustomer", "SaveCase", "TransferContact",
         ]),
     ]),
     ("trunkline.channels.v1.InboxService", &[

@@ -64,6 +64,17 @@ const LAYERS: &[(&str, &[&str])] = &[
             "trunkline-runtime",
         ],
     ),
+    (
+        "services/channels",
+        &[
+            "trunkline-model",
+            "trunkline-directory-rules",
+            "trunkline-connectors",
+            "trunkline-proto",
+            "trunkline-runtime",
+            "trunkline-webhooks",
+        ],
+    ),
     // It tries flows on media's state machine, and reads spreadsheets with the reader of call records.
     (
         "services/directory",
@@ -325,7 +336,11 @@ fn nothing_names_a_folder_of_one_machine() {
 /// or for a configured time. Nothing looks every so often whether there is something to do.
 const ASLEEP: &[(&str, usize, &str)] = &[
     ("services/routing/src/effects.rs", 3, "agent-state or media did not answer: asked again"),
-    ("services/routing/src/owner.rs", 2, "until the router's next time; outcomes on which no offer stands"),
+    (
+        "services/routing/src/owner.rs",
+        3,
+        "until the router's next time; outcomes on which no offer stands; a gauge",
+    ),
     ("services/routing/src/watch.rs", 2, "changes that are told together; a stream that says it is alive"),
     (
         "services/media/src/call/mod.rs",
@@ -351,6 +366,7 @@ const ASLEEP: &[(&str, usize, &str)] = &[
         2,
         "a command that may ride with another; a lease that is doubted",
     ),
+    ("crates/runtime/src/event_log/embedded/stream.rs", 1, "a reader that no caller waits for"),
     ("crates/runtime/src/event_log/retrying.rs", 2, "the log did not answer: asked again"),
     (
         "crates/runtime/src/event_log/archive/archiver.rs",

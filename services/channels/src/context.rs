@@ -1,0 +1,166 @@
+//! What all cells of a process share.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tonic::transport::Channel;
+use tonic::{Code, Status};
+use trunkline_directory_rules::Directory;
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadId, Timestamp};
+use trunkline_proto::channels::v1::MessageContent;
+use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_proto::reporting::v1::{ContactRecord, ListContactsRequest, LookUpContactRequest};
+use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::event_log::archive::ArchiveStore;
+use trunkline_runtime::grpc::DEADLINE_DEFAULT;
+use trunkline_runtime::health::Component;
+use trunkline_runtime::host::projection::Shared;
+use trunkline_runtime::host::sources::Input;
+use trunkline_runtime::owners::{Owners, addresses};
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::tls::Identity;
+use trunkline_webhooks::{PersonalData, Sender, Webhooks};
+
+use crate::config::ChannelsConfig;
+use crate::content::ContentStore;
+
+/// How long a timeline waits for a customer's calls.
+const CALLS_TIME_MAX: Duration = Duration::from_secs(2);
+
+/// The fold of the directory log.
+#[derive(Default)]
+pub(crate) struct DirectoryFold(pub Directory);
+
+impl Projection for DirectoryFold {
+    type Event = Input;
+
+    fn fold(&mut self, input: &Input) {
+        if let Input::Directory(_, delivered) = input {
+            delivered.outcome.facts.iter().for_each(|fact| self.0.fold(fact));
+        }
+    }
+}
+
+/// The settings, the configuration and the clients of a process.
+pub(crate) struct Context {
+    pub config: ChannelsConfig,
+    pub platform: Platform,
+    pub place: Option<Arc<dyn ArchiveStore>>,
+    pub directory: Shared<DirectoryFold>,
+    /// Ready once the configuration is folded.
+    pub directory_health: Component,
+    pub agent_state: AgentStateClient,
+    /// `None` without a place.
+    pub webhooks: Option<Webhooks>,
+    reporting: Owners,
+}
+
+impl Context {
+    pub fn new(
+        mut config: ChannelsConfig,
+        place: Option<Arc<dyn ArchiveStore>>,
+        platform: Platform,
+    ) -> io::Result<Self> {
+        if config.secret_dir.as_os_str().is_empty() {
+            config.secret_dir = platform.data_dir.join("secrets");
+        }
+        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+        let configured = addresses(&platform.endpoints.reporting);
+        let reporting = Owners::new(
+            Identity::Reporting,
+            "reports",
+            configured,
+            Some(agent_state.clone()),
+            DEADLINE_DEFAULT,
+        );
+        let directory = Shared::<DirectoryFold>::default();
+        let sender = Sender::new(config.networks().map_err(io::Error::other)?)?;
+        let webhooks = place.clone().map(|store| {
+            let values = WebhookValues {
+                content: ContentStore::new(Some(Arc::clone(&store)), &platform),
+                reporting: reporting.clone(),
+                directory: directory.clone(),
+                platform: platform.clone(),
+            };
+            Webhooks::new(trunkline_webhooks::Context {
+                platform: platform.clone(),
+                sender,
+                store,
+                secret_dir: config.secret_dir.clone(),
+                personal_data: Arc::new(values),
+            })
+        });
+        let directory_health = platform.health.component("channels/directory");
+        Ok(Self { config, platform, place, directory, directory_health, agent_state, webhooks, reporting })
+    }
+
+    /// Reads the configuration as it is now.
+    pub fn with_directory<T>(&self, read: impl FnOnce(&Directory, Timestamp) -> T) -> T {
+        read(&self.directory.read().0, self.platform.clock.now())
+    }
+
+    /// The latest calls from and to a number, newest first.
+    pub async fn calls(
+        &self,
+        cell: Cell,
+        company_id: &CompanyId,
+        number: &str,
+    ) -> Result<Vec<ContactRecord>, Status> {
+        let ask = |channel: Channel, _: Duration| {
+            let request = ListContactsRequest {
+                company_id: company_id.to_string(),
+                caller: number.to_owned(),
+                page_size: 20,
+                ..ListContactsRequest::default()
+            };
+            async move { ReportingServiceClient::new(channel).list_contacts(request).await }
+        };
+        let mut contacts = Box::pin(self.reporting.ask(Some(cell), CALLS_TIME_MAX, ask)).await?.contacts;
+        // The filter also matches longer numbers.
+        contacts.retain(|contact| contact.caller == number);
+        Ok(contacts)
+    }
+}
+
+/// The personal values that webhooks add at delivery.
+struct WebhookValues {
+    content: ContentStore,
+    reporting: Owners,
+    directory: Shared<DirectoryFold>,
+    platform: Platform,
+}
+
+#[tonic::async_trait]
+impl PersonalData for WebhookValues {
+    async fn contact(
+        &self,
+        company_id: &CompanyId,
+        contact_id: &ContactId,
+    ) -> Result<Option<ContactRecord>, String> {
+        let cell =
+            self.directory.read().0.last_company(company_id, self.platform.clock.now()).map(|it| it.cell);
+        let ask = |channel: Channel, _: Duration| {
+            let request = LookUpContactRequest {
+                company_id: company_id.to_string(),
+                contact_id: contact_id.to_string(),
+            };
+            async move { ReportingServiceClient::new(channel).look_up_contact(request).await }
+        };
+        match Box::pin(self.reporting.ask(cell, DEADLINE_DEFAULT, ask)).await {
+            Ok(answer) => Ok(answer.contact),
+            Err(status) if status.code() == Code::NotFound => Ok(None),
+            Err(status) => Err(format!("reporting does not answer: {}", status.message())),
+        }
+    }
+
+    async fn message(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        message_id: &MessageId,
+    ) -> Result<Option<MessageContent>, String> {
+        self.content.message(company_id, thread_id, message_id).await.map_err(|error| error.to_string())
+    }
+}

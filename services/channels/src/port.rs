@@ -1,0 +1,287 @@
+//! The handle through which requests and the tasks of inboxes reach a cell's owner. `intake.rs` and `outbox.rs` add the messages.
+
+use std::io;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use tokio::sync::{RwLock, mpsc, oneshot, watch};
+use tonic::{Request, Status};
+use trunkline_channels_rules::{Decision, Index, Rejection};
+use trunkline_model::facts::Inbox;
+use trunkline_model::vocabulary::{Cell, Epoch, InboxId};
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::owners::not_owned;
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::{error_chain, telemetry};
+
+use crate::config::ChannelsConfig;
+use crate::content::{ContentError, ContentStore};
+use crate::context::Context;
+use crate::store::Store;
+use crate::watchers::Watchers;
+
+const TENURE_ENDED: &str = "this process no longer owns the cell";
+
+/// Gives a command's result to its client. The owner calls it when the command's facts are durable.
+pub(crate) type Reply = Box<dyn FnOnce() + Send>;
+type Command = Box<dyn FnOnce(&mut Decision<'_>) -> Reply + Send>;
+
+/// A command that waits for the owner.
+pub(crate) struct Job {
+    pub traceparent: String,
+    pub command: Command,
+}
+
+impl Job {
+    /// A command of the owner itself.
+    pub fn unanswered(command: impl FnOnce(&mut Decision<'_>) + Send + 'static) -> Self {
+        let command: Command = Box::new(move |decision: &mut Decision<'_>| -> Reply {
+            command(decision);
+            Box::new(|| {})
+        });
+        Self { traceparent: String::new(), command }
+    }
+}
+
+/// Why a request was not carried out.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum PortError {
+    /// It may or may not have had its effect, and can be repeated. A provider must not get an acknowledgement.
+    #[error("{0}")]
+    Unavailable(String),
+    #[error(transparent)]
+    Rejected(#[from] Rejection),
+}
+
+impl From<ContentError> for PortError {
+    fn from(error: ContentError) -> Self {
+        Self::Unavailable(error.to_string())
+    }
+}
+
+impl From<PortError> for Status {
+    fn from(error: PortError) -> Self {
+        match error {
+            PortError::Rejected(rejection) => refused(rejection),
+            PortError::Unavailable(reason) if reason == TENURE_ENDED => not_owned(),
+            PortError::Unavailable(reason) => {
+                // Paths and settings are the operator's business.
+                tracing::warn!(reason, "a request about a thread failed");
+                status_of(
+                    RejectionKind::Unavailable,
+                    "THREADS_UNAVAILABLE",
+                    "threads cannot be read or stored now",
+                )
+            }
+        }
+    }
+}
+
+impl From<ContentError> for Status {
+    fn from(error: ContentError) -> Self {
+        PortError::from(error).into()
+    }
+}
+
+/// The answer to a command that the rules refuse.
+pub(crate) fn refused(rejection: Rejection) -> Status {
+    use Rejection as R;
+    let kind = match &rejection {
+        R::UnknownContact | R::UnknownThread | R::UnknownMessage | R::UnknownInbox => RejectionKind::NotFound,
+        R::UnknownQueue(_)
+        | R::OtherChannel { .. }
+        | R::Empty
+        | R::TextTooLong { .. }
+        | R::NoFiles
+        | R::FilesTooLarge { .. }
+        | R::UnknownTemplate
+        | R::UnfilledVariable(_) => RejectionKind::InvalidArgument,
+        R::NewerMessage { .. } | R::CaseChanged => RejectionKind::Conflict,
+        R::NotAdopted | R::Full => RejectionKind::Unavailable,
+        R::NotTheirs
+        | R::TooLate
+        | R::SameAgent
+        | R::UnknownAgent
+        | R::Erased
+        | R::NotWithBot
+        | R::WindowClosed
+        | R::OptedOut
+        | R::NotResendable
+        | R::StaleEpoch(_) => RejectionKind::FailedPrecondition,
+    };
+    status_of(kind, rejection.code(), rejection.to_string())
+}
+
+/// One tenure of one cell. Cheap to clone. After the tenure every command fails.
+#[derive(Clone)]
+pub(crate) struct Port {
+    shared: Arc<Shared>,
+    traceparent: String,
+}
+
+struct Shared {
+    context: Arc<Context>,
+    cell: Cell,
+    epoch: Epoch,
+    store: Arc<Store>,
+    /// Its caches last for the tenure only: another owner may erase what they hold.
+    content: ContentStore,
+    jobs: mpsc::Sender<Job>,
+    watchers: Watchers,
+    outgoing: watch::Sender<u64>,
+    customers: RwLock<()>,
+}
+
+impl Port {
+    pub fn new(
+        context: Arc<Context>,
+        cell: Cell,
+        epoch: Epoch,
+        store: Arc<Store>,
+        jobs: mpsc::Sender<Job>,
+    ) -> Self {
+        let content = ContentStore::new(context.place.clone(), &context.platform);
+        let (watchers, outgoing, customers) = (Watchers::default(), watch::Sender::new(0), RwLock::new(()));
+        let shared = Shared { context, cell, epoch, store, content, jobs, watchers, outgoing, customers };
+        Self { shared: Arc::new(shared), traceparent: String::new() }
+    }
+
+    /// The same port, whose facts belong to a request's trace.
+    pub fn traced<T>(self, request: &Request<T>) -> Self {
+        Self { traceparent: telemetry::extract(request), ..self }
+    }
+
+    pub fn traceparent(&self) -> &str {
+        &self.traceparent
+    }
+
+    pub fn context(&self) -> &Context {
+        &self.shared.context
+    }
+
+    pub fn platform(&self) -> &Platform {
+        &self.shared.context.platform
+    }
+
+    pub fn config(&self) -> &ChannelsConfig {
+        &self.shared.context.config
+    }
+
+    pub fn cell(&self) -> Cell {
+        self.shared.cell
+    }
+
+    pub fn epoch(&self) -> Epoch {
+        self.shared.epoch
+    }
+
+    pub fn content(&self) -> &ContentStore {
+        &self.shared.content
+    }
+
+    pub fn watchers(&self) -> &Watchers {
+        &self.shared.watchers
+    }
+
+    /// Held shared from the lookup of a customer's id until a fact names it, and exclusively to forget a customer. Otherwise a new
+    /// thread could get an id to which no address leads, and erasure would miss it.
+    pub fn customers(&self) -> &RwLock<()> {
+        &self.shared.customers
+    }
+
+    /// Resolves when the tenure has ended.
+    pub async fn closed(&self) {
+        self.shared.jobs.closed().await;
+    }
+
+    /// Reads the durable state.
+    pub fn read<T>(&self, query: impl FnOnce(Index<'_>) -> T) -> Result<T, PortError> {
+        if self.shared.jobs.is_closed() {
+            return Err(tenure_ended());
+        }
+        self.shared.store.read(query).map_err(|error| PortError::Unavailable(error_chain(&error)))
+    }
+
+    /// As [`Port::read`], for a query that the rules may refuse.
+    pub fn query<T>(&self, query: impl FnOnce(Index<'_>) -> Result<T, Rejection>) -> Result<T, PortError> {
+        Ok(self.read(query)??)
+    }
+
+    /// Has the owner run a command. Returns when its facts are durable.
+    pub async fn act<T: Send + 'static>(
+        &self,
+        command: impl FnOnce(&mut Decision<'_>) -> T + Send + 'static,
+    ) -> Result<T, PortError> {
+        let (sender, result) = oneshot::channel();
+        let command: Command = Box::new(move |decision: &mut Decision<'_>| -> Reply {
+            let value = command(decision);
+            Box::new(move || drop(sender.send(value)))
+        });
+        let job = Job { traceparent: self.traceparent.clone(), command };
+        self.shared.jobs.send(job).await.map_err(|_| tenure_ended())?;
+        result.await.map_err(|_| tenure_ended())
+    }
+
+    /// As [`Port::act`], for a command that the rules may refuse.
+    pub async fn decide<T: Send + 'static>(
+        &self,
+        command: impl FnOnce(&mut Decision<'_>) -> Result<T, Rejection> + Send + 'static,
+    ) -> Result<T, PortError> {
+        Ok(self.act(command).await??)
+    }
+
+    /// Ticks when a message was added or its status changed.
+    pub fn outgoing_changed(&self) -> watch::Receiver<u64> {
+        self.shared.outgoing.subscribe()
+    }
+
+    pub fn announce_outgoing(&self) {
+        self.shared.outgoing.send_modify(|count| *count += 1);
+    }
+
+    /// The inboxes of this cell that are in effect.
+    pub fn inboxes(&self) -> Vec<Inbox> {
+        self.context().with_directory(|directory, now| {
+            let here = |inbox: &&Inbox| directory.is_in_cell(&inbox.company_id, self.cell(), now);
+            directory.inboxes(now).filter(here).cloned().collect()
+        })
+    }
+
+    /// An inbox as it was last defined.
+    pub fn inbox(&self, inbox_id: &InboxId) -> Result<Inbox, PortError> {
+        let inbox =
+            self.context().with_directory(|directory, now| directory.last_inbox(inbox_id, now).cloned());
+        Ok(inbox.ok_or(Rejection::UnknownInbox)?)
+    }
+
+    /// A secret of an inbox. It is read at each use, so that a rotation needs no restart.
+    pub async fn secret(&self, inbox_id: &InboxId, name: &str) -> io::Result<String> {
+        let text =
+            tokio::fs::read_to_string(self.config().secret_dir.join(format!("{inbox_id}.{name}"))).await?;
+        Ok(text.trim().to_owned())
+    }
+
+    /// The provider's cursor up to which an inbox was read.
+    pub async fn position(&self, inbox_id: &InboxId) -> Result<Option<String>, PortError> {
+        self.read(|index| index.position(inbox_id))
+    }
+
+    pub async fn set_position(&self, inbox: &Inbox, position: String) -> Result<(), PortError> {
+        let inbox = inbox.clone();
+        self.act(move |it| it.advance_inbox(&inbox, Some(position))).await
+    }
+
+    /// An encrypted value that an inbox's task keeps, such as a refresh token.
+    pub async fn get_state(&self, inbox: &Inbox, name: &str) -> Result<Option<Bytes>, PortError> {
+        Ok(self.content().inbox_state(inbox, name).await?)
+    }
+
+    /// Replaces such a value. Empty bytes delete it.
+    pub async fn put_state(&self, inbox: &Inbox, name: &str, value: Bytes) -> Result<(), PortError> {
+        Ok(self.content().set_inbox_state(inbox, name, &value).await?)
+    }
+}
+
+fn tenure_ended() -> PortError {
+    PortError::Unavailable(TENURE_ENDED.to_owned())
+}

@@ -1,0 +1,110 @@
+//! The owner's requests to agent-state about reservations.
+
+use std::time::Duration;
+
+use tonic::Status;
+use trunkline_channels_rules::{Effect, Reservation};
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::{AgentId, ContactId, NodeId};
+use trunkline_proto::agent_state::v1 as api;
+use trunkline_runtime::agent_state_client::undecided;
+use trunkline_runtime::grpc::reason_of;
+
+use crate::port::{Port, PortError};
+
+/// The pause between two attempts.
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// An agent accepts an offered contact. Returns when the agent has it, or cannot get it.
+pub(crate) async fn take(port: Port, agent_id: AgentId, contact_id: ContactId) -> Result<(), PortError> {
+    // A task of its own: a client that gives up must not leave the offer half accepted.
+    let taking = tokio::spawn(async move {
+        let Some(reservation) = port.decide(move |it| it.take(&agent_id, &contact_id)).await? else {
+            return Ok(());
+        };
+        let request = api::AcceptReservationRequest {
+            command_id: String::new(),
+            agent_id: reservation.agent_id.to_string(),
+            offer_id: reservation.offer_id.to_string(),
+            token: reservation.token,
+            node_id: NodeId::of_channels(port.cell()).to_string(),
+            media_epoch: port.epoch().0,
+        };
+        let client = port.context().agent_state.with_traceparent(port.traceparent());
+        // An error counts as a refusal, after which the reservation is released.
+        let granted = Box::pin(client.accept_reservation(request)).await.is_ok();
+        port.decide(move |it| it.acceptance_decided(&reservation, granted)).await
+    });
+    taking.await.map_err(|error| PortError::Unavailable(error.to_string()))?
+}
+
+/// Carries an effect out in a task of its own.
+pub(crate) fn carry_out(port: &Port, effect: Effect) {
+    let port = port.clone();
+    tokio::spawn(async move {
+        match effect {
+            Effect::Release(reservation, outcome) => Box::pin(release(&port, &reservation, outcome)).await,
+            Effect::Confirm(reservation, lost_at) => {
+                if Box::pin(confirm(&port, &reservation)).await == Some(false) {
+                    let Reservation { contact_id, offer_id, .. } = reservation;
+                    let outcome = ReleaseOutcome::MediaLost;
+                    // If the tenure has ended, the next one asks again.
+                    port.act(move |it| it.reservation_lost(&contact_id, &offer_id, outcome, lost_at))
+                        .await
+                        .ok();
+                }
+            }
+        }
+    });
+}
+
+async fn release(port: &Port, reservation: &Reservation, outcome: ReleaseOutcome) {
+    let request = api::ReleaseReservationRequest {
+        command_id: port.platform().mint.command().to_string(),
+        agent_id: reservation.agent_id.to_string(),
+        offer_id: reservation.offer_id.to_string(),
+        token: reservation.token,
+        outcome: api::ReservationOutcome::from(outcome).into(),
+        node_id: NodeId::of_channels(port.cell()).to_string(),
+        epoch: port.epoch().0,
+    };
+    let client = &port.context().agent_state;
+    if let Some(Err(status)) = until_decided(port, || client.release_reservation(request.clone())).await {
+        tracing::info!(offer_id = %reservation.offer_id, reason = status.message(), "agent-state refused a release");
+    }
+}
+
+/// Whether the agent keeps the reservation; `None` when that is for the next tenure to ask.
+async fn confirm(port: &Port, reservation: &Reservation) -> Option<bool> {
+    let node_id = NodeId::of_channels(port.cell()).to_string();
+    let request = api::TakeOverReservationRequest {
+        command_id: port.platform().mint.command().to_string(),
+        agent_id: reservation.agent_id.to_string(),
+        offer_id: reservation.offer_id.to_string(),
+        token: reservation.token,
+        from_node_id: node_id.clone(),
+        node_id,
+        media_epoch: port.epoch().0,
+    };
+    let client = &port.context().agent_state;
+    match until_decided(port, || client.take_over_reservation(request.clone())).await? {
+        Err(status) if reason_of(&status) == Some("STALE_EPOCH") => None,
+        answer => Some(answer.is_ok()),
+    }
+}
+
+/// Repeats a request, which keeps its command id, until agent-state has decided or the tenure has ended.
+async fn until_decided<A, F>(port: &Port, attempt: impl Fn() -> F) -> Option<Result<A, Status>>
+where
+    F: Future<Output = Result<A, Status>>,
+{
+    loop {
+        match attempt().await {
+            Err(status) if undecided(&status) => {}
+            answer => return Some(answer),
+        }
+        if tokio::time::timeout(PAUSE, port.closed()).await.is_ok() {
+            return None;
+        }
+    }
+}
