@@ -1,0 +1,382 @@
+//! The personal part of threads, as encrypted objects in a folder or bucket.
+//!
+//! | object | holds | key |
+//! |---|---|---|
+//! | `threads/<company>/<xx>/<thread>/<message>`, with `-<n>` or `-raw` | a message or a case, a file, a raw e-mail | the thread's |
+//! | `addresses/<company>/<xx>/<digest>` | the random id of the customer with that address | none |
+//! | `customers/<company>/<xx>/<customer>` | the customer's address | the customer's |
+//! | `inboxes/<company>/<inbox>/<name>` | what an inbox's task keeps | the inbox's |
+
+use std::collections::HashMap;
+use std::hash::{BuildHasher, Hash, RandomState};
+use std::sync::Arc;
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use prost::Message as _;
+use trunkline_model::facts::Inbox;
+use trunkline_model::vocabulary::{CompanyId, CustomerId, InboxId, MessageId, ThreadId};
+use trunkline_proto::channels::v1::MessageContent;
+use trunkline_runtime::event_log::archive::{ArchiveStore, PlaceError};
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::key_store::{DataKey, DigestKey, KeyStore, KeyStoreError};
+use trunkline_runtime::platform::Platform;
+
+/// The entries of one generation of a cache.
+const CACHE_LEN: usize = 8_192;
+/// A longer message is not cached.
+const CACHED_BYTES_MAX: usize = 2_048;
+/// The number of locks for the creation of keys and customers.
+const LOCK_COUNT: usize = 64;
+
+/// Why an object cannot be read or written.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ContentError {
+    #[error("no place for messages is configured: set channels.place")]
+    NoPlace,
+    #[error("channels.place is unavailable: {0}")]
+    Place(#[from] PlaceError),
+    #[error(transparent)]
+    Keys(#[from] KeyStoreError),
+    #[error("{0} in channels.place is damaged")]
+    Damaged(String),
+}
+
+/// Keyed digests of the ids that providers and senders use. A digest differs between inboxes.
+pub(crate) struct Digests(DigestKey, InboxId);
+
+impl Digests {
+    /// The digest of an id; empty for the empty id.
+    pub fn of(&self, purpose: &str, id: &str) -> String {
+        if id.is_empty() {
+            return String::new();
+        }
+        hex::encode(&self.0.digest(purpose, format!("{}/{id}", self.1).as_bytes())[..16])
+    }
+
+    pub fn reference(&self, id: &str) -> String {
+        self.of("reference", id)
+    }
+}
+
+/// A map that forgets what was not used for two generations.
+struct Cache<K, V>(Mutex<[HashMap<K, V>; 2]>);
+
+impl<K: Eq + Hash + Clone, V: Clone> Cache<K, V> {
+    fn new() -> Self {
+        Self(Mutex::new([HashMap::new(), HashMap::new()]))
+    }
+
+    fn get(&self, key: &K) -> Option<V> {
+        let mut generations = self.0.lock();
+        if let Some(value) = generations[0].get(key) {
+            return Some(value.clone());
+        }
+        let value = generations[1].remove(key)?;
+        drop(generations);
+        self.insert(key.clone(), value.clone());
+        Some(value)
+    }
+
+    fn insert(&self, key: K, value: V) {
+        let mut generations = self.0.lock();
+        if generations[0].len() >= CACHE_LEN {
+            generations[1] = std::mem::take(&mut generations[0]);
+        }
+        generations[0].insert(key, value);
+    }
+
+    fn remove(&self, key: &K) {
+        for generation in self.0.lock().iter_mut() {
+            generation.remove(key);
+        }
+    }
+}
+
+/// Reads and writes the objects.
+pub(crate) struct ContentStore {
+    place: Option<Arc<dyn ArchiveStore>>,
+    key_store: KeyStore,
+    mint: IdGenerator,
+    keys: Cache<String, DataKey>,
+    customers: Cache<String, CustomerId>,
+    messages: Cache<String, MessageContent>,
+    locks: Vec<tokio::sync::Mutex<()>>,
+    hasher: RandomState,
+}
+
+/// A path with a folder for the end of the name, so that no folder has millions of entries.
+fn sharded(kind: &str, company_id: &CompanyId, name: &str) -> String {
+    format!("{kind}/{company_id}/{}/{name}", &name[name.len().saturating_sub(2)..])
+}
+
+impl ContentStore {
+    pub fn new(place: Option<Arc<dyn ArchiveStore>>, platform: &Platform) -> Self {
+        Self {
+            place,
+            key_store: platform.keys.clone(),
+            mint: platform.mint.clone(),
+            keys: Cache::new(),
+            customers: Cache::new(),
+            messages: Cache::new(),
+            locks: (0..LOCK_COUNT).map(|_| tokio::sync::Mutex::new(())).collect(),
+            hasher: RandomState::new(),
+        }
+    }
+
+    fn place(&self) -> Result<&Arc<dyn ArchiveStore>, ContentError> {
+        self.place.as_ref().ok_or(ContentError::NoPlace)
+    }
+
+    /// Whether threads can be stored at all.
+    pub fn is_configured(&self) -> bool {
+        self.place.is_some() && self.key_store.is_configured()
+    }
+
+    /// A folder cannot create one name twice at the same time within a process.
+    fn lock(&self, name: &str) -> &tokio::sync::Mutex<()> {
+        &self.locks[(self.hasher.hash_one(name) % LOCK_COUNT as u64) as usize]
+    }
+
+    pub async fn digests(&self, company_id: &CompanyId, inbox_id: &InboxId) -> Result<Digests, ContentError> {
+        Ok(Digests(self.key_store.digest_key(company_id).await?, inbox_id.clone()))
+    }
+
+    async fn key(
+        &self,
+        company_id: &CompanyId,
+        kind: &str,
+        id: &str,
+    ) -> Result<Option<DataKey>, ContentError> {
+        if let Some(key) = self.keys.get(&id.to_owned()) {
+            return Ok(Some(key));
+        }
+        let key = self.key_store.key(company_id, kind, id).await?;
+        Ok(key.inspect(|key| self.keys.insert(id.to_owned(), key.clone())))
+    }
+
+    async fn create_key(
+        &self,
+        company_id: &CompanyId,
+        kind: &str,
+        id: &str,
+    ) -> Result<DataKey, ContentError> {
+        if let Some(key) = self.keys.get(&id.to_owned()) {
+            return Ok(key);
+        }
+        let _creating = self.lock(id).lock().await;
+        let key = self.key_store.create_key(company_id, kind, id).await?;
+        self.keys.insert(id.to_owned(), key.clone());
+        Ok(key)
+    }
+
+    async fn destroy_key(&self, company_id: &CompanyId, kind: &str, id: &str) -> Result<(), ContentError> {
+        self.key_store.destroy_key(company_id, kind, id).await?;
+        self.keys.remove(&id.to_owned());
+        Ok(())
+    }
+
+    async fn read(&self, path: &str) -> Result<Option<Bytes>, ContentError> {
+        match self.place()?.get(path).await {
+            Ok(bytes) => Ok(Some(bytes)),
+            Err(PlaceError::Missing) => Ok(None),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// An object in the clear; `None` when it or its key is gone.
+    async fn open(
+        &self,
+        company_id: &CompanyId,
+        kind: &str,
+        id: &str,
+        path: &str,
+    ) -> Result<Option<Vec<u8>>, ContentError> {
+        let Some(sealed) = self.read(path).await? else { return Ok(None) };
+        let Some(key) = self.key(company_id, kind, id).await? else { return Ok(None) };
+        key.open(path, &sealed).map(Some).ok_or_else(|| ContentError::Damaged(path.to_owned()))
+    }
+
+    /// Stores an object of a thread, durably.
+    pub async fn put(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        name: &str,
+        plain: &[u8],
+    ) -> Result<(), ContentError> {
+        let place = self.place()?;
+        let key = self.create_key(company_id, "threads", thread_id.as_str()).await?;
+        let path = format!("{}/{name}", sharded("threads", company_id, thread_id.as_str()));
+        place.put_new(&path, key.seal(&path, plain).into()).await?;
+        Ok(())
+    }
+
+    /// An object of a thread; `None` after its erasure.
+    pub async fn get(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        name: &str,
+    ) -> Result<Option<Vec<u8>>, ContentError> {
+        let path = format!("{}/{name}", sharded("threads", company_id, thread_id.as_str()));
+        self.open(company_id, "threads", thread_id.as_str(), &path).await
+    }
+
+    pub async fn put_message(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        message_id: &MessageId,
+        content: MessageContent,
+    ) -> Result<(), ContentError> {
+        self.put(company_id, thread_id, message_id.as_str(), &content.encode_to_vec()).await?;
+        self.cache(message_id, &content);
+        Ok(())
+    }
+
+    /// The content of a message, from the store; `None` after its erasure.
+    pub async fn message(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        message_id: &MessageId,
+    ) -> Result<Option<MessageContent>, ContentError> {
+        let Some(plain) = self.get(company_id, thread_id, message_id.as_str()).await? else {
+            return Ok(None);
+        };
+        MessageContent::decode(plain.as_slice())
+            .map(Some)
+            .map_err(|_| ContentError::Damaged(message_id.to_string()))
+    }
+
+    /// As [`ContentStore::message`], from memory if it was used lately.
+    pub async fn cached_message(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        message_id: &MessageId,
+    ) -> Result<Option<MessageContent>, ContentError> {
+        if let Some(content) = self.messages.get(&message_id.to_string()) {
+            return Ok(Some(content));
+        }
+        Ok(self
+            .message(company_id, thread_id, message_id)
+            .await?
+            .inspect(|content| self.cache(message_id, content)))
+    }
+
+    fn cache(&self, message_id: &MessageId, content: &MessageContent) {
+        if content.encoded_len() <= CACHED_BYTES_MAX {
+            self.messages.insert(message_id.to_string(), content.clone());
+        }
+    }
+
+    /// Destroys a thread's key, and then deletes its objects.
+    pub async fn purge(&self, company_id: &CompanyId, thread_id: &ThreadId) -> Result<(), ContentError> {
+        self.destroy_key(company_id, "threads", thread_id.as_str()).await?;
+        let (place, folder) = (self.place()?, sharded("threads", company_id, thread_id.as_str()));
+        for name in place.list(&folder).await? {
+            place.remove(&format!("{folder}/{name}")).await?;
+            self.messages.remove(&name);
+        }
+        Ok(())
+    }
+
+    async fn address_path(&self, company_id: &CompanyId, address: &str) -> Result<String, ContentError> {
+        let digest = self.key_store.digest_key(company_id).await?.digest("address", address.as_bytes());
+        Ok(sharded("addresses", company_id, &hex::encode(digest)))
+    }
+
+    /// The customer with an address; `None` if the address is not known.
+    pub async fn find_customer(
+        &self,
+        company_id: &CompanyId,
+        address: &str,
+    ) -> Result<Option<CustomerId>, ContentError> {
+        let path = self.address_path(company_id, address).await?;
+        if let Some(customer_id) = self.customers.get(&path) {
+            return Ok(Some(customer_id));
+        }
+        let Some(stored) = self.read(&path).await? else { return Ok(None) };
+        let customer_id = std::str::from_utf8(&stored).ok().and_then(|text| CustomerId::parse(text).ok());
+        customer_id.map(Some).ok_or(ContentError::Damaged(path))
+    }
+
+    /// The customer with an address, who is made if the address is new. The id is random, so it means nothing once the address is
+    /// forgotten. The caller holds [`crate::port::Port::customers`].
+    pub async fn customer(&self, company_id: &CompanyId, address: &str) -> Result<CustomerId, ContentError> {
+        let path = self.address_path(company_id, address).await?;
+        if let Some(customer_id) = self.customers.get(&path) {
+            return Ok(customer_id);
+        }
+        let _creating = self.lock(&path).lock().await;
+        let customer_id = match self.find_customer(company_id, address).await? {
+            Some(known) => known,
+            None => {
+                let new = CustomerId::from_name(&self.mint.name()).expect("a generated name is an id");
+                // The address first: it is how erasure finds the other two.
+                if !self.place()?.put_new(&path, Bytes::from(new.to_string())).await? {
+                    return self.find_customer(company_id, address).await?.ok_or(ContentError::Damaged(path));
+                }
+                new
+            }
+        };
+        let record = sharded("customers", company_id, customer_id.as_str());
+        if self.read(&record).await?.is_none() {
+            let key = self.key_store.create_key(company_id, "customers", customer_id.as_str()).await?;
+            self.place()?.put_new(&record, key.seal(&record, address.as_bytes()).into()).await?;
+        }
+        self.customers.insert(path, customer_id.clone());
+        Ok(customer_id)
+    }
+
+    /// A customer's address; `None` once it is forgotten.
+    pub async fn address_of(
+        &self,
+        company_id: &CompanyId,
+        customer_id: &CustomerId,
+    ) -> Result<Option<String>, ContentError> {
+        let record = sharded("customers", company_id, customer_id.as_str());
+        let plain = self.open(company_id, "customers", customer_id.as_str(), &record).await?;
+        Ok(plain.map(|plain| String::from_utf8_lossy(&plain).into_owned()))
+    }
+
+    /// Deletes a customer's address, and the way from the address to the id.
+    pub async fn forget_customer(
+        &self,
+        company_id: &CompanyId,
+        customer_id: &CustomerId,
+    ) -> Result<(), ContentError> {
+        if let Some(address) = self.address_of(company_id, customer_id).await?
+            && self.find_customer(company_id, &address).await?.as_ref() == Some(customer_id)
+        {
+            let path = self.address_path(company_id, &address).await?;
+            self.place()?.remove(&path).await?;
+            self.customers.remove(&path);
+        }
+        self.destroy_key(company_id, "customers", customer_id.as_str()).await?;
+        Ok(self.place()?.remove(&sharded("customers", company_id, customer_id.as_str())).await?)
+    }
+
+    pub async fn inbox_state(&self, inbox: &Inbox, name: &str) -> Result<Option<Bytes>, ContentError> {
+        let plain = self
+            .open(&inbox.company_id, "inboxes", inbox.inbox_id.as_str(), &state_path(inbox, name))
+            .await?;
+        Ok(plain.map(Bytes::from))
+    }
+
+    pub async fn set_inbox_state(&self, inbox: &Inbox, name: &str, plain: &[u8]) -> Result<(), ContentError> {
+        let (place, path) = (self.place()?, state_path(inbox, name));
+        if plain.is_empty() {
+            return Ok(place.remove(&path).await?);
+        }
+        let key = self.create_key(&inbox.company_id, "inboxes", inbox.inbox_id.as_str()).await?;
+        let _writing = self.lock(&path).lock().await;
+        Ok(place.replace(&path, key.seal(&path, plain).into()).await?)
+    }
+}
+
+fn state_path(inbox: &Inbox, name: &str) -> String {
+    format!("inboxes/{}/{}/{name}", inbox.company_id, inbox.inbox_id)
+}

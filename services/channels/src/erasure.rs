@@ -1,0 +1,110 @@
+//! Erases threads: on request, and when their company's retention has passed.
+//!
+//! The fact comes first. Keys and objects are deleted after it, and again after a crash until they are gone.
+
+use std::time::Duration;
+
+use futures::future::try_join_all;
+use trunkline_channels_rules::ThreadRecord;
+use trunkline_model::vocabulary::{CompanyId, CustomerId, Millis, ThreadId, Timestamp};
+use trunkline_runtime::telemetry::names;
+
+use crate::port::{Port, PortError};
+
+/// How many threads are erased together.
+const BATCH_LEN: usize = 100;
+/// How often retention is applied.
+const CHECK_EVERY: Duration = Duration::from_secs(60);
+const DAY_MS: i64 = 86_400_000;
+
+/// Finishes interrupted erasures and applies retention, until the future is dropped.
+pub(crate) async fn maintain(port: Port) {
+    loop {
+        if let Err(error) = Box::pin(apply_retention(&port)).await {
+            tracing::warn!(cell = %port.cell(), %error, "could not erase threads; it is tried again");
+        }
+        tokio::time::sleep(CHECK_EVERY).await;
+    }
+}
+
+async fn apply_retention(port: &Port) -> Result<(), PortError> {
+    purge(port).await?;
+    let due: Vec<(CompanyId, Timestamp)> = port.context().with_directory(|directory, now| {
+        let kept =
+            directory.last_companies(now).filter(|it| it.personal_day_count > 0 && !it.recordings_held);
+        kept.map(|it| (it.company_id.clone(), now - Millis(i64::from(it.personal_day_count) * DAY_MS)))
+            .collect()
+    });
+    for (company_id, before) in due {
+        // A thread with a live contact stays, and so stays at the front of the list.
+        let mut staying_count = 0;
+        loop {
+            let idle =
+                port.read(|index| index.threads_idle_since(&company_id, before, staying_count + BATCH_LEN))?;
+            let batch: Vec<ThreadId> = idle.into_iter().skip(staying_count).collect();
+            if batch.is_empty() {
+                break;
+            }
+            let company_id = company_id.clone();
+            staying_count += port
+                .act(move |it| batch.iter().filter(|id| !it.expire(&company_id, id, before)).count())
+                .await?;
+            purge(port).await?;
+        }
+    }
+    Ok(())
+}
+
+/// Records that threads of a company are erased. Returns how many were not before. [`purge`] then deletes their content.
+pub(crate) async fn erase(
+    port: &Port,
+    company_id: &CompanyId,
+    thread_ids: &[ThreadId],
+) -> Result<usize, PortError> {
+    let mut erased_count = 0;
+    for batch in thread_ids.chunks(BATCH_LEN) {
+        let (company_id, batch) = (company_id.clone(), batch.to_vec());
+        erased_count +=
+            port.act(move |it| batch.iter().filter(|id| it.erase(&company_id, id)).count()).await?;
+    }
+    Ok(erased_count)
+}
+
+/// Deletes the keys and objects of all erased threads, and forgets the customers that have no thread left.
+pub(crate) async fn purge(port: &Port) -> Result<(), PortError> {
+    loop {
+        let threads: Vec<ThreadRecord> =
+            port.read(|index| index.unpurged(BATCH_LEN).iter().filter_map(|id| index.thread(id)).collect())?;
+        if threads.is_empty() {
+            return Ok(());
+        }
+        let mut deletions = Vec::new();
+        for thread in &threads {
+            deletions.push(port.content().purge(&thread.company_id, &thread.thread_id));
+        }
+        try_join_all(deletions).await?;
+        for thread in &threads {
+            forget(port, &thread.company_id, &thread.customer_id).await?;
+            for customer_id in &thread.other_customer_ids {
+                forget(port, &thread.company_id, customer_id).await?;
+            }
+        }
+        port.platform().telemetry.counter(names::THREADS_ERASED, &[]).add(threads.len() as u64);
+        port.act(move |it| threads.iter().for_each(|thread| it.purged(&thread.thread_id))).await?;
+    }
+}
+
+/// Forgets a customer and those linked with it, unless a thread still holds data of one of them.
+pub(crate) async fn forget(
+    port: &Port,
+    company_id: &CompanyId,
+    customer_id: &CustomerId,
+) -> Result<(), PortError> {
+    let _customers = port.customers().write().await;
+    let unused = port
+        .read(|index| Some(index.person(customer_id)).filter(|it| index.personal_threads(it).is_empty()))?;
+    for customer_id in unused.unwrap_or_default() {
+        Box::pin(port.content().forget_customer(company_id, &customer_id)).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,262 @@
+//! Takes a message in: finds its customer and thread, stores it, and then records it.
+
+use bytes::Bytes;
+use trunkline_channels_rules::{Added, Incoming, NewMessage, Rejection, ThreadRecord, ThreadSigns, address};
+use trunkline_connectors::files;
+use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
+use trunkline_model::vocabulary::{MessageId, ThreadId, Timestamp};
+use trunkline_proto::channels::v1::{FileInfo, FileUpload, MessageContent};
+
+use crate::content::Digests;
+use crate::port::{Port, PortError};
+
+/// How many of an e-mail's references are looked up and remembered.
+const REFERENCE_COUNT_MAX: usize = 50;
+/// How many other addresses of a sender are remembered for erasure.
+const ALIAS_COUNT_MAX: usize = 4;
+
+/// What wrote an incoming message.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Origin {
+    #[default]
+    Person,
+    /// A program. The message is filed if it continues a thread, and is otherwise treated as `Bulk`.
+    Automatic,
+    /// A bounce, a delivery report or an absence note. It is filed, and never opens a contact.
+    Bounce,
+    /// A list, a web form or a no-reply sender. It opens a contact, and gets no receipt.
+    Bulk,
+}
+
+/// A message as an inbox got it.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct IncomingMessage {
+    /// Unique within the inbox for ever, also after an erasure.
+    pub dedup_id: String,
+    /// The sender's address, or the provider's id for the sender.
+    pub address: String,
+    pub origin: Origin,
+    pub sent_at: Option<Timestamp>,
+    /// Its files, the sender's address and `original_stored` are filled in here.
+    pub content: MessageContent,
+    pub files: Vec<FileUpload>,
+    /// The raw e-mail.
+    pub original: Option<Bytes>,
+    /// The ids that an e-mail refers to, best first.
+    pub references: Vec<String>,
+    /// An e-mail's Message-ID.
+    pub own_reference: Option<String>,
+    /// The case number in an e-mail's subject.
+    pub case_number: Option<u64>,
+    /// STOP or START.
+    pub opt_out: Option<bool>,
+    /// The provider's cursor after this message.
+    pub position: Option<String>,
+}
+
+/// Where a message is.
+pub(crate) type Received = Added;
+
+impl Port {
+    /// Takes a message in. Returns when it is durable, and the provider may get its acknowledgement.
+    pub async fn receive(&self, inbox: &Inbox, message: IncomingMessage) -> Result<Received, PortError> {
+        let sender = address::of_sender(inbox.kind(), &message.address);
+        Box::pin(self.receive_from(inbox, &sender, message)).await
+    }
+
+    /// As [`Port::receive`], from an address of [`address`].
+    pub async fn receive_from(
+        &self,
+        inbox: &Inbox,
+        sender: &str,
+        mut message: IncomingMessage,
+    ) -> Result<Received, PortError> {
+        let (company_id, content) = (&inbox.company_id, self.content());
+        let digests = content.digests(company_id, &inbox.inbox_id).await?;
+        let dedup_digest = digests.of("incoming", &message.dedup_id);
+        // Before anything is stored: a duplicate must not bring an erased customer back.
+        if let Some(added) = self.read(|index| index.added_before(&dedup_digest))? {
+            if let Some(position) = message.position {
+                self.set_position(inbox, position).await?;
+            }
+            return Ok(added);
+        }
+        if self.platform().health.disk_full() {
+            return Err(PortError::Unavailable("the disk is full".to_owned()));
+        }
+        let _customers = self.customers().read().await;
+        let mut customer_ids = vec![content.customer(company_id, sender).await?];
+        let others: Vec<String> = {
+            let typed = std::iter::once(&message.content.claimed_email);
+            message
+                .content
+                .aliases
+                .iter()
+                .chain(typed)
+                .filter_map(|it| address::universal(it))
+                .take(ALIAS_COUNT_MAX)
+                .collect()
+        };
+        for other in &others {
+            customer_ids.push(content.customer(company_id, other).await?);
+        }
+        message.references.retain(|it| !it.is_empty());
+        let signs = ThreadSigns {
+            customer_id: customer_ids[0].clone(),
+            reference_digests: message
+                .references
+                .iter()
+                .take(REFERENCE_COUNT_MAX)
+                .map(|it| digests.reference(it))
+                .collect(),
+            case_number: message.case_number,
+            automatic: message.origin == Origin::Bounce,
+        };
+        let thread = self.thread_for(inbox, signs.clone()).await?;
+        let kind = match message.origin {
+            Origin::Person => MessageKind::Customer,
+            Origin::Automatic if thread.last_number == 0 => MessageKind::Bulk,
+            Origin::Automatic | Origin::Bounce => MessageKind::Automatic,
+            Origin::Bulk => MessageKind::Bulk,
+        };
+        let receipt = match kind == MessageKind::Customer
+            && self.gets_receipt(inbox, &thread, sender, &message.content)?
+        {
+            true => {
+                let receipt = MessageContent { text: inbox.receipt.clone(), ..MessageContent::default() };
+                Some(Box::pin(self.store_outgoing(&thread, &digests, receipt, Vec::new())).await?)
+            }
+            false => None,
+        };
+        message.content.sender_address = address::shown(sender).to_owned();
+        let mut stored =
+            Box::pin(self.store(&thread, message.content, message.files, message.original)).await?;
+        stored.reference_digests = signs.reference_digests;
+        stored
+            .reference_digests
+            .extend(message.own_reference.filter(|it| !it.is_empty()).map(|it| digests.reference(&it)));
+        let incoming = Incoming {
+            message: NewMessage { dedup_digest, customer_ids, ..stored },
+            kind,
+            sent_at: message.sent_at,
+            receipt,
+            opt_out: message.opt_out,
+            position: message.position,
+        };
+        let (inbox, thread_id) = (inbox.clone(), thread.thread_id.clone());
+        let added = self.decide(move |it| it.receive(&inbox, &thread_id, incoming)).await;
+        match self.purge_if_erased(&thread, added).await {
+            // A repeat opens another thread.
+            Err(PortError::Rejected(Rejection::Erased)) => {
+                Err(PortError::Unavailable("the thread was just erased".to_owned()))
+            }
+            added => added,
+        }
+    }
+
+    async fn thread_for(&self, inbox: &Inbox, signs: ThreadSigns) -> Result<ThreadRecord, PortError> {
+        let now = self.platform().clock.now();
+        if let Some(thread) = self.read(|index| index.thread_for(inbox, &signs, now))? {
+            return Ok(thread);
+        }
+        let new_id = ThreadId::from_name(&self.platform().mint.name()).expect("a generated name is an id");
+        let inbox = inbox.clone();
+        self.decide(move |it| {
+            let thread_id = it.open_thread(&inbox, &signs, new_id);
+            it.index().thread_of(&inbox.company_id, &thread_id)
+        })
+        .await
+    }
+
+    /// No receipt goes to a mailbox of this cluster, or to an e-mail address that a visitor has merely typed.
+    fn gets_receipt(
+        &self,
+        inbox: &Inbox,
+        thread: &ThreadRecord,
+        sender: &str,
+        content: &MessageContent,
+    ) -> Result<bool, PortError> {
+        let now = self.platform().clock.now();
+        if !self.read(|index| index.wants_receipt(inbox, thread, now))? {
+            return Ok(false);
+        }
+        let is_ours = |it: &Inbox| matches!(&it.transport, InboxTransport::Email(mailbox) if mailbox.address.eq_ignore_ascii_case(sender));
+        let typed = matches!(inbox.transport, InboxTransport::Email(_)) && !content.claimed_email.is_empty();
+        Ok(!typed && !self.context().with_directory(|directory, now| directory.inboxes(now).any(is_ours)))
+    }
+
+    /// Stores a message's objects in a thread. The message exists only once a fact names them.
+    pub async fn store(
+        &self,
+        thread: &ThreadRecord,
+        mut content: MessageContent,
+        files: Vec<FileUpload>,
+        original: Option<Bytes>,
+    ) -> Result<NewMessage, PortError> {
+        let ThreadRecord { company_id, thread_id, .. } = thread;
+        let message_id =
+            MessageId::from_name(&self.platform().mint.name()).expect("a generated name is an id");
+        content.files.clear();
+        for (place, file) in files.iter().enumerate() {
+            self.content()
+                .put(company_id, thread_id, &format!("{message_id}-{place}"), &file.content)
+                .await?;
+            content.files.push(FileInfo {
+                file_name: files::name_or_default(&file.file_name, &file.content),
+                media_type: files::media_type(&file.content).to_owned(),
+                byte_count: file.content.len() as u64,
+            });
+        }
+        content.original_stored = original.is_some();
+        if let Some(original) = original {
+            self.content().put(company_id, thread_id, &format!("{message_id}-raw"), &original).await?;
+        }
+        let byte_count =
+            content.text.len() as u64 + content.files.iter().map(|it| it.byte_count).sum::<u64>();
+        self.content().put_message(company_id, thread_id, &message_id, content).await?;
+        Ok(NewMessage {
+            message_id,
+            byte_count,
+            file_count: u32::try_from(files.len()).unwrap_or(u32::MAX),
+            dedup_digest: String::new(),
+            reference_digests: Vec::new(),
+            canned_reply: String::new(),
+            customer_ids: Vec::new(),
+        })
+    }
+
+    /// As [`Port::store`], for a message to the customer. Its id and the thread's reply token lead answers and statuses back to it.
+    pub async fn store_outgoing(
+        &self,
+        thread: &ThreadRecord,
+        digests: &Digests,
+        content: MessageContent,
+        files: Vec<FileUpload>,
+    ) -> Result<NewMessage, PortError> {
+        let mut message = self.store(thread, content, files, None).await?;
+        if !matches!(self.inbox(&thread.inbox_id)?.transport, InboxTransport::WebChat(_)) {
+            let token = reply_token(digests, &thread.thread_id);
+            message.reference_digests =
+                vec![digests.reference(message.message_id.as_str()), digests.reference(&token)];
+        }
+        Ok(message)
+    }
+
+    /// Deletes what a request stored in a thread that was erased while it ran, and passes its result on.
+    pub async fn purge_if_erased<T>(
+        &self,
+        thread: &ThreadRecord,
+        result: Result<T, PortError>,
+    ) -> Result<T, PortError> {
+        if result.is_err() && self.read(|index| index.thread(&thread.thread_id))?.is_some_and(|it| it.erased)
+        {
+            self.content().purge(&thread.company_id, &thread.thread_id).await?;
+        }
+        result
+    }
+}
+
+/// The token of a thread's plus address. It cannot be guessed from the thread's id.
+pub(crate) fn reply_token(digests: &Digests, thread_id: &ThreadId) -> String {
+    digests.of("reply-token", thread_id.as_str())[..20].to_owned()
+}

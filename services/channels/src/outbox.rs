@@ -1,0 +1,140 @@
+//! Gives the tasks of inboxes the messages to send, and takes their delivery statuses.
+
+use bytes::Bytes;
+use trunkline_channels_rules::{Rejection, ThreadRecord};
+use trunkline_model::facts::{DeliveryStatus, Inbox, InboxKind, MessageKind};
+use trunkline_model::vocabulary::{InboxId, MessageId, ThreadId, Timestamp};
+use trunkline_proto::channels::v1::{FileInfo, MessageContent};
+
+use crate::intake::reply_token;
+use crate::port::{Port, PortError};
+
+/// A message with everything that is needed to send it.
+#[derive(Debug, Clone)]
+pub(crate) struct OutgoingMessage {
+    pub thread_id: ThreadId,
+    pub number: u64,
+    /// A known reference and provider id of the thread.
+    pub message_id: MessageId,
+    pub kind: MessageKind,
+    /// `Sending` means that an earlier attempt may have left.
+    pub status: DeliveryStatus,
+    pub queued_at: Timestamp,
+    pub content: MessageContent,
+    pub files: Vec<(FileInfo, Bytes)>,
+    /// The customer's address at the provider.
+    pub address: String,
+    pub first_incoming: MessageContent,
+    pub last_incoming: MessageContent,
+    /// When the customer last wrote, by the provider's clock.
+    pub last_incoming_at: Timestamp,
+    /// The token for a plus address. It is a known reference of the thread.
+    pub reply_token: String,
+    pub case_number: Option<u64>,
+}
+
+/// What a provider said about a message.
+#[derive(Debug, Clone)]
+pub(crate) struct StatusReport {
+    pub status: DeliveryStatus,
+    /// Why it failed, as a code without personal data.
+    pub reason: String,
+    /// The provider's ids for it, by which statuses and answers name it.
+    pub provider_ids: Vec<String>,
+}
+
+impl Port {
+    /// The oldest unsent message of each thread. It stays here until another status than `Sending` is reported.
+    pub async fn outgoing(&self, inbox_id: &InboxId) -> Result<Vec<(ThreadId, u64)>, PortError> {
+        self.read(|index| index.outgoing(inbox_id))
+    }
+
+    /// The customers' messages that the inbox's bot has not answered.
+    pub async fn bot_pending(&self, inbox_id: &InboxId) -> Result<Vec<(ThreadId, u64)>, PortError> {
+        self.read(|index| index.bot_pending(inbox_id))
+    }
+
+    /// The content of a message; `None` if there is no such message, or after its erasure.
+    pub async fn content_of(
+        &self,
+        thread: &ThreadRecord,
+        number: u64,
+    ) -> Result<Option<MessageContent>, PortError> {
+        let message = self.read(|index| index.message(&thread.thread_id, number))?;
+        let Some(message) = message.filter(|_| !thread.erased) else { return Ok(None) };
+        Ok(self.content().cached_message(&thread.company_id, &thread.thread_id, &message.message_id).await?)
+    }
+
+    /// Loads a message with its files.
+    pub async fn load(&self, thread_id: &ThreadId, number: u64) -> Result<OutgoingMessage, PortError> {
+        let found = self.read(|index| index.thread(thread_id).zip(index.message(thread_id, number)))?;
+        let (thread, message) = found.ok_or(Rejection::UnknownMessage)?;
+        let content = self.content_of(&thread, number).await?.ok_or(Rejection::Erased)?;
+        let mut files = Vec::new();
+        for (place, info) in content.files.iter().enumerate() {
+            let name = format!("{}-{place}", message.message_id);
+            let bytes =
+                self.content().get(&thread.company_id, thread_id, &name).await?.ok_or(Rejection::Erased)?;
+            files.push((info.clone(), Bytes::from(bytes)));
+        }
+        let first_incoming = self.content_of(&thread, 1).await?.unwrap_or_default();
+        let last_incoming = self.content_of(&thread, thread.last_incoming_number).await?.unwrap_or_default();
+        // The offline form of a web chat is answered at the address that the visitor typed.
+        let typed = self.inbox(&thread.inbox_id)?.kind() == InboxKind::Email
+            && !first_incoming.claimed_email.is_empty();
+        let address =
+            if typed { first_incoming.claimed_email.clone() } else { first_incoming.sender_address.clone() };
+        let digests = self.content().digests(&thread.company_id, &thread.inbox_id).await?;
+        Ok(OutgoingMessage {
+            thread_id: thread_id.clone(),
+            number,
+            message_id: message.message_id,
+            kind: message.kind,
+            status: message.status.unwrap_or(DeliveryStatus::Queued),
+            queued_at: message.added_at,
+            content,
+            files,
+            address,
+            first_incoming,
+            last_incoming,
+            last_incoming_at: thread.last_incoming_at,
+            reply_token: reply_token(&digests, thread_id),
+            case_number: Some(thread.case_number).filter(|number| *number > 0),
+        })
+    }
+
+    /// Records a delivery status. A status never moves back.
+    pub async fn report(
+        &self,
+        thread_id: &ThreadId,
+        number: u64,
+        report: StatusReport,
+    ) -> Result<(), PortError> {
+        let thread = self.query(|index| index.thread(thread_id).ok_or(Rejection::UnknownThread))?;
+        let digests = self.content().digests(&thread.company_id, &thread.inbox_id).await?;
+        let StatusReport { status, reason, provider_ids } = report;
+        let provider_digests =
+            provider_ids.iter().filter(|it| !it.is_empty()).map(|it| digests.reference(it)).collect();
+        self.decide(move |it| it.report_status(&thread.thread_id, number, status, &reason, provider_digests))
+            .await
+    }
+
+    /// As [`Port::report`], for the message with this id of ours or of the provider. Returns whether there is one.
+    pub async fn report_by_provider_id(
+        &self,
+        inbox: &Inbox,
+        provider_id: &str,
+        status: DeliveryStatus,
+        reason: impl Into<String>,
+    ) -> Result<bool, PortError> {
+        let reason: String = reason.into();
+        let digest = self.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(provider_id);
+        self.act(move |it| {
+            let found = it.index().referenced(&digest);
+            found.is_some_and(|(thread_id, number)| {
+                it.report_status(&thread_id, number, status, &reason, Vec::new()).is_ok()
+            })
+        })
+        .await
+    }
+}
