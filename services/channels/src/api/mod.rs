@@ -1,0 +1,99 @@
+//! The gRPC interface: routing's offers, the contact routes, the channel API, the desk, visitors and erasure.
+
+mod contacts;
+mod desk;
+mod identity;
+mod privacy;
+mod streams;
+mod threads;
+mod views;
+mod visitor;
+
+use std::fmt::Display;
+use std::ops::RangeInclusive;
+use std::str::FromStr;
+
+use tonic::Status;
+use tonic::service::Routes;
+use trunkline_channels_rules::reply;
+use trunkline_model::facts::Inbox;
+use trunkline_proto::channels::v1::FileUpload;
+use trunkline_proto::channels::v1::customer_data_service_server::CustomerDataServiceServer;
+use trunkline_proto::channels::v1::desk_service_server::DeskServiceServer;
+use trunkline_proto::channels::v1::thread_service_server::ThreadServiceServer;
+use trunkline_proto::channels::v1::visitor_service_server::VisitorServiceServer;
+use trunkline_proto::channels::v1::webhook_service_server::WebhookServiceServer;
+use trunkline_proto::media::v1::contact_service_server::ContactServiceServer;
+use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
+use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
+
+use crate::cells::Cells;
+use crate::port::refused;
+
+/// The largest request with files.
+const REQUEST_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
+
+/// Answers every service of channels.
+#[derive(Clone)]
+struct ChannelsApi(Cells);
+
+pub(crate) fn routes(cells: &Cells) -> Routes {
+    let api = ChannelsApi(cells.clone());
+    let routes = Routes::new(MediaServiceServer::new(api.clone()))
+        .add_service(ContactServiceServer::new(api.clone()))
+        .add_service(ThreadServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
+        .add_service(DeskServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
+        .add_service(VisitorServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
+        .add_service(CustomerDataServiceServer::new(api));
+    match cells.context().webhooks.clone() {
+        Some(webhooks) => routes.add_service(WebhookServiceServer::new(webhooks)),
+        None => routes,
+    }
+}
+
+fn invalid(code: &'static str, why: impl Into<String>) -> Status {
+    status_of(RejectionKind::InvalidArgument, code, why)
+}
+
+fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
+    text.parse().map_err(|error: T::Err| invalid("MALFORMED_ID", error.to_string()))
+}
+
+/// An id, or `None` for the empty text.
+fn optional_id<T: FromStr<Err: Display>>(text: &str) -> Result<Option<T>, Status> {
+    if text.is_empty() { Ok(None) } else { id(text).map(Some) }
+}
+
+/// A text without outer white space, whose length in bytes is within bounds.
+fn text(what: &str, text: &str, bounds: RangeInclusive<usize>) -> Result<String, Status> {
+    match text.trim().len() {
+        len if bounds.contains(&len) => Ok(text.trim().to_owned()),
+        len => Err(invalid(
+            "BAD_TEXT",
+            format!("{what} has {len} bytes: expected {} to {}", bounds.start(), bounds.end()),
+        )),
+    }
+}
+
+/// An e-mail address, in lower case.
+fn email(what: &str, typed: &str) -> Result<String, Status> {
+    let plain = |it: char| !it.is_whitespace() && !it.is_control() && !"<>,;\"()".contains(it);
+    let address = text(what, typed, 1..=320)?;
+    match address.split_once('@') {
+        Some((local, domain))
+            if !local.is_empty()
+                && domain.contains('.')
+                && !domain.contains('@')
+                && address.chars().all(plain) =>
+        {
+            Ok(address.to_lowercase())
+        }
+        _ => Err(invalid("BAD_ADDRESS", format!("{what} is no e-mail address"))),
+    }
+}
+
+/// Checks a message against its inbox's limits.
+fn check_content(inbox: &Inbox, text: &str, files: &[FileUpload]) -> Result<(), Status> {
+    let sizes: Vec<u64> = files.iter().map(|file| file.content.len() as u64).collect();
+    reply::check_content(inbox, text, &sizes).map_err(refused)
+}
