@@ -1,0 +1,456 @@
+//! An agent's work on threads: replies, notes, canned replies, the timeline, cases and transfers.
+
+use tokio_stream::wrappers::ReceiverStream;
+use tonic::{Request, Response, Status};
+use trunkline_channels_rules::{
+    CaseChange, NewMessage, Rejection, ThreadRecord, TransferTarget, address, due_at, hex_digest, reply,
+};
+use trunkline_model::facts::{CaseStatus, Inbox, InboxKind};
+use trunkline_model::vocabulary::{
+    AgentId, CannedReplyId, ContactId, CustomerId, Millis, Party, ThreadId, Timestamp,
+};
+use trunkline_proto::channels::v1 as api;
+use trunkline_proto::channels::v1::desk_service_server::DeskService;
+use trunkline_proto::convert::case_status;
+
+use super::threads::NOTE_LEN_MAX;
+use super::views::{self, Audience, Download};
+use super::{ChannelsApi, check_content, email, id, invalid, optional_id, streams, text};
+use crate::port::{Port, refused};
+use crate::watchers::Topic;
+
+const TIMELINE_LEN: usize = 50;
+const CC_COUNT_MAX: usize = 10;
+
+/// An agent and a contact of a request, with the port of their cell.
+struct Desk {
+    port: Port,
+    agent_id: AgentId,
+    contact_id: ContactId,
+}
+
+impl ChannelsApi {
+    fn desk<T>(&self, request: &Request<T>, agent_id: &str, contact_id: &str) -> Result<Desk, Status> {
+        let (agent_id, contact_id): (AgentId, ContactId) = (id(agent_id)?, id(contact_id)?);
+        Ok(Desk { port: self.0.of_agent(&agent_id)?.traced(request), agent_id, contact_id })
+    }
+}
+
+impl Desk {
+    /// The contact's thread, or another one of its timeline.
+    fn readable(&self, other: &str) -> Result<ThreadRecord, Status> {
+        let other: Option<ThreadId> = optional_id(other)?;
+        Ok(self
+            .port
+            .query(|index| index.readable_thread(&self.agent_id, &self.contact_id, other.as_ref()))?)
+    }
+
+    fn served(&self) -> Result<ThreadRecord, Status> {
+        Ok(self.port.query(|index| index.served_thread(&self.agent_id, &self.contact_id))?)
+    }
+
+    /// The digest of a command's id, and the number of its message if the command has run before.
+    async fn repeated(
+        &self,
+        thread: &ThreadRecord,
+        command_id: &str,
+    ) -> Result<(String, Option<u64>), Status> {
+        let digests = self.port.content().digests(&thread.company_id, &thread.inbox_id).await?;
+        let digest = match command_id {
+            "" => String::new(),
+            command_id => digests.of("agent", &format!("{}/{command_id}", self.contact_id)),
+        };
+        let added = self.port.read(|index| index.added_before(&digest))?;
+        Ok((digest, added.map(|it| it.number)))
+    }
+
+    async fn store_note(&self, thread: &ThreadRecord, text: String) -> Result<NewMessage, Status> {
+        let content = api::MessageContent { text, ..api::MessageContent::default() };
+        Ok(Box::pin(self.port.store(thread, content, Vec::new(), None)).await?)
+    }
+
+    /// The canned reply with its revision, once its variables are filled in; empty if the agent used none.
+    fn canned_reply(&self, inbox: &Inbox, reply_id: &str, text: &str) -> Result<String, Status> {
+        let Some(reply_id) = optional_id::<CannedReplyId>(reply_id)? else { return Ok(String::new()) };
+        self.port.context().with_directory(|directory, now| {
+            let canned =
+                directory.canned_reply(&reply_id, now).filter(|it| it.company_id == inbox.company_id);
+            // A reply that was removed since the agent inserted it is plain text now.
+            let Some(canned) = canned else { return Ok(String::new()) };
+            reply::check_filled(canned, text).map_err(refused)?;
+            Ok(format!("{reply_id}@{}", directory.canned_reply_version(&reply_id, now).unwrap_or_default()))
+        })
+    }
+
+    /// The content of a reply, checked against the inbox's limits.
+    fn reply_content(
+        &self,
+        inbox: &Inbox,
+        it: &api::SendReplyRequest,
+    ) -> Result<api::MessageContent, Status> {
+        let text = match &it.template {
+            Some(used) => reply::template_text(inbox, &used.template, &used.language, &used.parameters)
+                .map_err(refused)?,
+            None => it.text.clone(),
+        };
+        check_content(inbox, &text, &it.files)?;
+        if it.cc.len() > CC_COUNT_MAX || (!it.cc.is_empty() && inbox.kind() != InboxKind::Email) {
+            return Err(invalid(
+                "BAD_ADDRESS",
+                format!("cc: only an e-mail has further recipients, at most {CC_COUNT_MAX}"),
+            ));
+        }
+        Ok(api::MessageContent {
+            text,
+            sender_name: streams::first_name(&self.port, &self.agent_id),
+            template: it.template.clone(),
+            cc: it.cc.iter().map(|typed| email("cc", typed)).collect::<Result<_, _>>()?,
+            ..api::MessageContent::default()
+        })
+    }
+
+    /// The calls with these numbers, as timeline items. A timeline without them is better than none.
+    async fn calls(&self, thread: &ThreadRecord, numbers: &[String]) -> Vec<api::TimelineItem> {
+        let mut items = Vec::new();
+        for number in numbers {
+            match self.port.context().calls(self.port.cell(), &thread.company_id, number).await {
+                Ok(calls) => items.extend(calls.into_iter().map(|call| api::TimelineItem {
+                    began_at_ms: call.arrived_at_ms,
+                    contact_id: call.contact_id,
+                    talked_ms: call.talked_ms,
+                    agent_id: call.agent_id,
+                    ..api::TimelineItem::default()
+                })),
+                Err(status) => {
+                    tracing::warn!(code = ?status.code(), "a timeline lacks its calls: reporting did not answer")
+                }
+            }
+        }
+        items
+    }
+
+    fn due_at(&self, inbox: &Inbox, due_in_ms: i64) -> Result<Option<Timestamp>, Status> {
+        if due_in_ms == 0 {
+            return Ok(None);
+        }
+        let (calendar, now) = self.port.context().with_directory(|directory, now| {
+            (inbox.calendar_id.as_ref().and_then(|it| directory.calendar(it, now)).cloned(), now)
+        });
+        let due = (due_in_ms > 0).then(|| due_at(calendar.as_ref(), now, Millis(due_in_ms))).flatten();
+        due.map(Some)
+            .ok_or_else(|| invalid("OUT_OF_BOUNDS", "due_in_ms: expected a time that ends within 120 days"))
+    }
+}
+
+#[tonic::async_trait]
+impl DeskService for ChannelsApi {
+    type WatchWorkStream = ReceiverStream<Result<api::WatchWorkResponse, Status>>;
+
+    async fn watch_work(
+        &self,
+        request: Request<api::WatchWorkRequest>,
+    ) -> Result<Response<Self::WatchWorkStream>, Status> {
+        let agent_id: AgentId = id(&request.get_ref().agent_id)?;
+        Ok(Response::new(streams::work(self.0.of_agent(&agent_id)?, agent_id)))
+    }
+
+    async fn get_desk_thread(
+        &self,
+        request: Request<api::GetDeskThreadRequest>,
+    ) -> Result<Response<api::GetDeskThreadResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let thread = desk.readable(&it.thread_id)?;
+        let (thread, messages, truncated) =
+            views::transcript(&desk.port, &thread, it.after_number, Audience::Staff).await?;
+        Ok(Response::new(api::GetDeskThreadResponse { thread, messages, truncated }))
+    }
+
+    async fn send_reply(
+        &self,
+        request: Request<api::SendReplyRequest>,
+    ) -> Result<Response<api::SendReplyResponse>, Status> {
+        let desk = self.desk(&request, &request.get_ref().agent_id, &request.get_ref().contact_id)?;
+        let (it, thread) = (request.into_inner(), desk.readable("")?);
+        let (dedup_digest, repeated) = desk.repeated(&thread, &it.command_id).await?;
+        if let Some(number) = repeated {
+            return Ok(Response::new(api::SendReplyResponse { number }));
+        }
+        // The owner checks these again. Here they keep a refused reply out of the store.
+        let (inbox, last_seen_number, template) =
+            (desk.port.inbox(&thread.inbox_id)?, it.last_seen_number, it.template.is_some());
+        desk.served()?.check_seen(last_seen_number).map_err(refused)?;
+        let now = desk.port.platform().clock.now();
+        desk.port.query(|index| index.check_sendable(&inbox, &thread, template, now))?;
+        let content = desk.reply_content(&inbox, &it)?;
+        let canned_reply = desk.canned_reply(&inbox, &it.canned_reply_id, &content.text)?;
+        let Desk { port, agent_id, contact_id } = desk;
+        let digests = port.content().digests(&thread.company_id, &thread.inbox_id).await?;
+        let stored = Box::pin(port.store_outgoing(&thread, &digests, content, it.files)).await?;
+        let message = NewMessage { dedup_digest, canned_reply, ..stored };
+        port.watchers().set_typing(&thread.thread_id, Party::Agent, false);
+        let added = port
+            .decide(move |it| it.reply(&agent_id, &contact_id, last_seen_number, template, message))
+            .await;
+        Ok(Response::new(api::SendReplyResponse {
+            number: port.purge_if_erased(&thread, added).await?.number,
+        }))
+    }
+
+    async fn add_note(
+        &self,
+        request: Request<api::AddNoteRequest>,
+    ) -> Result<Response<api::AddNoteResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let thread = desk.readable("")?;
+        let (dedup_digest, repeated) = desk.repeated(&thread, &it.command_id).await?;
+        if let Some(number) = repeated {
+            return Ok(Response::new(api::AddNoteResponse { number }));
+        }
+        desk.served()?;
+        reply::check_length(&it.text, NOTE_LEN_MAX).map_err(refused)?;
+        if it.text.trim().is_empty() {
+            return Err(refused(Rejection::Empty));
+        }
+        let stored = desk.store_note(&thread, it.text.clone()).await?;
+        let (Desk { port, agent_id, contact_id }, message) = (desk, NewMessage { dedup_digest, ..stored });
+        let added = port.decide(move |it| it.note(&agent_id, &contact_id, message)).await;
+        Ok(Response::new(api::AddNoteResponse { number: port.purge_if_erased(&thread, added).await?.number }))
+    }
+
+    async fn resend_reply(
+        &self,
+        request: Request<api::ResendReplyRequest>,
+    ) -> Result<Response<api::ResendReplyResponse>, Status> {
+        let (it, number) = (request.get_ref(), request.get_ref().number);
+        let Desk { port, agent_id, contact_id } = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        port.decide(move |it| it.resend(&agent_id, &contact_id, number)).await?;
+        Ok(Response::new(api::ResendReplyResponse {}))
+    }
+
+    async fn signal_agent_typing(
+        &self,
+        request: Request<api::SignalAgentTypingRequest>,
+    ) -> Result<Response<api::SignalAgentTypingResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let thread_id = desk.served()?.thread_id;
+        desk.port.watchers().set_typing(&thread_id, Party::Agent, true);
+        desk.port.watchers().notify(&Topic::Thread(thread_id));
+        Ok(Response::new(api::SignalAgentTypingResponse {}))
+    }
+
+    type GetDeskFileStream = Download<api::GetDeskFileResponse>;
+
+    async fn get_desk_file(
+        &self,
+        request: Request<api::GetDeskFileRequest>,
+    ) -> Result<Response<Self::GetDeskFileStream>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let thread = desk.readable(&it.thread_id)?;
+        let file =
+            views::file(&desk.port, &thread, it.number, (!it.original).then_some(it.file_index)).await?;
+        Ok(Response::new(views::download(
+            file,
+            |api::FileInfo { file_name, media_type, byte_count }, content| api::GetDeskFileResponse {
+                content,
+                file_name,
+                media_type,
+                byte_count,
+            },
+        )))
+    }
+
+    async fn get_desk_html(
+        &self,
+        request: Request<api::GetDeskHtmlRequest>,
+    ) -> Result<Response<api::GetDeskHtmlResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let thread = desk.readable(&it.thread_id)?;
+        let (html, blocked_image_count) = views::html(&desk.port, &thread, it.number).await?;
+        Ok(Response::new(api::GetDeskHtmlResponse { html, blocked_image_count }))
+    }
+
+    async fn list_canned_replies(
+        &self,
+        request: Request<api::ListCannedRepliesRequest>,
+    ) -> Result<Response<api::ListCannedRepliesResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let thread = desk.readable("")?;
+        let name = views::customer(&desk.port, &thread).await?.0.name;
+        let queue_id = desk.port.read(|index| Some(index.live(&desk.contact_id)?.visit?.queue_id))?;
+        let agent_name = streams::first_name(&desk.port, &desk.agent_id);
+        let case_number =
+            if thread.case_number == 0 { String::new() } else { thread.case_number.to_string() };
+        let mut replies: Vec<api::DeskCannedReply> = desk.port.context().with_directory(|directory, now| {
+            let company = directory.last_company(&thread.company_id, now).map_or("", |it| it.name.as_str());
+            let values = [
+                ("first_name", name.split_whitespace().next().unwrap_or_default()),
+                ("name", name.as_str()),
+                ("agent_name", agent_name.as_str()),
+                ("company", company),
+                ("case_number", case_number.as_str()),
+            ];
+            let own = directory.canned_replies(now).filter(|it| it.company_id == thread.company_id);
+            own.filter(|it| {
+                it.queues.is_empty() || queue_id.as_ref().is_some_and(|queue_id| it.queues.contains(queue_id))
+            })
+            .map(|it| api::DeskCannedReply {
+                canned_reply_id: it.reply_id.to_string(),
+                title: it.title.clone(),
+                shortcut: it.shortcut.clone(),
+                language: it.language.clone(),
+                text: reply::fill(&it.text, &values),
+            })
+            .collect()
+        });
+        replies.sort_by(|one, other| one.title.cmp(&other.title));
+        Ok(Response::new(api::ListCannedRepliesResponse { replies }))
+    }
+
+    async fn get_timeline(
+        &self,
+        request: Request<api::GetTimelineRequest>,
+    ) -> Result<Response<api::GetTimelineResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let (own, port) = (desk.readable("")?, &desk.port);
+        let (person, mut threads) = port.read(|index| {
+            let person = index.person(&own.customer_id);
+            let thread_ids: Vec<ThreadId> =
+                person.iter().flat_map(|it| index.customer_threads(it, TIMELINE_LEN)).collect();
+            (
+                person,
+                thread_ids
+                    .iter()
+                    .filter_map(|it| index.thread(it))
+                    .filter(|it| it.last_number > 0)
+                    .collect::<Vec<_>>(),
+            )
+        })?;
+        threads.sort_by_key(|thread| std::cmp::Reverse(thread.opened_at));
+        threads.truncate(TIMELINE_LEN);
+        let (mut items, mut linked_customers, mut numbers) = (Vec::new(), Vec::new(), Vec::<String>::new());
+        for thread in &threads {
+            let view = Box::pin(views::thread(port, thread)).await?;
+            numbers.extend(view.customer.iter().flat_map(|it| it.aliases.clone()));
+            let first = port.content_of(thread, 1).await?.unwrap_or_default();
+            let agent_id = port
+                .read(|index| index.contact(&index.work(&thread.thread_id).contact_id?)?.agent_ids.pop())?;
+            items.push(api::TimelineItem {
+                began_at_ms: thread.opened_at.0,
+                thread: Some(view),
+                preview: views::preview(&first),
+                agent_id: agent_id.map(|it| it.to_string()).unwrap_or_default(),
+                ..api::TimelineItem::default()
+            });
+        }
+        for customer_id in &person {
+            let known = port.content().address_of(&own.company_id, customer_id).await?.unwrap_or_default();
+            if *customer_id != own.customer_id {
+                let (customer_id, address) = (customer_id.to_string(), address::shown(&known).to_owned());
+                linked_customers.push(api::Customer { customer_id, address, ..api::Customer::default() });
+            }
+            numbers.push(known);
+        }
+        numbers.retain(|it| it.starts_with('+'));
+        numbers.sort();
+        numbers.dedup();
+        items.extend(Box::pin(desk.calls(&own, &numbers)).await);
+        items.sort_by_key(|item| std::cmp::Reverse(item.began_at_ms));
+        items.truncate(TIMELINE_LEN);
+        Ok(Response::new(api::GetTimelineResponse { items, linked_customers }))
+    }
+
+    async fn link_customer(
+        &self,
+        request: Request<api::LinkCustomerRequest>,
+    ) -> Result<Response<api::LinkCustomerResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let thread = desk.served()?;
+        let Desk { port, agent_id, contact_id } = desk;
+        let _customers = port.customers().read().await;
+        let (other, linked) = match optional_id::<CustomerId>(&it.unlink_customer_id)? {
+            Some(other) => (other, false),
+            None => {
+                let typed = address::universal(&text("address", &it.address, 1..=320)?);
+                let typed = typed.ok_or_else(|| {
+                    invalid(
+                        "BAD_ADDRESS",
+                        "address: expected an e-mail address or a number with + and its country code",
+                    )
+                })?;
+                (Box::pin(port.content().customer(&thread.company_id, &typed)).await?, true)
+            }
+        };
+        port.decide(move |it| it.link(&agent_id, &contact_id, &other, linked)).await?;
+        Ok(Response::new(api::LinkCustomerResponse {}))
+    }
+
+    async fn save_case(
+        &self,
+        request: Request<api::SaveCaseRequest>,
+    ) -> Result<Response<api::SaveCaseResponse>, Status> {
+        let desk = self.desk(&request, &request.get_ref().agent_id, &request.get_ref().contact_id)?;
+        let (it, thread) = (request.into_inner(), desk.readable("")?);
+        reply::check_length(it.title.as_deref().unwrap_or_default(), 200).map_err(refused)?;
+        reply::check_length(it.public_text.as_deref().unwrap_or_default(), 2_000).map_err(refused)?;
+        let due_at = desk.due_at(&desk.port.inbox(&thread.inbox_id)?, it.due_in_ms)?;
+        let Desk { port, agent_id, contact_id } = desk;
+        let current =
+            port.read(|index| index.case_of(&thread))?.filter(|case| case.status != CaseStatus::Closed);
+        let before = match &current {
+            Some(case) => views::case(&port, case).await?,
+            None => api::Case { title: views::customer(&port, &thread).await?.1, ..api::Case::default() },
+        };
+        let mint = &port.platform().mint;
+        let token = if before.status_token.is_empty() {
+            format!("{:016x}{:016x}", mint.random(), mint.random())
+        } else {
+            before.status_token
+        };
+        let token_digest = hex_digest(&token);
+        let content = api::MessageContent {
+            subject: it.title.unwrap_or(before.title),
+            text: it.public_text.unwrap_or(before.public_text),
+            external_id: token,
+            ..api::MessageContent::default()
+        };
+        let content_id = Box::pin(port.store(&thread, content, Vec::new(), None)).await?.message_id;
+        let (based_on, status) = (current.map(|case| case.content_id), case_status(it.status));
+        let change = CaseChange { based_on, content_id, token_digest, status, due_at };
+        let saved = port.decide(move |it| it.save_case(&agent_id, &contact_id, change)).await;
+        let saved = port.purge_if_erased(&thread, saved).await?;
+        Ok(Response::new(api::SaveCaseResponse { case: Some(views::case(&port, &saved).await?) }))
+    }
+
+    async fn transfer_contact(
+        &self,
+        request: Request<api::TransferContactRequest>,
+    ) -> Result<Response<api::TransferContactResponse>, Status> {
+        let it = request.get_ref();
+        let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
+        let live = desk.port.query(|index| index.live(&desk.contact_id).ok_or(Rejection::UnknownContact))?;
+        let target = match (optional_id(&it.to_queue_id)?, optional_id(&it.to_agent_id)?) {
+            (Some(queue_id), None) => TransferTarget::Queue(queue_id),
+            (None, Some(agent_id)) => TransferTarget::Agent(agent_id),
+            _ => {
+                return Err(invalid("BAD_TARGET", "a digital contact goes to one queue or to one colleague"));
+            }
+        };
+        let note = text("note", &it.note, 0..=200)?;
+        let mut stored = None;
+        if live.thread.is_some() && !note.is_empty() {
+            let thread = desk.served()?;
+            stored = Some(desk.store_note(&thread, note.clone()).await?);
+        }
+        let Desk { port, agent_id, contact_id } = desk;
+        port.decide(move |it| it.transfer(&agent_id, &contact_id, target, &note, stored)).await?;
+        Ok(Response::new(api::TransferContactResponse {}))
+    }
+}
