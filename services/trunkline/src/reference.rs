@@ -42,6 +42,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
             = trunkline_runtime::telemetry::TelemetryConfig;
         "agent_state" "Config" in "../../agent-state/src/config.rs" = trunkline_agent_state::Config;
         "billing" "BillingConfig" in "../../billing/src/config.rs" = trunkline_billing::BillingConfig;
+        "channels" "ChannelsConfig" in "../../channels/src/config.rs" = trunkline_channels::ChannelsConfig;
         "directory" "DirectoryConfig" in "../../directory/src/service.rs" = trunkline_directory::DirectoryConfig;
         "gateway" "GatewayConfig" in "../../gateway/src/lib.rs" = trunkline_gateway::GatewayConfig;
         "gateway.providers" "ProviderConfig" in "../../gateway/src/auth/providers/config.rs"

@@ -23,6 +23,7 @@ use crate::Failure;
 pub(crate) enum Service {
     Gateway,
     Media,
+    Channels,
     Routing,
     Billing,
     Reporting,
@@ -32,9 +33,10 @@ pub(crate) enum Service {
 
 impl Service {
     /// All of them, in the order in which they drain: what takes work in first, what the others stand on last.
-    pub(crate) const ALL: [Self; 7] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::Gateway,
         Self::Media,
+        Self::Channels,
         Self::Routing,
         Self::Billing,
         Self::Reporting,
@@ -52,6 +54,7 @@ impl Service {
         match self {
             Self::Gateway => "gateway",
             Self::Media => "media",
+            Self::Channels => "channels",
             Self::Routing => "routing",
             Self::Billing => "billing",
             Self::Reporting => "reporting",
@@ -115,6 +118,8 @@ pub(crate) struct ListenSection {
     agent_state: Option<SocketAddr>,
     /// Where billing answers.
     billing: Option<SocketAddr>,
+    /// Where channels answers.
+    channels: Option<SocketAddr>,
     /// Where directory answers.
     directory: Option<SocketAddr>,
     /// Where media answers.
@@ -132,6 +137,7 @@ impl ListenSection {
             Service::Gateway => return None,
             Service::AgentState => self.agent_state,
             Service::Billing => self.billing,
+            Service::Channels => self.channels,
             Service::Directory => self.directory,
             Service::Media => self.media,
             Service::Reporting => self.reporting,
@@ -182,7 +188,8 @@ impl EndpointsSection {
     fn check_for(&self, services: &[Service]) -> Result<(), String> {
         let here = |service| services.contains(&service);
         let gateway = here(Service::Gateway);
-        let writers = [Service::Media, Service::Routing, Service::Billing, Service::Directory];
+        let writers =
+            [Service::Media, Service::Channels, Service::Routing, Service::Billing, Service::Directory];
         let needs = [
             (
                 "agent_state",
@@ -238,6 +245,7 @@ pub(crate) struct Config {
     pub telemetry: TelemetryConfig,
     pub agent_state: trunkline_agent_state::Config,
     pub billing: trunkline_billing::BillingConfig,
+    pub channels: trunkline_channels::ChannelsConfig,
     pub directory: trunkline_directory::DirectoryConfig,
     pub gateway: trunkline_gateway::GatewayConfig,
     pub media: trunkline_media::MediaConfig,
@@ -283,6 +291,12 @@ impl Config {
                 trunkline_agent_state::Config::check,
             )?,
             billing: own(&mut settings, services, Service::Billing, trunkline_billing::BillingConfig::check)?,
+            channels: own(
+                &mut settings,
+                services,
+                Service::Channels,
+                trunkline_channels::ChannelsConfig::check,
+            )?,
             directory: own(
                 &mut settings,
                 services,

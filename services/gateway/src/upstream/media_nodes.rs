@@ -9,7 +9,8 @@ use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 use trunkline_proto::agent_state::v1::{LeaseView, ListLeasesRequest};
 use trunkline_runtime::agent_state_client::AgentStateClient;
-use trunkline_runtime::grpc;
+use trunkline_runtime::grpc::{self, reason_of};
+use trunkline_runtime::owners::NOT_OWNED;
 use trunkline_runtime::tls::Identity;
 
 /// How long the list of nodes is cached.
@@ -74,17 +75,19 @@ impl MediaNodes {
             "" => self.count.fetch_add(1, Ordering::Relaxed).to_string(),
             named => named.to_owned(),
         };
-        let (mut missing, mut away) = (None, None);
+        let (mut missing, mut away, mut elsewhere) = (None, None, None);
         for place in places(&about, nodes.len()) {
             match attempt(nodes[place].clone(), time_max).await {
                 Ok(answer) => return Ok(answer.into_inner()),
                 Err(status) if status.code() == Code::NotFound => missing = Some(status),
+                // The process owns other cells, so it takes nothing from the owner's answer.
+                Err(status) if reason_of(&status) == Some(NOT_OWNED) => elsewhere = Some(status),
                 Err(status) if status.code() == Code::Unavailable => away = Some(status),
                 Err(status) => return Err(status),
             }
         }
         let no_lease = || Status::unavailable(format!("no {} node holds a lease", self.service.name()));
-        Err(away.or(missing).unwrap_or_else(no_lease))
+        Err(away.or(missing).or(elsewhere).unwrap_or_else(no_lease))
     }
 }
 

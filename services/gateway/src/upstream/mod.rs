@@ -1,6 +1,7 @@
 //! The connections to the services behind the gateway.
 
 pub(crate) mod codec;
+mod digital;
 mod exports;
 mod floor;
 mod inboxes;
@@ -75,6 +76,7 @@ impl Upstreams {
         let endpoints = &platform.endpoints;
         let services = [
             (Service::Billing, Identity::Billing, "billing", addresses(&endpoints.billing)),
+            (Service::Channels, Identity::Channels, "channels", Vec::new()),
             (Service::Directory, Identity::Directory, "directory", addresses(&endpoints.directory)),
             (Service::Reporting, Identity::Reporting, "reports", addresses(&endpoints.reporting)),
             (Service::Routing, Identity::Routing, "routing", endpoints.routing.clone()),
@@ -137,9 +139,6 @@ impl Upstreams {
         if route.service == Service::Media {
             return self.media.ask(&subject(message), attempt, time_max).await;
         }
-        if route.service == Service::Channels {
-            return self.channels.ask("", attempt, time_max).await;
-        }
         if !self.services.contains_key(&route.service) {
             return self.agent_state.follow(attempt).await;
         }
@@ -148,6 +147,9 @@ impl Upstreams {
             return owners.ask_until_found(time_max, attempt).await;
         }
         let cell = self.cell_of(&text(message, "company_id"), &text(message, "agent_id"));
+        if route.service == Service::Channels && cell.is_none() {
+            return owners.ask_until_found(time_max, attempt).await;
+        }
         owners.ask(cell, time_max, attempt).await
     }
 
@@ -166,7 +168,7 @@ impl Upstreams {
         self.name_command(&mut message);
         let path = format!("/{}/{}", route.rpc.parent_service().full_name(), route.rpc.name());
         let path = PathAndQuery::try_from(path).map_err(|error| Status::internal(error.to_string()))?;
-        let attempt = |cell: Option<Cell>, channel: Channel, time_max: Duration| {
+        let attempt_at = |path: &PathAndQuery, cell: Option<Cell>, channel: Channel, time_max: Duration| {
             let mut request = Request::new(message.clone());
             request.set_timeout(time_max);
             if let Some(cell) = cell {
@@ -179,6 +181,8 @@ impl Upstreams {
             }
             unary(channel, request, path.clone(), DynamicCodec::decoding(route.rpc.output()))
         };
+        let attempt =
+            |cell: Option<Cell>, channel: Channel, left: Duration| attempt_at(&path, cell, channel, left);
         let call = Box::pin(async {
             let anywhere = |channel: Channel, left: Duration| attempt(None, channel, left);
             match route.service {
@@ -190,6 +194,12 @@ impl Upstreams {
                     let in_cell =
                         |cell: Cell, channel: Channel, left: Duration| attempt(Some(cell), channel, left);
                     self.owners(route.service)?.ask_any_cell(time_max, in_cell).await
+                }
+                Service::Media if digital::is_shared(route) => {
+                    let digital_path = digital::path(route).unwrap_or_else(|| path.clone());
+                    let at_channels =
+                        |channel: Channel, left: Duration| attempt_at(&digital_path, None, channel, left);
+                    Box::pin(self.ask_media_and_channels(route, &message, anywhere, at_channels)).await
                 }
                 _ if exports::reach(route) == Reach::All => {
                     Ok(exports::join(route, self.owners(route.service)?.ask_all(time_max, anywhere).await?))

@@ -219,6 +219,19 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
                 sip = Some(media.sip_address().to_string());
                 start(&stage, name, &failed, media.serve(listeners.take(*service)?, shutdown));
             }
+            (Service::Channels, _) => {
+                let place = config
+                    .channels
+                    .place(data, config.log.kind == LogKind::Embedded)
+                    .map_err(Failure::world)?;
+                let (config, listener) = (config.channels.clone(), listeners.take(*service)?);
+                start(
+                    &stage,
+                    name,
+                    &failed,
+                    trunkline_channels::run(config, place, listener, platform, shutdown),
+                );
+            }
             (Service::Routing, _) => run!(trunkline_routing, routing),
             (Service::Billing, _) => run!(trunkline_billing, billing),
             (Service::Reporting, _) => run!(trunkline_reporting, reporting),
