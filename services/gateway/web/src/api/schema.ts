@@ -1353,6 +1353,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists a company's events after a cursor. They are those that webhooks deliver, without personal data.
+         * @description Lists a company's events after a cursor. They are those that webhooks deliver, without personal data.
+         */
+        get: operations["ListEvents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/exports": {
         parameters: {
             query?: never;
@@ -2002,6 +2022,106 @@ export interface paths {
         get: operations["GetVoicemail"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/webhooks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists a company's webhooks with the state of their deliveries.
+         * @description Lists a company's webhooks with the state of their deliveries.
+         */
+        get: operations["ListWebhooks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/webhooks/{webhook_id}:enable": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Resumes a disabled webhook where it stopped, and attempts all pending deliveries now.
+         * @description Resumes a disabled webhook where it stopped, and attempts all pending deliveries now.
+         */
+        post: operations["EnableWebhook"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/webhooks/{webhook_id}:test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Sends the event `webhook.test`, once. The deliveries show its result.
+         * @description Sends the event `webhook.test`, once. The deliveries show its result.
+         */
+        post: operations["TestWebhook"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/webhooks/{webhook_id}/deliveries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the deliveries of a webhook, newest first.
+         * @description Lists the deliveries of a webhook, newest first.
+         */
+        get: operations["ListWebhookDeliveries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/webhooks/{webhook_id}/deliveries/{event_id}:retry": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Attempts a delivery again now, also one that succeeded or was given up.
+         * @description Attempts a delivery again now, also one that succeeded or was given up.
+         */
+        post: operations["RetryWebhookDelivery"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4649,6 +4769,15 @@ export interface components {
             /** @description Its title. */
             title: string;
         };
+        /** @description Enables a webhook. */
+        "trunkline.channels.v1.EnableWebhookRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The webhook, `whk_…`. */
+            webhookId?: string;
+        };
+        /** @description It is enabled. */
+        "trunkline.channels.v1.EnableWebhookResponse": Record<string, never>;
         "trunkline.channels.v1.FileInfo": {
             /** Format: uint64 */
             byteCount: string;
@@ -4743,6 +4872,27 @@ export interface components {
             /** @description The cases, newest first; at most 100. */
             cases: components["schemas"]["trunkline.channels.v1.Case"][];
         };
+        /** @description Events. */
+        "trunkline.channels.v1.ListEventsResponse": {
+            /** @description The position after these events. It is never empty, and does not expire. */
+            cursor: string;
+            /** @description The events; those of one contact or thread are in order. */
+            events: components["schemas"]["trunkline.channels.v1.PublicEvent"][];
+            /** @description Whether more may be read at once, even if this response has no event. */
+            more: boolean;
+        };
+        /** @description Deliveries. The log keeps the last 500 delivered events, and as many failed ones. */
+        "trunkline.channels.v1.ListWebhookDeliveriesResponse": {
+            /** @description The deliveries, newest event first. */
+            deliveries: components["schemas"]["trunkline.channels.v1.WebhookDelivery"][];
+            /** @description How many there are in this state. */
+            totalCount: number;
+        };
+        /** @description Webhooks. */
+        "trunkline.channels.v1.ListWebhooksResponse": {
+            /** @description The webhooks, by id. */
+            webhooks: components["schemas"]["trunkline.channels.v1.WebhookStatus"][];
+        };
         "trunkline.channels.v1.Message": {
             /** Format: int64 */
             addedAtMs: string;
@@ -4810,6 +4960,54 @@ export interface components {
             /** @description The thread, `thr_…`. */
             threadId: string;
         };
+        /** @description Something that happened to a contact, a thread or a case. */
+        "trunkline.channels.v1.PublicEvent": {
+            /** @description What it is about. */
+            data?: components["schemas"]["trunkline.channels.v1.PublicEventData"];
+            /** @description Its id, `evt_…`; the `webhook-id` of its deliveries. */
+            id: string;
+            /** @description When it happened, RFC 3339. */
+            timestamp: string;
+            /** @description Its type, as `contact.ended`. */
+            type: string;
+        };
+        /** @description The values of an event. Those that its type does not have are empty. */
+        "trunkline.channels.v1.PublicEventData": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: uint64
+             * @description The number of the case.
+             */
+            caseNumber: string;
+            /** @description Why the contact ended, as `completed`. */
+            cause: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description The inbox, `inb_…`. */
+            inboxId: string;
+            /** @description The kind of the message: `customer`, `bulk`, `agent` or `bot`. */
+            kind: string;
+            /** @description The message, `msg_…`. */
+            messageId: string;
+            /**
+             * Format: uint64
+             * @description The number of the message in its thread.
+             */
+            messageNumber: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /** @description The status of the case. */
+            status: string;
+            /** @description The thread, `thr_…`. */
+            threadId: string;
+            /** @description The agent to which the contact was transferred, `agt_…`. */
+            toAgentId: string;
+            /** @description The queue to which the contact was transferred, `que_…`. */
+            toQueueId: string;
+        };
         /** @description The delivery status of a reply. */
         "trunkline.channels.v1.ReportMessageStatusRequest": {
             /** @description The company, `cmp_…`. */
@@ -4854,6 +5052,17 @@ export interface components {
         };
         /** @description The contact has ended. */
         "trunkline.channels.v1.ResolveThreadResponse": Record<string, never>;
+        /** @description Retries a delivery. */
+        "trunkline.channels.v1.RetryWebhookDeliveryRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The event, `evt_…`. */
+            eventId?: string;
+            /** @description The webhook, `whk_…`. */
+            webhookId?: string;
+        };
+        /** @description The delivery is pending. */
+        "trunkline.channels.v1.RetryWebhookDeliveryResponse": Record<string, never>;
         /** @description A thread, with notes. */
         "trunkline.channels.v1.ReviewTranscriptResponse": {
             /** @description Its messages in order, at most 200. */
@@ -4957,6 +5166,18 @@ export interface components {
             template: string;
             text: string;
         };
+        /** @description Sends a test event. */
+        "trunkline.channels.v1.TestWebhookRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The webhook, `whk_…`. */
+            webhookId?: string;
+        };
+        /** @description The test event is pending. */
+        "trunkline.channels.v1.TestWebhookResponse": {
+            /** @description Its id, `evt_…`. */
+            eventId: string;
+        };
         "trunkline.channels.v1.Thread": {
             capabilities?: components["schemas"]["trunkline.channels.v1.Capabilities"];
             case?: components["schemas"]["trunkline.channels.v1.Case"];
@@ -5001,6 +5222,60 @@ export interface components {
         "trunkline.channels.v1.WatchWorkResponse": {
             /** @description The contacts that the agent is offered or serves, oldest first. */
             items: components["schemas"]["trunkline.channels.v1.WorkItem"][];
+        };
+        /** @description One request to a webhook. */
+        "trunkline.channels.v1.WebhookAttempt": {
+            /**
+             * Format: int64
+             * @description Unix time at which it began.
+             */
+            beganAtMs: string;
+            /**
+             * Format: int64
+             * @description How long it took.
+             */
+            durationMs: string;
+            /** @description Why it failed; empty for a success. */
+            failure: string;
+            /** @description The HTTP status; zero without a response. */
+            statusNumber: number;
+        };
+        /** @description The delivery of one event. */
+        "trunkline.channels.v1.WebhookDelivery": {
+            /** @description The last ten attempts, oldest first. */
+            attempts: components["schemas"]["trunkline.channels.v1.WebhookAttempt"][];
+            /**
+             * Format: int64
+             * @description Unix time of the next attempt of a pending delivery; otherwise zero.
+             */
+            dueAtMs: string;
+            /** @description The event, without personal data. */
+            event?: components["schemas"]["trunkline.channels.v1.PublicEvent"];
+            /** @description `pending`, `delivered` or `failed`. */
+            state: string;
+        };
+        /** @description A webhook and the state of its deliveries. */
+        "trunkline.channels.v1.WebhookStatus": {
+            /**
+             * Format: int64
+             * @description Unix time of the last successful delivery; zero for none.
+             */
+            deliveredAtMs: string;
+            /**
+             * Format: int64
+             * @description Unix time of the oldest pending event; zero for none.
+             */
+            oldestPendingAtMs: string;
+            /** @description The deliveries that are pending. Beyond 1,000, events wait in the logs and are not counted. */
+            pendingCount: number;
+            /** @description Why it is blocked or failing. */
+            problem: string;
+            /** @description The secrets in its file: more than one during a rotation. */
+            secretCount: number;
+            /** @description `active`; `failing` while a delivery waits for a retry; `blocked` while nothing can be sent; or `disabled`. */
+            state: string;
+            /** @description Its definition. */
+            webhook?: components["schemas"]["trunkline.directory.v1.Webhook"];
         };
         /** @description A digital contact at an agent's desk. */
         "trunkline.channels.v1.WorkItem": {
@@ -5078,7 +5353,7 @@ export interface components {
              * @description Their kind.
              * @enum {string}
              */
-            kind?: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK";
+            kind?: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING";
             /** @description The queues, `que_…`, for a kind that is about queues; at most 10,000. */
             queueIds?: string[];
             /** @description Ends the acknowledgement instead. */
@@ -5258,6 +5533,15 @@ export interface components {
             aboveMs: string;
             flat?: components["schemas"]["trunkline.common.v1.Money"];
             price?: components["schemas"]["trunkline.common.v1.Money"];
+        };
+        "trunkline.directory.v1.Bitrix24": {
+            createsLeads: boolean;
+            defaultUserNumber: number;
+            users: components["schemas"]["trunkline.directory.v1.Bitrix24User"][];
+        };
+        "trunkline.directory.v1.Bitrix24User": {
+            agentId: string;
+            userNumber: number;
         };
         "trunkline.directory.v1.Calendar": {
             calendarId: string;
@@ -5973,6 +6257,14 @@ export interface components {
             /** @description Why the flow cannot be tried. */
             problems: components["schemas"]["trunkline.directory.v1.FieldProblem"][];
         };
+        "trunkline.directory.v1.Webhook": {
+            bitrix24?: components["schemas"]["trunkline.directory.v1.Bitrix24"];
+            events: string[];
+            name: string;
+            personalData: boolean;
+            url: string;
+            webhookId: string;
+        };
         /** @description A planned revision to withdraw. */
         "trunkline.directory.v1.WithdrawRevisionRequest": {
             /** @description The author of the withdrawal. */
@@ -6025,7 +6317,7 @@ export interface components {
              * @description The cause.
              * @enum {string}
              */
-            kind: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK";
+            kind: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING";
             /** @description The site of unreachable agents, `sit_…`; otherwise empty. */
             siteId: string;
             /** @description The queues or agents, the worst first. */
@@ -11118,6 +11410,45 @@ export interface operations {
             };
         };
     };
+    ListEvents: {
+        parameters: {
+            query?: {
+                /** @description The `cursor` of the previous response; empty for the first request. */
+                after?: string;
+                /** @description Without `after`: the Unix time from which events are listed, at most 7 days ago; zero for 24 hours ago. */
+                fromMs?: string;
+                /** @description About how many events a response has at most; zero for 100, at most 1,000. */
+                pageSize?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Events. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListEventsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListExports: {
         parameters: {
             query?: never;
@@ -12339,6 +12670,193 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.GetVoicemailResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListWebhooks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Webhooks. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListWebhooksResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    EnableWebhook: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The webhook, `whk_…`. */
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.EnableWebhookRequest"];
+            };
+        };
+        responses: {
+            /** @description It is enabled. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.EnableWebhookResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TestWebhook: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The webhook, `whk_…`. */
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.TestWebhookRequest"];
+            };
+        };
+        responses: {
+            /** @description The test event is pending. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.TestWebhookResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListWebhookDeliveries: {
+        parameters: {
+            query?: {
+                /** @description The greatest number of entries; zero for 100, at most 1,000. */
+                pageSize?: number;
+                /** @description Only deliveries in this state: `pending`, `delivered` or `failed`. */
+                state?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The webhook, `whk_…`. */
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Deliveries. The log keeps the last 500 delivered events, and as many failed ones. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.ListWebhookDeliveriesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RetryWebhookDelivery: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The event, `evt_…`. */
+                event_id: string;
+                /** @description The webhook, `whk_…`. */
+                webhook_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.channels.v1.RetryWebhookDeliveryRequest"];
+            };
+        };
+        responses: {
+            /** @description The delivery is pending. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.channels.v1.RetryWebhookDeliveryResponse"];
                 };
             };
             /** @description What went wrong. */
