@@ -101,18 +101,21 @@ impl Port {
             customer_ids.push(content.customer(company_id, other).await?);
         }
         message.references.retain(|it| !it.is_empty());
+        let referenced = &message.references[..message.references.len().min(REFERENCE_COUNT_MAX)];
+        // An id that was only referenced leads back for this sender alone. Otherwise all who answer one newsletter would share a
+        // thread, and each would get the replies to the others.
+        let of_sender = |id: &str| digests.reference(&format!("{id} {sender}"));
+        let remembered: Vec<String> = referenced.iter().map(|it| of_sender(it)).collect();
         let signs = ThreadSigns {
             customer_id: customer_ids[0].clone(),
-            reference_digests: message
-                .references
+            reference_digests: referenced
                 .iter()
-                .take(REFERENCE_COUNT_MAX)
-                .map(|it| digests.reference(it))
+                .flat_map(|it| [digests.reference(it), of_sender(it)])
                 .collect(),
             case_number: message.case_number,
             automatic: message.origin == Origin::Bounce,
         };
-        let thread = self.thread_for(inbox, signs.clone()).await?;
+        let thread = self.thread_for(inbox, signs).await?;
         let kind = match message.origin {
             Origin::Person => MessageKind::Customer,
             Origin::Automatic if thread.last_number == 0 => MessageKind::Bulk,
@@ -131,7 +134,7 @@ impl Port {
         message.content.sender_address = address::shown(sender).to_owned();
         let mut stored =
             Box::pin(self.store(&thread, message.content, message.files, message.original)).await?;
-        stored.reference_digests = signs.reference_digests;
+        stored.reference_digests = remembered;
         stored
             .reference_digests
             .extend(message.own_reference.filter(|it| !it.is_empty()).map(|it| digests.reference(&it)));

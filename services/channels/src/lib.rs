@@ -42,6 +42,7 @@ use crate::cells::Cells;
 pub use crate::config::{ChannelsConfig, OBJECTS_DIR};
 use crate::context::Context;
 use crate::follower::Follower;
+use crate::inboxes::Inboxes;
 
 /// Why channels ended without being asked to.
 #[derive(Debug, thiserror::Error)]
@@ -50,7 +51,7 @@ pub enum ChannelsError {
     #[error("could not serve threads")]
     Serve(#[from] ServeError),
     /// The HTTP client cannot be made.
-    #[error("could not set up the client for webhooks")]
+    #[error("could not set up the clients for inboxes and webhooks")]
     Webhooks(#[source] std::io::Error),
 }
 
@@ -71,6 +72,7 @@ pub async fn run(
     let ttl = Millis(config.lease_ttl_ms);
     let context = Arc::new(Context::new(config, place, platform.clone()).map_err(ChannelsError::Webhooks)?);
     let cells = Cells::new(Arc::clone(&context));
+    let inboxes = Inboxes::new(&context).map_err(ChannelsError::Webhooks)?;
     let directory = ProjectionHost {
         log: platform.log.clone(),
         sources: vec![(LogName::Directory, Cell(0))],
@@ -81,18 +83,18 @@ pub async fn run(
     shutdown.spawn("channels/directory", directory.run_retrying());
     let placement = Placement::join(&platform, "channels", &address, ttl, &shutdown);
     each_cell(&platform.log, &shutdown, {
-        let (cells, group) = (cells.clone(), shutdown.clone());
+        let (cells, inboxes, group) = (cells.clone(), inboxes.clone(), shutdown.clone());
         move |cell| {
             cells.not_ready(cell, "starting".to_owned());
-            let (cells, placement) = (cells.clone(), placement.clone());
+            let (cells, inboxes, placement) = (cells.clone(), inboxes.clone(), placement.clone());
             group.spawn("channels/owner", async move {
                 let idle = |reason| cells.idle(cell, reason);
                 let stand_by = || Box::pin(Follower::begin(cells.context(), cell));
-                let tenure = |grant, follower| Box::pin(owner::own(&cells, cell, grant, follower));
+                let tenure = |grant, follower| Box::pin(owner::own(&cells, &inboxes, cell, grant, follower));
                 Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
             });
         }
     });
-    platform.serve(listener, api::routes(&cells), &shutdown).await?;
+    platform.serve(listener, api::routes(&cells, inboxes), &shutdown).await?;
     Ok(())
 }

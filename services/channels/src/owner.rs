@@ -22,9 +22,10 @@ use trunkline_runtime::telemetry::names;
 use crate::cells::Cells;
 use crate::context::Context;
 use crate::follower::{CellError, Follower, fold};
+use crate::inboxes::Inboxes;
 use crate::port::{Job, Port, Reply};
 use crate::watchers::Topic;
-use crate::{erasure, inboxes, reservations};
+use crate::{erasure, reservations};
 
 /// The most commands, and the most timers, of one batch.
 const BATCH_LEN_MAX: usize = 128;
@@ -48,6 +49,7 @@ struct Owner {
 /// Owns a cell until the future is dropped or a log fails.
 pub(crate) async fn own(
     cells: &Cells,
+    inboxes: &Inboxes,
     cell: Cell,
     grant: Grant,
     mut follower: Follower,
@@ -81,7 +83,7 @@ pub(crate) async fn own(
     tracing::info!(%cell, live_count = owner.state.live_count(), "owns the digital contacts of a cell");
     // Tasks of their own: the owner must not wait while one of them parses a mail. They end when the set is dropped.
     let mut tasks = tokio::task::JoinSet::new();
-    tasks.spawn(Box::pin(inboxes::run(port.clone())));
+    tasks.spawn(Box::pin(inboxes.clone().run(port.clone())));
     tasks.spawn(Box::pin(erasure::maintain(port)));
     if let Some(webhooks) = context.webhooks.clone() {
         tasks.spawn(async move { match Box::pin(webhooks.run(cell, tenure)).await {} });

@@ -3,6 +3,7 @@
 mod contacts;
 mod desk;
 mod identity;
+mod inboxes;
 mod privacy;
 mod streams;
 mod threads;
@@ -20,6 +21,7 @@ use trunkline_model::facts::Inbox;
 use trunkline_proto::channels::v1::FileUpload;
 use trunkline_proto::channels::v1::customer_data_service_server::CustomerDataServiceServer;
 use trunkline_proto::channels::v1::desk_service_server::DeskServiceServer;
+use trunkline_proto::channels::v1::inbox_service_server::InboxServiceServer;
 use trunkline_proto::channels::v1::thread_service_server::ThreadServiceServer;
 use trunkline_proto::channels::v1::visitor_service_server::VisitorServiceServer;
 use trunkline_proto::channels::v1::webhook_service_server::WebhookServiceServer;
@@ -28,6 +30,7 @@ use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
 
 use crate::cells::Cells;
+use crate::inboxes::Inboxes;
 use crate::port::refused;
 
 /// The largest request with files.
@@ -37,13 +40,14 @@ const REQUEST_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
 #[derive(Clone)]
 struct ChannelsApi(Cells);
 
-pub(crate) fn routes(cells: &Cells) -> Routes {
+pub(crate) fn routes(cells: &Cells, inboxes: Inboxes) -> Routes {
     let api = ChannelsApi(cells.clone());
     let routes = Routes::new(MediaServiceServer::new(api.clone()))
         .add_service(ContactServiceServer::new(api.clone()))
         .add_service(ThreadServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(DeskServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(VisitorServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
+        .add_service(InboxServiceServer::new(self::inboxes::InboxApi { cells: cells.clone(), inboxes }))
         .add_service(CustomerDataServiceServer::new(api));
     match cells.context().webhooks.clone() {
         Some(webhooks) => routes.add_service(WebhookServiceServer::new(webhooks)),

@@ -1,8 +1,161 @@
-//! The tasks that carry the messages of a cell's inboxes.
+//! The tasks that carry the messages of inboxes: one for each inbox of a cell, while this process holds the cell's lease.
+//!
+//! A task stores a message before it acknowledges it, and a reply is a fact before it is sent. Providers deliver at least once,
+//! so the port drops duplicates by their ids.
 
+mod api;
+mod health;
+mod mail;
+mod mail_login;
+mod mail_message;
+mod mailbox;
+mod messenger;
+mod outbox;
+mod sms;
+mod task;
+mod telegram;
+mod whatsapp;
+
+use std::collections::BTreeMap;
+use std::io;
+use std::time::Duration;
+
+use tokio_util::task::AbortOnDropHandle;
+use tonic::Status;
+use trunkline_connectors::Dialer;
+use trunkline_model::facts::{Inbox, InboxTransport};
+use trunkline_model::vocabulary::InboxId;
+use trunkline_proto::channels::v1::{
+    FailingInbox, ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
+};
+use trunkline_runtime::network::is_public;
+use trunkline_webhooks::Sender;
+
+use self::health::InboxHealth;
+use self::task::InboxTask;
+use crate::context::Context;
 use crate::port::Port;
 
-/// Runs the inboxes of a cell until the future is dropped.
-pub(crate) async fn run(port: Port) {
-    port.closed().await;
+/// How soon a changed definition takes effect.
+const DEFINITIONS_INTERVAL: Duration = Duration::from_millis(500);
+
+/// What the inboxes of all cells of a process share. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct Inboxes {
+    dialer: Dialer,
+    webhooks: Sender,
+    health: InboxHealth,
+}
+
+impl Inboxes {
+    /// Inboxes that connect to public addresses, and to those in `allowed_networks`.
+    ///
+    /// # Errors
+    /// When TLS cannot be set up.
+    pub(crate) fn new(context: &Context) -> io::Result<Self> {
+        let allowed = context.config.networks().map_err(io::Error::other)?;
+        let webhooks = Sender::new(allowed.clone())?;
+        let rule = move |ip| is_public(ip) || allowed.iter().any(|network| network.contains(ip));
+        let dialer = Dialer::new(rule, Vec::new()).map_err(io::Error::other)?;
+        Ok(Self { dialer, webhooks, health: InboxHealth::new(&context.platform) })
+    }
+
+    /// Runs the inboxes of a cell. Dropping the future ends their tasks.
+    pub(crate) async fn run(self, port: Port) {
+        let mut running: BTreeMap<InboxId, (Inbox, AbortOnDropHandle<()>)> = BTreeMap::new();
+        loop {
+            let mut defined: BTreeMap<InboxId, Inbox> =
+                port.inboxes().into_iter().map(|it| (it.inbox_id.clone(), it)).collect();
+            // A task ends only by a panic or an unreadable index. It begins again, as the task of a changed inbox does.
+            let stale: Vec<InboxId> = running
+                .iter()
+                .filter(|(id, (inbox, task))| task.is_finished() || defined.get(*id) != Some(inbox))
+                .map(|(id, _)| id.clone())
+                .collect();
+            for inbox_id in stale {
+                if let Some((_, task)) = running.remove(&inbox_id) {
+                    task.abort();
+                    // A mailbox must never have two readers.
+                    task.await.ok();
+                }
+            }
+            defined.retain(|id, _| !running.contains_key(id));
+            for (inbox_id, inbox) in defined {
+                let task = tokio::spawn(serve(self.task(&port, inbox.clone())));
+                running.insert(inbox_id, (inbox, AbortOnDropHandle::new(task)));
+            }
+            self.health.publish();
+            tokio::time::sleep(DEFINITIONS_INTERVAL).await;
+        }
+    }
+
+    /// Stores what a provider has posted.
+    ///
+    /// # Errors
+    /// UNAUTHENTICATED for a wrong signature, and UNAVAILABLE when the provider should post again.
+    pub(crate) async fn receive_webhook(
+        &self,
+        port: &Port,
+        inbox: Inbox,
+        request: &ReceiveProviderWebhookRequest,
+    ) -> Result<ReceiveProviderWebhookResponse, Status> {
+        let task = self.task(port, inbox);
+        let (content_type, body) = match &task.inbox.transport {
+            InboxTransport::Telegram(bot) => {
+                ("text/plain", Box::pin(telegram::receive_webhook(&task, bot, request)).await?)
+            }
+            InboxTransport::WhatsApp(_) => {
+                ("text/plain", Box::pin(whatsapp::receive_webhook(&task, request)).await?)
+            }
+            InboxTransport::Sms(number) => {
+                ("text/xml", Box::pin(sms::receive_webhook(&task, number, request)).await?)
+            }
+            InboxTransport::WebChat(_) | InboxTransport::Email(_) | InboxTransport::Api(_) => {
+                return Err(Status::not_found("this inbox has no webhook"));
+            }
+        };
+        Ok(ReceiveProviderWebhookResponse { content_type: content_type.to_owned(), body })
+    }
+
+    /// The inboxes that cannot receive or send.
+    pub(crate) fn failing(&self) -> Vec<FailingInbox> {
+        self.health.failing()
+    }
+
+    fn task(&self, port: &Port, inbox: Inbox) -> InboxTask {
+        InboxTask {
+            port: port.clone(),
+            inbox,
+            dialer: self.dialer.clone(),
+            webhooks: self.webhooks.clone(),
+            health: self.health.clone(),
+        }
+    }
+}
+
+async fn serve(task: InboxTask) {
+    let _watched = task.health.watch(&task.inbox.inbox_id);
+    let transport = async {
+        match &task.inbox.transport {
+            InboxTransport::Email(it) => Box::pin(mail::run(&task, it)).await,
+            InboxTransport::Telegram(it) => Box::pin(telegram::run(&task, it)).await,
+            InboxTransport::WhatsApp(it) => Box::pin(whatsapp::run(&task, it)).await,
+            InboxTransport::Sms(it) => Box::pin(sms::run(&task, it)).await,
+            InboxTransport::Api(it) if !it.url.is_empty() => {
+                Box::pin(api::post_replies(&task, &it.url)).await
+            }
+            // A visitor's stream, and a program without a URL, read the thread themselves.
+            InboxTransport::WebChat(_) | InboxTransport::Api(_) => std::future::pending().await,
+        }
+    };
+    let bot = async {
+        match &task.inbox.bot {
+            Some(bot) => Box::pin(api::post_to_bot(&task, &bot.url)).await,
+            None => std::future::pending().await,
+        }
+    };
+    tokio::select! {
+        () = transport => {}
+        () = bot => {}
+    }
 }

@@ -1,0 +1,171 @@
+//! Turns a parsed e-mail into a message of a thread.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use bytes::Bytes;
+use trunkline_connectors::mail::{Mail, MailAddress, MailKind, forwarded, split_quotation};
+use trunkline_model::facts::EmailInbox;
+use trunkline_model::vocabulary::MessageId;
+use trunkline_proto::channels::v1::{FileUpload, MessageContent};
+
+use super::task::attributes;
+use crate::intake::{IncomingMessage, Origin};
+
+/// A sender's mail is held beyond this many messages in [`FLOOD_WINDOW_S`] seconds.
+const FLOOD_COUNT: usize = 20;
+const FLOOD_WINDOW_S: i64 = 600;
+/// How the subjects of forwarded mail begin. Outlook writes a forward like a quotation, but it is the point of the message.
+const FORWARD_PREFIXES: [&str; 5] = ["fw:", "fwd:", "wg:", "tr:", "rv:"];
+
+/// The id of our reply within its Message-ID, `msg_…@example.com`.
+pub(super) fn own_message_id(message_id: &str) -> Option<&str> {
+    message_id.split_once('@').map(|(local, _)| local).filter(|it| MessageId::parse(it).is_ok())
+}
+
+pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> IncomingMessage {
+    let from = mail.from.as_ref().map_or("", |it| it.address.as_str());
+    let is_form = mailbox.form_senders.iter().any(|it| it.eq_ignore_ascii_case(from));
+    let form_customer = mail
+        .reply_to
+        .as_ref()
+        .filter(|_| is_form && !mail.kind.is_report() && mail.kind != MailKind::AutoReply);
+    // Mail without a sender is one customer's each. A reply to it fails with `invalid_address`.
+    let unknown =
+        MailAddress { name: String::new(), address: format!("unknown-{}@invalid", &mail.digest[..12]) };
+    let customer =
+        form_customer.or(mail.from.as_ref()).or(mail.reply_to.as_ref()).unwrap_or(&unknown).clone();
+    let is_own_reply = mailbox.address.eq_ignore_ascii_case(from)
+        && mail.message_id.as_deref().and_then(own_message_id).is_some();
+    let origin = match mail.kind {
+        _ if is_own_reply => Origin::Bounce,
+        _ if form_customer.is_some() => Origin::Person,
+        MailKind::Person => Origin::Person,
+        MailKind::Bulk => Origin::Bulk,
+        MailKind::Generated => Origin::Automatic,
+        MailKind::AutoReply
+        | MailKind::Bounce
+        | MailKind::Delayed
+        | MailKind::Delivered
+        | MailKind::Complaint => Origin::Bounce,
+    };
+    let content = content(&mail, &customer, origin != Origin::Person);
+    let tokens = if mailbox.plus_addressing { mail.plus_tokens(&mailbox.address) } else { Vec::new() };
+    // The thread remembers its references, and a tag such as `help+billing@` is not the token of one thread.
+    let tokens =
+        tokens.into_iter().filter(|it| it.len() >= 16 && it.bytes().all(|it| it.is_ascii_hexdigit()));
+    let ids = mail.references.iter().chain(mail.message_id.iter().filter(|_| is_own_reply));
+    let ids = ids.map(|it| own_message_id(it).map_or_else(|| format!("<{it}>"), str::to_owned));
+    IncomingMessage {
+        references: tokens.chain(ids).collect(),
+        own_reference: Some(format!("<{}>", mail.message_id.as_ref().unwrap_or(&mail.digest))),
+        case_number: mail.case_number(),
+        address: customer.address,
+        origin,
+        content,
+        original: mail.unreadable.is_none().then_some(raw),
+        dedup_id: mail.digest,
+        files: mail
+            .files
+            .into_iter()
+            .map(|it| FileUpload { file_name: it.name, content: it.content.into() })
+            .collect(),
+        ..IncomingMessage::default()
+    }
+}
+
+fn content(mail: &Mail, customer: &MailAddress, automatic: bool) -> MessageContent {
+    let list = |all: &[MailAddress]| all.iter().map(|it| it.address.as_str()).collect::<Vec<_>>().join(", ");
+    let other = |it: Option<&MailAddress>| {
+        it.map(|it| it.address.clone()).filter(|it| *it != customer.address).unwrap_or_default()
+    };
+    let (new_text, quotation) = split_quotation(&mail.text);
+    let subject = mail.subject.to_lowercase();
+    let folded = !quotation.is_empty() && !FORWARD_PREFIXES.iter().any(|it| subject.starts_with(it));
+    let oldest_first: Vec<&str> = mail.references.iter().rev().map(String::as_str).collect();
+    MessageContent {
+        text: mail.text.clone(),
+        subject: mail.subject.clone(),
+        sender_name: customer.name.clone(),
+        html: mail.html,
+        attributes: attributes([
+            ("from", other(mail.from.as_ref())),
+            ("reply_to", other(mail.reply_to.as_ref())),
+            ("to", list(&mail.to)),
+            ("cc", list(&mail.cc)),
+            ("message_id", mail.message_id.clone().unwrap_or_default()),
+            ("references", oldest_first.join(" ")),
+            ("mail_kind", if automatic { mail.kind.as_str().to_owned() } else { String::new() }),
+            (
+                "quotation_start",
+                if folded { new_text.encode_utf16().count().to_string() } else { String::new() },
+            ),
+            ("forwarded_from", forwarded(&mail.text).map(|it| it.from).unwrap_or_default()),
+            ("unreadable", mail.unreadable.map(|it| it.as_str().to_owned()).unwrap_or_default()),
+        ]),
+        ..MessageContent::default()
+    }
+}
+
+/// Holds a flood from one sender, such as a robot that no header gives away. Held mail joins the sender's last thread instead of
+/// opening one each, gets no receipt and is not billed. None is dropped.
+#[derive(Default)]
+pub(super) struct FloodGuard {
+    senders: BTreeMap<String, RecentMail>,
+}
+
+#[derive(Default)]
+struct RecentMail {
+    /// Unix times in seconds at which the server received the sender's latest messages.
+    received_at_s: VecDeque<i64>,
+    /// The reference of the last message that was not held.
+    last_reference: Option<String>,
+}
+
+impl FloodGuard {
+    /// The time is the mail server's, so a backlog after an outage is no flood.
+    pub fn check(&mut self, message: &mut IncomingMessage, received_at_s: i64) {
+        if message.origin == Origin::Bounce {
+            return;
+        }
+        let recent = |at: &i64| (received_at_s - at).abs() < FLOOD_WINDOW_S;
+        self.senders.retain(|_, it| it.received_at_s.back().is_some_and(recent));
+        let sender = self.senders.entry(message.address.clone()).or_default();
+        sender.received_at_s.retain(recent);
+        if sender.received_at_s.len() >= FLOOD_COUNT {
+            sender.received_at_s.pop_front();
+            message.origin = Origin::Bulk;
+            message.references.extend(sender.last_reference.clone());
+            message.content.attributes.extend(attributes([("held", "true".to_owned())]));
+        } else {
+            sender.last_reference.clone_from(&message.own_reference);
+        }
+        sender.received_at_s.push_back(received_at_s);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The origin and the references of a sender's nth mail, which arrives at a time in seconds.
+    fn arrive(guard: &mut FloodGuard, from: &str, number: usize, at_s: i64) -> (Origin, Vec<String>) {
+        let raw = format!("From: {from}\r\nMessage-ID: <{number}@example.com>\r\n\r\nhello");
+        let mut message = incoming(Mail::parse(raw.as_bytes(), ""), raw.into(), &EmailInbox::default());
+        guard.check(&mut message, at_s);
+        (message.origin, message.references)
+    }
+
+    #[test]
+    fn mail_beyond_twenty_in_ten_minutes_joins_the_senders_last_thread() {
+        let (mut guard, own_thread) = (FloodGuard::default(), (Origin::Person, Vec::new()));
+        for number in 1..=20 {
+            assert_eq!(arrive(&mut guard, "robot@example.com", number, 0), own_thread);
+        }
+        for number in 21..=22 {
+            let held = (Origin::Bulk, vec!["<20@example.com>".to_owned()]);
+            assert_eq!(arrive(&mut guard, "robot@example.com", number, 599), held);
+        }
+        assert_eq!(arrive(&mut guard, "ann@example.com", 23, 599), own_thread);
+        assert_eq!(arrive(&mut guard, "robot@example.com", 24, 600), own_thread);
+    }
+}

@@ -1,0 +1,204 @@
+//! Reads a mailbox: each message once, in the order of its UIDs, whatever other clients do.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use trunkline_connectors::ProviderError;
+use trunkline_connectors::mail::{FetchedMail, ImapSession, Mail, MailKind};
+use trunkline_model::facts::{DeliveryStatus, EmailInbox};
+use trunkline_runtime::telemetry::names;
+
+use super::health::Job;
+use super::mail_login::MailCredentials;
+use super::mail_message::{FloodGuard, incoming, own_message_id};
+use super::task::{InboxTask, not_stored};
+
+/// The reader leaves IDLE and looks for mail at least this often, which also shows that the connection lives.
+const IDLE_TIME_MAX: Duration = Duration::from_secs(300);
+/// How far back a folder is read again after its UIDs have changed, in seconds.
+const REREAD_S: i64 = 30 * 86_400;
+/// The name of the sealed state that names the message being parsed, and counts the attempts.
+const PARSING_STATE: &str = "parsing";
+/// A message during whose parsing the process has ended this often is not parsed again.
+const PARSE_ATTEMPTS_MAX: u32 = 2;
+/// A message that the server has refused this often is skipped, with a contact that says so.
+const FETCH_ATTEMPTS_MAX: u32 = 6;
+
+/// How far a mailbox has been read.
+#[derive(Debug, Clone, Copy)]
+struct Position {
+    uid_validity: u32,
+    uid: u32,
+    /// Unix time in seconds at which the inbox began. Older mail is not ours.
+    began_at_s: i64,
+}
+
+impl Position {
+    fn parse(text: &str) -> Option<Self> {
+        let mut fields = text.split(':');
+        Some(Self {
+            uid_validity: fields.next()?.parse().ok()?,
+            uid: fields.next()?.parse().ok()?,
+            began_at_s: fields.next()?.parse().ok()?,
+        })
+    }
+
+    fn text(self) -> String {
+        format!("{}:{}:{}", self.uid_validity, self.uid, self.began_at_s)
+    }
+}
+
+/// The one reader of a mailbox.
+pub(super) struct MailboxReader<'a> {
+    task: &'a InboxTask,
+    mailbox: &'a EmailInbox,
+    credentials: &'a MailCredentials<'a>,
+    flood_guard: FloodGuard,
+    failure_count: u32,
+    /// The UID that the server last refused, and how often.
+    refused: (u32, u32),
+}
+
+impl<'a> MailboxReader<'a> {
+    pub fn new(task: &'a InboxTask, mailbox: &'a EmailInbox, credentials: &'a MailCredentials<'a>) -> Self {
+        Self {
+            task,
+            mailbox,
+            credentials,
+            flood_guard: FloodGuard::default(),
+            failure_count: 0,
+            refused: (0, 0),
+        }
+    }
+
+    /// Runs until it is dropped.
+    pub async fn run(mut self) {
+        loop {
+            let Err(error) = Box::pin(self.follow()).await;
+            self.credentials.note(&error).await;
+            self.task.back_off(&mut self.failure_count, &error).await;
+        }
+    }
+
+    async fn follow(&mut self) -> Result<std::convert::Infallible, ProviderError> {
+        let login = self.credentials.login().await?;
+        let mut session = ImapSession::open(&self.task.dialer, &self.mailbox.imap_url, &login).await?;
+        let mut position = Box::pin(self.resume(&mut session)).await?;
+        loop {
+            for uid in session.uids_after(position.uid).await? {
+                position.uid = uid;
+                if let Some(fetched) = self.fetch(&mut session, uid).await? {
+                    Box::pin(self.take(position, fetched, Some(position))).await?;
+                    self.succeeded();
+                }
+            }
+            self.succeeded();
+            session.wait(IDLE_TIME_MAX).await?;
+        }
+    }
+
+    fn succeeded(&mut self) {
+        self.failure_count = 0;
+        self.task.worked(Job::Receive);
+    }
+
+    /// The position from which to go on. A new inbox begins at the end of its folder.
+    async fn resume(&mut self, session: &mut ImapSession) -> Result<Position, ProviderError> {
+        let InboxTask { port, inbox, .. } = self.task;
+        let now_s = self.task.now().0 / 1_000;
+        let mut end =
+            Position { uid_validity: session.uid_validity, uid: session.last_uid, began_at_s: now_s };
+        match port.position(&inbox.inbox_id).await.map_err(not_stored)?.as_deref().and_then(Position::parse) {
+            Some(stored) if stored.uid_validity == end.uid_validity => return Ok(stored),
+            // The old position stays until all is read again, so a restart begins this anew. Known messages are duplicates.
+            Some(stored) => {
+                end.began_at_s = stored.began_at_s;
+                let since_s = stored.began_at_s.max(now_s - REREAD_S);
+                for uid in session.uids_since(since_s).await? {
+                    let fetched = if uid <= end.uid { self.fetch(session, uid).await? } else { None };
+                    if let Some(fetched) =
+                        fetched.filter(|it| it.received_at_s.is_none_or(|at| at >= since_s))
+                    {
+                        Box::pin(self.take(Position { uid, ..end }, fetched, None)).await?;
+                    }
+                }
+            }
+            None => {}
+        }
+        port.set_position(inbox, end.text()).await.map_err(not_stored)?;
+        Ok(end)
+    }
+
+    async fn fetch(
+        &mut self,
+        session: &mut ImapSession,
+        uid: u32,
+    ) -> Result<Option<FetchedMail>, ProviderError> {
+        let error = match session.fetch(uid).await {
+            Err(error) if error.code == ImapSession::REFUSED => error,
+            result => return result,
+        };
+        self.refused = (uid, if self.refused.0 == uid { self.refused.1 + 1 } else { 1 });
+        if self.refused.1 < FETCH_ATTEMPTS_MAX {
+            return Err(error);
+        }
+        let raw = format!(
+            "Subject: An e-mail could not be fetched\r\n\r\nThe mail server refuses to hand out the message with UID {uid} \
+             (UIDVALIDITY {}). It is still in the mailbox.\r\n",
+            session.uid_validity
+        );
+        Ok(Some(FetchedMail { raw: raw.into_bytes(), received_at_s: None }))
+    }
+
+    /// Stores the message at `place`, and with it the new position if there is one.
+    async fn take(
+        &mut self,
+        place: Position,
+        fetched: FetchedMail,
+        position: Option<Position>,
+    ) -> Result<(), ProviderError> {
+        let InboxTask { port, inbox, .. } = self.task;
+        let raw = Bytes::from(fetched.raw);
+        let mail = self.parse(place, raw.clone()).await?;
+        let kind = if mail.unreadable.is_some() { "unreadable" } else { mail.kind.as_str() };
+        let status = match (mail.kind, &mail.status) {
+            (MailKind::Bounce, Some(code)) => Some((DeliveryStatus::Failed, format!("bounced_{code}"))),
+            (MailKind::Bounce, None) => Some((DeliveryStatus::Failed, "bounced".to_owned())),
+            (MailKind::Delivered, _) => Some((DeliveryStatus::Delivered, String::new())),
+            _ => None,
+        };
+        if let (Some((status, reason)), Some(id)) =
+            (status, mail.references.iter().find_map(|it| own_message_id(it)))
+        {
+            port.report_by_provider_id(inbox, id, status, reason).await.map_err(not_stored)?;
+        }
+        let mut message = incoming(mail, raw, self.mailbox);
+        self.flood_guard.check(&mut message, fetched.received_at_s.unwrap_or(self.task.now().0 / 1_000));
+        message.position = position.map(Position::text);
+        if !Box::pin(port.receive(inbox, message)).await.map_err(not_stored)?.duplicate {
+            port.platform().telemetry.counter(names::MAILS_FETCHED, &[("kind", kind)]).inc();
+        }
+        Ok(())
+    }
+
+    /// Parses off the async threads. The attempt is noted first, so that a message that ends the process cannot end every start.
+    async fn parse(&self, place: Position, raw: Bytes) -> Result<Mail, ProviderError> {
+        let InboxTask { port, inbox, .. } = self.task;
+        let noted = port.get_state(inbox, PARSING_STATE).await.map_err(not_stored)?.unwrap_or_default();
+        let prefix = format!("{} ", place.text());
+        let count: u32 =
+            String::from_utf8_lossy(&noted).strip_prefix(&prefix).and_then(|it| it.parse().ok()).unwrap_or(0);
+        if count < PARSE_ATTEMPTS_MAX {
+            port.put_state(inbox, PARSING_STATE, format!("{prefix}{}", count + 1).into())
+                .await
+                .map_err(not_stored)?;
+            let (raw, charset) = (raw.clone(), self.mailbox.fallback_charset.clone());
+            if let Ok(mail) = tokio::task::spawn_blocking(move || Mail::parse(&raw, &charset)).await {
+                port.put_state(inbox, PARSING_STATE, Bytes::new()).await.map_err(not_stored)?;
+                return Ok(mail);
+            }
+        }
+        let unread = tokio::task::spawn_blocking(move || Mail::opaque(&raw)).await;
+        unread.map_err(|_| ProviderError::unavailable("the process is shutting down"))
+    }
+}
