@@ -19,6 +19,7 @@ mod configuration;
 mod contacts;
 mod forgotten;
 mod import;
+mod inboxes;
 mod invoices;
 mod kafka;
 mod kill;
