@@ -125,6 +125,10 @@ impl StoreService for HostedReports {
     }
 
     async fn maintain(&self) {
+        // The limits are in the directory, which is folded again at each start.
+        if self.catch_up().progress().is_some() {
+            return;
+        }
         let erasure_count = self.platform.keys.erasures().len();
         let applied =
             |(at, count): (Instant, usize)| at.elapsed() < RETENTION_EVERY && count == erasure_count;
