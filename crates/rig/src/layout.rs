@@ -43,6 +43,7 @@ pub(crate) fn process_a_service(
         ("routing", shape.routing),
         ("billing", 1),
         ("reporting", 1),
+        ("channels", 1),
         ("media", shape.media),
         ("gateway", 1),
     ];

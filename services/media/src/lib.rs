@@ -20,7 +20,7 @@
 //! | `call/` | the task of one call. It imports no SIP |
 //! | `failover/` | continuing or ending the calls of a failed node |
 //! | `intake/` | admitting new calls |
-//! | `api/` | gRPC: offers from routing, call control, digital contacts |
+//! | `api/` | gRPC: offers from routing, call control, callbacks |
 //!
 //! An inbound call goes this way:
 //!

@@ -425,7 +425,7 @@ fn an_agent_that_calls_a_customer_works_while_it_rings_and_talks_from_the_answer
             service: Box::new(Service::straight(id("cmp_acme"), terms())),
             about: About::default(),
             directory_revision: 1,
-            callback: Some(Box::new(promise)),
+            callback: Box::new(promise),
         })));
         centre.tell(30, Input::Called { leg_id: id("leg_1-1"), signal });
         centre.tell(90, Input::CallerBye);

@@ -169,13 +169,11 @@ pub enum Input {
     Recording(RecordingAction),
     /// The recording has ended by itself: the disk takes no more, or it is as long as it may be.
     RecordingCut,
-    /// An API client opened a contact that no call began. Always the first input of such a contact.
+    /// An API client or an agent scheduled a callback. Always the first input of such a contact.
     Opened(Box<OpenedContact>),
     /// An agent calls a customer: a callback that is due now, with the agent as its owner. Always the first input of
     /// such a contact.
     Placed(Box<OpenedContact>),
-    /// The log has a digital contact of this node that has not ended. Always the first input when the node goes on with it.
-    Reopened(Box<ReopenedContact>),
     /// The log has a contact of this node whose caller waits for a callback. Always the first input when the node
     /// goes on with it.
     Resumed(Box<ResumedCallback>),
@@ -202,12 +200,7 @@ pub enum Input {
     MediaTimeout,
     /// The grace period of a shutdown is over.
     Drain,
-    /// Agent-state ended the session of the agent that has a digital contact. The contact goes back to its queue.
-    ReservationLost {
-        /// The offer by which the agent had the contact.
-        offer_id: OfferId,
-    },
-    /// The company no longer wants a digital contact or a callback, or an agent a call that it placed.
+    /// The company no longer wants a callback, or an agent a call that it placed.
     Closed,
     /// Nothing but time passed.
     Tick,
@@ -392,25 +385,8 @@ pub struct OpenedContact {
     pub about: About,
     /// The revision of the directory that media read.
     pub directory_revision: u64,
-    /// The callback that was arranged. `None` for a digital contact.
-    pub callback: Option<Box<Promise>>,
-}
-
-/// A digital contact, as the log has it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ReopenedContact {
-    /// The contact.
-    pub contact_id: ContactId,
-    /// The media node that holds the contact now.
-    pub node_id: NodeId,
-    /// The queue where the contact waits, and its terms.
-    pub service: Box<Service>,
-    /// The number of the contact's last queue visit, which is over.
-    pub visit: u32,
-    /// The time that the contact's wait counts from.
-    pub enqueued_at: Timestamp,
-    /// The agent that had the contact.
-    pub owner: Option<Owner>,
+    /// The callback that was arranged.
+    pub callback: Box<Promise>,
 }
 
 /// A contact whose caller was promised a callback, as the log has it.

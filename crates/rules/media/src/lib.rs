@@ -13,7 +13,7 @@
 //! | consultation, conference, blind and warm transfer | `consultation.rs`, `transfer.rs` |
 //! | recording; monitoring, whisper, barge | `recording.rs`; `monitoring.rs` |
 //! | queue exits | `exits.rs`, `external.rs`, `callback.rs`, `voicemail.rs` |
-//! | digital contacts; agents' outbound calls | `digital.rs`; `outbound.rs` |
+//! | scheduled callbacks; agents' outbound calls | `scheduled.rs`; `outbound.rs` |
 //! | continuing the call of a failed node | `failover.rs` |
 //!
 //! Decisions before a contact exists are [`admit`], [`Sites`], [`number_plan`] and [`DialParty`]. [`InternalCall`] is a call between
@@ -57,17 +57,14 @@ pub use dialling::{
     Availability, CallFor, DialParty, DialRefusal, dialled_target, placed_terms, queue_to_call_for,
     queues_to_call_for, serves,
 };
-pub use failover::live_contacts::{
-    DigitalContactState, HAD_BEFORE, LiveContact, LiveContacts, PendingCallback,
-};
+pub use failover::live_contacts::{LiveContact, LiveContacts, PendingCallback};
 pub use failover::lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
 pub use failover::neighbours::Neighbours;
 pub use feature_codes::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 pub use home_devices::{FLOW_LOST, HomeDevice, HomeDevices};
 pub use input::{
     CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, NextDestination, Offer, OpenedContact,
-    Plan, QueueTerms, RecordingAction, ReopenedContact, ResumedCallback, Service, TakenOver, Target,
-    Transfer, Voicemail,
+    Plan, QueueTerms, RecordingAction, ResumedCallback, Service, TakenOver, Target, Transfer, Voicemail,
 };
 pub use internal_call::{InternalCall, InternalInput, InternalOutput, InternalParty};
 pub use output::{Endpoint, HangUpCause, LegRef, Output, with_rtp_counts};

@@ -8,14 +8,10 @@ use crate::contact::RecordingRefusal;
 pub enum CallRefusal {
     #[error("is not offered to this agent, and the agent does not have it")]
     NotTheirs,
-    #[error("can no longer go to this agent")]
-    TooLate,
     #[error("is a call: it ends when one side hangs up")]
     IsACall,
     #[error("belongs to another company")]
     OtherCompany,
-    #[error("is no call: other agents get it from its queue")]
-    Digital,
     #[error("has an agent that has called another person already")]
     Consults,
     #[error("has no consulted party on the line")]
@@ -63,10 +59,8 @@ impl CallRefusal {
     pub const fn code(self) -> &'static str {
         match self {
             Self::NotTheirs => "NOT_THEIRS",
-            Self::TooLate => "TOO_LATE",
             Self::IsACall => "IS_A_CALL",
             Self::OtherCompany => "CONTACT_GONE",
-            Self::Digital => "IS_WRITTEN",
             Self::Consults => "CONSULTS",
             Self::NoConsultation => "NOBODY_THERE",
             Self::NoConversation => "NO_CONVERSATION",

@@ -1,5 +1,4 @@
-//! The API for agents' desktops and other clients: they open digital contacts and callbacks, and agents accept, decline and
-//! complete them.
+//! The API for agents' desktops and other clients: they schedule and cancel callbacks, and agents decline and complete calls.
 
 use std::sync::Arc;
 
@@ -179,17 +178,9 @@ fn scheduled_callback(
 impl ContactService for ContactApi {
     async fn open_contact(
         &self,
-        request: Request<api::OpenContactRequest>,
+        _: Request<api::OpenContactRequest>,
     ) -> Result<Response<api::OpenContactResponse>, Status> {
-        may_ask_about(&request, &request.get_ref().company_id)?;
-        let traceparent = telemetry::extract(&request);
-        let api::OpenContactRequest { company_id, queue_id, reference, subject, link, author } =
-            request.into_inner();
-        let about = about(reference, subject, link, author)?;
-        let order =
-            OpenRequest { company_id: id(&company_id)?, queue_id: id(&queue_id)?, about, callback: None };
-        let (contact_id, known) = self.open(order, &traceparent).await?;
-        Ok(Response::new(api::OpenContactResponse { contact_id, known }))
+        Err(Status::unimplemented("digital contacts are opened by the service channels"))
     }
 
     async fn schedule_callback(
@@ -199,7 +190,7 @@ impl ContactService for ContactApi {
         may_ask_about(&request, &request.get_ref().company_id)?;
         let traceparent = telemetry::extract(&request);
         let request = request.into_inner();
-        let callback = Some(scheduled_callback(&request, self.0.now())?);
+        let callback = scheduled_callback(&request, self.0.now())?;
         let api::ScheduleCallbackRequest { company_id, queue_id, reference, subject, link, author, .. } =
             request;
         let about = about(reference, subject, link, author)?;
@@ -224,7 +215,6 @@ impl ContactService for ContactApi {
         };
         let callback = scheduled_callback(&wanted, self.0.now())?;
         self.check_not_forbidden(&callback.number)?;
-        let callback = Some(callback);
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
         let (contact_id, known) =
             self.open(OpenRequest { company_id, queue_id, about, callback }, &traceparent).await?;

@@ -1,4 +1,4 @@
-//! The gRPC interface: offers from routing, call control and digital contacts.
+//! The gRPC interface: offers from routing, call control and callbacks.
 
 pub(crate) mod call_control;
 mod call_state;

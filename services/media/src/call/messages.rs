@@ -82,9 +82,6 @@ impl ContactTask {
             }
             CallMessage::Action { action, reply } => self.act(now, action, reply).await?,
             CallMessage::DevicesChanged(agent_id) => self.devices_changed(now, agent_id).await?,
-            CallMessage::ReservationLost { offer_id } => {
-                self.turn(now, Input::ReservationLost { offer_id }).await?
-            }
             CallMessage::Accept { offer_id, granted } => self.accept_decided(now, offer_id, granted).await?,
             // A party on hold may send no audio.
             CallMessage::MediaTimeout if self.legs.get(&CALLER).is_some_and(Leg::holds) => {}
@@ -105,16 +102,12 @@ impl ContactTask {
     async fn act(&mut self, now: Timestamp, action: ContactAction, reply: Reply) -> Result<(), Fenced> {
         let input = match action {
             ContactAction::Sync => Ok(Input::Tick),
-            ContactAction::Take(agent_id) => match self.engine.offer_to(&agent_id).cloned() {
-                Some(offer_id) if self.legs.get(&agent(&offer_id)).is_some() => Err(CallRefusal::IsACall),
-                Some(offer_id) => {
-                    // The agent gets its reply when agent-state has decided.
-                    self.takes.insert(offer_id.clone(), (agent_id, reply));
-                    return self.turn(now, Input::AgentAnswered { offer_id }).await;
-                }
-                // The agent has the contact already: a retry.
-                None => self.engine.held_by(&agent_id).map(|_| Input::Tick).ok_or(CallRefusal::NotTheirs),
-            },
+            ContactAction::Take(agent_id) if self.engine.offer_to(&agent_id).is_some() => {
+                Err(CallRefusal::IsACall)
+            }
+            ContactAction::Take(agent_id) => {
+                self.engine.held_by(&agent_id).map(|_| Input::Tick).ok_or(CallRefusal::NotTheirs)
+            }
             ContactAction::Complete(agent_id) => {
                 let offer_id = self.engine.held_by(&agent_id).cloned().ok_or(CallRefusal::NotTheirs);
                 offer_id.map(|offer_id| Input::AgentBye { offer_id })
@@ -139,18 +132,11 @@ impl ContactTask {
         granted: bool,
     ) -> Result<(), Fenced> {
         self.accepts_pending -= 1;
-        let (taker, decided) = (self.takes.remove(&offer_id), offer_id.clone());
         self.feed(
             now,
             if granted { Input::AcceptGranted { offer_id } } else { Input::AcceptRefused { offer_id } },
         );
-        // An agent that accepted a digital contact is told the result, so the facts must be durable first.
-        self.drain(taker.is_some()).await?;
-        if let Some((agent_id, reply)) = taker {
-            let has_it = self.engine.held_by(&agent_id) == Some(&decided);
-            let _ = reply.send(has_it.then_some(()).ok_or(CallRefusal::TooLate));
-        }
-        Ok(())
+        self.drain(false).await
     }
 }
 

@@ -18,7 +18,7 @@ pub(crate) mod reservation;
 pub(crate) mod trace;
 mod voicemail;
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
@@ -37,7 +37,7 @@ use self::reservation::{InheritedReservation, Reservations};
 use self::trace::Trace;
 use crate::leg::{Leg, LegMeasurement, Legs};
 use crate::node::agent_calls::{CallPublisher, CallSnapshot};
-use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox, Reply};
+use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox};
 use crate::node::writer::LeasedWriter;
 use crate::node::{Node, watch_audio};
 use crate::plane::LegHandle;
@@ -137,7 +137,6 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         last_at: at,
         closed: false,
         accepts_pending: 0,
-        takes: BTreeMap::new(),
         begun,
         inbox,
         outbox,
@@ -192,8 +191,6 @@ struct ContactTask {
     closed: bool,
     /// How many requests to accept a reservation agent-state has not answered.
     accepts_pending: u32,
-    /// Agents that accepted a digital contact, and wait for agent-state to grant it.
-    takes: BTreeMap<OfferId, (AgentId, Reply)>,
     begun: Option<oneshot::Sender<()>>,
 }
 

@@ -38,7 +38,7 @@ pub(crate) struct InheritedReservation {
 /// The state of a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ReservationState {
-    /// The agent talks to the caller, or has the digital contact.
+    /// The agent talks to the caller.
     Connected,
     /// One party holds the other.
     OnHold,

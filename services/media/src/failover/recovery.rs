@@ -22,7 +22,7 @@ use crate::call::CallStart;
 use crate::call::fact_stream::FactStream;
 use crate::call::reservation::{ReservationState, Reservations};
 use crate::failover::lost_calls::{Lost, Next, hang_up};
-use crate::failover::resumed::resume;
+use crate::failover::resumed::{handed_to_channels, resume};
 use crate::failover::sealed::{self, DeferredCallback};
 use crate::node::Node;
 use crate::node::followed_state::{KnownAgents, KnownContacts};
@@ -34,8 +34,8 @@ pub(crate) fn lane(node: &Node) -> String {
     format!("media/{}", node.platform.node_id)
 }
 
-/// Opens the lane under a new lease. The contacts of `paused` go on. Returns the other contacts that go on: calls, callers that
-/// wait for a callback, and digital contacts. Every contact that cannot go on ends once, as lost. Calls go on only in the `first`
+/// Opens the lane under a new lease. The contacts of `paused` go on. Returns the other contacts that go on: calls, and callers
+/// that wait for a callback. Every contact that cannot go on ends once, as lost. Calls go on only in the `first`
 /// ownership of this run: a later one finds calls that this run has hung up on.
 ///
 /// # Errors
@@ -141,6 +141,10 @@ async fn fence(
         for (contact_id, contact) in live.take().filter(|(contact_id, _)| !lives(contact_id)) {
             let contact = sealed::open(node, &contact_id, contact).await;
             let at = contact.lost_at(lease.previous_renewed_at);
+            if let Some(facts) = handed_to_channels(node, &contact_id, &contact, at) {
+                writer.append(&Outcome { epoch: lease.epoch, consumed: Vec::new(), facts }).await?;
+                continue;
+            }
             // A caller that had begun to leave a message is not called back.
             let voicemail = node.recordings.interrupted_voicemail(&contact_id, &contact).await;
             let resumed = match &voicemail {

@@ -1,10 +1,10 @@
-//! Contacts that an earlier ownership of this node had, and that go on: callers who wait for a callback, and digital contacts.
+//! Contacts that an earlier ownership of this node had, and that go on: callers who wait for a callback.
 
 use trunkline_media_rules::{
-    DestinationResolver, DigitalContactState, HAD_BEFORE, Input, LiveContact, PendingCallback,
-    ReopenedContact, ResumedCallback, Service, shown_as,
+    DestinationResolver, Input, LiveContact, PendingCallback, ResumedCallback, Service, shown_as,
 };
-use trunkline_model::vocabulary::{ContactId, FlowId, Owner, PhoneNumber, QueueId, Timestamp};
+use trunkline_model::facts::{ContactFact, Recorded};
+use trunkline_model::vocabulary::{ContactId, FlowId, PhoneNumber, QueueId, Timestamp};
 
 use crate::call::fact_stream::FactStream;
 use crate::call::trace::Trace;
@@ -20,7 +20,7 @@ pub(crate) fn resume(
     live: &LiveContact,
     at: Timestamp,
 ) -> Option<CallStart> {
-    let Some(kept) = live.kept().cloned() else { return reopen(node, contact_id, live, at) };
+    let kept = live.kept().cloned()?;
     let (service, shown_as) = service_of(node, kept.flow_id.as_ref(), &kept.queue_id, at)?;
     let PendingCallback { visit, enqueued_at, promise, promised_at, called_count, missed_count, .. } = kept;
     let caller_number = Some(promise.number.clone());
@@ -62,23 +62,18 @@ pub(crate) fn service_of(
     })
 }
 
-/// Goes on with a digital contact. For [`HAD_BEFORE`] it waits for the agent that had it.
-fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp) -> Option<CallStart> {
-    let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = live.digital()?;
-    let (service, shown_as) = {
-        let directory = node.directory.read();
-        let queue = directory.last_queue(&queue_id, at)?;
-        service_without_flow(directory.last_company(&queue.company_id, at)?, queue)
-    };
-    let reopened = ReopenedContact {
-        contact_id: contact_id.clone(),
-        node_id: node.platform.node_id.clone(),
-        service: Box::new(service),
-        visit,
-        enqueued_at,
-        owner: agent_id.map(|agent_id| Owner { agent_id, until: at + HAD_BEFORE }),
-    };
-    Some(behind(node, contact_id, live, Input::Reopened(Box::new(reopened)), (None, shown_as)))
+/// The facts that hand a digital contact of an earlier release to channels. `at` is when its node was lost. `None` for a call.
+pub(crate) fn handed_to_channels(
+    node: &Node,
+    contact_id: &ContactId,
+    live: &LiveContact,
+    at: Timestamp,
+) -> Option<Vec<Recorded<ContactFact>>> {
+    let now = node.now().max(at);
+    let requested = live.handed_to_channels(contact_id, &node.directory.read(), now)?;
+    let mut stream = FactStream::behind(contact_id, live);
+    let facts = live.closed(contact_id, at).into_iter().map(|fact| (at, fact)).chain([(now, requested)]);
+    Some(facts.map(|(at, fact)| stream.next(node, at, live.traceparent.clone(), fact)).collect())
 }
 
 /// Continues a contact after its last fact, with the caller's number and the name that agents' phones show.

@@ -23,6 +23,7 @@ use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
 use crate::call;
 use crate::call::fact_stream::FactStream;
 use crate::failover::lost_calls::{Lost, Next, hang_up};
+use crate::failover::resumed::handed_to_channels;
 use crate::failover::sealed;
 use crate::failover::standby::Standby;
 use crate::node::Node;
@@ -118,6 +119,11 @@ async fn take_over(node: Arc<Node>, standby: Standby, from: NodeId) {
     for (contact_id, live) in lanes.into_iter().flat_map(|mut live| live.take().collect::<Vec<_>>()) {
         let live = sealed::open(&node, &contact_id, live).await;
         let at = live.lost_at(lease.previous_renewed_at);
+        if let Some(facts) = handed_to_channels(&node, &contact_id, &live, at) {
+            // On an error, `record` has logged it. The contact then waits for the next owner of its lane.
+            drop(writer.record(live.cell, facts).await);
+            continue;
+        }
         let lost = Lost { contact_id: &contact_id, live: &live, from: &from, at };
         match lost.next(&node) {
             Next::Leave => hang_up(&node, live.stranded_dialogs(node.now())),

@@ -1,4 +1,4 @@
-//! Opens contacts that do not start with an inbound call: digital contacts, scheduled callbacks, and agents' outbound calls.
+//! Opens contacts that do not start with an inbound call: scheduled callbacks, and agents' outbound calls.
 
 use std::sync::Arc;
 
@@ -27,8 +27,7 @@ pub(crate) struct OpenRequest {
     pub company_id: CompanyId,
     pub queue_id: QueueId,
     pub about: About,
-    /// The callback that was arranged. `None` for a digital contact.
-    pub callback: Option<ScheduledCallback>,
+    pub callback: ScheduledCallback,
 }
 
 /// A callback at a time that was arranged.
@@ -83,7 +82,7 @@ impl Node {
     ) -> Result<(ContactId, bool), NotOpened> {
         let writer = self.admitting_writer().ok_or(NotOpened::Closed)?;
         let OpenRequest { company_id, queue_id, about, mut callback } = order;
-        let (first, dialled): (fn(_) -> Input, _) = match callback.as_mut().and_then(|it| it.placed.take()) {
+        let (first, dialled): (fn(_) -> Input, _) = match callback.placed.take() {
             None => (Input::Opened, None),
             Some(CallPlacement::AtDesk) => (Input::Placed, None),
             Some(CallPlacement::ByPhone(dialled)) => (Input::Placed, Some(dialled)),
@@ -98,17 +97,15 @@ impl Node {
                 return Err(NotOpened::UnknownQueue(queue_id));
             };
             let channel = queue.plan.channel;
-            if callback.is_some() != (channel == Channel::Voice) {
+            if channel != Channel::Voice {
                 return Err(NotOpened::OtherChannel { queue_id, channel });
             }
-            if callback.is_some() && directory.operator(at).is_some() && directory.trunk(None, at).is_none() {
+            if directory.operator(at).is_some() && directory.trunk(None, at).is_none() {
                 return Err(NotOpened::NoTrunk);
             }
-            let promise = callback.map(|ScheduledCallback { number, terms, due_at, owner, .. }| {
-                let time_zone = directory.zone_of(&number, at).ok_or(NotOpened::NoOperator)?.to_owned();
-                Ok(Box::new(Promise { number, time_zone, terms, due_at: Some(due_at), owner }))
-            });
-            let promise = promise.transpose()?;
+            let ScheduledCallback { number, terms, due_at, owner, .. } = callback;
+            let time_zone = directory.zone_of(&number, at).ok_or(NotOpened::NoOperator)?.to_owned();
+            let promise = Box::new(Promise { number, time_zone, terms, due_at: Some(due_at), owner });
             let (service, shown_as) = service_without_flow(company, queue);
             let opened = OpenedContact {
                 contact_id: contact_id.clone(),
@@ -118,8 +115,7 @@ impl Node {
                 directory_revision: directory.revision(),
                 callback: promise.clone(),
             };
-            let (number, own) =
-                (promise.map(|promise| promise.number), number_of(&directory, company, queue, at));
+            let (number, own) = (Some(promise.number), number_of(&directory, company, queue, at));
             let caller_id = CallerId { number, dialled: own, name: shown_as, ..CallerId::default() };
             let stream = FactStream::new(contact_id.clone(), company.cell);
             let trace = Trace::begin(&self.platform.telemetry, &contact_id, traceparent);

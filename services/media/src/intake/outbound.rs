@@ -73,7 +73,7 @@ pub(crate) async fn place(
     };
     let (terms, owner) = placed_terms(agent.agent_id.clone(), now);
     let placed = Some(phone.map_or(CallPlacement::AtDesk, |leg| CallPlacement::ByPhone(Box::new(leg))));
-    let callback = Some(ScheduledCallback { number, terms, due_at: now, owner: Some(owner), placed });
+    let callback = ScheduledCallback { number, terms, due_at: now, owner: Some(owner), placed };
     let (contact_id, _) =
         node.open_contact(OpenRequest { company_id, queue_id, about, callback }, traceparent).await?;
     Ok(Some(contact_id))

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
-use trunkline_model::facts::{AgentFact, DirectoryFact, Outcome, ReleaseOutcome};
+use trunkline_model::facts::{AgentFact, DirectoryFact, Outcome};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, NodeId};
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, retrying};
@@ -117,18 +117,6 @@ fn fold_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
                 let changed = CallMessage::DevicesChanged(agent_id.clone());
                 tokio::spawn(async move { drop(call.inbox.send(changed).await) });
             }
-        }
-        if let AgentFact::ReservationReleased {
-            offer_id,
-            contact_id,
-            outcome: ReleaseOutcome::SignedOut | ReleaseOutcome::SessionLost,
-            ..
-        } = &fact.fact
-            && let Some(contact) = node.contact(contact_id)
-        {
-            // The phone of a call's agent hangs up by itself. For a digital contact only this fact tells that the agent is gone.
-            let lost = CallMessage::ReservationLost { offer_id: offer_id.clone() };
-            tokio::spawn(async move { drop(contact.send(lost).await) });
         }
     }
     gone

@@ -45,7 +45,7 @@ pub(crate) enum CallMessage {
     CancelOffer { offer_id: OfferId, reply: oneshot::Sender<()> },
     /// Routing sends the contact out of its queue.
     Leave { visit: u32, reason: FlowOutReason, to: NextDestination, reply: oneshot::Sender<()> },
-    /// An agent or an API client acts on a digital contact or a callback.
+    /// An agent or an API client acts on a contact.
     Action { action: ContactAction, reply: Reply },
     /// A command of an agent or a supervisor about the call.
     Control { agent_id: AgentId, command: CallControl, reply: Reply },
@@ -55,8 +55,6 @@ pub(crate) enum CallMessage {
     SecondCall { invite: Box<ServerTransaction>, agent_id: AgentId, target: Target },
     /// A device of an agent on this call has registered or unregistered.
     DevicesChanged(AgentId),
-    /// Agent-state ended the session of the agent that has the contact.
-    ReservationLost { offer_id: OfferId },
     /// Agent-state granted or refused an agent's answer.
     Accept { offer_id: OfferId, granted: bool },
     /// Another node has taken the contact over.
@@ -144,14 +142,14 @@ pub(crate) enum PhoneSignal {
     Gone,
 }
 
-/// An action of an agent or an API client on a digital contact or a callback.
+/// An action of an agent or an API client on a contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum ContactAction {
-    /// This agent accepts the contact.
+    /// This agent asks for the contact. A call is answered on a phone, so this succeeds only for the agent that has it.
     Take(AgentId),
     /// This agent has finished the contact.
     Complete(AgentId),
-    /// The company closes a contact that it opened, or a callback that is no longer wanted.
+    /// The company closes a callback that is no longer wanted.
     Close(CompanyId),
     /// Changes nothing. The reply shows that the contact's first facts are in the log.
     Sync,

@@ -35,7 +35,7 @@ impl Cluster {
                 service,
                 about: About::default(),
                 directory_revision: 1,
-                callback: Some(Box::new(promise)),
+                callback: Box::new(promise),
             }))
         } else {
             Input::Invited(Box::new(IncomingCall {

@@ -133,10 +133,9 @@ impl Contact {
         self.agent_calls().into_iter().find(|(it, ..)| it == agent_id).map(|(_, leg, call)| (leg, call))
     }
 
-    /// Every agent and supervisor that has a leg of the contact. Empty for a digital contact.
+    /// Every agent and supervisor that has a leg of the contact.
     pub fn agent_calls(&self) -> Vec<(AgentId, LegRef, AgentCall)> {
         let (offer, since, held_by, line, consultation) = match &self.phase {
-            _ if self.is_digital() => return Vec::new(),
             Phase::Queued { round, .. } => {
                 return round.legs().map(|it| ringing(it, CallRole::Agent)).collect();
             }

@@ -46,15 +46,12 @@ impl Contact {
     }
 
     pub(super) fn desk_hold(&mut self, now: Timestamp, held: bool) {
-        if !self.is_digital() {
-            self.change_line(now, |line| (line.desk_hold, line.inherited) = (held, false));
-        }
+        self.change_line(now, |line| (line.desk_hold, line.inherited) = (held, false));
     }
 
     /// An agent's leg broke. With a third party on the call, that counts as a hang-up.
     pub(super) fn device_lost(&mut self, now: Timestamp, offer_id: &OfferId, may_return: bool) {
         let agent_id = match &self.phase {
-            _ if self.is_digital() => return,
             Phase::Talking { offer, consultation: None, .. } if offer.offer_id == *offer_id => {
                 offer.agent_id.clone()
             }

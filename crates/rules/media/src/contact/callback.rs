@@ -64,11 +64,10 @@ impl Contact {
         self.call.as_ref().and_then(|call| call.callback.as_ref())
     }
 
-    /// Whether the contact outlives its media node: it is digital, or its caller waits for a callback and is not on
-    /// the line.
+    /// Whether the contact outlives its media node: its caller waits for a callback and is not on the line.
     pub fn survives_failover(&self) -> bool {
         let promised = self.is_away() && self.placed_by().is_none();
-        (promised || self.is_digital()) && !matches!(self.phase, Phase::Over)
+        promised && !matches!(self.phase, Phase::Over)
     }
 
     /// Whether a promised callback is still owed: the caller has not been connected, on the line or not.
@@ -467,7 +466,6 @@ impl Contact {
             caller_digest,
             callback: Some(callback),
             owner,
-            digital: false,
             transferred: false,
             ivr: IvrResult::default(),
         });

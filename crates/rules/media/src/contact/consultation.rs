@@ -194,9 +194,6 @@ impl Contact {
         else {
             return;
         };
-        if call.digital {
-            return;
-        }
         let (mut dial, mut wait_max) = (None, RING_TIME_MAX);
         let (fact, target) = match target {
             ConsultedParty::Agent(colleague_id) => {

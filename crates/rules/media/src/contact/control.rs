@@ -23,7 +23,7 @@ const DECLINED: u16 = 603;
 /// A command of an agent or a supervisor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CallControl {
-    /// Declines the offered contact, of any channel.
+    /// Declines the offered call.
     Decline,
     /// Does what hanging up the phone does.
     HangUp,
@@ -166,7 +166,7 @@ impl Contact {
     fn own_call(&self, agent_id: &AgentId) -> Result<AgentCall, CallRefusal> {
         self.held_by(agent_id).ok_or(CallRefusal::NotTheirs)?;
         let call = self.agent_call(agent_id).map(|(_, call)| call);
-        call.filter(|it| it.role == CallRole::Agent).ok_or(CallRefusal::Digital)
+        call.filter(|it| it.role == CallRole::Agent).ok_or(CallRefusal::NotTheirs)
     }
 
     /// Where a blind transfer leads, and the colleague that is offered the caller first. A busy colleague is waited for.

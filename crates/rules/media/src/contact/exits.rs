@@ -65,12 +65,6 @@ impl Contact {
         if self.is_away() && !matches!(to, NextDestination::Queue(_)) {
             return self.later(now, reason);
         }
-        // A digital contact has no line on which a prompt could be heard or a number called.
-        let to = if self.is_digital() && !matches!(to, NextDestination::Queue(_)) {
-            NextDestination::end()
-        } else {
-            to
-        };
         if to == NextDestination::end() {
             let flow_out = Some(reason);
             return self.end(now, End { cause: ContactEndCause::FlowedOut, by: Party::System, flow_out });

@@ -31,7 +31,6 @@ impl Contact {
             company_id: Some(company_id),
             callback: None,
             owner: None,
-            digital: false,
             transferred: false,
         };
         let requested = call.queue_requested_again(&service, visit + 1, enqueued_at);

@@ -534,7 +534,6 @@ impl Contact {
     /// Whether a survey follows when the caller's agent hangs up.
     pub(super) fn surveys(&self) -> bool {
         matches!(&self.phase, Phase::Talking { place, consultation: None, .. } if place.service.survey.is_some())
-            && !self.is_digital()
     }
 
     /// The agent has hung up, and the caller goes through the survey.

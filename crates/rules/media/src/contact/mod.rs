@@ -7,7 +7,6 @@ mod callback;
 mod consultation;
 mod control;
 mod conversation;
-mod digital;
 mod exits;
 mod external;
 mod failover;
@@ -16,6 +15,7 @@ mod monitoring;
 mod offers;
 mod outbound;
 mod recording;
+mod scheduled;
 mod transfer;
 mod voicemail;
 
@@ -75,8 +75,6 @@ struct Call {
     callback: Option<Callback>,
     /// The agent that the contact waits for first.
     owner: Option<Owner>,
-    /// Whether this is a digital contact: an agent reads it, and it never has a line.
-    digital: bool,
     /// Whether an agent has transferred the caller. A queue then admits the contact however full it is.
     transferred: bool,
     /// The data that IVR steps collected.
@@ -255,16 +253,13 @@ impl Engine for Contact {
             Input::Resumed(resumed) => self.resumed(now, *resumed),
             Input::Opened(opened) => self.opened(now, *opened, None),
             Input::Placed(opened) => self.placed(now, *opened),
-            Input::Reopened(reopened) => self.reopened(now, *reopened),
             Input::TakenOver(taken) => self.taken_over(now, *taken),
             Input::LegResumed { leg, answered } => self.leg_resumed(now, &leg, answered),
             Input::AcceptGranted { offer_id } => self.accept_granted(now, &offer_id),
             Input::AcceptRefused { offer_id } => {
                 self.offer_failed(now, &offer_id, OfferFailure::ReservationRefused);
             }
-            Input::ReservationLost { offer_id } => self.requeue_digital(now, &offer_id),
             Input::Closed => self.withdraw(now),
-            Input::Drain if self.is_digital() => self.suspend_digital(now),
             Input::Drain if self.placed_by().is_some() => self.withdraw(now),
             Input::Drain if self.has_pending_callback() => self.suspend(now),
             Input::Drain => {
@@ -342,7 +337,6 @@ impl Contact {
             caller_digest,
             callback: None,
             owner: None,
-            digital: false,
             transferred: false,
             ivr,
         };

@@ -37,7 +37,7 @@ impl Contact {
             held_by.contains(&Party::Agent) || consultation.as_ref().is_some_and(|it| it.parts());
         match self.agent_call(agent_id) {
             Some(_) => Some(CallRefusal::SameAgent),
-            None if hears_music || self.is_digital() => Some(CallRefusal::NoConversation),
+            None if hears_music => Some(CallRefusal::NoConversation),
             None => (self.supervisors.len() >= SUPERVISOR_COUNT_MAX).then_some(CallRefusal::TooManyListeners),
         }
     }
@@ -47,7 +47,7 @@ impl Contact {
         match &self.phase {
             Phase::Talking { offer, .. } if offer.agent_id == *agent_id => Some(CallRefusal::SameAgent),
             Phase::Talking { consultation: Some(_), .. } => Some(CallRefusal::Consults),
-            Phase::Talking { .. } if !self.is_digital() => None,
+            Phase::Talking { .. } => None,
             _ => Some(CallRefusal::NoConversation),
         }
     }

@@ -20,7 +20,7 @@ const CANNOT: [u16; 4] = [415, 420, 421, 488];
 impl Contact {
     pub(super) fn offer(&mut self, now: Timestamp, offer: Offer) {
         let Some(call) = &self.call else { return };
-        let (contact_id, digital) = (call.contact_id.clone(), call.digital);
+        let contact_id = call.contact_id.clone();
         if self.past.knows(&offer.offer_id) || self.lives(&offer.offer_id) {
             return; // a retry
         }
@@ -42,7 +42,6 @@ impl Contact {
                 None => OfferFailure::ContactGone,
                 Some(round) => match offer.device_uri.clone() {
                     _ if offer.expires_at <= now => OfferFailure::ReservationRefused,
-                    _ if digital => return self.offer_digital(now, offer),
                     None => OfferFailure::DeviceUnreachable,
                     Some(device_uri) => {
                         self.timers.set(Timer::OfferExpiry(offer.offer_id.clone()), offer.expires_at);

@@ -9,8 +9,7 @@ use trunkline_model::vocabulary::{AgentId, Timestamp};
 
 impl Contact {
     pub(super) fn placed(&mut self, now: Timestamp, opened: OpenedContact) {
-        let owner = opened.callback.as_ref().and_then(|promise| promise.owner.as_ref());
-        let agent_id = owner.map(|owner| owner.agent_id.clone());
+        let agent_id = opened.callback.owner.as_ref().map(|owner| owner.agent_id.clone());
         self.opened(now, opened, agent_id);
     }
 

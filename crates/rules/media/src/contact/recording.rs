@@ -57,7 +57,7 @@ impl Contact {
     /// The rule of the queue that the agent had the caller from. `None` when nothing can be recorded now.
     fn recording_rule(&self) -> Option<RecordingRule> {
         match &self.phase {
-            Phase::Talking { place, .. } if !self.is_digital() => Some(place.service.queue.recording),
+            Phase::Talking { place, .. } => Some(place.service.queue.recording),
             _ => None,
         }
     }

@@ -62,9 +62,6 @@ impl Contact {
     }
 
     pub(super) fn transfer(&mut self, now: Timestamp, transfer: Transfer) {
-        if self.is_digital() {
-            return;
-        }
         self.cancel_consultation(now, Party::Agent);
         let (place, offer, since) = match std::mem::take(&mut self.phase) {
             Phase::Talking { place, offer, since, .. } => (place, offer, since),

@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 
 use super::contact_legs::ContactLegs;
 use crate::input::Voicemail;
+use trunkline_directory_rules::Directory;
 use trunkline_model::contact::PersonalMap;
 use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactEndCause, ContactId, EventId, FlowId, LegId, Millis, NodeId,
-    OfferId, Party, PhoneNumber, Promise, QueueId, RecordingEnd, Timestamp,
+    OfferId, Owner, Party, PhoneNumber, Promise, QueueId, RecordingEnd, Timestamp,
 };
 
 /// Contacts that have arrived and not ended.
@@ -62,21 +63,8 @@ pub struct LiveContact {
     pub(super) lines: ContactLegs,
 }
 
-/// How long a digital contact waits for the agent that had it, after its media node was lost.
-pub const HAD_BEFORE: Millis = Millis(600_000);
-
-/// Where a digital contact was.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct DigitalContactState {
-    /// The queue where the contact waited last.
-    pub queue_id: QueueId,
-    /// The number of that visit.
-    pub visit: u32,
-    /// The time that the contact's wait counts from.
-    pub enqueued_at: Timestamp,
-    /// The agent that had the contact after that visit.
-    pub agent_id: Option<AgentId>,
-}
+/// How long a digital contact that is handed to channels waits for the agent that had it.
+const PREVIOUS_AGENT_WAIT: Millis = Millis(600_000);
 
 /// The promise to a caller that waits for a callback, and the caller's place in the queue.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -175,11 +163,30 @@ impl LiveContact {
         self.lines.leaves_message
     }
 
-    /// Where a digital contact was. `None` for a call. A digital contact is not lost with its node.
-    pub fn digital(&self) -> Option<DigitalContactState> {
+    /// The fact that hands a digital contact to channels, after those of [`LiveContact::closed`]. Earlier releases held such contacts
+    /// in media. The contact keeps its place, and waits for the agent that had it. `None` for a call.
+    pub fn handed_to_channels(
+        &self,
+        contact_id: &ContactId,
+        directory: &Directory,
+        now: Timestamp,
+    ) -> Option<ContactFact> {
         self.about.as_ref().filter(|about| about.channel != Channel::Voice)?;
         let (queue_id, visit, agent_id) = self.digital.clone()?;
-        Some(DigitalContactState { queue_id, visit, enqueued_at: self.enqueued_at?, agent_id })
+        let queue = directory.last_queue(&queue_id, now)?;
+        Some(ContactFact::ContactQueueRequested {
+            contact_id: contact_id.clone(),
+            company_id: queue.company_id.clone(),
+            queue_id,
+            visit: visit + 1,
+            priority: queue.priority,
+            enqueued_at: self.enqueued_at?,
+            required_skills: queue.required_skills.clone(),
+            caller_digest: None,
+            node_id: NodeId::of_channels(self.cell),
+            owner: agent_id.map(|agent_id| Owner { agent_id, until: now + PREVIOUS_AGENT_WAIT }),
+            keeps_place: true,
+        })
     }
 
     /// The facts that close what was open when the node was lost at `at`. The contact continues after them.
@@ -302,6 +309,14 @@ impl Projection for LiveContacts {
 
     fn fold(&mut self, event: &Recorded<ContactFact>) {
         let Recorded { meta, fact } = event;
+        if let ContactFact::ContactArrived { contact_id, node_id, .. }
+        | ContactFact::ContactQueueRequested { contact_id, node_id, .. } = fact
+            && node_id.channels_cell().is_some()
+        {
+            // No media node holds a contact of channels, or ends it as lost.
+            self.0.remove(contact_id);
+            return;
+        }
         if let ContactFact::ContactArrived {
             contact_id, company_id, caller, dialled, node_id, flow_id, ..
         } = fact

@@ -4,7 +4,6 @@ mod announcements;
 mod callbacks;
 mod consultation;
 mod control;
-mod digital;
 mod external;
 mod failover;
 mod ivr;
@@ -14,6 +13,7 @@ mod properties;
 mod recording;
 mod refusals;
 mod ring_groups;
+mod scheduled;
 mod voicemail;
 
 use expect_test::{Expect, expect};

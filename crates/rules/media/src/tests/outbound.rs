@@ -1,7 +1,7 @@
 //! Calls that agents make to customers.
 
 use crate::tests::callbacks::reached;
-use crate::tests::digital::{folded, opened, tell};
+use crate::tests::scheduled::{folded, opened, tell};
 use crate::tests::{answered, granted, id, offer, offer_id};
 use crate::*;
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason};
@@ -14,7 +14,7 @@ pub(crate) fn placed() -> Input {
     let (terms, owner) = placed_terms(id("agt_anna"), Timestamp(0));
     let (number, time_zone) = (samples::phone("+4930111111"), "UTC".to_owned());
     let promise = Promise { number, time_zone, terms, due_at: None, owner: Some(owner) };
-    let Input::Opened(opened) = opened(Some(promise)) else { panic!() };
+    let Input::Opened(opened) = opened(promise) else { panic!() };
     Input::Placed(opened)
 }
 

@@ -17,7 +17,6 @@ fn leave(visit: u32, to: NextDestination) -> Input {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ContactStart {
     Called,
-    Written,
     /// As an arranged callback.
     Arranged,
     /// As an agent's call to a customer.
@@ -176,7 +175,6 @@ pub(crate) fn input() -> impl Strategy<Value = Input> {
         4 => n.clone().prop_map(|n| Input::AgentRefused { offer_id: offer_id(n), status: 486 }),
         2 => n.clone().prop_map(|n| Input::AgentUnreachable { offer_id: offer_id(n) }),
         2 => n.clone().prop_map(|n| Input::AgentBye { offer_id: offer_id(n) }),
-        2 => n.clone().prop_map(|n| Input::ReservationLost { offer_id: offer_id(n) }),
         1 => Just(Input::Closed),
         // What the agent does with the caller.
         4 => (n.clone(), 2u32..4, 0i64..40_000).prop_map(|(n, visit, at)| crate::tests::consultation::offer_in(visit, n, at)),
@@ -341,25 +339,10 @@ struct Wire {
     closed: u32,
     /// The node's next run goes on with the contact.
     suspended: u32,
-    /// A digital contact: no phone may ring.
-    written: bool,
 }
 
 impl Wire {
     fn take(&mut self, output: &Output, story: &Story) {
-        match output {
-            // These do nothing when there is no leg.
-            Output::HangUp { leg: LegRef::Agent(_), .. } | Output::Answer(_) | Output::Connect(_)
-                if self.written => {}
-            Output::Dial { .. } | Output::Play { .. } => {
-                assert!(!self.written, "{output:?}");
-                self.take_call(output, story);
-            }
-            output => self.take_call(output, story),
-        }
-    }
-
-    fn take_call(&mut self, output: &Output, story: &Story) {
         match output {
             Output::Dial { leg: LegRef::Agent(offer_id), to: Endpoint::Reconnect(_), .. } => {
                 assert!(
@@ -426,7 +409,7 @@ proptest! {
         recording in prop::sample::select(&RecordingRule::ALL[..]),
         steps in prop::collection::vec((0i64..3_000, input()), 0..40),
         lost_behind in 0usize..60,
-        begins in prop_oneof![4 => Just(ContactStart::Called), 1 => Just(ContactStart::Written), 1 => Just(ContactStart::Arranged), 1 => Just(ContactStart::Placed)],
+        begins in prop_oneof![4 => Just(ContactStart::Called), 1 => Just(ContactStart::Arranged), 1 => Just(ContactStart::Placed)],
     ) {
         let mut plan = service();
         plan.ring_ms = Millis(ring_ms);
@@ -447,10 +430,8 @@ proptest! {
         let first = match begins {
             ContactStart::Called => invited(Plan::Serve(Box::new(plan))),
             ContactStart::Placed => crate::tests::outbound::placed(),
-            ContactStart::Written => crate::tests::digital::opened(None),
-            ContactStart::Arranged => crate::tests::digital::opened(Some(promise(terms(CalledFirst::Agent), Some(Timestamp(900))))),
+            ContactStart::Arranged => crate::tests::scheduled::opened(promise(terms(CalledFirst::Agent), Some(Timestamp(900)))),
         };
-        wire.written = begins == ContactStart::Written;
         let script = std::iter::once((0, first))
             .chain(steps)
             .chain([(100, Input::Drain), (0, Input::Drain)]);
@@ -488,15 +469,6 @@ proptest! {
         prop_assert_eq!(live.len(), usize::from(!story.ended));
         for (contact_id, contact) in live.take() {
             let at = contact.lost_at(Some(Timestamp(0)));
-            if let Some(written) = contact.digital() {
-                contact.closed(&contact_id, at).iter().for_each(|fact| story.take(fact));
-                let (mut contact, mut wire) = (Contact::default(), Wire { written: true, ..Wire::default() });
-                for input in [reopened(contact_id, written), Input::Closed] {
-                    contact.handle(at, input);
-                    drain(at, &mut contact, &mut story, &mut wire, &mut Vec::new());
-                }
-                continue;
-            }
             let Some(kept) = contact.kept().cloned() else {
                 contact.lost(&contact_id, at, None).iter().for_each(|fact| story.take(fact));
                 continue;
@@ -513,19 +485,6 @@ proptest! {
         }
         prop_assert!(story.ended);
     }
-}
-
-fn reopened(contact_id: ContactId, written: DigitalContactState) -> Input {
-    let DigitalContactState { visit, enqueued_at, .. } = written;
-    let (node_id, service) = (NodeId::parse("nod_1").unwrap(), Box::new(service()));
-    Input::Reopened(Box::new(ReopenedContact {
-        contact_id,
-        node_id,
-        service,
-        visit,
-        enqueued_at,
-        owner: None,
-    }))
 }
 
 fn resumed(contact_id: ContactId, kept: PendingCallback) -> ResumedCallback {

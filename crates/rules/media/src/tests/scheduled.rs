@@ -1,30 +1,30 @@
-//! Contacts that no call began: e-mails, chats and arranged callbacks.
+//! Contacts that no call began: scheduled callbacks, and the digital contacts of earlier releases.
 
-use expect_test::{Expect, expect};
+use expect_test::expect;
 
 use crate::tests::callbacks::{reached, terms};
-use crate::tests::{answered, granted, id, line, offer, offer_id, service};
+use crate::tests::{answered, granted, id, line, offer, service};
 use crate::*;
-use trunkline_model::facts::About;
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::{About, ContactFact, DirectoryFact, LogFact};
 use trunkline_model::kernel::{Engine, Projection};
-use trunkline_model::samples::FactRecorder;
+use trunkline_model::samples::{self, FactRecorder};
 use trunkline_model::vocabulary::*;
 
-pub(crate) fn opened(callback: Option<Promise>) -> Input {
-    let channel = if callback.is_some() { Channel::Voice } else { Channel::Email };
+pub(crate) fn opened(callback: Promise) -> Input {
     let service = Service { flow_id: None, hours: None, greeting_prompt: String::new(), ..service() };
     Input::Opened(Box::new(OpenedContact {
         contact_id: id("ctc_1"),
         node_id: id("nod_1"),
         service: Box::new(service),
         about: About {
-            channel,
+            channel: Channel::Voice,
             reference: "T-7".to_owned(),
             subject: "a broken lamp".to_owned(),
             ..About::default()
         },
         directory_revision: 7,
-        callback: callback.map(Box::new),
+        callback: Box::new(callback),
     }))
 }
 
@@ -52,121 +52,37 @@ pub(crate) fn folded(outputs: &[Output]) -> LiveContacts {
     live
 }
 
-#[track_caller]
-fn check(script: &[(i64, Input)], then: Expect) {
-    then.assert_eq(&tell(&mut Contact::default(), script).0);
-}
-
 #[test]
-fn a_letter_waits_is_laid_on_a_desk_and_is_done_when_its_agent_says_so() {
-    let done = Input::AgentBye { offer_id: offer_id(1) };
-    check(
-        &[
-            (0, opened(None)),
-            (100, offer(1, 60_000)),
-            (9_000, answered(1)),
-            (9_010, granted(1)),
-            (300_000, done),
-        ],
-        expect![[r#"
-            @0 ContactArrived {caller: None, dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7, forwarded_by: None} + ContactDescribed {about: About {channel: Email, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales], caller_digest: None}
-            @100 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
-            @9000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
-              > RequestAccept {offer_id: ofr_1, token: 101}
-              > Answer(Agent(ofr_1))
-              > Connect([Caller, Agent(ofr_1)])
-            @9010 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 9010ms}
-            @300000 ContactDisconnected {offer_id: ofr_1, talked_ms: 290990ms, by: Agent} + ContactEnded {cause: Completed, by: Agent, sip_status: None}
-              > HangUp {leg: Caller, cause: Ended(Completed)}
-              > Connect([])
-              > HangUp {leg: Agent(ofr_1)}
-              > Release {offer_id: ofr_1, token: 101, outcome: Completed}
-              > Closed
-        "#]],
-    );
-}
-
-/// An agent has as long for an e-mail as its queue allows. Then the next agent is asked.
-#[test]
-fn a_letter_that_nobody_takes_goes_back_and_one_that_is_closed_is_over() {
-    check(
-        &[
-            (0, opened(None)),
-            (100, offer(1, 10_000)),
-            (10_000, Input::Tick),
-            (11_000, offer(2, 20_000)),
-            (12_000, Input::AgentRefused { offer_id: offer_id(2), status: 603 }),
-            (15_000, Input::CallerBye),
-        ],
-        expect![[r#"
-            @0 ContactArrived {caller: None, dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7, forwarded_by: None} + ContactDescribed {about: About {channel: Email, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales], caller_digest: None}
-            @100 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
-            @10000 OfferUnanswered {offer_id: ofr_1, rang_ms: 9900ms}
-              > HangUp {leg: Agent(ofr_1)}
-              > Release {offer_id: ofr_1, token: 101, outcome: Unanswered}
-            @11000 OfferAlerting {offer_id: ofr_2, leg_id: leg_agent-2}
-            @12000 OfferDeclined {offer_id: ofr_2, sip_status: 603}
-              > Release {offer_id: ofr_2, token: 102, outcome: Declined}
-            @15000 ContactAbandoned {visit: 1, waited_ms: 15000ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-              > Closed
-        "#]],
-    );
-}
-
-/// A chat is not lost with its node, and does not stay with an agent that is gone.
-#[test]
-fn what_is_written_is_not_lost_with_its_node_and_goes_back_to_who_had_it() {
-    for stops in [true, false] {
-        let mut contact = Contact::default();
-        let mut script =
-            vec![(0, opened(None)), (100, offer(1, 60_000)), (200, answered(1)), (210, granted(1))];
-        if stops {
-            script.push((5_000, Input::Drain));
-        }
-        let (text, outputs) = tell(&mut contact, &script);
-        if stops {
-            assert!(text.ends_with("  > Suspended\n"), "{text}");
-        }
-        let mut live = folded(&outputs);
-        let (contact_id, lost) = live.take().next().unwrap();
-        let closed = lost.closed(&contact_id, Timestamp(6_000));
-        assert_eq!(closed.is_empty(), stops, "{closed:?}");
-        let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = lost.digital().unwrap();
-        assert_eq!((queue_id, visit, enqueued_at), (id("que_sales"), 1, Timestamp(0)));
-        assert_eq!((agent_id.clone(), lost.kept()), (Some(id("agt_anna")), None));
-        let owner = agent_id.map(|agent_id| Owner { agent_id, until: Timestamp(60_000) });
-        let reopened = ReopenedContact {
-            contact_id,
-            node_id: id("nod_1"),
-            service: Box::new(service()),
-            visit,
-            enqueued_at,
-            owner,
-        };
-        let (text, _) = tell(&mut Contact::default(), &[(9_000, Input::Reopened(Box::new(reopened)))]);
-        assert!(text.contains("{visit: 2, priority: 1, enqueued_at: @0, "), "its place: {text}");
-        assert!(
-            text.contains("owner: Some(Owner {until: @60000}), keeps_place: true}"),
-            "and its agent: {text}"
-        );
+fn a_digital_contact_of_an_earlier_release_goes_to_channels_with_its_place_and_its_agent() {
+    let (mut live, mut directory, mut recorder) =
+        (LiveContacts::default(), Directory::default(), FactRecorder::default());
+    for fact in [samples::revision(1, 0), DirectoryFact::QueueDefined(samples::queue("orders"))] {
+        directory.fold(&recorder.write(0, fact));
     }
-}
-
-/// An agent that has signed out keeps no chat.
-#[test]
-fn what_an_agent_had_who_is_gone_waits_where_it_waited_and_is_anybodys() {
-    let gone = |nth| Input::ReservationLost { offer_id: offer_id(nth) };
-    let mut contact = Contact::default();
-    let script = [(0, opened(None)), (100, offer(1, 60_000)), (200, answered(1)), (210, granted(1))];
-    tell(&mut contact, &script);
-    let (text, _) = tell(&mut contact, &[(900, gone(2)), (1_000, gone(1)), (1_100, gone(1))]);
-    assert_eq!(text.lines().count(), 2, "{text}");
-    assert!(
-        text.starts_with("@1000 ContactDisconnected {offer_id: ofr_1, talked_ms: 790ms, by: System}"),
-        "{text}"
+    let call = samples::call("mail");
+    let about = About { channel: Channel::Email, ..About::default() };
+    let described = ContactFact::ContactDescribed { contact_id: call.arrived().contact_id().clone(), about };
+    for fact in [call.arrived(), described, call.requested(), call.connected()] {
+        live.fold(&recorder.write(1_000, fact));
+    }
+    let (contact_id, contact) = live.clone().take().next().unwrap();
+    let mut facts = contact.closed(&contact_id, Timestamp(6_000));
+    facts.extend(contact.handed_to_channels(&contact_id, &directory, Timestamp(9_000)));
+    assert_eq!(
+        facts.iter().map(LogFact::name).collect::<Vec<_>>(),
+        ["ContactDisconnected", "ContactQueueRequested"]
     );
-    assert!(text.contains("@1000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @0, "), "{text}");
-    assert!(!text.contains("owner"), "{text}");
+    let (
+        ContactFact::ContactQueueRequested { enqueued_at: first, .. },
+        ContactFact::ContactQueueRequested { visit, enqueued_at, node_id, owner, .. },
+    ) = (&call.requested(), &facts[1])
+    else {
+        panic!()
+    };
+    assert_eq!((*visit, enqueued_at, node_id), (2, first, &NodeId::of_channels(Cell(0))));
+    assert_eq!(owner.as_ref().map(|it| it.until), Some(Timestamp(609_000)));
+    facts.into_iter().for_each(|fact| live.fold(&recorder.write(9_000, fact)));
+    assert!(live.is_empty(), "a later start must not hand it over again");
 }
 
 #[test]
@@ -179,7 +95,7 @@ fn who_was_promised_a_call_at_a_time_is_called_then_by_whom_it_was_promised() {
         owner: Some(Owner { agent_id: id("agt_anna"), until: Timestamp(900_000) }),
     };
     let mut contact = Contact::default();
-    let script = [(0, opened(Some(promise)))];
+    let script = [(0, opened(promise))];
     let (text, outputs) = tell(&mut contact, &script);
     assert_eq!(contact.next_timeout(), Some(Timestamp(600_000)));
     // The promise outlives the node.

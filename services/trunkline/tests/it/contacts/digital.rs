@@ -94,15 +94,14 @@ fn letters_fill_the_time_between_calls_and_are_lost_neither_by_a_call_nor_by_a_r
     caller.ends_well();
     assert_eq!(count(&data, &first, "ContactEnded").unwrap(), 0);
 
-    // A second e-mail waits at the desk when the process dies: neither is lost, and the first returns to its agent.
+    // A second e-mail waits at the desk when the process dies: neither is lost, and the first stays with its agent.
     let second = letter(&cluster, "T-2");
     comes_to(&data, &second, "OfferAlerting", 1);
     cluster.kill();
     let cluster = Cluster::start(&data, &[]);
     for contact_id in [&first, &second] {
-        comes_to(&data, contact_id, "ContactQueueRequested", 2);
-        comes_to(&data, contact_id, "OfferAlerting", 2);
-        deed(&cluster, contact_id, "take", "agt_1").unwrap();
+        assert_eq!(letter(&cluster, if contact_id == &first { "T-1" } else { "T-2" }), *contact_id);
+        until("the agent to have it", || deed(&cluster, contact_id, "take", "agt_1"));
         deed(&cluster, contact_id, "complete", "agt_1").unwrap();
         comes_to(&data, contact_id, "ContactEnded", 1);
     }

@@ -226,7 +226,7 @@ impl Starting {
         let mut process = Process::all_in_one(data).expect("free ports");
         process.settings.push(format!("media.plane.music_dir={}", music(data).display()));
         // A busy disk may hold renewals up for seconds, and calls are refused without a lease. No other process waits for these leases.
-        let owners = ["media", "routing", "billing", "directory"];
+        let owners = ["media", "channels", "routing", "billing", "directory"];
         process.settings.extend(owners.map(|service| format!("{service}.lease_ttl_ms=30000")));
         for pair in args.chunks(2) {
             let [flag, value] = pair else { panic!("{args:?} are not flags with a value each") };
