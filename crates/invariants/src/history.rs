@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use trunkline_model::facts::{
     AgentFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, LogFact, Meta, Recorded,
-    ReportFact, RoutingFact,
+    ReportFact, RoutingFact, ThreadFact,
 };
 use trunkline_model::vocabulary::{AgentId, Cell, LogName, Position};
 use trunkline_reporting_rules::signs_in_early;
@@ -26,6 +26,8 @@ pub struct History {
     pub reports: Vec<(Cell, Delivered<ReportFact>)>,
     /// A record of the audit log.
     pub audit: Vec<(Cell, Delivered<AuditFact>)>,
+    /// A record of the threads log.
+    pub threads: Vec<(Cell, Delivered<ThreadFact>)>,
 }
 
 /// The location of a record.

@@ -67,6 +67,7 @@ pub(crate) async fn read(log: &SharedLog) -> Result<History, Failure> {
         billing: read_all(log).await.map_err(failed)?,
         reports: read_all(log).await.map_err(failed)?,
         audit: read_all(log).await.map_err(failed)?,
+        threads: read_all(log).await.map_err(failed)?,
     };
     Ok(history.with_agents_in_order())
 }

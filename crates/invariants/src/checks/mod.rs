@@ -4,6 +4,7 @@ pub mod agent_time_agrees;
 pub mod billed_as_measured;
 pub mod contacts_end_once;
 pub mod lines_sum_their_items;
+pub mod one_contact_per_thread;
 pub mod one_offer_per_contact;
 pub mod one_reservation_per_agent;
 pub mod places_are_kept;
@@ -79,6 +80,7 @@ pub const INVARIANTS: &[Invariant] = &[
     reservations_expire::INVARIANT,
     contacts_end_once::INVARIANT,
     visits_end_once::INVARIANT,
+    one_contact_per_thread::INVARIANT,
     places_are_kept::INVARIANT,
     promises_are_kept::INVARIANT,
     served_in_order::INVARIANT,

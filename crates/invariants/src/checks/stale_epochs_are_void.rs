@@ -26,6 +26,7 @@ pub fn check(history: &History) -> Vec<Violation> {
     found.extend(one(&history.billing));
     found.extend(one(&history.reports));
     found.extend(one(&history.audit));
+    found.extend(one(&history.threads));
     found
 }
 

@@ -75,6 +75,21 @@ fn an_agent_held_twice_is_found() {
 }
 
 #[test]
+fn a_second_live_contact_of_a_thread_is_found() {
+    let assigned = |number| ContactFact::ContactThreadAssigned {
+        contact_id: contact(number),
+        thread_id: trunkline_model::vocabulary::ThreadId::parse("thr_1").unwrap(),
+        inbox_id: trunkline_model::vocabulary::InboxId::parse("inb_1").unwrap(),
+        message_number: 1,
+    };
+    check(&["one_contact_per_thread"], |pen| {
+        pen.contacts(100_001, vec![assigned(4)]);
+        pen.arrive(110_000, 5);
+        pen.contacts(110_001, vec![assigned(5)]);
+    });
+}
+
+#[test]
 fn a_contact_offered_twice_is_found() {
     check(&["one_offer_per_contact"], |pen| {
         pen.routing(110_000, vec![offer_made(4, 8, 1)]);
