@@ -115,7 +115,8 @@ async fn no_route_gives_a_limited_supervisor_another_company_queue_agent_or_cont
             continue;
         }
         let body = if method == "POST" { "{}" } else { "" };
-        let answer = scene.raw(&head(&method, &target.replace(['{', '}'], ""), &headers, body)).await;
+        let path = target.replace("{number}", "1").replace(['{', '}'], "");
+        let answer = scene.raw(&head(&method, &path, &headers, body)).await;
         assert!(!named || [403, 404].contains(&answer.status), "{method} {target}: {answer:?}");
         assert!(others.iter().all(|(_, id)| !answer.body.contains(id)), "{method} {target}: {answer:?}");
     }

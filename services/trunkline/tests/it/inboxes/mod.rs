@@ -5,6 +5,7 @@ mod messengers;
 #[path = "../../../../../crates/connectors/tests/peers/mod.rs"]
 mod peers;
 mod provider;
+mod threads;
 
 use std::path::PathBuf;
 
@@ -35,6 +36,7 @@ impl Centre {
              companies:\n  - id: cmp_alpha\n    name: Alpha\n    service_level_threshold: 20s\n    queues:\n\
              \x20     - {{ id: que_mail, name: Mail, channel: email, offer_timeout: 60s, reoffer_after: 1s }}\n\
              \x20     - {{ id: que_chat, name: Chat, channel: chat, offer_timeout: 60s, reoffer_after: 1s }}\n\
+             \x20     - {{ id: que_experts, name: Experts, channel: chat, offer_timeout: 60s, reoffer_after: 1s }}\n\
              \x20   inboxes: [{}]\n\
              agents:\n  - id: agt_1\n    name: One\n    sip_user: \"2001\"\n    sip_password: test-2001\n\
              \x20   channels: [{{ channel: email, capacity: 25 }}, {{ channel: chat, capacity: 25 }}]\n\

@@ -91,8 +91,9 @@ fn read(stream: &TcpStream) -> Option<Request> {
 pub fn call_webhook(gateway: SocketAddr, path: &str, header: (&str, &str), body: &str) -> (u16, String) {
     let (method, mut response) = (if body.is_empty() { "GET" } else { "POST" }, String::new());
     let mut stream = TcpStream::connect(gateway).unwrap();
+    let json = if body.starts_with('{') { "Content-Type: application/json\r\n" } else { "" };
     let head = format!(
-        "Host: localhost\r\nConnection: close\r\n{}: {}\r\nContent-Length: {}",
+        "Host: localhost\r\nConnection: close\r\n{json}{}: {}\r\nContent-Length: {}",
         header.0,
         header.1,
         body.len()
