@@ -21,6 +21,7 @@ routing: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}
 directory: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}
 billing: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}
 reporting: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}
+channels: {replicas: 1, resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}
 gateway: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}
 networkPolicy: {enabled: true, nodeNetworks: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]}
 chaos: {enabled: true}

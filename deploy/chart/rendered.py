@@ -265,6 +265,7 @@ OWN = """
 log: kind cells segment_bytes archive s3_endpoint s3_region s3_access_key_id s3_secret_access_key brokers cluster topic_prefix client
 process: ops_listen grpc_ip drain_ms_max
 agent_state: cluster advertise peers site
+channels: place s3_endpoint s3_region s3_access_key_id s3_secret_access_key
 gateway: http_listen
 media: site sip_listen advertised_ip rtp_ip trunks drain_ms
 media.plane: port_min port_max prompt_dir music_dir

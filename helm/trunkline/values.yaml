@@ -131,6 +131,20 @@ reporting:
   nodeSelector: {}
   tolerations: []
 
+# Chats, e-mail, messengers and webhooks (docs/channels.md). Without a bucket there are no inboxes and no webhooks.
+channels:
+  replicas: 2              # they share the cells, and stand by for each other
+  storage: 10Gi
+  storageClass: ""
+  bucket: ""               # for the encrypted messages and files, as s3://bucket/folder; it needs keyStore
+  endpoint: ""             # of another service than Amazon, as https://minio.example:9000
+  region: us-east-1
+  secret: ""               # a Secret with access_key_id and secret_access_key
+  files: []                # Secrets whose files are in /files/NAME of these pods alone; name one in settings.channels.secret_dir
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 1Gi}}
+  nodeSelector: {}
+  tolerations: []
+
 gateway:
   replicas: 2
   autoscaling:             # a HorizontalPodAutoscaler; it needs the metrics server

@@ -20,6 +20,12 @@
 {{- fail "keyStore: a bucket needs a secret, and a secret a bucket" }}
 {{- end }}
 {{- end }}
+{{- if ne (empty .Values.channels.bucket) (empty .Values.channels.secret) }}
+{{- fail "channels: a bucket needs a secret, and a secret a bucket" }}
+{{- end }}
+{{- if and .Values.channels.bucket (not (.Values.keyStore).bucket) }}
+{{- fail "channels.bucket: messages are encrypted, so set keyStore too" }}
+{{- end }}
 {{- if and .Values.tls.issuer (not .Values.tls.enabled) }}
 {{- fail "tls.issuer: certificates are made only when tls.enabled is true" }}
 {{- end }}
@@ -27,7 +33,7 @@
 {{- fail "kafka.strimzi.secure: Strimzi makes this cluster only when kafka.mode is strimzi; name certificates in kafka.client" }}
 {{- end }}
 {{- $amount := "^[0-9]+(\\.[0-9]+)?(M|G|T|P|Mi|Gi|Ti|Pi)$" }}
-{{- range $key, $of := dict "agentState" .Values.agentState "media" $media "reporting" .Values.reporting "kafka.strimzi" $kafka.strimzi }}
+{{- range $key, $of := dict "agentState" .Values.agentState "media" $media "reporting" .Values.reporting "channels" .Values.channels "kafka.strimzi" $kafka.strimzi }}
 {{- if not (regexMatch $amount $of.storage) }}
 {{- fail (printf "%s.storage: `%s` is no amount of the form 10Gi" $key $of.storage) }}
 {{- end }}

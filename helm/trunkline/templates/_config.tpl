@@ -91,6 +91,14 @@ to pod is an argument of its command.
   "s3_secret_access_key" (dict "file" "/files/key-store/secret_access_key")) }}
 {{- end }}
 {{- end }}
+{{- with .Values.channels }}
+{{- if .bucket }}
+{{- $_ := set $given "channels" (dict
+  "place" .bucket "s3_endpoint" .endpoint "s3_region" .region
+  "s3_access_key_id" (dict "file" "/files/messages/access_key_id")
+  "s3_secret_access_key" (dict "file" "/files/messages/secret_access_key")) }}
+{{- end }}
+{{- end }}
 {{- if .Values.tls.enabled }}
 {{- $_ := set $given "tls" (dict "files" "/tls" "domain" (include "trunkline.domain" .) "mode" .Values.tls.mode) }}
 {{- end }}

@@ -1,0 +1,42 @@
+{{- $of := .Values.channels }}
+{{- $single := eq (int $of.replicas) 1 }}
+{{- $mounts := "" }}
+{{- $volumes := "" }}
+{{- with $of.secret }}
+{{- $mounts = "- {name: messages, mountPath: /files/messages, readOnly: true}" }}
+{{- $volumes = printf "- {name: messages, secret: {secretName: %s, defaultMode: 0440}}" . }}
+{{- end }}
+# Clients find the owner of a cell by its lease; the Service names the pods, and serves monitoring.
+apiVersion: v1
+kind: Service
+metadata: {{- include "trunkline.metadata" (list . "channels" "-channels") | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{ include "trunkline.selector" (list . "channels") }}
+  ports:
+  - {name: grpc, port: 7500}
+  - {name: ops, port: 7590}
+---
+# The index of threads is on its volume, so that it need not fold the logs again.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{- include "trunkline.metadata" (list . "channels" "-channels") | nindent 2 }}
+spec:
+  serviceName: {{ include "trunkline.name" . }}-channels
+  replicas: {{ $of.replicas }}
+  podManagementPolicy: Parallel
+  selector: {matchLabels: {{ include "trunkline.selector" (list . "channels") }}}
+  {{- include "trunkline.claims" $of | nindent 2 }}
+  template: {{- include "trunkline.pod" (dict "root" . "service" "channels" "of" $of "claimed" true "single" $single
+      "args" (list "process.ops_listen=0.0.0.0:7590" "listen.channels=$(POD_IP):7500") "mounts" $mounts "volumes" $volumes
+      "ports" (dict "grpc" 7500 "ops" 7590)) | nindent 4 }}
+{{- if not $single }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "trunkline.metadata" (list . "channels" "-channels") | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector: {matchLabels: {{ include "trunkline.selector" (list . "channels") }}}
+{{- end }}
