@@ -76,6 +76,10 @@ bench() {
         # Each browser has a socket.
         ulimit -n "$(ulimit -Hn)"
         run_release trunkline-loadtest bench webrtc --dir "$dir" "${@:2}" ;;
+    chat)
+        # Each visitor has a socket.
+        ulimit -n "$(ulimit -Hn)"
+        run_release trunkline-loadtest bench chat --dir "$dir" "${@:2}" ;;
     floor)
         say "building for release"
         cargo build --locked --release -p trunkline

@@ -4,7 +4,9 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use trunkline_loadtest::{bench_call, bench_log, bench_raft, bench_start, bench_webrtc, demo, run, stage};
+use trunkline_loadtest::{
+    bench_call, bench_chat, bench_log, bench_raft, bench_start, bench_webrtc, demo, run, stage,
+};
 use trunkline_rig::{Cluster, Failure, Shape, beside_us};
 
 /// How many calls a run has unless told otherwise.
@@ -138,6 +140,8 @@ enum Bench {
     Start(StartArgs),
     /// Measures browser phones on one node: load, answer to audio, a long stream, and Opus under loss.
     Webrtc(bench_webrtc::Options),
+    /// Measures web chats on one node: the time to the other side, and memory at ten times the history.
+    Chat(bench_chat::Options),
 }
 
 #[derive(Debug, clap::Args)]
@@ -268,6 +272,9 @@ async fn main() -> ExitCode {
             judged(Box::pin(bench_raft::crowd::run(options, &mut std::io::stdout())).await)
         }
         Command::Bench(Bench::Start(args)) => judged(Box::pin(bench_start(args)).await),
+        Command::Bench(Bench::Chat(options)) => {
+            judged(Box::pin(bench_chat::run(options, &mut std::io::stdout())).await)
+        }
         Command::Bench(Bench::Webrtc(options)) => {
             judged(Box::pin(bench_webrtc::run(options, &mut std::io::stdout())).await)
         }
