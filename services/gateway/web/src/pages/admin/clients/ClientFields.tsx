@@ -7,6 +7,7 @@ import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { partsOf, textOf, type Fields } from '../changes/edits';
 import { useWords } from '../changes/words';
+import { AddressFields } from '../fields/Address';
 import {
   CountField,
   Labelled,
@@ -22,7 +23,6 @@ import {
 } from '../fields/Fields';
 import { More, Rows, Section } from '../fields/Groups';
 import { Part, useBound } from '../fields/scope';
-import { AddressFields } from '../forms/OperatorForms';
 import { QueuesField } from '../forms/SmallForms';
 
 /** Each metric with a usual target. */

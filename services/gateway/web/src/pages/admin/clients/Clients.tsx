@@ -11,7 +11,7 @@ import { ReviewButton } from '../changes/Review';
 import { SECTIONS } from '../changes/words';
 import { Form } from '../fields/scope';
 import { agentsOf } from '../fields/Skills';
-import { ContractForm } from '../forms/ContractForm';
+import { ContractForm } from '../forms/lazyForms';
 import { HoursFields } from '../forms/SmallForms';
 import { useAddress } from '../lists/address';
 import { Editable, ItemActions, Tag } from '../lists/ItemParts';

@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { useState, type ReactNode } from 'react';
+import { lazy, Suspense, useState, type ReactNode } from 'react';
 
 import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';
@@ -18,7 +18,8 @@ import { NewItem } from '../lists/NewItem';
 import { Diagram, Outline } from './Diagram';
 import { FlowFields, StepFields } from './StepFields';
 import { ACTIONS, compact, explicit, inserted, treesOf, type Action, type FlowNode } from './steps';
-import { Trial } from './Trial';
+
+const Trial = lazy(() => import('./Trial').then((it) => ({ default: it.Trial })));
 
 export function Flows(): ReactNode {
   const t = useText();
@@ -131,7 +132,9 @@ function Flow({ of }: { of: Item }): ReactNode {
       </section>
       <section className="pane column side-form">
         {trying ? (
-          <Trial flow={of} />
+          <Suspense>
+            <Trial flow={of} />
+          </Suspense>
         ) : steps[chosen.step] && of.change !== 'removed' ? (
           <Form key={chosen.step} item={spelt} write={(patch) => store(partsOf(patch.steps))}>
             <StepFields index={chosen.step} steps={steps} store={store} removed={() => select(-1)} />

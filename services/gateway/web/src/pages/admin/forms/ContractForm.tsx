@@ -1,12 +1,11 @@
 import type { ReactNode } from 'react';
 
-import { useFormats, useText } from '../../../i18n/text';
+import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { partOf, partsOf, textOf, textsOf, type Fields, type Item } from '../changes/edits';
+import { partOf, partsOf, textOf, textsOf, type Fields } from '../changes/edits';
 import { useWords } from '../changes/words';
 import {
   CountField,
-  DraftInput,
   Labelled,
   Options,
   PercentField,
@@ -17,11 +16,11 @@ import {
   TextField,
   TickField,
   WordField,
-  type FieldProps,
   type Option,
 } from '../fields/Fields';
 import { ChipsField, More, Rows } from '../fields/Groups';
 import { SingleDateField, WeekField } from '../fields/Hours';
+import { AMOUNT, currencyOf, MoneyField } from '../fields/Money';
 import { Part, useBound, usePlace } from '../fields/scope';
 import { QueuesField } from './SmallForms';
 
@@ -31,47 +30,6 @@ const OF_CONTACTS = ['contact_time', 'team_time', 'automated_time', 'contacts', 
 const OF_MESSAGES = ['agent_messages', 'customer_messages', 'bot_messages', 'conversations'];
 const MEASURES = [...OF_CONTACTS, ...OF_MESSAGES, 'passed_costs'];
 const ACTIVITIES = ['ring', 'talk', 'hold', 'consultation', 'wrap_up', 'outside', 'automated', 'idle', 'paused'];
-/** An amount in the JSON of a definition. */
-const AMOUNT = /("(?:price|amount|flat|monthly_minimum)":"\S* )([A-Z]{3})/g;
-
-const currencyOf = ({ value }: Item) => [...JSON.stringify(value).matchAll(AMOUNT)][0]?.[2] ?? 'EUR';
-
-/** An amount in the currency of its definition. It stays a text, so that no digit is lost. */
-export function MoneyField({ per, ...props }: FieldProps & { per?: string[] }): ReactNode {
-  const t = useText();
-  const { mark } = useFormats();
-  const { option } = useWords();
-  const bound = useBound(props.k);
-  const usual = currencyOf(usePlace().item);
-  const [amount = '', currency = usual, ...rest] = textOf(bound.value).split(' ');
-  const unit = rest.join(' ') || (per?.[0] ?? '');
-  const store = (number: string, of: string) =>
-    bound.set(number || per ? `${number} ${currency} ${of}`.trimEnd() : undefined);
-  return (
-    <Labelled {...props} bound={bound}>
-      {(control) => (
-        <div className="with-unit">
-          <DraftInput
-            {...control}
-            inputMode="decimal"
-            value={amount.replace('.', mark)}
-            change={(it) => store(it.replaceAll(/\s/g, '').replace(mark, '.'), unit)}
-          />
-          <span className="quiet">{currency}</span>
-          {per && (
-            <select
-              aria-label={t('setup.contract.per')}
-              value={unit}
-              onChange={({ target }) => store(amount, target.value)}
-            >
-              <Options of={[...new Set([...per, unit])].map((it) => [it, option(it.replace(' ', '_'))])} />
-            </select>
-          )}
-        </div>
-      )}
-    </Labelled>
-  );
-}
 
 /** The single price of a contract as a list of one, which charges the same. */
 function asTariff(value: Fields, name: string): Fields {

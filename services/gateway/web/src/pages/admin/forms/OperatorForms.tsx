@@ -4,10 +4,11 @@ import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { partsOf, unused } from '../changes/edits';
+import { AddressFields } from '../fields/Address';
 import { CountField, SpanField, TextField, TextsField, TickField, WordField, ZoneField } from '../fields/Fields';
 import { Rows, Section } from '../fields/Groups';
+import { MoneyField } from '../fields/Money';
 import { Part, useBound } from '../fields/scope';
-import { MoneyField } from './ContractForm';
 import { AlertFields } from './QueueForm';
 
 /** An id that no row of a list has. */
@@ -56,22 +57,6 @@ export function Trunks(): ReactNode {
         <TextsField k="agents_may_call" placeholder="+49, +43" />
         <TextsField k="agents_may_not_call" placeholder="+49900" />
       </Section>
-    </>
-  );
-}
-
-export function AddressFields(): ReactNode {
-  return (
-    <>
-      <Part at="address">
-        <TextField k="street" />
-        <TextField k="postcode" />
-        <TextField k="city" />
-        <TextField k="country" placeholder="DE" />
-      </Part>
-      <TextField k="vat_id" />
-      <TextField k="registration" />
-      <TextField k="electronic_address" />
     </>
   );
 }

@@ -1,0 +1,19 @@
+/** The large forms, loaded when one is first shown, so that their pages stay within the budget. */
+
+import { lazy, Suspense, type ReactNode } from 'react';
+
+function onDemand(load: () => Promise<() => ReactNode>): () => ReactNode {
+  const Form = lazy(async () => ({ default: await load() }));
+  return () => (
+    <Suspense>
+      <Form />
+    </Suspense>
+  );
+}
+
+export const ContractForm = onDemand(async () => (await import('./ContractForm')).ContractForm);
+export const InboxForm = onDemand(async () => (await import('./InboxForm')).InboxForm);
+export const CannedReplyForm = onDemand(async () => (await import('./InboxForm')).CannedReplyForm);
+export const BreakReasons = onDemand(async () => (await import('./OperatorForms')).BreakReasons);
+export const Trunks = onDemand(async () => (await import('./OperatorForms')).Trunks);
+export const OperatorForm = onDemand(async () => (await import('./OperatorForms')).OperatorForm);
