@@ -26,7 +26,7 @@ const DIGITS: &str = "90817263";
 const MARKERS: [&str; 5] = ["17177700123", DIGITS, "marker-transfer", "marker-note", "marker-draft"];
 const DAY_MS: i64 = 86_400_000;
 
-/// The tests' operator. Alpha is invoiced, records its calls, asks for an account number, and has this retention.
+/// The tests' operator. Alpha is invoiced, records its calls, asks for an account number, has an inbox, and has this retention.
 fn apply(cluster: &Cluster, dir: &Path, retention: &str) {
     let address = "address: { street: Hafenstraße 12, postcode: 20457, city: Hamburg, country: DE }";
     let operator = format!(
@@ -38,12 +38,15 @@ fn apply(cluster: &Cluster, dir: &Path, retention: &str) {
          {address}\n      vat: 19 %\n"
     );
     let steps = "id: flw_alpha-long, steps: [{ name: account, digits: { prompt: hello, least: 8, most: 8, wait: 60s } }],";
+    let inbox = "      - { id: que_chat, name: Chat, channel: chat, offer_timeout: 30s }\n    inboxes:\n      \
+                 - { id: inb_app, name: App, queue: que_chat, api: {} }\n    flows:\n      - { id: flw_alpha,";
     let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
     for (before, after) in [
         ("operator:\n", operator.as_str()),
         ("    name: Alpha GmbH\n", company.as_str()),
         ("        name: Alpha, long\n", "        name: Alpha, long\n        recording: always\n"),
         ("id: flw_alpha-long, greeting_prompt: hello,", steps),
+        ("    flows:\n      - { id: flw_alpha,", inbox),
     ] {
         assert_eq!(document.matches(before).count(), 1, "{before} in {DOCUMENT}");
         document = document.replace(before, after);
@@ -107,17 +110,19 @@ fn files_with_markers(dir: &Path) -> Vec<PathBuf> {
     files(dir).into_iter().filter(has_marker).collect()
 }
 
-/// Every personal value of the logs and their archive that the key store still opens.
+/// The records of all logs and their archive, and every personal value in them that the key store still opens. A search of the
+/// files would miss them, because segments and archive pieces are not plain text.
 fn readable(data: &Path) -> String {
     now(async || {
         let keys = KeyStore::local(data).unwrap();
         let log = log_settings(data, None, &[]).unwrap().open_to_read(data).await.unwrap();
         let mut values = String::new();
-        for name in [LogName::Contacts, LogName::Agents] {
-            let end = log.end(name, Cell(0)).await.unwrap().unwrap();
+        for name in LogName::ALL {
+            let Some(end) = log.end(name, Cell(0)).await.unwrap() else { continue };
             let mut records = log.read(name, Cell(0), ReadFrom::Start).await.unwrap();
             loop {
                 let stored = records.next().await.unwrap();
+                values.push_str(&String::from_utf8_lossy(&stored.record.payload));
                 let payload = Some(&stored.record.payload).filter(|it| !it.is_empty());
                 for mut recorded in payload.map(|it| decode_any(name, it).unwrap().facts).unwrap_or_default()
                 {
@@ -310,7 +315,7 @@ fn an_erased_person_is_in_no_log_store_or_trace_and_reports_and_invoices_keep_th
         assert_eq!(int(&found, "contact_count"), count, "{found}");
     }
     let values = readable(&data);
-    assert!(markers_in(&values).is_empty() && values.contains(BEN), "{values}");
+    assert!(markers_in(&values).is_empty() && values.contains(BEN), "{:?}", markers_in(&values));
     // The data directory, the archive, and what the processes logged.
     assert_eq!(files_with_markers(&home), [] as [PathBuf; 0]);
     let spans = format!("{:?}", collector.spans());
@@ -350,11 +355,45 @@ fn a_client_that_leaves_is_erased_whole_and_another_is_not() {
     cluster.post(&format!("/v1/companies/cmp_alpha/contacts/{anna}:close"), &json!({})).unwrap();
     until("the erasure", || {
         let (code, said) = run(&cluster, &["erase", "cmp_alpha", "--everyone", "--yes"]);
-        hold(code == Some(0) && said.contains("1 contacts"), said)
+        hold(code == Some(0) && said.contains("contacts: 1,"), said)
     });
     assert_eq!(callers().unwrap(), ["", BEN]);
     let values = readable(&cluster.data);
     assert!(!values.contains(ANNA) && values.contains(BEN), "{values}");
     assert!(done(&cluster, &["erase", "cmp_alpha", "--list"]).contains("every customer"));
+    cluster.stop();
+}
+
+#[test]
+fn a_persons_threads_are_exported_and_erased_with_their_contacts() {
+    let dir = TempDir::new().unwrap();
+    let cluster = Cluster::start(&dir.path().join("data"), &[]);
+    apply(&cluster, dir.path(), "{ hold: no }");
+    let company = |path: &str| format!("/v1/companies/cmp_alpha/{path}");
+    let [anna, ben] =
+        [("anna@example.org", "marker-note"), ("ben@example.org", "from Ben")].map(|(address, words)| {
+            let message = json!({"externalId": address, "address": address, "text": words});
+            until("the inbox", || cluster.post(&company("inboxes/inb_app/messages"), &message))
+        });
+    let person = json!({"address": "anna@example.org"});
+    let close = company(&format!("contacts/{}:close", text(&anna, "contact_id")));
+    until("the closing of her chat", || cluster.post(&close, &json!({})));
+    until("the end of her contact at reporting", || {
+        let found = cluster.post(&company("personal-data:find"), &person)?;
+        hold(int(&found, "contact_count") == 1 && list(&found, "open_contact_ids").is_empty(), found)
+    });
+    let exported = cluster.post(&company("personal-data:export"), &person).unwrap().to_string();
+    assert!(exported.contains("marker-note") && !exported.contains("from Ben"), "{exported}");
+
+    let erased = cluster.post(&company("personal-data:erase"), &person).unwrap();
+    assert_eq!(["contact_count", "thread_count"].map(|name| int(field(&erased, "erasure"), name)), [1, 1]);
+    let thread = |of: &Value| {
+        cluster.get(&company(&format!("threads/{}", text(of, "thread_id")))).unwrap().to_string()
+    };
+    assert!(!thread(&anna).contains("marker-note") && !thread(&anna).contains("anna@"), "{}", thread(&anna));
+    assert!(thread(&ben).contains("ben@example.org"), "{}", thread(&ben));
+    assert_eq!(files_with_markers(&cluster.data), [] as [PathBuf; 0]);
+    let values = readable(&cluster.data);
+    assert!(markers_in(&values).is_empty() && !values.contains("anna@"));
     cluster.stop();
 }
