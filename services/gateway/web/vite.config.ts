@@ -20,6 +20,10 @@ const FRAME =
 /** What the visitors' pages share with the portal. It stays apart, so that they load nothing else of it. */
 const WITH_VISITORS = /\/src\/api\/(attachments|eventText|problem)\./;
 
+/** What all lists and forms of the set-up have. In one piece it packs better than in ten. A module that these import, and that imports them, belongs here too. */
+const SETUP =
+  /\/src\/(pages\/admin\/(changes\/(Differences|Review)|fields\/(Fields|Groups|scope|Skills)|lists\/(address|ItemParts|ListPage|NewItem)|prompts\/(audio|PromptField))|parts\/LazyDateField)\./;
+
 export default defineConfig({
   plugins: [
     react(),
@@ -48,6 +52,7 @@ export default defineConfig({
             { name: 'api', test: WITH_VISITORS, priority: 3 },
             { name: 'packages', test: FRAMEWORK, priority: 2 },
             { name: 'parts', test: SHARED, minShareCount: 3, priority: 1 },
+            { name: 'setup', test: SETUP, includeDependenciesRecursively: false },
             { name: 'frame', test: FRAME, minShareCount: 2, priority: 1 },
           ],
         },
