@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-BU9Zs1oX.js";

@@ -1,0 +1,1 @@
+export{t as ListeningBar}from"./ListeningBar-CdfMeuz6.js";

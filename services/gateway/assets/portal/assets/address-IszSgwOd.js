@@ -1,1 +1,0 @@
-import{_ as e,g as t}from"./packages-D-DZ0lvJ.js";function n(){let n=t();return[e({from:`/administrator/setup`}),e=>void n({to:`.`,search:t=>({...t,...e}),replace:!e.id,resetScroll:!1})]}export{n as t};

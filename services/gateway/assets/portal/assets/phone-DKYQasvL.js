@@ -1,1 +1,0 @@
-import"./store-CygwBKBK.js";export{n as PhoneDock}from"./phone-B_YpweIh.js";

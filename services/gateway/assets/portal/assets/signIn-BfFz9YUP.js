@@ -1,0 +1,1 @@
+export{n as signIn}from"./signIn-CNmHC6k4.js";
