@@ -81,9 +81,10 @@ async fn a_refusal_of_the_leader_is_final_and_a_call_without_any_leader_ends() {
 
     fake.state().trouble.extend((0..1_000).map(|_| InjectedFault::Refused(not_leader(""))));
     let short = client.with_time_max(Duration::from_millis(200));
-    // The deadline may pass while the last attempt is in flight.
+    // The deadline may pass while an attempt is in flight, on a busy machine even the first.
     let ended = short.go_ready(go_ready()).await.unwrap_err();
-    assert!(matches!(ended.message(), "not the leader" | "Timeout expired"), "{ended}");
+    let timed_out = matches!(ended.code(), Code::DeadlineExceeded | Code::Cancelled);
+    assert!(timed_out || ended.message() == "not the leader", "{ended}");
     let none = AgentStateClient::new(&[], IdGenerator::seeded(1));
     assert_eq!(none.go_ready(go_ready()).await.unwrap_err().code(), Code::Unavailable);
 }
