@@ -171,7 +171,7 @@ impl Port {
         .await
     }
 
-    /// No receipt goes to a mailbox of this cluster, or to an e-mail address that a visitor has merely typed.
+    /// No receipt goes to an unknown sender, to a mailbox of this cluster, or to an e-mail address that a visitor has merely typed.
     fn gets_receipt(
         &self,
         inbox: &Inbox,
@@ -180,7 +180,7 @@ impl Port {
         content: &MessageContent,
     ) -> Result<bool, PortError> {
         let now = self.platform().clock.now();
-        if !self.read(|index| index.wants_receipt(inbox, thread, now))? {
+        if sender.ends_with("@invalid") || !self.read(|index| index.wants_receipt(inbox, thread, now))? {
             return Ok(false);
         }
         let is_ours = |it: &Inbox| matches!(&it.transport, InboxTransport::Email(mailbox) if mailbox.address.eq_ignore_ascii_case(sender));

@@ -58,6 +58,8 @@ pub struct Mail {
     pub files: Vec<MailFile>,
     /// The status code that a report states, as `5.1.1`.
     pub status: Option<String>,
+    /// The addresses that a report is about.
+    pub reported_recipients: Vec<String>,
 }
 
 impl Mail {
@@ -125,6 +127,8 @@ impl Mail {
         let mut references = if kind.is_report() { quoted_ids(&text, &content.files) } else { Vec::new() };
         references.extend(ids(message.raw("in-reply-to").unwrap_or_default()));
         references.extend(ids(message.raw("references").unwrap_or_default()).into_iter().rev());
+        let reported_recipients =
+            if kind.is_report() { reported_recipients(message, &text, &content) } else { Vec::new() };
         if text.len() > TEXT_BYTES_MAX {
             content.files.push(original(raw));
         }
@@ -147,6 +151,7 @@ impl Mail {
             html: content.views.has_html(),
             files: content.files,
             status,
+            reported_recipients,
         }
     }
 }
@@ -202,6 +207,26 @@ fn quoted_ids(text: &str, files: &[MailFile]) -> Vec<String> {
         }
     }
     found
+}
+
+/// The recipients that a report names, or else those of the message that it quotes or attaches.
+fn reported_recipients(message: &Entity<'_>, text: &str, content: &Content) -> Vec<String> {
+    let labelled = |source: &str, labels: &[&str]| -> Vec<String> {
+        let fields = prefix(source, SEARCHED_BYTES_MAX).lines().filter_map(|line| line.split_once(':'));
+        let wanted =
+            fields.filter(|(label, _)| labels.iter().any(|it| label.trim().eq_ignore_ascii_case(it)));
+        wanted.filter_map(|(_, value)| find_address(value)).take(LIST_LEN_MAX).collect()
+    };
+    let mut found = labelled(&content.report, &["final-recipient", "original-recipient"]);
+    found.extend(message.raw("x-failed-recipients").unwrap_or_default().split(',').filter_map(find_address));
+    if found.is_empty() {
+        found = labelled(text, &["to"]);
+        for file in &content.files {
+            let head = &file.content[..file.content.len().min(SEARCHED_BYTES_MAX)];
+            found.extend(labelled(&String::from_utf8_lossy(head), &["to"]));
+        }
+    }
+    distinct(found)
 }
 
 fn addresses(message: &Entity<'_>, name: &str) -> Vec<MailAddress> {

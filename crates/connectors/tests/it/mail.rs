@@ -150,6 +150,24 @@ fn the_signs_of_a_thread_come_most_direct_first() {
 }
 
 #[test]
+fn a_report_names_its_recipients_or_else_those_of_the_original() {
+    let cases = [
+        (
+            "Content-Type: message/delivery-status\n\nFinal-Recipient: rfc822; Boss@example.com\nAction: failed",
+            "boss@example.com",
+        ),
+        ("X-Failed-Recipients: boss@example.com\n\nTo: ann@example.com", "boss@example.com"),
+        ("\nNo such user.\n\nReply-To: help@shop.example\nTo: Ann <ann@example.com>", "ann@example.com"),
+    ];
+    for (rest, recipient) in cases {
+        assert_eq!(
+            parse(&format!("From: MAILER-DAEMON@example.com\n{rest}")).reported_recipients,
+            [recipient]
+        );
+    }
+}
+
+#[test]
 fn a_copy_has_the_digest_of_its_original_and_another_body_has_not() {
     let digest =
         |first: &str, body: &str| parse(&format!("{first}\r\nMessage-ID: <1@x>\r\n{HEAD}\r\n{body}")).digest;

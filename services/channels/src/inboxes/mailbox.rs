@@ -12,6 +12,7 @@ use super::health::Job;
 use super::mail_login::MailCredentials;
 use super::mail_message::{FloodGuard, incoming, own_message_id};
 use super::task::{InboxTask, not_stored};
+use crate::port::PortError;
 
 /// The reader leaves IDLE and looks for mail at least this often, which also shows that the connection lives.
 const IDLE_TIME_MAX: Duration = Duration::from_secs(300);
@@ -161,24 +162,44 @@ impl<'a> MailboxReader<'a> {
         let raw = Bytes::from(fetched.raw);
         let mail = self.parse(place, raw.clone()).await?;
         let kind = if mail.unreadable.is_some() { "unreadable" } else { mail.kind.as_str() };
-        let status = match (mail.kind, &mail.status) {
-            (MailKind::Bounce, Some(code)) => Some((DeliveryStatus::Failed, format!("bounced_{code}"))),
-            (MailKind::Bounce, None) => Some((DeliveryStatus::Failed, "bounced".to_owned())),
-            (MailKind::Delivered, _) => Some((DeliveryStatus::Delivered, String::new())),
-            _ => None,
-        };
-        if let (Some((status, reason)), Some(id)) =
-            (status, mail.references.iter().find_map(|it| own_message_id(it)))
-        {
-            port.report_by_provider_id(inbox, id, status, reason).await.map_err(not_stored)?;
-        }
+        let answered =
+            mail.kind.is_report() && Box::pin(self.apply_report(&mail)).await.map_err(not_stored)?;
+        // A report outside the thread of its reply quotes a person, whose erasure must find it.
+        let aliases = if answered { Vec::new() } else { mail.reported_recipients.clone() };
         let mut message = incoming(mail, raw, self.mailbox);
+        message.content.aliases = aliases;
         self.flood_guard.check(&mut message, fetched.received_at_s.unwrap_or(self.task.now().0 / 1_000));
         message.position = position.map(Position::text);
         if !Box::pin(port.receive(inbox, message)).await.map_err(not_stored)?.duplicate {
             port.platform().telemetry.counter(names::MAILS_FETCHED, &[("kind", kind)]).inc();
         }
         Ok(())
+    }
+
+    /// Sets the status of the reply that a report is about, and returns whether there is such a reply.
+    async fn apply_report(&self, mail: &Mail) -> Result<bool, PortError> {
+        let InboxTask { port, inbox, .. } = self.task;
+        let Some(id) = mail.references.iter().find_map(|it| own_message_id(it)) else { return Ok(false) };
+        let digest = port.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(id);
+        let Some((thread_id, number)) = port.read(|index| index.referenced(&digest))? else {
+            return Ok(false);
+        };
+        let cc = match port.load(&thread_id, number).await {
+            Ok(reply) => reply.content.cc,
+            Err(PortError::Rejected(_)) => return Ok(false),
+            Err(error) => return Err(error),
+        };
+        let recipients = &mail.reported_recipients;
+        let only_copies = !recipients.is_empty() && recipients.iter().all(|it| cc.contains(it));
+        let (status, reason) = match (mail.kind, &mail.status) {
+            // The status of a reply says whether the customer has it.
+            _ if only_copies => return Ok(true),
+            (MailKind::Bounce, Some(code)) => (DeliveryStatus::Failed, format!("bounced_{code}")),
+            (MailKind::Bounce, None) => (DeliveryStatus::Failed, "bounced".to_owned()),
+            (MailKind::Delivered, _) => (DeliveryStatus::Delivered, String::new()),
+            _ => return Ok(true),
+        };
+        port.report_by_provider_id(inbox, id, status, reason).await
     }
 
     /// Parses off the async threads. The attempt is noted first, so that a message that ends the process cannot end every start.

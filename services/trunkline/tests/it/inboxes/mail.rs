@@ -73,7 +73,7 @@ fn a_mail_is_answered_in_its_thread_and_robots_get_one_receipt_and_no_contact() 
     // A reply that the server defers outlives the process, and leaves once.
     mailpit.defer(true);
     centre
-        .reply(&ann, json!({"text": "On its way.", "files": [{"fileName": "label.txt", "content": "aGk="}]}))
+        .reply(&ann, json!({"text": "On its way.", "cc": ["boss@example.com"], "files": [{"fileName": "label.txt", "content": "aGk="}]}))
         .unwrap();
     let centre = centre.restart(|| mailpit.defer(false));
     let reply = sent(&mailpit, 2).remove(1);
@@ -97,6 +97,12 @@ fn a_mail_is_answered_in_its_thread_and_robots_get_one_receipt_and_no_contact() 
             &format!("Auto-Submitted: auto-replied\nIn-Reply-To: <{reply_id}>\n"),
             "I am away",
         ),
+        // Only the copy bounces: the reply does not fail by it.
+        mail(
+            "MAILER-DAEMON@example.com",
+            "X-Failed-Recipients: boss@example.com\n",
+            &format!("550 5.1.1 no boss\n\nMessage-ID: <{reply_id}>"),
+        ),
         mail("MAILER-DAEMON@example.com", "", &format!("550 5.2.2 mailbox full\n\nMessage-ID: <{reply_id}>")),
     ]);
     let expected = [
@@ -106,17 +112,23 @@ fn a_mail_is_answered_in_its_thread_and_robots_get_one_receipt_and_no_contact() 
         "customer: by references",
         "customer: by plus address",
         "automatic: I am away",
+        "automatic: 550 5.1.1 no boss",
         "automatic: 550 5.2.2 mailbox full",
     ];
     centre.comes_to(&ann, &expected);
 
     // Robots without a thread, a robot that shows no sign, and a stranger with Ann's subject who answers the same unseen mail.
     deliver(&[
-        mail("MAILER-DAEMON@example.com", "", "550 5.1.1 no such user"),
+        mail(
+            "MAILER-DAEMON@example.com",
+            "X-Failed-Recipients: gone@example.com\n",
+            "550 5.1.1 no such user",
+        ),
         mail("away@example.com", "Auto-Submitted: auto-replied\n", "Back on Monday"),
         mail("no-reply@example.com", "", "This box is not read"),
         mail("robot@example.com", "", "Ticket 1 was opened"),
         mail("robot@example.com", "", "Ticket 2 was opened"),
+        mail("<nobody>", "", "No address"),
         mail("stranger@example.com", "References: <x@outlook.example>\n", "What did Ann order?"),
     ]);
     centre.comes_to(
@@ -124,19 +136,23 @@ fn a_mail_is_answered_in_its_thread_and_robots_get_one_receipt_and_no_contact() 
         &["customer: What did Ann order?", "receipt: Thank you. sent"],
     );
     let threads = centre.threads().unwrap();
+    assert_eq!(list(&threads[1]["messages"][0]["content"], "aliases"), [json!("gone@example.com")]);
     let kinds = |thread: &Value| {
         lines(thread).iter().map(|it| it.split(':').next().unwrap().to_owned()).collect::<Vec<_>>().join(" ")
     };
     let kinds: Vec<String> = threads[1..].iter().map(kinds).collect();
-    assert_eq!(kinds, ["automatic", "automatic", "bulk", "customer receipt", "customer", "customer receipt"]);
+    assert_eq!(
+        kinds,
+        ["automatic", "automatic", "bulk", "customer receipt", "customer", "customer", "customer receipt"]
+    );
     let mut recipients: Vec<String> =
         sent(&mailpit, 4)[2..].iter().map(|it| it.to[0].address.clone()).collect();
     recipients.sort();
     assert_eq!(recipients, ["robot@example.com", "stranger@example.com"]);
-    // Billing counts the messages of these facts: Ann's three, the agent's, the robot's two and the stranger's.
+    // Billing counts the messages of these facts: Ann's three, the agent's, the robot's two, and one each of the last two.
     until("the contacts and their billed messages", || {
         let counts = (contact_count(&centre), centre.streams_with("contacts", "ContactMessageAdded")?.len());
-        hold(counts == (5, 7), counts)
+        hold(counts == (6, 8), counts)
     });
     assert!(!centre.cluster.logged().contains("example.com"));
     verify(&centre.cluster.data);
