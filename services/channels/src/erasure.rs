@@ -2,11 +2,13 @@
 //!
 //! The fact comes first. Keys and objects are deleted after it, and again after a crash until they are gone.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::try_join_all;
 use trunkline_channels_rules::ThreadRecord;
-use trunkline_model::vocabulary::{CompanyId, CustomerId, Millis, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, Millis, ThreadId, Timestamp};
+use trunkline_runtime::key_store::Erasure;
 use trunkline_runtime::telemetry::names;
 
 use crate::port::{Port, PortError};
@@ -15,6 +17,8 @@ use crate::port::{Port, PortError};
 const BATCH_LEN: usize = 100;
 /// How often retention is applied.
 const CHECK_EVERY: Duration = Duration::from_secs(60);
+/// How often the key store's erasures are looked through.
+const REPEAT_EVERY: Duration = Duration::from_secs(2);
 const DAY_MS: i64 = 86_400_000;
 
 /// Finishes interrupted erasures and applies retention, until the future is dropped.
@@ -25,6 +29,47 @@ pub(crate) async fn maintain(port: Port) {
         }
         tokio::time::sleep(CHECK_EVERY).await;
     }
+}
+
+/// Applies each erasure of the key store once in a tenure, so that logs from an older backup bring no thread back.
+pub(crate) async fn repeat_recorded(port: Port) {
+    let mut done = BTreeSet::new();
+    loop {
+        let (mut pending, mut pause) = (port.platform().keys.erasures(), REPEAT_EVERY);
+        pending.retain(|it| !done.contains(&it.erasure_id));
+        for erasure in pending {
+            if let Err(error) = Box::pin(repeat(&port, &erasure)).await {
+                tracing::warn!(cell = %port.cell(), %error, "could not repeat an erasure; it is tried again");
+                pause = CHECK_EVERY;
+                break;
+            }
+            done.insert(erasure.erasure_id.clone());
+        }
+        tokio::time::sleep(pause).await;
+    }
+}
+
+/// The record has no address, so a person's threads are found by their contacts.
+async fn repeat(port: &Port, erasure: &Erasure) -> Result<(), PortError> {
+    // The erasure of a single contact leaves its thread.
+    let covers_threads = erasure.everyone || erasure.thread_count > 0;
+    let Some(company_id) = CompanyId::parse(&erasure.company_id).ok().filter(|_| covers_threads) else {
+        return Ok(());
+    };
+    let thread_ids: Vec<ThreadId> = port.read(|index| {
+        let named: Vec<ThreadId> = if erasure.everyone {
+            index.threads_idle_since(&company_id, Timestamp(i64::MAX), usize::MAX)
+        } else {
+            let contact_ids = erasure.contacts.iter().filter_map(|it| ContactId::parse(&it.contact_id).ok());
+            contact_ids.filter_map(|it| index.contact(&it)).map(|it| it.thread_id).collect()
+        };
+        let covered = |it: ThreadRecord| !it.erased && it.opened_at.0 <= erasure.erased_at_ms;
+        named.into_iter().filter(|it| index.thread(it).is_some_and(covered)).collect()
+    })?;
+    if erase(port, &company_id, &thread_ids).await? > 0 {
+        Box::pin(purge(port)).await?;
+    }
+    Ok(())
 }
 
 async fn apply_retention(port: &Port) -> Result<(), PortError> {

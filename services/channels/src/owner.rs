@@ -84,6 +84,7 @@ pub(crate) async fn own(
     // Tasks of their own: the owner must not wait while one of them parses a mail. They end when the set is dropped.
     let mut tasks = tokio::task::JoinSet::new();
     tasks.spawn(Box::pin(inboxes.clone().run(port.clone())));
+    tasks.spawn(Box::pin(erasure::repeat_recorded(port.clone())));
     tasks.spawn(Box::pin(erasure::maintain(port)));
     if let Some(webhooks) = context.webhooks.clone() {
         tasks.spawn(async move { match Box::pin(webhooks.run(cell, tenure)).await {} });

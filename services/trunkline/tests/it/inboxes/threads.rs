@@ -135,6 +135,37 @@ fn a_visitor_resumes_by_number_and_gains_no_history_by_typing_an_address() {
     assert_eq!(foreign, ["I am Ann", "Please sign in"]);
 }
 
+#[test]
+fn an_erased_thread_is_erased_again_in_data_from_before_the_erasure() {
+    let centre = start();
+    let posted = until("the inbox", || post(centre.cluster.http(), ANN, "my lamp is broken"));
+    let (thread_id, data) = (text(&posted, "thread_id"), centre.cluster.data());
+    let close = format!("/v1/companies/cmp_alpha/contacts/{}:close", text(&posted, "contact_id"));
+    centre.cluster.post(&close, &json!({})).unwrap();
+    let old = format!("{data}.old");
+    let copy = |from: &str, to: &str| {
+        assert!(std::process::Command::new("cp").args(["-a", from, to]).status().unwrap().success());
+    };
+    let centre = centre.restart(|| copy(&data, &old));
+    until("the contact to be found", || {
+        let found = told(&trunkline(&["erase", "cmp_alpha", ANN, "--data", &data]));
+        hold(found.1.contains("contacts: 1"), found)
+    });
+    until("the erasure", || {
+        let erased = told(&trunkline(&["erase", "cmp_alpha", ANN, "--yes", "--data", &data]));
+        hold(erased.0 == Some(0) && erased.1.contains("contacts: 1"), erased)
+    });
+    let centre = centre.restart(|| {
+        copy(&format!("{data}/keys/store/erasures"), &format!("{old}/keys/store/"));
+        std::fs::remove_dir_all(&data).unwrap();
+        std::fs::rename(&old, &data).unwrap();
+    });
+    until("the thread to be erased again", || {
+        let thread = centre.thread(thread_id)?;
+        hold(thread["thread"]["state"] == "THREAD_STATE_ERASED", &thread)
+    });
+}
+
 /// Senders post in parallel, two to a thread, while the process is killed; afterwards they repeat every message.
 #[test]
 fn a_kill_loses_no_message_and_repeats_store_none_twice() {
