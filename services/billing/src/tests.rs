@@ -398,10 +398,14 @@ async fn a_superseded_owner_prices_nothing_that_counts_and_ends() {
     old.until_items(1).await;
     let new = world.own(2);
     new.until_items(1).await;
+    // If the new owner priced the call first, the old one would read that and have nothing to append.
+    new.kill().await;
     world.call(2, 100_000, UsageUnit::TalkTime).await;
-    new.until_items(2).await;
     let ended = old.task.await.unwrap();
     assert!(matches!(ended, Stopped::Log(LogError::Fenced { .. })), "{ended}");
+    assert_eq!(world.items_once().await.len(), 1);
+    let new = world.own(3);
+    new.until_items(2).await;
     assert_eq!(world.items_once().await.len(), 2);
     new.kill().await;
 }
