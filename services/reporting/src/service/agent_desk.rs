@@ -49,13 +49,17 @@ impl ReportingApi {
         let (asker, directory) = (self.known_agent(&book, &request.agent_id)?, &book.directory);
         let others =
             directory.agents(now).filter(|it| it.cell == asker.cell && it.agent_id != asker.agent_id);
-        let mut others: Vec<_> = others.map(|it| (presence(&book, &it.agent_id), it)).collect();
+        let at_desk =
+            contact_id.map(|it| place(&book, &asker.agent_id, &it).ok_or_else(not_at_desk)).transpose()?;
+        let queue = at_desk.as_ref().and_then(|(_, queue_id)| directory.queue(queue_id, now));
+        let channel = queue.map_or(Channel::Voice, |it| it.plan.channel);
+        // A digital contact can go only to a colleague that serves its channel.
+        let others = others
+            .filter(|it| channel == Channel::Voice || it.channels.iter().any(|rule| rule.channel == channel));
+        let mut others: Vec<_> = others.map(|it| (presence(&book, &it.agent_id, channel), it)).collect();
 
         let mut queues = Vec::new();
-        if let Some(contact_id) = contact_id {
-            let (company_id, queue_id) =
-                place(&book, &asker.agent_id, &contact_id).ok_or_else(not_at_desk)?;
-            let channel = directory.queue(&queue_id, now).map_or(Channel::Voice, |it| it.plan.channel);
+        if let Some((company_id, _)) = at_desk {
             let mut found: Vec<&Queue> = directory
                 .queues(now)
                 .filter(|it| it.company_id == company_id && it.plan.channel == channel)
@@ -206,14 +210,17 @@ fn backlog(backlogs: &Backlogs, queue_id: &QueueId) -> api::QueueBacklog {
     api::QueueBacklog { queue_id: queue_id.to_string(), waiting_count, longest_waiting_since_ms: since.0 }
 }
 
-fn presence(book: &ReportState, agent_id: &AgentId) -> ColleaguePresence {
+/// Only a call needs a phone.
+fn presence(book: &ReportState, agent_id: &AgentId, channel: Channel) -> ColleaguePresence {
     let sheet = book.reporting.agents.sheets().get(agent_id);
     let Some((sheet, session)) = sheet.and_then(|it| Some((it, it.session.as_ref()?))) else {
         return ColleaguePresence::SignedOut;
     };
     let account = session.account();
     match account.activity {
-        Activity::Idle if sheet.devices.is_empty() => ColleaguePresence::Unreachable,
+        Activity::Idle if channel == Channel::Voice && sheet.devices.is_empty() => {
+            ColleaguePresence::Unreachable
+        }
         Activity::Idle => ColleaguePresence::Available,
         Activity::Paused => ColleaguePresence::Break,
         Activity::WrapUp => ColleaguePresence::WrapUp,

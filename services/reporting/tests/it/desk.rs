@@ -167,7 +167,24 @@ async fn a_chat_is_transferred_to_chat_queues_and_a_call_to_voice_queues() {
     let mut queue = samples::queue("chats");
     queue.plan.channel = trunkline_model::vocabulary::Channel::Chat;
     let chat = Call { queue_id: queue.queue_id.clone(), ..call(1) };
-    writers.directory.write(0, [DirectoryFact::QueueDefined(queue)]).await;
+    // Ben is ready and has no phone. Vic takes only calls.
+    let (mut ben, vic) = (samples::agent("ben"), samples::agent("vic"));
+    let (channel, agent_id) = (queue.plan.channel, ben.agent_id.clone());
+    ben.channels = vec![trunkline_model::vocabulary::ChannelRule {
+        channel,
+        capacity: 3,
+        interrupted_by: Default::default(),
+    }];
+    let defined = [
+        DirectoryFact::QueueDefined(queue),
+        DirectoryFact::AgentDefined(ben),
+        DirectoryFact::AgentDefined(vic),
+    ];
+    writers.directory.write(0, defined).await;
+    writers
+        .agents
+        .write(2_000, [samples::signed_in(&agent_id), AgentFact::AgentBecameReady { agent_id }])
+        .await;
     let contacts = [chat, call(2)];
     for it in &contacts {
         writers.contacts.write(4_000, [it.arrived(), it.requested(), it.connected()]).await;
@@ -175,10 +192,13 @@ async fn a_chat_is_transferred_to_chat_queues_and_a_call_to_voice_queues() {
     }
 
     let running = a_minute_later(&log, dir.path()).await;
-    for it in &contacts {
+    let colleagues = ["agt_ben Available", "agt_ben Unreachable, agt_vic SignedOut"];
+    for (it, colleagues) in contacts.iter().zip(colleagues) {
         let (agent_id, contact_id) = (it.agent_id.to_string(), it.contact_id.to_string());
         let request = api::ListTransferTargetsRequest { agent_id, contact_id, search: String::new() };
         let targets = running.client.clone().list_transfer_targets(request).await.unwrap().into_inner();
+        let line = |it: &api::Colleague| format!("{} {:?}", it.colleague_id, it.presence());
+        assert_eq!(targets.colleagues.iter().map(line).collect::<Vec<_>>().join(", "), colleagues);
         let queues: Vec<String> = targets.queues.into_iter().map(|it| it.backlog.unwrap().queue_id).collect();
         assert_eq!(queues, [it.queue_id.to_string()]);
     }
