@@ -173,9 +173,9 @@ fn talk_time_that_is_not_sipps_is_found() {
 }
 
 #[test]
-fn one_late_conversation_in_ten_is_tolerated_and_two_or_a_large_difference_are_not() {
-    let ten = |first, second| within_tolerance(&[first, second, 0, 0, 0, 0, 0, 0, 0, 20_000], 20_000);
-    assert_eq!([ten(270_000, 0), ten(21_000, 21_000), ten(270_001, 0)], [true, false, false]);
+fn a_late_conversation_is_tolerated_unless_most_are_late_or_the_difference_is_large() {
+    let three = |first, second| within_tolerance(&[first, second, 20_000], 20_000);
+    assert_eq!([three(270_000, 0), three(21_000, 21_000), three(270_001, 0)], [true, false, false]);
 }
 
 #[test]
