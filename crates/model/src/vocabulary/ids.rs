@@ -132,10 +132,18 @@ macro_rules! ids {
 }
 
 ids! {
+    /// A request for leave, or a reported absence.
+    AbsenceId "abs";
     /// One person who serves contacts.
     AgentId "agt";
+    /// One permitted call or notice to a lead.
+    AttemptId "att";
     /// Business hours and holidays.
     CalendarId "cal";
+    /// One contact scored by several people.
+    CalibrationId "clb";
+    /// Outbound work on the lists of one company.
+    CampaignId "cpg";
     /// A prepared text that agents insert into replies.
     CannedReplyId "rpl";
     /// A command sent to agent-state; a retry carries the same one.
@@ -144,28 +152,42 @@ ids! {
     CompanyId "cmp";
     /// One caller's visit, from arrival to end.
     ContactId "ctc";
+    /// A short, voluntary contest among agents.
+    ContestId "cst";
     /// What a client company pays, by version.
     ContractId "ctr";
     /// A person who writes to one company.
     CustomerId "cus";
+    /// A fault that a client found during a trial.
+    DefectId "dfc";
     /// A telephone or desktop an agent is reached at.
     DeviceId "dev";
     /// The objection of a company to something on an invoice.
     DisputeId "dsp";
+    /// The scores of one agent's part of a contact.
+    EvaluationId "evl";
     /// One fact.
     EventId "evt";
+    /// The questions that certify agents for a company.
+    ExamId "exm";
     /// A report as a file.
     ExportId "exp";
     /// What a contact goes through on arrival.
     FlowId "flw";
+    /// The questions of an evaluation.
+    FormId "frm";
     /// A company's web chat, mailbox, messenger account or SMS number.
     InboxId "inb";
     /// An issued invoice.
     InvoiceId "inv";
     /// A rated item: a function of the fact or segment it prices.
     ItemId "itm";
+    /// A person on a list of a campaign.
+    LeadId "led";
     /// One party's connection.
     LegId "leg";
+    /// One upload of leads.
+    ListId "lst";
     /// The stored content of a message or a case.
     MessageId "msg";
     /// One process's identity for leases: generated at its first start, kept with its data.
@@ -174,10 +196,16 @@ ids! {
     OfferId "ofr";
     /// The outsourcer that runs the cluster.
     OperatorId "opr";
+    /// Changes that wait for a client's approval.
+    ProposalId "prp";
     /// Where contacts wait.
     QueueId "que";
+    /// Dated rules for outbound calls.
+    RuleSetId "rul";
     /// A regular export.
     ScheduleId "sch";
+    /// How an agent's KPI is computed.
+    ScorecardId "scd";
     /// What agents say and ask in contacts of a company.
     ScriptId "scr";
     /// A legal entity of the operator that issues invoices.
@@ -188,14 +216,22 @@ ids! {
     SiteId "sit";
     /// What an agent can do and a contact may need.
     SkillId "skl";
+    /// Queues that share agents.
+    StaffGroupId "stg";
+    /// A request to exchange shifts.
+    SwapId "swp";
     /// A group of agents.
     TeamId "tem";
     /// The messages with one customer at one inbox.
     ThreadId "thr";
+    /// A trial period of a client.
+    TrialId "trl";
     /// A SIP trunk to the telephone network.
     TrunkId "trk";
     /// An endpoint to which a company's events are sent.
     WebhookId "whk";
+    /// Labour rules that a roster must keep.
+    WorkRuleId "wrk";
 }
 
 impl NodeId {

@@ -34,6 +34,12 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("crates/rules/media", BELOW_RULES),
     ("crates/rules/reporting", BELOW_RULES),
     ("crates/rules/routing", BELOW_RULES),
+    ("crates/rules/dialler", &["trunkline-model", "trunkline-directory-rules", "trunkline-pacing"]),
+    ("crates/rules/pacing", &[]),
+    ("crates/rules/quality", BELOW_RULES),
+    ("crates/rules/solver", &[]),
+    ("crates/rules/speech", &[]),
+    ("crates/rules/workforce", &["trunkline-model", "trunkline-directory-rules", "trunkline-solver"]),
     ("crates/tidy", &[]),
     ("crates/rules/webhooks", BELOW_RULES),
     (
@@ -119,6 +125,41 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("services/routing", BELOW_SERVICES),
+    (
+        "services/dialler",
+        &[
+            "trunkline-model",
+            "trunkline-directory-rules",
+            "trunkline-exports",
+            "trunkline-pacing",
+            "trunkline-replay",
+            "trunkline-proto",
+            "trunkline-runtime",
+        ],
+    ),
+    (
+        "services/quality",
+        &[
+            "trunkline-model",
+            "trunkline-directory-rules",
+            "trunkline-https",
+            "trunkline-speech",
+            "trunkline-proto",
+            "trunkline-runtime",
+        ],
+    ),
+    (
+        "services/workforce",
+        &[
+            "trunkline-model",
+            "trunkline-directory-rules",
+            "trunkline-exports",
+            "trunkline-replay",
+            "trunkline-solver",
+            "trunkline-proto",
+            "trunkline-runtime",
+        ],
+    ),
 ];
 /// Every service keeps the fold of the directory.
 const BELOW_RULES: &[&str] = &["trunkline-model", "trunkline-directory-rules"];

@@ -1,0 +1,1 @@
+//! Campaigns, leads, calling rules and permits.

@@ -1,0 +1,1 @@
+//! The abandon budget and the predictive pacer.

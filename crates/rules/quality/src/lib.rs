@@ -1,0 +1,1 @@
+//! Evaluations, exams, trials and KPIs.

@@ -1,0 +1,1 @@
+//! Drafts rosters by simulated annealing.

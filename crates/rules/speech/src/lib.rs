@@ -1,0 +1,1 @@
+//! Speech detection, card number masking and phrase matching.

@@ -1,0 +1,1 @@
+//! Runs outbound campaigns.
