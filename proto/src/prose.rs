@@ -9,11 +9,14 @@ use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 
 mod agents;
 mod audit;
+mod campaigns;
 mod contacts;
 mod ledger;
+mod quality;
 mod reports;
 mod routing;
 mod threads;
+mod workforce;
 
 /// The longest id name that is shown whole, in characters. Generated names are longer; hand-written ones are not.
 const NAME_LEN_MAX: usize = 20;
@@ -29,6 +32,9 @@ pub fn prose(fact: &AnyFact) -> String {
         AnyFact::Reports(fact) => reports::report(fact),
         AnyFact::Audit(fact) => audit::audit(fact),
         AnyFact::Threads(fact) => threads::thread(fact),
+        AnyFact::Campaigns(fact) => campaigns::campaign(fact),
+        AnyFact::Quality(fact) => quality::quality(fact),
+        AnyFact::Workforce(fact) => workforce::workforce(fact),
     }
 }
 

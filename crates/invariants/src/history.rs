@@ -2,6 +2,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use trunkline_model::facts::campaigns::CampaignFact;
+use trunkline_model::facts::quality::QualityFact;
+use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::facts::{
     AgentFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, LogFact, Meta, Recorded,
     ReportFact, RoutingFact, ThreadFact,
@@ -28,6 +31,12 @@ pub struct History {
     pub audit: Vec<(Cell, Delivered<AuditFact>)>,
     /// A record of the threads log.
     pub threads: Vec<(Cell, Delivered<ThreadFact>)>,
+    /// A record of the campaigns log.
+    pub campaigns: Vec<(Cell, Delivered<CampaignFact>)>,
+    /// A record of the quality log.
+    pub quality: Vec<(Cell, Delivered<QualityFact>)>,
+    /// A record of the workforce log.
+    pub workforce: Vec<(Cell, Delivered<WorkforceFact>)>,
 }
 
 /// The location of a record.

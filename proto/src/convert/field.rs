@@ -1,10 +1,12 @@
 //! The form of core types in a field: ids as text, times as milliseconds, an absent value as the empty text.
 
 use trunkline_model::vocabulary::{
-    AgentId, CalendarId, CallerDigest, CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContractId,
-    Currency, CustomerId, DeviceId, DisputeId, Epoch, EventId, FlowId, InboxId, InvoiceId, ItemId, LegId,
-    MessageId, Millis, Money, NodeId, OfferId, OperatorId, PhoneNumber, Position, QueueId, ScriptId,
-    SellerId, SessionId, SiteId, SkillId, TeamId, ThreadId, Timestamp, TrunkId, WebhookId,
+    AbsenceId, AgentId, AttemptId, CalendarId, CalibrationId, CallerDigest, CampaignId, CannedReplyId, Cell,
+    CommandId, CompanyId, ContactId, ContestId, ContractId, Currency, CustomerId, DefectId, DeviceId,
+    DisputeId, Epoch, EvaluationId, EventId, ExamId, FlowId, FormId, InboxId, InvoiceId, ItemId, LeadId,
+    LegId, ListId, MessageId, Millis, Money, NodeId, OfferId, OperatorId, PhoneNumber, Position, ProposalId,
+    QueueId, RuleSetId, ScorecardId, ScriptId, SellerId, SessionId, SiteId, SkillId, StaffGroupId, SwapId,
+    TeamId, ThreadId, Timestamp, TrialId, TrunkId, WebhookId, WorkRuleId,
 };
 
 use super::DecodeError;
@@ -95,6 +97,26 @@ ids!(
     WebhookId
 );
 ids!(CustomerId, MessageId, ThreadId);
+ids!(
+    AbsenceId,
+    AttemptId,
+    CalibrationId,
+    CampaignId,
+    ContestId,
+    DefectId,
+    EvaluationId,
+    ExamId,
+    FormId,
+    LeadId,
+    ListId,
+    ProposalId,
+    RuleSetId,
+    ScorecardId,
+    StaffGroupId,
+    SwapId,
+    TrialId,
+    WorkRuleId
+);
 
 macro_rules! as_they_are {
     ($($plain:ty),*) => {$(
@@ -229,5 +251,15 @@ impl Field for Money {
     fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
         let wire = wire.ok_or(DecodeError::Missing { field })?;
         Ok(Money { currency: Field::from_wire(wire.currency, field)?, micros: wire.amount_micros })
+    }
+}
+
+impl Field for Option<Money> {
+    type Wire = Option<wire::Money>;
+    fn to_wire(&self) -> Self::Wire {
+        self.as_ref().and_then(<Money as Field>::to_wire)
+    }
+    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
+        wire.map(|it| <Money as Field>::from_wire(Some(it), field)).transpose()
     }
 }

@@ -34,12 +34,15 @@ pub(super) fn wrong_body<F: LogFact>(body: &Body) -> DecodeError {
         Body::Reports(_) => LogName::Reports,
         Body::Audit(_) => LogName::Audit,
         Body::Threads(_) => LogName::Threads,
+        Body::Campaigns(_) => LogName::Campaigns,
+        Body::Quality(_) => LogName::Quality,
+        Body::Workforce(_) => LogName::Workforce,
     };
     DecodeError::WrongLog { expected: F::LOG, found }
 }
 
 values!(LogName as crate::envelope::v1::Log [
-    Directory, Contacts, Routing, Agents, Billing, Reports, Audit, Threads
+    Directory, Contacts, Routing, Agents, Billing, Reports, Audit, Threads, Campaigns, Quality, Workforce
 ]);
 
 mod common {

@@ -20,6 +20,7 @@ mod table;
 mod agents;
 mod audit;
 mod billing;
+pub mod campaigns;
 mod channel;
 mod contacts;
 mod directory;
@@ -31,9 +32,11 @@ mod meta;
 mod parties;
 mod plan;
 mod price;
+pub mod quality;
 mod reports;
 mod routing;
 mod threads;
+pub mod workforce;
 
 pub use agents::release_outcome;
 pub use audit::{action_audited, audit_entry, read_audit_entry};
@@ -143,5 +146,8 @@ pub fn decode_any(log: LogName, bytes: &[u8]) -> Result<AnyOutcome, DecodeError>
         LogName::Reports => read(bytes, AnyFact::Reports),
         LogName::Audit => read(bytes, AnyFact::Audit),
         LogName::Threads => read(bytes, AnyFact::Threads),
+        LogName::Campaigns => read(bytes, AnyFact::Campaigns),
+        LogName::Quality => read(bytes, AnyFact::Quality),
+        LogName::Workforce => read(bytes, AnyFact::Workforce),
     }
 }

@@ -114,6 +114,21 @@ fn thread_facts_keep_their_bytes() {
     check(samples::threads());
 }
 
+#[test]
+fn campaign_facts_keep_their_bytes() {
+    check(samples::campaigns());
+}
+
+#[test]
+fn quality_facts_keep_their_bytes() {
+    check(samples::quality());
+}
+
+#[test]
+fn workforce_facts_keep_their_bytes() {
+    check(samples::workforce());
+}
+
 /// The conversions match exhaustively, so the arms of the schema are the arms of the core enums.
 #[test]
 fn every_fact_of_the_schema_has_a_sample() {
@@ -126,6 +141,9 @@ fn every_fact_of_the_schema_has_a_sample() {
         "reports.v1.ReportFact",
         "audit.v1.AuditFact",
         "threads.v1.ThreadFact",
+        "campaigns.v1.CampaignFact",
+        "quality.v1.QualityFact",
+        "workforce.v1.WorkforceFact",
     ];
     let mut declared = BTreeSet::new();
     for log in logs.into_iter().chain(more) {
@@ -157,6 +175,9 @@ fn a_record_of_any_log_reads_the_same_as_through_its_own_type() {
     same(samples::reports(), AnyFact::Reports);
     same(samples::audit(), AnyFact::Audit);
     same(samples::threads(), AnyFact::Threads);
+    same(samples::campaigns(), AnyFact::Campaigns);
+    same(samples::quality(), AnyFact::Quality);
+    same(samples::workforce(), AnyFact::Workforce);
 }
 
 #[test]

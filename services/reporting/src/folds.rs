@@ -90,7 +90,12 @@ impl Spawner {
                 LogName::Contacts => self.spawn::<ContactFact>(cell),
                 LogName::Routing => self.spawn::<RoutingFact>(cell),
                 LogName::Billing => self.spawn::<BillingFact>(cell),
-                LogName::Reports | LogName::Audit | LogName::Threads => {}
+                LogName::Reports
+                | LogName::Audit
+                | LogName::Threads
+                | LogName::Campaigns
+                | LogName::Quality
+                | LogName::Workforce => {}
             }
         }
     }
@@ -121,7 +126,12 @@ pub(crate) fn partitions(log: &SharedLog, config: &ReportingConfig) -> Vec<Parti
         LogName::Directory => *cell == Cell(0),
         // Timesheets cover all cells, so that any process can answer.
         LogName::Agents => true,
-        LogName::Reports | LogName::Audit | LogName::Threads => false,
+        LogName::Reports
+        | LogName::Audit
+        | LogName::Threads
+        | LogName::Campaigns
+        | LogName::Quality
+        | LogName::Workforce => false,
         _ => config.serves(*cell),
     })
     .collect()

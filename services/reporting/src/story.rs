@@ -184,6 +184,9 @@ fn contact_of(fact: &AnyFact) -> Option<&ContactId> {
         AnyFact::Reports(it) => it.contact(),
         AnyFact::Audit(it) => it.contact(),
         AnyFact::Threads(it) => it.contact(),
+        AnyFact::Campaigns(it) => it.contact(),
+        AnyFact::Quality(it) => it.contact(),
+        AnyFact::Workforce(it) => it.contact(),
     }
 }
 
@@ -197,6 +200,9 @@ fn name_of(fact: &AnyFact) -> &'static str {
         AnyFact::Reports(it) => it.name(),
         AnyFact::Audit(it) => it.name(),
         AnyFact::Threads(it) => it.name(),
+        AnyFact::Campaigns(it) => it.name(),
+        AnyFact::Quality(it) => it.name(),
+        AnyFact::Workforce(it) => it.name(),
     }
 }
 

@@ -68,6 +68,9 @@ pub(crate) async fn read(log: &SharedLog) -> Result<History, Failure> {
         reports: read_all(log).await.map_err(failed)?,
         audit: read_all(log).await.map_err(failed)?,
         threads: read_all(log).await.map_err(failed)?,
+        campaigns: read_all(log).await.map_err(failed)?,
+        quality: read_all(log).await.map_err(failed)?,
+        workforce: read_all(log).await.map_err(failed)?,
     };
     Ok(history.with_agents_in_order())
 }

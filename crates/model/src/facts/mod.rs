@@ -10,6 +10,7 @@ mod agents;
 mod audit;
 mod billing;
 pub mod calendar;
+pub mod campaigns;
 mod contacts;
 mod contract;
 mod cost;
@@ -19,12 +20,14 @@ mod issued;
 mod parties;
 mod pay;
 mod person;
+pub mod quality;
 mod reports;
 mod routing;
 mod saved;
 mod script;
 mod threads;
 mod trunk;
+pub mod workforce;
 
 pub use agents::*;
 pub use audit::*;
@@ -132,4 +135,10 @@ pub enum AnyFact {
     Audit(AuditFact),
     /// Of the threads log.
     Threads(ThreadFact),
+    /// Of the campaigns log.
+    Campaigns(campaigns::CampaignFact),
+    /// Of the quality log.
+    Quality(quality::QualityFact),
+    /// Of the workforce log.
+    Workforce(workforce::WorkforceFact),
 }

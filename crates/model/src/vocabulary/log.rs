@@ -21,11 +21,17 @@ pub enum LogName {
     Audit,
     /// Written by channels.
     Threads,
+    /// Written by dialler.
+    Campaigns,
+    /// Written by quality.
+    Quality,
+    /// Written by workforce.
+    Workforce,
 }
 
 impl LogName {
     /// Every log, in the order of the flow. The embedded log stores the place in this list, so a new log comes last.
-    pub const ALL: [LogName; 8] = [
+    pub const ALL: [LogName; 11] = [
         LogName::Directory,
         LogName::Contacts,
         LogName::Routing,
@@ -34,6 +40,9 @@ impl LogName {
         LogName::Reports,
         LogName::Audit,
         LogName::Threads,
+        LogName::Campaigns,
+        LogName::Quality,
+        LogName::Workforce,
     ];
 
     /// The name used in directories, topics and on the command line.
@@ -47,6 +56,9 @@ impl LogName {
             LogName::Reports => "reports",
             LogName::Audit => "audit",
             LogName::Threads => "threads",
+            LogName::Campaigns => "campaigns",
+            LogName::Quality => "quality",
+            LogName::Workforce => "workforce",
         }
     }
 

@@ -6,6 +6,9 @@ use std::collections::BTreeMap;
 
 use futures::future::{BoxFuture, FutureExt, select_all};
 use serde::{Deserialize, Serialize};
+use trunkline_model::facts::campaigns::CampaignFact;
+use trunkline_model::facts::quality::QualityFact;
+use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::facts::{
     AgentFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, ReportFact, RoutingFact,
     ThreadFact,
@@ -36,6 +39,12 @@ pub enum Input {
     Audit(Cell, Delivered<AuditFact>),
     /// A record of the threads log.
     Threads(Cell, Delivered<ThreadFact>),
+    /// A record of the campaigns log.
+    Campaigns(Cell, Delivered<CampaignFact>),
+    /// A record of the quality log.
+    Quality(Cell, Delivered<QualityFact>),
+    /// A record of the workforce log.
+    Workforce(Cell, Delivered<WorkforceFact>),
 }
 
 /// How far one partition was read, and the state of its lanes there: all that a reader needs to resume.
@@ -125,6 +134,9 @@ enum Reader {
     Reports(Cell, FactReader<ReportFact>),
     Audit(Cell, FactReader<AuditFact>),
     Threads(Cell, FactReader<ThreadFact>),
+    Campaigns(Cell, FactReader<CampaignFact>),
+    Quality(Cell, FactReader<QualityFact>),
+    Workforce(Cell, FactReader<WorkforceFact>),
 }
 
 impl Sources {
@@ -144,6 +156,9 @@ impl Sources {
                 LogName::Reports => Reader::Reports(*cell, from.reader(log, *cell).await?),
                 LogName::Audit => Reader::Audit(*cell, from.reader(log, *cell).await?),
                 LogName::Threads => Reader::Threads(*cell, from.reader(log, *cell).await?),
+                LogName::Campaigns => Reader::Campaigns(*cell, from.reader(log, *cell).await?),
+                LogName::Quality => Reader::Quality(*cell, from.reader(log, *cell).await?),
+                LogName::Workforce => Reader::Workforce(*cell, from.reader(log, *cell).await?),
             });
         }
         Ok(Self { readers, log: log.clone() })
@@ -248,6 +263,18 @@ macro_rules! each {
                 let $input = Input::Threads;
                 $body
             }
+            Reader::Campaigns($cell, $of) => {
+                let $input = Input::Campaigns;
+                $body
+            }
+            Reader::Quality($cell, $of) => {
+                let $input = Input::Quality;
+                $body
+            }
+            Reader::Workforce($cell, $of) => {
+                let $input = Input::Workforce;
+                $body
+            }
         }
     };
 }
@@ -275,6 +302,9 @@ impl Reader {
             Reader::Reports(cell, _) => (LogName::Reports, *cell),
             Reader::Audit(cell, _) => (LogName::Audit, *cell),
             Reader::Threads(cell, _) => (LogName::Threads, *cell),
+            Reader::Campaigns(cell, _) => (LogName::Campaigns, *cell),
+            Reader::Quality(cell, _) => (LogName::Quality, *cell),
+            Reader::Workforce(cell, _) => (LogName::Workforce, *cell),
         }
     }
 

@@ -15,25 +15,31 @@ mod agents;
 mod audit;
 mod billing;
 mod calls;
+mod campaigns;
 mod contacts;
 mod dialogs;
 mod directory;
 mod flows;
 mod inboxes;
 mod messages;
+mod quality;
 mod recorded;
 mod reports;
 mod routing;
 mod tariff;
 mod teams;
 mod threads;
+mod workforce;
 
 pub use agents::agents;
 pub use audit::audit;
+pub use campaigns::campaigns;
+pub use quality::quality;
 pub use reports::reports;
 pub use routing::routing;
 pub use tariff::{contract_with_terms, tariff_contract};
 pub use threads::threads;
+pub use workforce::workforce;
 
 /// The facts of the contacts log.
 pub fn contacts() -> Vec<Sample<ContactFact>> {
@@ -247,6 +253,9 @@ pub fn all() -> Vec<(&'static str, AnyFact, &'static str)> {
         of(reports(), AnyFact::Reports),
         of(audit(), AnyFact::Audit),
         of(threads(), AnyFact::Threads),
+        of(campaigns(), AnyFact::Campaigns),
+        of(quality(), AnyFact::Quality),
+        of(workforce(), AnyFact::Workforce),
     ]
     .concat()
 }

@@ -2,6 +2,9 @@
 
 use clap::Args;
 use std::io::Write;
+use trunkline_model::facts::campaigns::CampaignFact;
+use trunkline_model::facts::quality::QualityFact;
+use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::facts::{
     AgentFact, AnyFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, Meta, ReportFact,
     RoutingFact, ThreadFact,
@@ -16,7 +19,7 @@ use crate::{Failure, history};
 
 #[derive(Args)]
 pub(crate) struct TailArgs {
-    /// The log: directory, contacts, routing, agents, billing, reports, audit, threads, or all.
+    /// The log: directory, contacts, routing, agents, billing, reports, audit, threads, campaigns, quality, workforce, or all.
     #[arg(default_value = "all")]
     log: String,
     /// Print only facts of this cell.
@@ -83,6 +86,15 @@ pub(crate) async fn run(args: TailArgs) -> Result<(), Failure> {
                     LogName::Audit => feed::<AuditFact>(&log, cell, follow, &sender, AnyFact::Audit).await,
                     LogName::Threads => {
                         feed::<ThreadFact>(&log, cell, follow, &sender, AnyFact::Threads).await
+                    }
+                    LogName::Campaigns => {
+                        feed::<CampaignFact>(&log, cell, follow, &sender, AnyFact::Campaigns).await
+                    }
+                    LogName::Quality => {
+                        feed::<QualityFact>(&log, cell, follow, &sender, AnyFact::Quality).await
+                    }
+                    LogName::Workforce => {
+                        feed::<WorkforceFact>(&log, cell, follow, &sender, AnyFact::Workforce).await
                     }
                 };
                 if let Err(error) = result {

@@ -82,7 +82,7 @@ fn what_is_not_there_is_said_in_one_sentence() {
         (
             &["tail", "gossip"],
             64,
-            "there is no log `gossip`; there are directory, contacts, routing, agents, billing, reports, audit, threads",
+            "there is no log `gossip`; there are directory, contacts, routing, agents, billing, reports, audit, threads, campaigns, quality, workforce",
         ),
         (&["apply", "-f", "/nowhere.yaml"], 64, "could not read /nowhere.yaml"),
         (&["apply", "-f", DOCUMENT], 64, "is `trunkline dev --data "),

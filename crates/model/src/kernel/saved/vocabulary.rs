@@ -20,6 +20,38 @@ ids!(
     ItemId, SessionId, AgentId, CompanyId, ContactId, DeviceId, EventId, FlowId, LegId, NodeId, OfferId,
     QueueId, SkillId, TrunkId, CustomerId, InboxId, MessageId, ThreadId
 );
+ids!(
+    AbsenceId,
+    AttemptId,
+    CalibrationId,
+    CampaignId,
+    ContestId,
+    DefectId,
+    EvaluationId,
+    ExamId,
+    FormId,
+    LeadId,
+    ListId,
+    ProposalId,
+    RuleSetId,
+    ScorecardId,
+    StaffGroupId,
+    SwapId,
+    TrialId,
+    WorkRuleId
+);
+
+ids!(TeamId);
+
+impl Saved for Money {
+    fn save(&self, out: &mut Vec<u8>) {
+        save_text(self.currency.as_str(), out);
+        self.micros.save(out);
+    }
+    fn restore(input: &mut &[u8]) -> Option<Self> {
+        Some(Self { currency: Currency::parse(restore_text(input)?).ok()?, micros: i64::restore(input)? })
+    }
+}
 
 impl Saved for LogName {
     fn save(&self, out: &mut Vec<u8>) {

@@ -15,7 +15,14 @@ use super::stream::KafkaStream;
 use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
 /// The logs that clusters of earlier releases don't have.
-pub const LATE: [LogName; 3] = [LogName::Reports, LogName::Audit, LogName::Threads];
+pub const LATE: [LogName; 6] = [
+    LogName::Reports,
+    LogName::Audit,
+    LogName::Threads,
+    LogName::Campaigns,
+    LogName::Quality,
+    LogName::Workforce,
+];
 
 /// The late logs whose topics are not there.
 pub type Missing = BTreeSet<LogName>;

@@ -55,7 +55,7 @@ async fn an_older_directory_opens_whole_and_gets_the_log_it_lacks() {
         let (log, report) = open(dir.path(), SEGMENT_BYTES);
         assert_eq!((report.torn().count(), report.quarantined().count()), (0, 0), "start {start}");
         let counts: Vec<_> = report.partitions.iter().map(|it| it.record_count).collect();
-        assert_eq!(counts, [20, 20, 20, 20, 20, start, 0, 0], "start {start}");
+        assert_eq!(counts, [20, 20, 20, 20, 20, start, 0, 0, 0, 0, 0], "start {start}");
         assert_eq!(read(&log).await, expected);
         log.append(LogName::Reports, CELL, record(start, "published")).unwrap().await.unwrap();
         log.close();
