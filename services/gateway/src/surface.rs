@@ -36,12 +36,15 @@ pub(crate) enum Service {
     AgentState,
     Billing,
     Channels,
+    Dialler,
     Directory,
     /// The gateway itself.
     Gateway,
     Media,
+    Quality,
     Reporting,
     Routing,
+    Workforce,
 }
 
 impl Service {
@@ -59,6 +62,9 @@ impl Service {
             "trunkline.media.v1" => Some(Service::Media),
             "trunkline.reporting.v1" => Some(Service::Reporting),
             "trunkline.routing.v1" => Some(Service::Routing),
+            "trunkline.dialler.v1" => Some(Service::Dialler),
+            "trunkline.quality.v1" => Some(Service::Quality),
+            "trunkline.workforce.v1" => Some(Service::Workforce),
             _ => None,
         }
     }
@@ -73,6 +79,9 @@ impl Service {
             Service::Media => "media",
             Service::Reporting => "reporting",
             Service::Routing => "routing",
+            Service::Dialler => "dialler",
+            Service::Quality => "quality",
+            Service::Workforce => "workforce",
         }
     }
 }

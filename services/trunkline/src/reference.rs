@@ -43,6 +43,9 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "agent_state" "Config" in "../../agent-state/src/config.rs" = trunkline_agent_state::Config;
         "billing" "BillingConfig" in "../../billing/src/config.rs" = trunkline_billing::BillingConfig;
         "channels" "ChannelsConfig" in "../../channels/src/config.rs" = trunkline_channels::ChannelsConfig;
+        "dialler" "DiallerConfig" in "../../dialler/src/config.rs" = trunkline_dialler::DiallerConfig;
+        "quality" "QualityConfig" in "../../quality/src/config.rs" = trunkline_quality::QualityConfig;
+        "workforce" "WorkforceConfig" in "../../workforce/src/config.rs" = trunkline_workforce::WorkforceConfig;
         "directory" "DirectoryConfig" in "../../directory/src/service.rs" = trunkline_directory::DirectoryConfig;
         "gateway" "GatewayConfig" in "../../gateway/src/lib.rs" = trunkline_gateway::GatewayConfig;
         "gateway.providers" "ProviderConfig" in "../../gateway/src/auth/providers/config.rs"

@@ -24,6 +24,9 @@ pub(crate) enum Service {
     Gateway,
     Media,
     Channels,
+    Dialler,
+    Quality,
+    Workforce,
     Routing,
     Billing,
     Reporting,
@@ -33,10 +36,13 @@ pub(crate) enum Service {
 
 impl Service {
     /// All of them, in the order in which they drain: what takes work in first, what the others stand on last.
-    pub(crate) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 11] = [
         Self::Gateway,
         Self::Media,
         Self::Channels,
+        Self::Dialler,
+        Self::Quality,
+        Self::Workforce,
         Self::Routing,
         Self::Billing,
         Self::Reporting,
@@ -55,6 +61,9 @@ impl Service {
             Self::Gateway => "gateway",
             Self::Media => "media",
             Self::Channels => "channels",
+            Self::Dialler => "dialler",
+            Self::Quality => "quality",
+            Self::Workforce => "workforce",
             Self::Routing => "routing",
             Self::Billing => "billing",
             Self::Reporting => "reporting",
@@ -128,6 +137,12 @@ pub(crate) struct ListenSection {
     reporting: Option<SocketAddr>,
     /// Where routing answers.
     routing: Option<SocketAddr>,
+    /// Where dialler answers.
+    dialler: Option<SocketAddr>,
+    /// Where quality answers.
+    quality: Option<SocketAddr>,
+    /// Where workforce answers.
+    workforce: Option<SocketAddr>,
 }
 
 impl ListenSection {
@@ -142,6 +157,9 @@ impl ListenSection {
             Service::Media => self.media,
             Service::Reporting => self.reporting,
             Service::Routing => self.routing,
+            Service::Dialler => self.dialler,
+            Service::Quality => self.quality,
+            Service::Workforce => self.workforce,
         };
         Some(named.unwrap_or(SocketAddr::new(ip, 0)))
     }
@@ -188,8 +206,16 @@ impl EndpointsSection {
     fn check_for(&self, services: &[Service]) -> Result<(), String> {
         let here = |service| services.contains(&service);
         let gateway = here(Service::Gateway);
-        let writers =
-            [Service::Media, Service::Channels, Service::Routing, Service::Billing, Service::Directory];
+        let writers = [
+            Service::Media,
+            Service::Channels,
+            Service::Routing,
+            Service::Billing,
+            Service::Directory,
+            Service::Dialler,
+            Service::Quality,
+            Service::Workforce,
+        ];
         let needs = [
             (
                 "agent_state",
@@ -251,6 +277,9 @@ pub(crate) struct Config {
     pub media: trunkline_media::MediaConfig,
     pub reporting: trunkline_reporting::ReportingConfig,
     pub routing: trunkline_routing::RoutingConfig,
+    pub dialler: trunkline_dialler::DiallerConfig,
+    pub quality: trunkline_quality::QualityConfig,
+    pub workforce: trunkline_workforce::WorkforceConfig,
 }
 
 impl Config {
@@ -312,6 +341,14 @@ impl Config {
                 trunkline_reporting::ReportingConfig::check,
             )?,
             routing: own(&mut settings, services, Service::Routing, trunkline_routing::RoutingConfig::check)?,
+            dialler: own(&mut settings, services, Service::Dialler, trunkline_dialler::DiallerConfig::check)?,
+            quality: own(&mut settings, services, Service::Quality, trunkline_quality::QualityConfig::check)?,
+            workforce: own(
+                &mut settings,
+                services,
+                Service::Workforce,
+                trunkline_workforce::WorkforceConfig::check,
+            )?,
         };
         settings.finish()?;
         Ok(config)

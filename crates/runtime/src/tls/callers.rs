@@ -4,7 +4,9 @@
 use std::collections::BTreeMap;
 
 use super::Identity;
-use super::Identity::{AgentState, Billing, Channels, Directory, Gateway, Media, Reporting, Routing};
+use super::Identity::{
+    AgentState, Billing, Channels, Dialler, Directory, Gateway, Media, Quality, Reporting, Routing, Workforce,
+};
 
 /// Methods, and the services that may call them.
 type Row = (&'static [Identity], &'static [&'static str]);
@@ -21,13 +23,15 @@ const TABLE: &[(&str, &[Row])] = &[
         // ready.
         (&[Gateway, Channels, Directory, Media], &["ListAgents"]),
         // Processes find each other, and share the cells, by their leases.
-        (&[AgentState, Billing, Channels, Directory, Gateway, Media, Reporting, Routing], &["ListLeases"]),
+        (&Identity::ALL, &["ListLeases"]),
         (&[Media], &["RegisterDevice", "UnregisterDevice", "HoldReservation"]),
         (&[Channels, Media], &["AcceptReservation", "TakeOverReservation"]),
         (&[Media], &["ReportInternalCall"]),
         (&[Routing], &["ReserveAgents"]),
         (&[Channels, Media, Routing], &["ReleaseReservation"]),
-        (&[Billing, Channels, Directory, Media, Reporting, Routing], &["AcquireLease", "RenewLease", "ReleaseLease"]),
+        (&[Billing, Channels, Dialler, Directory, Media, Quality, Reporting, Routing, Workforce], &[
+            "AcquireLease", "RenewLease", "ReleaseLease",
+        ]),
         (&[AgentState], &["DefineRoster"]),
     ]),
     ("trunkline.agent_state.v1.RaftService", &[

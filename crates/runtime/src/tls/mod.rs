@@ -79,24 +79,30 @@ pub enum Identity {
     AgentState,
     Billing,
     Channels,
+    Dialler,
     Directory,
     Gateway,
     Media,
+    Quality,
     Reporting,
     Routing,
+    Workforce,
 }
 
 impl Identity {
     /// All of them.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 11] = [
         Self::AgentState,
         Self::Billing,
         Self::Channels,
+        Self::Dialler,
         Self::Directory,
         Self::Gateway,
         Self::Media,
+        Self::Quality,
         Self::Reporting,
         Self::Routing,
+        Self::Workforce,
     ];
 
     /// The name of the service.
@@ -105,11 +111,14 @@ impl Identity {
             Self::AgentState => "agent-state",
             Self::Billing => "billing",
             Self::Channels => "channels",
+            Self::Dialler => "dialler",
             Self::Directory => "directory",
             Self::Gateway => "gateway",
             Self::Media => "media",
+            Self::Quality => "quality",
             Self::Reporting => "reporting",
             Self::Routing => "routing",
+            Self::Workforce => "workforce",
         }
     }
 

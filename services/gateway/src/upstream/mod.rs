@@ -80,6 +80,9 @@ impl Upstreams {
             (Service::Directory, Identity::Directory, "directory", addresses(&endpoints.directory)),
             (Service::Reporting, Identity::Reporting, "reports", addresses(&endpoints.reporting)),
             (Service::Routing, Identity::Routing, "routing", endpoints.routing.clone()),
+            (Service::Dialler, Identity::Dialler, "dialler", Vec::new()),
+            (Service::Quality, Identity::Quality, "quality", Vec::new()),
+            (Service::Workforce, Identity::Workforce, "workforce", Vec::new()),
         ];
         // Our own deadline expires first, so that the error is the same whichever side notices.
         let deadline = time_max.max(REQUEST_TIME_MAX) + Duration::from_secs(1);
@@ -147,7 +150,8 @@ impl Upstreams {
             return owners.ask_until_found(time_max, attempt).await;
         }
         let cell = self.cell_of(&text(message, "company_id"), &text(message, "agent_id"));
-        if route.service == Service::Channels && cell.is_none() {
+        let by_cell = [Service::Channels, Service::Dialler, Service::Quality, Service::Workforce];
+        if by_cell.contains(&route.service) && cell.is_none() {
             return owners.ask_until_found(time_max, attempt).await;
         }
         owners.ask(cell, time_max, attempt).await

@@ -236,6 +236,9 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
             (Service::Billing, _) => run!(trunkline_billing, billing),
             (Service::Reporting, _) => run!(trunkline_reporting, reporting),
             (Service::Directory, _) => run!(trunkline_directory, directory),
+            (Service::Dialler, _) => run!(trunkline_dialler, dialler),
+            (Service::Quality, _) => run!(trunkline_quality, quality),
+            (Service::Workforce, _) => run!(trunkline_workforce, workforce),
             (Service::AgentState, _) => {
                 let own_log = config.log.kind == LogKind::Embedded && config.agent_state.peers.len() > 1;
                 let (config, listener) = (config.agent_state.clone(), listeners.take(*service)?);
