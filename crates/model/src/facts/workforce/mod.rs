@@ -1,0 +1,83 @@
+//! The facts of the workforce log: forecasts, rosters, absences and swaps. The log holds results, so folding it never runs
+//! the solver.
+
+mod shift;
+
+pub use shift::*;
+
+use super::LogFact;
+use crate::vocabulary::{AbsenceId, AgentId, ContactId, LogName, StaffGroupId, SwapId, Timestamp};
+
+facts! {
+    /// A fact about a forecast, a roster or an agent's request.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/workforce/v1")]
+    pub enum WorkforceFact {
+        /// The draft of a week was replaced as a whole.
+        RosterDrafted {
+            staff_group_id: StaffGroupId,
+            week: String,
+            shifts: Vec<Shift>,
+            seed_number: u64,
+            move_count: u64,
+            author: String,
+        },
+        /// Shifts of a draft or of a published roster were removed and added.
+        ShiftsChanged {
+            staff_group_id: StaffGroupId,
+            week: String,
+            published: bool,
+            removed: Vec<Shift>,
+            added: Vec<Shift>,
+            author: String,
+        },
+        /// The draft of a week became its published roster.
+        RosterPublished { staff_group_id: StaffGroupId, week: String, author: String },
+        /// The draft of a week was discarded.
+        DraftDiscarded { staff_group_id: StaffGroupId, week: String, author: String },
+        /// Leave was requested, or an absence was reported.
+        AbsenceRequested { absence_id: AbsenceId, agent_id: AgentId, from: Timestamp, to: Timestamp, author: String },
+        /// A request for leave was decided or withdrawn.
+        AbsenceDecided { absence_id: AbsenceId, status: RequestStatus, author: String },
+        /// An agent asked a colleague to take or exchange a shift.
+        SwapRequested { swap_id: SwapId, given: Shift, other_agent_id: AgentId, taken: Vec<Shift>, author: String },
+        /// A planner offered an agent an extra shift.
+        ShiftOffered { swap_id: SwapId, staff_group_id: StaffGroupId, shift: Shift, author: String },
+        /// A swap or an offered shift was accepted, decided or withdrawn.
+        SwapDecided { swap_id: SwapId, status: RequestStatus, author: String },
+        /// An agent's exceptions in a span were excused.
+        ExceptionExcused { agent_id: AgentId, from: Timestamp, to: Timestamp, reason: ExcuseReason, author: String },
+        /// The secret address of an agent's calendar feed was replaced or revoked.
+        CalendarFeedChanged { agent_id: AgentId, token_digest: String },
+    }
+}
+
+impl LogFact for WorkforceFact {
+    const LOG: LogName = LogName::Workforce;
+
+    fn name(&self) -> &'static str {
+        self.arm()
+    }
+
+    fn stream(&self) -> String {
+        match self {
+            Self::RosterDrafted { staff_group_id, .. }
+            | Self::ShiftsChanged { staff_group_id, .. }
+            | Self::RosterPublished { staff_group_id, .. }
+            | Self::DraftDiscarded { staff_group_id, .. } => staff_group_id.to_string(),
+            Self::AbsenceRequested { absence_id, .. } | Self::AbsenceDecided { absence_id, .. } => {
+                absence_id.to_string()
+            }
+            Self::SwapRequested { swap_id, .. }
+            | Self::ShiftOffered { swap_id, .. }
+            | Self::SwapDecided { swap_id, .. } => swap_id.to_string(),
+            Self::ExceptionExcused { agent_id, .. } | Self::CalendarFeedChanged { agent_id, .. } => {
+                agent_id.to_string()
+            }
+        }
+    }
+
+    fn contact(&self) -> Option<&ContactId> {
+        None
+    }
+}

@@ -1,0 +1,54 @@
+//! Converts the facts of the workforce log.
+
+use trunkline_model::facts::workforce::{
+    ExcuseReason, PlannedActivity, PlannedKind, RequestStatus, Shift, WorkforceFact,
+};
+
+use super::{DecodeError, Field, WireEnum};
+use crate::workforce::v1 as wire;
+
+facts! {
+    WorkforceFact as workforce_fact, body Workforce, schema version 1;
+    RosterDrafted { staff_group_id, week, shifts, seed_number, move_count, author }
+    ShiftsChanged { staff_group_id, week, published, removed, added, author }
+    RosterPublished { staff_group_id, week, author }
+    DraftDiscarded { staff_group_id, week, author }
+    AbsenceRequested { absence_id, agent_id, author | from as from_ms, to as to_ms }
+    AbsenceDecided { absence_id, status, author }
+    SwapRequested { swap_id, given, other_agent_id, taken, author }
+    ShiftOffered { swap_id, staff_group_id, shift, author }
+    SwapDecided { swap_id, status, author }
+    ExceptionExcused { agent_id, reason, author | from as from_ms, to as to_ms }
+    CalendarFeedChanged { agent_id, token_digest }
+}
+
+message!(Shift { agent_id, activities, pinned | from as from_ms, to as to_ms });
+repeated!(Shift);
+message!(PlannedActivity { kind | from as from_ms, to as to_ms });
+repeated!(PlannedActivity);
+values!(PlannedKind as wire::PlannedKind [Break, Training]);
+values!(RequestStatus as wire::RequestStatus [Requested, Accepted, Approved, Declined, Withdrawn]);
+values!(ExcuseReason as wire::ExcuseReason [Technical, OtherWork, Personal]);
+
+/// The wire form of shifts.
+pub fn shifts<'a>(shifts: impl IntoIterator<Item = &'a Shift>) -> Vec<wire::Shift> {
+    shifts.into_iter().filter_map(Field::to_wire).collect()
+}
+
+/// The shifts of a request.
+///
+/// # Errors
+/// When an id or the kind of an activity is missing or malformed.
+pub fn read_shifts(shifts: Vec<wire::Shift>) -> Result<Vec<Shift>, DecodeError> {
+    Field::from_wire(shifts, "shifts")
+}
+
+/// The wire number of a request's status.
+pub fn request_status_number(status: RequestStatus) -> i32 {
+    status.to_number()
+}
+
+/// The reason of a wire number; `None` when it is unspecified or unknown.
+pub fn excuse_reason(number: i32) -> Option<ExcuseReason> {
+    WireEnum::from_number(number, "reason").ok()
+}

@@ -1,0 +1,38 @@
+//! The sentences of the workforce log.
+
+use trunkline_model::facts::workforce::WorkforceFact as Fact;
+
+use super::short;
+
+pub(super) fn workforce(fact: &Fact) -> String {
+    match fact {
+        Fact::RosterDrafted { week, shifts, .. } => {
+            format!("week of {week} drafted, shifts: {}", shifts.len())
+        }
+        Fact::ShiftsChanged { week, published, removed, added, .. } => {
+            let roster = if *published { "roster" } else { "draft" };
+            format!("{roster} of {week} changed: {} removed, {} added", removed.len(), added.len())
+        }
+        Fact::RosterPublished { week, .. } => format!("week of {week} published"),
+        Fact::DraftDiscarded { week, .. } => format!("draft of {week} discarded"),
+        Fact::AbsenceRequested { agent_id, from, to, .. } => {
+            format!("requested for {} from {from} to {to}", short(agent_id))
+        }
+        Fact::AbsenceDecided { status, .. } | Fact::SwapDecided { status, .. } => status.as_str().to_owned(),
+        Fact::SwapRequested { given, other_agent_id, .. } => {
+            format!(
+                "{} asks {} to take the shift at {}",
+                short(&given.agent_id),
+                short(other_agent_id),
+                given.from
+            )
+        }
+        Fact::ShiftOffered { shift, .. } => {
+            format!("shift at {} offered to {}", shift.from, short(&shift.agent_id))
+        }
+        Fact::ExceptionExcused { from, to, .. } => format!("excused from {from} to {to}"),
+        Fact::CalendarFeedChanged { token_digest, .. } => {
+            format!("calendar feed {}", if token_digest.is_empty() { "revoked" } else { "issued" })
+        }
+    }
+}

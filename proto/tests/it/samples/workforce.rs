@@ -1,0 +1,116 @@
+use trunkline_model::facts::workforce::{
+    ExcuseReason, PlannedActivity, PlannedKind, RequestStatus, Shift, WorkforceFact as Fact,
+};
+use trunkline_model::vocabulary::Timestamp;
+
+use super::{NOON, Sample, id};
+
+const ONE: Timestamp = Timestamp(NOON.0 + 3_600_000);
+
+fn shift(agent: &str) -> Shift {
+    let pause = PlannedActivity { from: ONE, to: Timestamp(ONE.0 + 900_000), kind: PlannedKind::Break };
+    let to = Timestamp(NOON.0 + 14_400_000);
+    Shift { agent_id: id(agent), from: NOON, to, activities: vec![pause], pinned: true }
+}
+
+pub fn workforce() -> Vec<Sample<Fact>> {
+    let (week, author) = (|| "2026-03-02".to_owned(), || "sven".to_owned());
+    vec![
+        (
+            "",
+            Fact::RosterDrafted {
+                staff_group_id: id("stg_travel"),
+                week: week(),
+                shifts: vec![shift("agt_anna")],
+                seed_number: 7,
+                move_count: 1_000,
+                author: author(),
+            },
+            "week of 2026-03-02 drafted, shifts: 1",
+        ),
+        (
+            "",
+            Fact::ShiftsChanged {
+                staff_group_id: id("stg_travel"),
+                week: week(),
+                published: true,
+                removed: vec![shift("agt_anna")],
+                added: vec![shift("agt_ben")],
+                author: author(),
+            },
+            "roster of 2026-03-02 changed: 1 removed, 1 added",
+        ),
+        (
+            "",
+            Fact::RosterPublished { staff_group_id: id("stg_travel"), week: week(), author: author() },
+            "week of 2026-03-02 published",
+        ),
+        (
+            "",
+            Fact::DraftDiscarded { staff_group_id: id("stg_travel"), week: week(), author: author() },
+            "draft of 2026-03-02 discarded",
+        ),
+        (
+            "",
+            Fact::AbsenceRequested {
+                absence_id: id("abs_one"),
+                agent_id: id("agt_anna"),
+                from: NOON,
+                to: ONE,
+                author: author(),
+            },
+            "requested for agt_anna from 2026-03-02T12:00:00.000Z to 2026-03-02T13:00:00.000Z",
+        ),
+        (
+            "",
+            Fact::AbsenceDecided {
+                absence_id: id("abs_one"),
+                status: RequestStatus::Approved,
+                author: author(),
+            },
+            "approved",
+        ),
+        (
+            "",
+            Fact::SwapRequested {
+                swap_id: id("swp_one"),
+                given: shift("agt_anna"),
+                other_agent_id: id("agt_ben"),
+                taken: vec![shift("agt_ben")],
+                author: author(),
+            },
+            "agt_anna asks agt_ben to take the shift at 2026-03-02T12:00:00.000Z",
+        ),
+        (
+            "",
+            Fact::ShiftOffered {
+                swap_id: id("swp_two"),
+                staff_group_id: id("stg_travel"),
+                shift: shift("agt_ben"),
+                author: author(),
+            },
+            "shift at 2026-03-02T12:00:00.000Z offered to agt_ben",
+        ),
+        (
+            "",
+            Fact::SwapDecided { swap_id: id("swp_one"), status: RequestStatus::Accepted, author: author() },
+            "accepted",
+        ),
+        (
+            "",
+            Fact::ExceptionExcused {
+                agent_id: id("agt_anna"),
+                from: NOON,
+                to: ONE,
+                reason: ExcuseReason::Technical,
+                author: author(),
+            },
+            "excused from 2026-03-02T12:00:00.000Z to 2026-03-02T13:00:00.000Z",
+        ),
+        (
+            "",
+            Fact::CalendarFeedChanged { agent_id: id("agt_anna"), token_digest: "5d1c".to_owned() },
+            "calendar feed issued",
+        ),
+    ]
+}
