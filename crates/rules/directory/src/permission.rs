@@ -65,8 +65,16 @@ permissions! {
     AlertsAcknowledge = "alerts.acknowledge",
     /// Listen in on calls and take them over.
     CallsMonitor = "calls.monitor",
-    /// Read staffing and timesheets.
+    /// Read staffing, timesheets, rosters and adherence.
     WorkforceRead = "workforce.read",
+    /// Change forecasts and rosters, decide leave and swaps, and excuse exceptions.
+    WorkforcePlan = "workforce.plan",
+    /// See an agent's own shifts, and request leave and swaps.
+    ShiftsRequest = "shifts.request",
+    /// Read a company's forecast.
+    ForecastsRead = "forecasts.read",
+    /// Announce promotions and expected volumes of a company.
+    ForecastsAnnounce = "forecasts.announce",
     /// Read how far reporting and billing are, and which work has no price.
     StatusRead = "status.read",
     /// Issue, cancel and credit invoices.
@@ -140,6 +148,8 @@ impl Grant {
                 ExportsWrite,
                 InvoicesRead,
                 DisputesWrite,
+                ForecastsRead,
+                ForecastsAnnounce,
                 ContactsWrite,
             ],
             scope: GrantScope::OwnCompanies,
@@ -172,13 +182,18 @@ impl Grant {
                     AlertsAcknowledge,
                     CallsMonitor,
                     WorkforceRead,
+                    WorkforcePlan,
+                    ShiftsRequest,
+                    ForecastsRead,
+                    ForecastsAnnounce,
                     StatusRead,
                 ],
                 scope: GrantScope::Everything,
             },
-            Role::Agent => {
-                Self { permissions: &[NamesRead, ContactsHandle, AgentsWatch], scope: GrantScope::OwnAgent }
-            }
+            Role::Agent => Self {
+                permissions: &[NamesRead, ContactsHandle, AgentsWatch, ShiftsRequest],
+                scope: GrantScope::OwnAgent,
+            },
             Role::Manager => Self {
                 permissions: &[
                     NamesRead,
@@ -191,11 +206,20 @@ impl Grant {
                     ExportsWrite,
                     InvoicesRead,
                     DisputesWrite,
+                    ForecastsRead,
+                    ForecastsAnnounce,
                 ],
                 scope: GrantScope::OwnCompanies,
             },
             Role::Reader => Self {
-                permissions: &[NamesRead, ReportsRead, ContactsRead, ExportsRead, InvoicesRead],
+                permissions: &[
+                    NamesRead,
+                    ReportsRead,
+                    ContactsRead,
+                    ExportsRead,
+                    InvoicesRead,
+                    ForecastsRead,
+                ],
                 scope: GrantScope::OwnCompanies,
             },
         }
