@@ -10,7 +10,7 @@ use super::{DecodeError, Field};
 use crate::billing::v1 as wire;
 
 facts! {
-    BillingFact as billing_fact, body Billing, schema version 7 by version_of;
+    BillingFact as billing_fact, body Billing, schema version 8 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
         billed_ms, price, price_per_ms, causes | occurred_at as occurred_at_ms
@@ -21,6 +21,10 @@ facts! {
     }
     MessageCounted {
         item_id, company_id, contact_id, queue_id, channel, author, first_reply, causes | occurred_at as occurred_at_ms
+    }
+    AttemptCounted {
+        item_id, company_id, contact_id, queue_id, wrap_up_code, first_attempt, first_reached, first_result, causes
+        | occurred_at as occurred_at_ms
     }
     UsageUnrated { item_id, company_id, reason, causes }
     WorkReleased { item_id, company_id, charged, measured_ms, reason, causes | occurred_at as occurred_at_ms }
@@ -48,8 +52,15 @@ facts! {
 /// Version 5: a document has an XML profile or VAT category O. A reader before it would write the wrong XML, or none.
 /// Version 6: invoices are marked as paid, and a month is disputed before its invoice. A reader before it does not know these facts.
 /// Version 7: messages are counted. A reader before it would leave them out of invoices.
+/// Version 8: attempts of campaigns are counted, and stand-by is measured. A reader before it would leave them out of invoices.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
+        BillingFact::AttemptCounted { .. } => 8,
+        BillingFact::WorkMeasured { spans, .. }
+            if spans.iter().any(|it| it.activity == Activity::StandBy) =>
+        {
+            8
+        }
         BillingFact::MessageCounted { .. } => 7,
         BillingFact::ChargeDisputed { .. } | BillingFact::InvoicePaymentMarked { .. } => 6,
         BillingFact::InvoiceIssued { document: Some(it), .. }

@@ -20,7 +20,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 17 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 18 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -81,6 +81,9 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::ContractDefined(it) if it.tariff.as_deref().is_some_and(Tariff::prices_campaigns) => {
+            18
+        }
         // An older reader would let a test company be given a contract.
         DirectoryFact::CompanyDefined(it) if it.test => 17,
         DirectoryFact::InboxDefined(_)

@@ -186,6 +186,9 @@ pub(super) fn billing(fact: &BillingFact) -> String {
         BillingFact::MessageCounted { company_id, author, .. } => {
             format!("{} message counted for {}", author.as_str(), short(company_id))
         }
+        BillingFact::AttemptCounted { company_id, .. } => {
+            format!("attempt counted for {}", short(company_id))
+        }
         BillingFact::CostRecorded { company_id, cost, .. } => {
             let rate = cost
                 .exchange

@@ -211,6 +211,7 @@ impl Issuer<'_> {
             | BillingFact::UsageUnrated { item_id, .. }
             | BillingFact::WorkMeasured { item_id, .. }
             | BillingFact::MessageCounted { item_id, .. }
+            | BillingFact::AttemptCounted { item_id, .. }
             | BillingFact::WorkReleased { item_id, .. } => (1, item_id.as_str()),
         };
         // The number of a payment mark may equal that of its invoice.

@@ -28,14 +28,14 @@ use trunkline_proto::billing::v1::{
     CreditInvoiceRequest, CreditInvoiceResponse, DownloadInvoiceRequest, DownloadInvoiceResponse,
     GetBillingOverviewRequest, GetBillingOverviewResponse, GetBillingStateRequest, GetBillingStateResponse,
     GetDisputeRequest, GetDisputeResponse, GetInvoiceRequest, GetInvoiceResponse, GetMarginRequest,
-    GetMarginResponse, GetRunningInvoiceRequest, GetRunningInvoiceResponse, GetWorkBalanceRequest,
-    GetWorkBalanceResponse, IssueInvoiceRequest, IssueInvoiceResponse, ListCostsRequest, ListCostsResponse,
-    ListDisputesRequest, ListDisputesResponse, ListInvoicesRequest, ListInvoicesResponse,
-    ListRatedItemsRequest, ListRatedItemsResponse, ListSuspendedWorkRequest, ListSuspendedWorkResponse,
-    ListUnpricedWorkRequest, ListUnpricedWorkResponse, MarkInvoicePaidRequest, MarkInvoicePaidResponse,
-    OpenDisputeRequest, OpenDisputeResponse, PreviewInvoiceRequest, PreviewInvoiceResponse,
-    RecordCostsRequest, RecordCostsResponse, ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork,
-    WithdrawDisputeRequest, WithdrawDisputeResponse,
+    GetMarginResponse, GetQueueChargesRequest, GetQueueChargesResponse, GetRunningInvoiceRequest,
+    GetRunningInvoiceResponse, GetWorkBalanceRequest, GetWorkBalanceResponse, IssueInvoiceRequest,
+    IssueInvoiceResponse, ListCostsRequest, ListCostsResponse, ListDisputesRequest, ListDisputesResponse,
+    ListInvoicesRequest, ListInvoicesResponse, ListRatedItemsRequest, ListRatedItemsResponse,
+    ListSuspendedWorkRequest, ListSuspendedWorkResponse, ListUnpricedWorkRequest, ListUnpricedWorkResponse,
+    MarkInvoicePaidRequest, MarkInvoicePaidResponse, OpenDisputeRequest, OpenDisputeResponse,
+    PreviewInvoiceRequest, PreviewInvoiceResponse, RecordCostsRequest, RecordCostsResponse,
+    ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork, WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
@@ -332,6 +332,13 @@ impl BillingService for BillingApi {
         request: Request<GetWorkBalanceRequest>,
     ) -> Result<Response<GetWorkBalanceResponse>, Status> {
         balance::get(self, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn get_queue_charges(
+        &self,
+        request: Request<GetQueueChargesRequest>,
+    ) -> Result<Response<GetQueueChargesResponse>, Status> {
+        balance::by_queue(self, request.into_inner()).await.map(Response::new)
     }
 
     async fn record_costs(

@@ -85,6 +85,20 @@ facts! {
             occurred_at: Timestamp,
             causes: Vec<EventId>,
         },
+        /// An attempt of a campaign was counted for a company whose tariff has a price for it.
+        AttemptCounted {
+            item_id: ItemId,
+            company_id: CompanyId,
+            /// `None` for a notice by SMS or e-mail.
+            contact_id: Option<ContactId>,
+            queue_id: QueueId,
+            wrap_up_code: String,
+            first_attempt: bool,
+            first_reached: bool,
+            first_result: bool,
+            occurred_at: Timestamp,
+            causes: Vec<EventId>,
+        },
         /// A pass-through cost was recorded for the company. The item id is derived from the cost's reference, so recording it
         /// again gives the same item.
         CostRecorded {
@@ -192,6 +206,7 @@ impl BillingFact {
             | Self::UsageUnrated { .. }
             | Self::WorkMeasured { .. }
             | Self::MessageCounted { .. }
+            | Self::AttemptCounted { .. }
             | Self::CostRecorded { .. }
             | Self::WorkReleased { .. } => true,
             Self::InvoiceIssued { .. }

@@ -102,6 +102,11 @@ pub struct Tariff {
 }
 
 impl Tariff {
+    /// Whether a price counts the attempts of campaigns or the agents' stand-by for them.
+    pub fn prices_campaigns(&self) -> bool {
+        self.prices.iter().any(|it| it.measure.of_campaigns() || it.activities.contains(&Activity::StandBy))
+    }
+
     /// Whether both have the same credits and bonuses, under the same conditions.
     pub fn same_credits(&self, other: &Self) -> bool {
         self.credits == other.credits
@@ -183,11 +188,19 @@ pub enum Measure {
     BotMessages,
     /// Threads in which an agent replied, each once.
     Conversations,
+    /// Attempts of campaigns. The operator's own failures and abandoned calls are free.
+    Attempts,
+    /// Leads of campaigns, each at its first attempt.
+    Leads,
+    /// Leads whose person was reached, each once.
+    Reached,
+    /// Leads with a certain wrap-up code, each once for that code.
+    LeadResults,
 }
 
 impl Measure {
     /// Every measure, in declaration order.
-    pub const ALL: [Measure; 11] = [
+    pub const ALL: [Measure; 15] = [
         Self::ContactTime,
         Self::TeamTime,
         Self::AutomatedTime,
@@ -199,6 +212,10 @@ impl Measure {
         Self::CustomerMessages,
         Self::BotMessages,
         Self::Conversations,
+        Self::Attempts,
+        Self::Leads,
+        Self::Reached,
+        Self::LeadResults,
     ];
 
     /// The word used in documents.
@@ -215,6 +232,10 @@ impl Measure {
             Self::CustomerMessages => "customer_messages",
             Self::BotMessages => "bot_messages",
             Self::Conversations => "conversations",
+            Self::Attempts => "attempts",
+            Self::Leads => "leads",
+            Self::Reached => "reached",
+            Self::LeadResults => "lead_results",
         }
     }
 
@@ -228,6 +249,11 @@ impl Measure {
         matches!(self, Self::AgentMessages | Self::CustomerMessages | Self::BotMessages | Self::Conversations)
     }
 
+    /// Whether it is counted from the attempts of campaigns.
+    pub const fn of_campaigns(self) -> bool {
+        matches!(self, Self::Attempts | Self::Leads | Self::Reached | Self::LeadResults)
+    }
+
     /// The activities that are charged when the contract names none.
     pub fn activities(self) -> Vec<Activity> {
         match self {
@@ -236,7 +262,12 @@ impl Measure {
             }
             Self::TeamTime => Activity::ALL
                 .into_iter()
-                .filter(|it| !matches!(it, Activity::Automated | Activity::Lost | Activity::Outside))
+                .filter(|it| {
+                    !matches!(
+                        it,
+                        Activity::Automated | Activity::Lost | Activity::Outside | Activity::StandBy
+                    )
+                })
                 .collect(),
             Self::AutomatedTime => vec![Activity::Automated],
             _ => Vec::new(),
@@ -267,11 +298,13 @@ pub enum Activity {
     Idle,
     /// The agent was not ready.
     Paused,
+    /// The agent waited on an open line for a campaign's next call. In a session this time is idle.
+    StandBy,
 }
 
 impl Activity {
     /// Every activity, in declaration order.
-    pub const ALL: [Activity; 10] = [
+    pub const ALL: [Activity; 11] = [
         Self::Ring,
         Self::Talk,
         Self::Hold,
@@ -282,6 +315,7 @@ impl Activity {
         Self::Lost,
         Self::Idle,
         Self::Paused,
+        Self::StandBy,
     ];
 
     /// The word used in documents.
@@ -297,6 +331,7 @@ impl Activity {
             Self::Lost => "lost",
             Self::Idle => "idle",
             Self::Paused => "paused",
+            Self::StandBy => "stand_by",
         }
     }
 }

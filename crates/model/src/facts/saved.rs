@@ -38,6 +38,6 @@ crate::saved_choices! {
     }
     Party { Caller, Agent, System, Outside }
     UsageUnit { TalkTime, WorkTime, SignedInTime }
-    Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused }
+    Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, StandBy }
     InvoiceLineKind { Time, Pieces, Passed, Flat, Fee, Minimum, Credit, Bonus }
 }

@@ -126,7 +126,7 @@ impl WorkBalance {
                 pieces.entry(contact_id).or_default().push(charge);
             }
         }
-        for work in work.iter().filter(|it| it.message.is_none()) {
+        for work in work.iter().filter(|it| it.piece.is_none()) {
             let charges = charges_of(work);
             let timed: Vec<TimeSplit> =
                 charges.iter().filter(|(timed, _)| *timed).map(|(_, charge)| TimeSplit::of(charge)).collect();

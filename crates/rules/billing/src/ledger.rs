@@ -163,6 +163,7 @@ impl Ledger {
             }
             BillingFact::WorkMeasured { item_id, .. }
             | BillingFact::MessageCounted { item_id, .. }
+            | BillingFact::AttemptCounted { item_id, .. }
             | BillingFact::CostRecorded { item_id, .. }
                 if !self.priced(item_id) =>
             {
@@ -196,6 +197,7 @@ impl Ledger {
             | BillingFact::WorkReleased { .. }
             | BillingFact::WorkMeasured { .. }
             | BillingFact::MessageCounted { .. }
+            | BillingFact::AttemptCounted { .. }
             | BillingFact::CostRecorded { .. }
             | BillingFact::UsageUnrated { .. }
             | BillingFact::InvoiceIssued { .. }

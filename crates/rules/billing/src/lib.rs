@@ -65,8 +65,9 @@ pub use tariff::usage::{Usage, UsageKind};
 pub use terms::Terms;
 pub use unpriced::{Count, Unpriced, UnpricedPart, unpriced_parts};
 pub use versions::contacts_invoiced;
+pub use work::campaign::CountedAttempt;
 pub use work::message::CountedMessage;
 pub use work::talks::Talks;
-pub use work::{Contradiction, Engagements, Work};
+pub use work::{Contradiction, Engagements, Piece, Work};
 
 pub use trunkline_model::facts::{InvoiceLine, WorkFate as Fate};

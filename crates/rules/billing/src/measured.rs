@@ -11,6 +11,8 @@ use crate::tariff::surcharge::{Surcharges, WHOLE};
 use crate::tariff::usage::{Usage, UsageKind};
 use crate::term_results::Service;
 use crate::terms::Terms;
+use crate::work::Piece;
+use crate::work::campaign::CountedAttempt;
 use crate::work::message::CountedMessage;
 use trunkline_model::facts::{
     Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, LineDetails, Measure, PassedCost, Price,
@@ -21,7 +23,7 @@ use trunkline_model::vocabulary::{
     Timestamp, percent,
 };
 
-/// A measured piece of work, a message, or a cost that was recorded.
+/// A measured piece of work, a message, an attempt, or a cost that was recorded.
 #[derive(Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "field meanings stand at `BillingFact::WorkMeasured`")]
 pub struct MeasuredWork {
@@ -39,8 +41,8 @@ pub struct MeasuredWork {
     pub channel: Channel,
     /// Set only for a cost.
     pub cost: Option<Box<PassedCost>>,
-    /// Set only for a message.
-    pub message: Option<CountedMessage>,
+    /// Set only for a message or an attempt.
+    pub piece: Option<Piece>,
 }
 
 /// Digests, including those on issued invoices, hash this text. Fields added later therefore appear only when set.
@@ -64,9 +66,11 @@ impl fmt::Debug for MeasuredWork {
         if let Some(cost) = &self.cost {
             text.field("cost", cost);
         }
-        if let Some(message) = &self.message {
-            text.field("message", message);
-        }
+        match &self.piece {
+            Some(Piece::Message(message)) => text.field("message", message),
+            Some(Piece::Attempt(attempt)) => text.field("attempt", attempt),
+            None => &mut text,
+        };
         text.finish()
     }
 }
@@ -102,7 +106,7 @@ impl MeasuredWork {
                 causes,
                 channel,
                 cost: None,
-                message: None,
+                piece: None,
             }),
             BillingFact::CostRecorded { item_id, company_id, cost, occurred_at } => Some(Self {
                 item_id,
@@ -118,7 +122,7 @@ impl MeasuredWork {
                 causes: Vec::new(),
                 channel: Channel::Voice,
                 cost: Some(cost),
-                message: None,
+                piece: None,
             }),
             BillingFact::MessageCounted {
                 item_id,
@@ -144,7 +148,34 @@ impl MeasuredWork {
                 causes,
                 channel,
                 cost: None,
-                message: Some(CountedMessage { author, first_reply }),
+                piece: Some(Piece::Message(CountedMessage { author, first_reply })),
+            }),
+            BillingFact::AttemptCounted {
+                item_id,
+                company_id,
+                contact_id,
+                queue_id,
+                wrap_up_code,
+                first_attempt,
+                first_reached,
+                first_result,
+                occurred_at,
+                causes,
+            } => Some(Self {
+                item_id,
+                company_id,
+                contact_id,
+                agent_id: None,
+                session_id: None,
+                queue_id: Some(queue_id),
+                wrap_up_code,
+                spans: Vec::new(),
+                began_at: occurred_at,
+                ended_at: occurred_at,
+                causes,
+                channel: Channel::Voice,
+                cost: None,
+                piece: Some(Piece::Attempt(CountedAttempt { first_attempt, first_reached, first_result })),
             }),
             _ => None,
         }
@@ -157,17 +188,14 @@ impl MeasuredWork {
 
     /// Whether this is no work but a queue visit that ended with its media node.
     pub(super) fn is_lost_wait(&self) -> bool {
-        self.contact_id.is_some()
-            && self.agent_id.is_none()
-            && self.message.is_none()
-            && self.spans.is_empty()
+        self.contact_id.is_some() && self.agent_id.is_none() && self.piece.is_none() && self.spans.is_empty()
     }
 
     pub(super) fn usage(&self) -> Usage {
         Usage {
             name: self.item_id.to_string(),
-            kind: match (&self.cost, self.message, &self.contact_id, &self.agent_id) {
-                (_, Some(message), ..) => UsageKind::ThreadMessage(message),
+            kind: match (&self.cost, self.piece, &self.contact_id, &self.agent_id) {
+                (_, Some(piece), ..) => UsageKind::Piece(piece),
                 (Some(cost), ..) => UsageKind::Passed {
                     price: cost.price_name.clone(),
                     value: cost.value().unwrap_or(Exact::ZERO),
@@ -177,6 +205,7 @@ impl MeasuredWork {
                 (None, None, Some(_), agent_id) => {
                     UsageKind::Contact { served: agent_id.is_some() && !self.only_rang() }
                 }
+                (None, None, None, _) if self.queue_id.is_some() => UsageKind::StandBy,
                 (None, None, None, _) => UsageKind::Session,
             },
             at: self.began_at,

@@ -3,7 +3,7 @@
 use crate::parts::{Part, parts};
 use crate::tariff::increments::billed;
 use crate::terms::Terms;
-use crate::work::Work;
+use crate::work::{Piece, Work};
 use trunkline_model::facts::{BillingFact, UsageUnit, WorkSpan};
 use trunkline_model::vocabulary::{Exact, Millis, Money};
 
@@ -68,22 +68,38 @@ fn rated(work: &Work, unit: UsageUnit, part: &Part<'_>, billed_ms: Millis) -> Bi
 }
 
 /// The part as a tariff needs it. A conversation is contained in the agent's work, which has more detail, so only the latter is
-/// measured. A message, or a caller's time without an agent, is measured if a price counts it.
+/// measured. A message, an attempt, stand-by or a caller's time without an agent is measured if a price counts it.
 fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
     let mut prices = part.contract.tariff.iter().flat_map(|it| &it.prices);
-    if let Some(message) = work.message {
-        let counted = BillingFact::MessageCounted {
-            item_id: part.item_id.clone(),
-            company_id: part.company_id.clone(),
-            contact_id: work.contact_id.clone()?,
-            queue_id: work.queue_id.clone()?,
-            channel: work.channel,
-            author: message.author,
-            first_reply: message.first_reply,
-            occurred_at: part.occurred_at,
-            causes: work.causes.clone(),
+    if let Some(piece) = work.piece {
+        let (item_id, company_id) = (part.item_id.clone(), part.company_id.clone());
+        let (queue_id, occurred_at, causes) = (work.queue_id.clone()?, part.occurred_at, work.causes.clone());
+        let counted = match piece {
+            Piece::Message(message) => BillingFact::MessageCounted {
+                item_id,
+                company_id,
+                contact_id: work.contact_id.clone()?,
+                queue_id,
+                channel: work.channel,
+                author: message.author,
+                first_reply: message.first_reply,
+                occurred_at,
+                causes,
+            },
+            Piece::Attempt(attempt) => BillingFact::AttemptCounted {
+                item_id,
+                company_id,
+                contact_id: work.contact_id.clone(),
+                queue_id,
+                wrap_up_code: work.wrap_up_code.clone(),
+                first_attempt: attempt.first_attempt,
+                first_reached: attempt.first_reached,
+                first_result: attempt.first_result,
+                occurred_at,
+                causes,
+            },
         };
-        return prices.any(|it| message.counts_for(it.measure)).then_some(counted);
+        return prices.any(|it| piece.counts_for(it.measure)).then_some(counted);
     }
     let mut counted = prices.flat_map(|it| &it.activities);
     let measured = match work.unit {

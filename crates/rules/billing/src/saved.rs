@@ -15,7 +15,7 @@ impl Saved for Month {
     }
 }
 
-/// Only work with a unit waits for a price, and a message has none. So `message` is no part of this form.
+/// Only work with a unit waits for a price, and a message or an attempt has none. So `piece` is no part of this form.
 impl Saved for Work {
     fn save(&self, out: &mut Vec<u8>) {
         let Self {
@@ -35,7 +35,7 @@ impl Saved for Work {
             causes,
             traceparent,
             channel,
-            message: _,
+            piece: _,
         } = self;
         item_id.save(out);
         unit.save(out);
@@ -72,7 +72,7 @@ impl Saved for Work {
             causes: Saved::restore(input)?,
             traceparent: Saved::restore(input)?,
             channel: Saved::restore(input)?,
-            message: None,
+            piece: None,
         })
     }
 }

@@ -45,8 +45,7 @@ pub(super) fn usage_by_contact(
     work.sort_by_key(|&it| (&it.contact_id, it.began_at, &it.item_id));
     work.dedup_by_key(|it| &it.item_id);
     let in_period = |it: &&MeasuredWork| it.began_at < period.1 && period.0 <= it.ended_at;
-    let (messages, work): (Vec<&MeasuredWork>, Vec<_>) =
-        work.into_iter().partition(|it| it.message.is_some());
+    let (messages, work): (Vec<&MeasuredWork>, Vec<_>) = work.into_iter().partition(|it| it.piece.is_some());
     let mut all: Vec<Vec<Usage>> =
         messages.into_iter().filter(in_period).map(|it| vec![it.usage()]).collect();
     for segments in work.chunk_by(|one, next| one.contact_id.is_some() && one.contact_id == next.contact_id) {

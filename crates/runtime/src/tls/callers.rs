@@ -55,7 +55,7 @@ const TABLE: &[(&str, &[Row])] = &[
             "GetRunningInvoice", "ListRatedItems", "ListUnpricedWork", "PreviewInvoice", "IssueInvoice", "ListInvoices", "GetInvoice",
             "DownloadInvoice", "CancelInvoice", "CreditInvoice", "OpenDispute", "ListDisputes", "GetDispute", "AnswerDispute",
             "WithdrawDispute", "GetWorkBalance", "GetBillingState", "ListCosts", "RecordCosts", "GetMargin", "ListSuspendedWork", "ReleaseWork",
-            "MarkInvoicePaid", "GetBillingOverview",
+            "MarkInvoicePaid", "GetBillingOverview", "GetQueueCharges",
         ]),
     ]),
     ("trunkline.channels.v1.CustomerDataService", &[

@@ -35,7 +35,19 @@ pub fn counted() -> Vec<Sample<BillingFact>> {
         occurred_at: NOON,
         causes: vec![id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-6")],
     };
-    vec![("", fact, "agent message counted for cmp_aurora")]
+    let attempt = BillingFact::AttemptCounted {
+        item_id: id("itm_a-01jnf9h3zqv7e0w1m2x4k5t6r8"),
+        company_id: id("cmp_aurora"),
+        contact_id: Some(id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8")),
+        queue_id: id("que_aurora"),
+        wrap_up_code: "sale".to_owned(),
+        first_attempt: false,
+        first_reached: true,
+        first_result: true,
+        occurred_at: NOON,
+        causes: vec![id("evt_d-01jnf9h3zqv7e0w1m2x4k5t6r8-2")],
+    };
+    vec![("", fact, "agent message counted for cmp_aurora"), ("", attempt, "attempt counted for cmp_aurora")]
 }
 
 pub fn integrations() -> Vec<Sample<DirectoryFact>> {

@@ -9,7 +9,7 @@ pub(super) struct Translations {
     /// The units of one-price contracts: the name in the line, the display name and the meaning.
     pub units: [(&'static str, &'static str, &'static str); 3],
     /// In the order of [`Activity::ALL`].
-    activities: [&'static str; 10],
+    activities: [&'static str; 11],
     pub minimum: &'static str,
     pub credit: &'static str,
     pub bonus: &'static str,
@@ -69,6 +69,7 @@ static ENGLISH: Translations = Translations {
         "interrupted time",
         "idle time",
         "breaks",
+        "stand-by for campaigns",
     ],
     minimum: "Difference to the agreed minimum",
     credit: "Service credit: {}",
@@ -129,6 +130,7 @@ static GERMAN: Translations = Translations {
         "Unterbrechung",
         "Bereitschaft",
         "Pausen",
+        "Bereitschaft für Kampagnen",
     ],
     minimum: "Differenz zum vereinbarten Mindestbetrag",
     credit: "Gutschrift für verfehlte Zusage: {}",
@@ -185,6 +187,7 @@ static RUSSIAN: Translations = Translations {
         "время обрыва",
         "ожидание",
         "перерывы",
+        "ожидание звонка кампании",
     ],
     minimum: "Разница до согласованного минимума",
     credit: "Скидка за невыполненное условие: {}",

@@ -1,6 +1,6 @@
 //! The usage that tariffs price, with its durations: a contact, a shift, messages or a cost.
 
-use crate::work::message::CountedMessage;
+use crate::work::Piece;
 use trunkline_model::facts::{Measure, Price, Tariff, WorkSpan};
 use trunkline_model::vocabulary::{Currency, Exact, QueueId, Timestamp};
 
@@ -31,8 +31,10 @@ pub enum UsageKind {
     },
     /// A chat, e-mail or task that an agent served.
     Written,
-    /// One message of a thread.
-    ThreadMessage(CountedMessage),
+    /// One message of a thread, or one attempt of a campaign.
+    Piece(Piece),
+    /// An agent's wait on an open line for a campaign's next call.
+    StandBy,
     /// A session of an agent in the company's team.
     Session,
     /// A number of messages, charged by the named price.
@@ -94,12 +96,13 @@ impl Usage {
     pub fn fits(&self, price: &Price) -> bool {
         let kind = match (&self.kind, price.measure) {
             (UsageKind::Contact { served: true } | UsageKind::Written, Measure::ContactTime) => true,
-            (UsageKind::Contact { .. }, Measure::ContactTime | Measure::AutomatedTime) => {
-                self.spans.iter().any(|it| price.activities.contains(&it.activity))
-            }
+            (
+                UsageKind::Contact { .. } | UsageKind::StandBy,
+                Measure::ContactTime | Measure::AutomatedTime,
+            ) => self.spans.iter().any(|it| price.activities.contains(&it.activity)),
             (UsageKind::Contact { served }, Measure::Contacts | Measure::Results) => *served,
             (UsageKind::Written, Measure::Contacts | Measure::Results | Measure::Messages) => true,
-            (UsageKind::ThreadMessage(message), measure) => message.counts_for(measure),
+            (UsageKind::Piece(piece), measure) => piece.counts_for(measure),
             (UsageKind::Session, Measure::TeamTime) => true,
             (UsageKind::Messages { price: name, .. }, Measure::Messages)
             | (UsageKind::Passed { price: name, .. }, Measure::Passed) => *name == price.name,

@@ -71,7 +71,7 @@ impl CallerTime {
             queue_id: self.queue_id,
             wrap_up_code: String::new(),
             channel: Channel::Voice,
-            message: None,
+            piece: None,
             began_at,
             ended_at,
             causes: vec![first, last],

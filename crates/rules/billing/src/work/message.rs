@@ -1,6 +1,6 @@
 //! The messages of digital contacts, as prices per message and per conversation count them.
 
-use crate::work::{Work, item_id};
+use crate::work::{Piece, Work, item_id};
 use trunkline_model::facts::{ContactFact, Measure, MessageAuthor, Recorded};
 use trunkline_model::vocabulary::Millis;
 
@@ -54,7 +54,7 @@ pub(super) fn work_of(event: &Recorded<ContactFact>) -> Option<Work> {
         queue_id: Some(queue_id.clone()),
         wrap_up_code: String::new(),
         channel: *channel,
-        message: Some(CountedMessage { author: *author, first_reply: *first_reply }),
+        piece: Some(Piece::Message(CountedMessage { author: *author, first_reply: *first_reply })),
         began_at: event.meta.occurred_at,
         ended_at: event.meta.occurred_at,
         causes: vec![event.meta.event_id.clone()],

@@ -7,15 +7,17 @@
 
 pub(crate) mod busy;
 pub(crate) mod caller_time;
+pub(crate) mod campaign;
 pub(crate) mod message;
 pub(crate) mod talks;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::work::busy::{Busy, Day};
+use crate::work::campaign::CountedAttempt;
 use crate::work::message::CountedMessage;
 use trunkline_model::facts::{
-    Activity, AgentFact, Meta, Outcome, Recorded, ReleaseOutcome, UsageUnit, WorkSpan,
+    Activity, AgentFact, Measure, Meta, Outcome, Recorded, ReleaseOutcome, UsageUnit, WorkSpan,
 };
 use trunkline_model::vocabulary::{
     AgentId, Channel, CompanyId, ContactId, EventId, ItemId, Millis, OfferId, QueueId, SessionId, Timestamp,
@@ -48,8 +50,8 @@ pub struct Work {
     pub wrap_up_code: String,
     /// The contact's channel; a call if there is no contact.
     pub channel: Channel,
-    /// Set only for a message, which takes no time.
-    pub message: Option<CountedMessage>,
+    /// Set only for a message or an attempt, which take no time.
+    pub piece: Option<Piece>,
     /// When it began.
     pub began_at: Timestamp,
     /// When it ended.
@@ -58,6 +60,25 @@ pub struct Work {
     pub causes: Vec<EventId>,
     /// Trace context of the fact that ended it.
     pub traceparent: String,
+}
+
+/// Work that is counted and not timed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Piece {
+    /// A message of a thread.
+    Message(CountedMessage),
+    /// An attempt of a campaign.
+    Attempt(CountedAttempt),
+}
+
+impl Piece {
+    /// Whether a measure counts it.
+    pub(crate) fn counts_for(self, measure: Measure) -> bool {
+        match self {
+            Self::Message(message) => message.counts_for(measure),
+            Self::Attempt(attempt) => attempt.counts_for(measure),
+        }
+    }
 }
 
 /// Why work cannot be measured.
@@ -80,7 +101,7 @@ pub enum Contradiction {
 impl Work {
     /// Whether this is no work but a queue visit that ended with its media node (see `talks.rs`).
     pub fn is_lost_wait(&self) -> bool {
-        self.unit.is_none() && self.activities.is_empty() && self.message.is_none()
+        self.unit.is_none() && self.activities.is_empty() && self.piece.is_none()
     }
 
     /// How much of its time is between two instants.
@@ -240,7 +261,7 @@ impl Engagement {
             queue_id: Some(self.queue_id.clone()),
             wrap_up_code: self.wrap_up_code.clone(),
             channel: self.channel,
-            message: None,
+            piece: None,
             began_at: accepted.at,
             ended_at: last.occurred_at,
             causes: causes(&spans),
@@ -446,7 +467,7 @@ fn session_work(
         queue_id: None,
         wrap_up_code: String::new(),
         channel: Channel::Voice,
-        message: None,
+        piece: None,
         began_at: ended_at,
         ended_at,
         causes,

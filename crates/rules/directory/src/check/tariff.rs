@@ -70,7 +70,8 @@ impl Check<'_> {
         if price.measure != Measure::Passed {
             self.amount(format!("{path}.price"), contract, price.price);
         }
-        if price.measure == Measure::Results && price.wrap_up_codes.is_empty() {
+        if matches!(price.measure, Measure::Results | Measure::LeadResults) && price.wrap_up_codes.is_empty()
+        {
             self.problem(
                 path.to_owned(),
                 "a price of results needs `wrap_up_codes`: which results are meant",
@@ -81,6 +82,18 @@ impl Check<'_> {
             let reason =
                 format!("{measure} are counted as they are written: leave `wrap_up_codes` and `short` out");
             self.problem(path.to_owned(), reason);
+        }
+        if price.measure.of_campaigns() && price.short_ms > Millis::ZERO {
+            self.problem(
+                path.to_owned(),
+                format!("{} have no length: leave `short` out", price.measure.as_str()),
+            );
+        }
+        if price.measure != Measure::ContactTime && price.activities.contains(&Activity::StandBy) {
+            self.problem(
+                format!("{path}.counts"),
+                "only contact_time counts stand_by; in team_time it is idle",
+            );
         }
         let of_contacts = !matches!(price.measure, Measure::TeamTime | Measure::Passed);
         let restricted = !price.queues.is_empty() || !price.wrap_up_codes.is_empty();
