@@ -1,0 +1,172 @@
+//! The facts of the campaigns log, which the dialler writes. Numbers and the cells of lists are sealed, or are keyed digests.
+
+/// Gives an enum without data its words, a list of its values, and its saved form.
+macro_rules! words {
+    ($($name:ident { $($arm:ident $word:literal),* })*) => {$(
+        impl $name {
+            /// Every value.
+            pub const ALL: &'static [Self] = &[$(Self::$arm),*];
+
+            /// The word used in documents, exports and metrics.
+            pub const fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$arm => $word,)*
+                }
+            }
+
+            /// The value of a word.
+            pub fn parse(word: &str) -> Option<Self> {
+                Self::ALL.iter().copied().find(|it| it.as_str() == word)
+            }
+        }
+
+        $crate::saved_choices! { $name { $($arm),* } }
+    )*};
+}
+
+mod attempt;
+mod lead;
+
+pub use attempt::*;
+pub use lead::*;
+
+use super::LogFact;
+use crate::vocabulary::{
+    AgentId, AttemptId, CampaignId, CompanyId, ContactId, Epoch, LeadId, ListId, LogName, Millis, NodeId,
+    QueueId, Timestamp,
+};
+
+facts! {
+    /// A fact about a campaign, its leads, or a company's do-not-call lists.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/campaigns/v1")]
+    #[allow(clippy::large_enum_variant, reason = "most facts are permits")]
+    pub enum CampaignFact {
+        /// A campaign was started or paused.
+        CampaignSwitched { campaign_id: CampaignId, company_id: CompanyId, running: bool, alarm: String },
+        /// Rows were added to a list.
+        LeadsAdded { list_id: ListId, campaign_id: CampaignId, company_id: CompanyId, rows: Vec<ListRow> },
+        /// A list is complete, and its leads may be called.
+        ListImported {
+            list_id: ListId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            title: String,
+            columns: Vec<String>,
+            taken_count: u64,
+            merged_count: u64,
+            refused_count: u64,
+        },
+        /// The client took a list back.
+        ListWithdrawn { list_id: ListId, campaign_id: CampaignId, company_id: CompanyId },
+        /// A lead is not called any more.
+        LeadClosed { lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId, reason: CloseReason },
+        /// A closed lead waits again.
+        LeadReopened { lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId },
+        /// A lead's numbers and cells were erased.
+        LeadErased { lead_id: LeadId, campaign_id: CampaignId, company_id: CompanyId },
+        /// An agent agreed on a time for the next call.
+        CallbackAgreed {
+            lead_id: LeadId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            agent_id: AgentId,
+            due_at: Timestamp,
+        },
+        /// A person gave or withdrew consent.
+        ConsentRecorded {
+            company_id: CompanyId,
+            number_digest: String,
+            granted: bool,
+            given_at: Timestamp,
+            proof: String,
+        },
+        /// A number was put on the company's do-not-call list.
+        NumberSuppressed {
+            company_id: CompanyId,
+            number_digest: String,
+            sealed_number: String,
+            source: SuppressionSource,
+        },
+        /// A number was taken off that list.
+        SuppressionLifted { company_id: CompanyId, number_digest: String },
+        /// A part of a copy of a do-not-call registry.
+        RegistryNumbersAdded {
+            company_id: CompanyId,
+            registry: String,
+            dated_at: Timestamp,
+            number_digests: Vec<String>,
+        },
+        /// A copy of a registry is complete, and replaces the older ones.
+        RegistryLoaded { company_id: CompanyId, registry: String, dated_at: Timestamp },
+        /// One call or notice is allowed. It locks the person and the numbers until it is settled.
+        AttemptPermitted {
+            attempt_id: AttemptId,
+            lead_id: LeadId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            contact_id: ContactId,
+            person_digest: String,
+            number_digest: String,
+            mode: DialMode,
+            node_id: Option<NodeId>,
+            node_epoch: Epoch,
+            agent_id: Option<AgentId>,
+            expires_at: Timestamp,
+            evidence: PermitEvidence,
+        },
+        /// The agent said that a machine answered.
+        MachineMarked { attempt_id: AttemptId, campaign_id: CampaignId, company_id: CompanyId, agent_id: AgentId },
+        /// An attempt is over, with its wrap-up.
+        AttemptSettled {
+            attempt_id: AttemptId,
+            lead_id: LeadId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            contact_id: ContactId,
+            outcome: AttemptOutcome,
+            counted: bool,
+            agent_id: Option<AgentId>,
+            wrap_up_code: String,
+            sip_status: u16,
+            ring_ms: Millis,
+            talk_ms: Millis,
+            first_attempt: bool,
+            first_reached: bool,
+            first_result: bool,
+            retry_at: Option<Timestamp>,
+        },
+        /// A call outside of campaigns, such as a callback, counts towards the limits of a number.
+        OtherCallCounted {
+            company_id: CompanyId,
+            contact_id: ContactId,
+            number_digest: String,
+            called_at: Timestamp,
+            connected: bool,
+        },
+    }
+
+    /// The company that it belongs to.
+    each company_id: CompanyId;
+    /// The campaign that it belongs to.
+    some campaign_id: CampaignId;
+    /// The contact that it is about.
+    some contact_id: ContactId;
+}
+
+impl LogFact for CampaignFact {
+    const LOG: LogName = LogName::Campaigns;
+
+    fn name(&self) -> &'static str {
+        self.arm()
+    }
+
+    fn stream(&self) -> String {
+        self.campaign_id().map_or_else(|| self.company_id().to_string(), CampaignId::to_string)
+    }
+
+    fn contact(&self) -> Option<&ContactId> {
+        self.contact_id()
+    }
+}

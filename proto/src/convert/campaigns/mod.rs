@@ -1,0 +1,67 @@
+//! Converts the facts of the campaigns log.
+
+use trunkline_model::facts::campaigns::{
+    AttemptCause, AttemptOutcome, CampaignFact, CloseReason, DialMode, LeadNumber, ListRow, PermitEvidence,
+    RowFate, SuppressionSource,
+};
+
+use crate::campaigns::v1 as wire;
+
+facts! {
+    CampaignFact as campaign_fact, body Campaigns, schema version 1;
+    CampaignSwitched { campaign_id, company_id, running, alarm }
+    LeadsAdded { list_id, campaign_id, company_id, rows }
+    ListImported { list_id, campaign_id, company_id, title, columns, taken_count, merged_count, refused_count }
+    ListWithdrawn { list_id, campaign_id, company_id }
+    LeadClosed { lead_id, campaign_id, company_id, reason }
+    LeadReopened { lead_id, campaign_id, company_id }
+    LeadErased { lead_id, campaign_id, company_id }
+    CallbackAgreed { lead_id, campaign_id, company_id, agent_id | due_at as due_at_ms }
+    ConsentRecorded { company_id, number_digest, granted, proof | given_at as given_at_ms }
+    NumberSuppressed { company_id, number_digest, sealed_number, source }
+    SuppressionLifted { company_id, number_digest }
+    RegistryNumbersAdded { company_id, registry, number_digests | dated_at as dated_at_ms }
+    RegistryLoaded { company_id, registry | dated_at as dated_at_ms }
+    AttemptPermitted {
+        attempt_id, lead_id, campaign_id, company_id, contact_id, person_digest, number_digest, mode, node_id,
+        node_epoch, agent_id, evidence
+        | expires_at as expires_at_ms
+    }
+    MachineMarked { attempt_id, campaign_id, company_id, agent_id }
+    AttemptSettled {
+        attempt_id, lead_id, campaign_id, company_id, queue_id, contact_id, outcome, counted, agent_id,
+        wrap_up_code, sip_status, ring_ms, talk_ms, first_attempt, first_reached, first_result
+        ; retry_at as retry_at_ms
+    }
+    OtherCallCounted { company_id, contact_id, number_digest, connected | called_at as called_at_ms }
+}
+
+message!(ListRow {
+    line_number, fate, lead_id, remark, sealed_cells, person_digest, numbers, regions, time_zones
+    | consent_at as consent_at_ms
+});
+repeated!(ListRow);
+message!(LeadNumber { digest, sealed });
+repeated!(LeadNumber);
+message!(PermitEvidence {
+    cause, attempt_number, directory_revision, rule_sets, local_times, agent_required, period, limit_basis_points,
+    connected_count, abandoned_count, uncovered_count
+    | registry_dated_at as registry_dated_at_ms, consent_at as consent_at_ms
+});
+
+values!(DialMode as wire::DialMode [Agentless, Preview, Progressive, Predictive]);
+values!(AttemptCause as wire::AttemptCause [Callback, Retry, NewLead]);
+values!(AttemptOutcome as wire::AttemptOutcome [
+    Connected, Answered, Sent, Machine, Abandoned, Busy, Unanswered, WrongNumber, Declined, Unwanted,
+    Blocked, Failed, NotPlaced, Unknown
+]);
+values!(RowFate as wire::RowFate [Taken, Merged, Refused]);
+values!(CloseReason as wire::CloseReason [
+    Result, Delivered, OutOfAttempts, WrongNumber, Suppressed, Registered, NoConsent, Withdrawn, Erased
+]);
+values!(SuppressionSource as wire::SuppressionSource [Client, Agent, OptOut, Network]);
+
+/// The wire form of a permit's evidence.
+pub fn permit_evidence(evidence: &PermitEvidence) -> Option<wire::PermitEvidence> {
+    super::Field::to_wire(evidence)
+}

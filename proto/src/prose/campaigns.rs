@@ -1,0 +1,49 @@
+//! The sentences of the campaigns log.
+
+use trunkline_model::facts::campaigns::CampaignFact as Fact;
+
+use super::short;
+
+pub(super) fn campaign(fact: &Fact) -> String {
+    match fact {
+        Fact::CampaignSwitched { running: true, .. } => "started".to_owned(),
+        Fact::CampaignSwitched { alarm, .. } if alarm.is_empty() => "paused".to_owned(),
+        Fact::CampaignSwitched { alarm, .. } => format!("paused by the alarm {alarm}"),
+        Fact::LeadsAdded { list_id, rows, .. } => format!("{} rows added to {}", rows.len(), short(list_id)),
+        Fact::ListImported { list_id, taken_count, merged_count, refused_count, .. } => format!(
+            "{} imported: {taken_count} taken, {merged_count} merged, {refused_count} refused",
+            short(list_id)
+        ),
+        Fact::ListWithdrawn { list_id, .. } => format!("{} withdrawn", short(list_id)),
+        Fact::LeadClosed { lead_id, reason, .. } => format!("{} closed: {}", short(lead_id), reason.as_str()),
+        Fact::LeadReopened { lead_id, .. } => format!("{} reopened", short(lead_id)),
+        Fact::LeadErased { lead_id, .. } => format!("{} erased", short(lead_id)),
+        Fact::CallbackAgreed { lead_id, agent_id, due_at, .. } => {
+            format!("{} agreed to call {} back at {due_at}", short(agent_id), short(lead_id))
+        }
+        Fact::ConsentRecorded { granted, given_at, .. } => {
+            format!("consent {} at {given_at}", if *granted { "given" } else { "withdrawn" })
+        }
+        Fact::NumberSuppressed { source, .. } => format!("a number suppressed: {}", source.as_str()),
+        Fact::SuppressionLifted { .. } => "a suppression lifted".to_owned(),
+        Fact::RegistryNumbersAdded { registry, number_digests, .. } => {
+            format!("{} numbers added to the registry {registry}", number_digests.len())
+        }
+        Fact::RegistryLoaded { registry, dated_at, .. } => {
+            format!("the registry {registry} of {dated_at} loaded")
+        }
+        Fact::AttemptPermitted { lead_id, mode, evidence, .. } => {
+            format!("attempt {} at {} permitted, {}", evidence.attempt_number, short(lead_id), mode.as_str())
+        }
+        Fact::MachineMarked { attempt_id, agent_id, .. } => {
+            format!("{} marked as a machine by {}", short(attempt_id), short(agent_id))
+        }
+        Fact::AttemptSettled { lead_id, outcome, wrap_up_code, .. } => match wrap_up_code.as_str() {
+            "" => format!("attempt at {} settled: {}", short(lead_id), outcome.as_str()),
+            code => format!("attempt at {} settled: {}, {code}", short(lead_id), outcome.as_str()),
+        },
+        Fact::OtherCallCounted { contact_id, .. } => {
+            format!("{} counts towards the limits of its number", short(contact_id))
+        }
+    }
+}

@@ -1,0 +1,232 @@
+use trunkline_model::facts::campaigns::{
+    AttemptCause, AttemptOutcome, CampaignFact, CloseReason, DialMode, LeadNumber, ListRow, PermitEvidence,
+    RowFate, SuppressionSource,
+};
+use trunkline_model::vocabulary::{Epoch, Millis, Timestamp};
+
+use super::{Sample, id};
+
+const DAY: Timestamp = Timestamp(1_800_000_000_000);
+
+pub fn campaigns() -> Vec<Sample<CampaignFact>> {
+    let text = |text: &str| text.to_owned();
+    let row = ListRow {
+        line_number: 2,
+        fate: RowFate::Taken,
+        lead_id: id("led_one"),
+        remark: text("a leading zero was added"),
+        sealed_cells: text("cells"),
+        person_digest: text("77b0"),
+        numbers: vec![LeadNumber { digest: text("5d1c"), sealed: text("sealed") }],
+        regions: vec![text("DE")],
+        time_zones: vec![text("Europe/Berlin")],
+        consent_at: Some(DAY),
+    };
+    let evidence = PermitEvidence {
+        cause: AttemptCause::Retry,
+        attempt_number: 2,
+        directory_revision: 4,
+        rule_sets: vec![text("rul_de-sales")],
+        local_times: vec![text("2027-01-15T09:00:00+01:00[Europe/Berlin]")],
+        registry_dated_at: Some(DAY),
+        consent_at: Some(DAY),
+        agent_required: true,
+        period: text("2027-01-15"),
+        limit_basis_points: 300,
+        connected_count: 970,
+        abandoned_count: 20,
+        uncovered_count: 10,
+    };
+    vec![
+        (
+            "",
+            CampaignFact::CampaignSwitched {
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                running: false,
+                alarm: text("blocked"),
+            },
+            "paused by the alarm blocked",
+        ),
+        (
+            "",
+            CampaignFact::LeadsAdded {
+                list_id: id("lst_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                rows: vec![row.clone(), ListRow { line_number: 3, fate: RowFate::Merged, ..row }],
+            },
+            "2 rows added to lst_one",
+        ),
+        (
+            "",
+            CampaignFact::ListImported {
+                list_id: id("lst_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                title: text("december.csv"),
+                columns: vec![text("phone")],
+                taken_count: 3,
+                merged_count: 2,
+                refused_count: 1,
+            },
+            "lst_one imported: 3 taken, 2 merged, 1 refused",
+        ),
+        (
+            "",
+            CampaignFact::ListWithdrawn {
+                list_id: id("lst_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+            },
+            "lst_one withdrawn",
+        ),
+        (
+            "",
+            CampaignFact::LeadClosed {
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                reason: CloseReason::NoConsent,
+            },
+            "led_one closed: no_consent",
+        ),
+        (
+            "",
+            CampaignFact::LeadReopened {
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+            },
+            "led_one reopened",
+        ),
+        (
+            "",
+            CampaignFact::LeadErased {
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+            },
+            "led_one erased",
+        ),
+        (
+            "",
+            CampaignFact::CallbackAgreed {
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+                due_at: DAY,
+            },
+            "agt_anna agreed to call led_one back at 2027-01-15T08:00:00.000Z",
+        ),
+        (
+            "",
+            CampaignFact::ConsentRecorded {
+                company_id: id("cmp_aurora"),
+                number_digest: text("5d1c"),
+                granted: true,
+                given_at: DAY,
+                proof: text("web form"),
+            },
+            "consent given at 2027-01-15T08:00:00.000Z",
+        ),
+        (
+            "",
+            CampaignFact::NumberSuppressed {
+                company_id: id("cmp_aurora"),
+                number_digest: text("5d1c"),
+                sealed_number: text("sealed"),
+                source: SuppressionSource::OptOut,
+            },
+            "a number suppressed: opt_out",
+        ),
+        (
+            "",
+            CampaignFact::SuppressionLifted { company_id: id("cmp_aurora"), number_digest: text("5d1c") },
+            "a suppression lifted",
+        ),
+        (
+            "",
+            CampaignFact::RegistryNumbersAdded {
+                company_id: id("cmp_aurora"),
+                registry: text("tps"),
+                dated_at: DAY,
+                number_digests: vec![text("5d1c"), text("90af")],
+            },
+            "2 numbers added to the registry tps",
+        ),
+        (
+            "",
+            CampaignFact::RegistryLoaded {
+                company_id: id("cmp_aurora"),
+                registry: text("tps"),
+                dated_at: DAY,
+            },
+            "the registry tps of 2027-01-15T08:00:00.000Z loaded",
+        ),
+        (
+            "",
+            CampaignFact::AttemptPermitted {
+                attempt_id: id("att_one"),
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                contact_id: id("ctc_att-one"),
+                person_digest: text("77b0"),
+                number_digest: text("5d1c"),
+                mode: DialMode::Preview,
+                node_id: Some(id("nod_one")),
+                node_epoch: Epoch(7),
+                agent_id: Some(id("agt_anna")),
+                expires_at: DAY,
+                evidence,
+            },
+            "attempt 2 at led_one permitted, preview",
+        ),
+        (
+            "",
+            CampaignFact::MachineMarked {
+                attempt_id: id("att_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+            },
+            "att_one marked as a machine by agt_anna",
+        ),
+        (
+            "",
+            CampaignFact::AttemptSettled {
+                attempt_id: id("att_one"),
+                lead_id: id("led_one"),
+                campaign_id: id("cpg_renewals"),
+                company_id: id("cmp_aurora"),
+                queue_id: id("que_sales"),
+                contact_id: id("ctc_att-one"),
+                outcome: AttemptOutcome::Connected,
+                counted: true,
+                agent_id: Some(id("agt_anna")),
+                wrap_up_code: text("sale"),
+                sip_status: 200,
+                ring_ms: Millis(9_500),
+                talk_ms: Millis(180_000),
+                first_attempt: true,
+                first_reached: true,
+                first_result: true,
+                retry_at: Some(DAY),
+            },
+            "attempt at led_one settled: connected, sale",
+        ),
+        (
+            "",
+            CampaignFact::OtherCallCounted {
+                company_id: id("cmp_aurora"),
+                contact_id: id("ctc_one"),
+                number_digest: text("5d1c"),
+                called_at: DAY,
+                connected: true,
+            },
+            "ctc_one counts towards the limits of its number",
+        ),
+    ]
+}
