@@ -84,6 +84,10 @@ bench() {
         say "building for release"
         cargo build --locked --release -p trunkline
         exec services/gateway/web/check --bench "$(target)/release/trunkline" ;;
+    pacing)
+        local calls=${TRUNKLINE_DATA:-../shared/data}/outbound-calls/bank_marketing_calls.csv
+        [[ ! -f $calls ]] || set -- "$@" --talk-times "$calls"
+        exec cargo run --locked --release -p trunkline-bench-pacing -- "${@:2}" ;;
     routing) run_release trunkline-bench-routing "${@:2}" ;;
     reports | fold) run_release trunkline-bench-reports --dir "$dir" "$@" ;;
     rate) run_release trunkline-bench-rating --dir "$dir" "${@:2}" ;;

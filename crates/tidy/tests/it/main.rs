@@ -175,6 +175,7 @@ const TOP: &[&str] = &[
     "chaos/rounds",
     "chaos/sim",
     "loadtest",
+    "loadtest/pacing",
     "loadtest/rating",
     "loadtest/reports",
     "loadtest/routing",
