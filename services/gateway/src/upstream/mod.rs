@@ -149,8 +149,12 @@ impl Upstreams {
         if exports::reach(route) == Reach::Keeper {
             return owners.ask_until_found(time_max, attempt).await;
         }
+        if route.service == Service::Workforce {
+            // One process owns all staff groups.
+            return owners.ask(Some(Cell(0)), time_max, attempt).await;
+        }
         let cell = self.cell_of(&text(message, "company_id"), &text(message, "agent_id"));
-        let by_cell = [Service::Channels, Service::Dialler, Service::Quality, Service::Workforce];
+        let by_cell = [Service::Channels, Service::Dialler, Service::Quality];
         if by_cell.contains(&route.service) && cell.is_none() {
             return owners.ask_until_found(time_max, attempt).await;
         }
