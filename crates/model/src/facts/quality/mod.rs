@@ -1,0 +1,146 @@
+//! The facts of the quality log, which quality writes. Comments are sealed with the key of their contact.
+
+mod assessment;
+mod form;
+mod scorecard;
+
+pub use assessment::*;
+pub use form::*;
+pub use scorecard::*;
+
+use super::LogFact;
+use crate::vocabulary::{
+    AgentId, CalibrationId, CompanyId, ContactId, ContestId, EvaluationId, FormId, LogName, QueueId,
+    Timestamp,
+};
+
+facts! {
+    /// A fact about the quality of a company's contacts, or of an agent's work.
+    #[derive(Debug, Clone, PartialEq, Eq)]
+    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
+    pub enum QualityFact {
+        // Exams and trials.
+
+        // Evaluations.
+        /// A version of a form is used for the first time.
+        FormVersionAdopted { company_id: CompanyId, version: u32, form: EvaluationForm },
+        /// The contacts that ended in a period were sampled.
+        SampleDrawn {
+            company_id: CompanyId,
+            form_id: FormId,
+            from: Timestamp,
+            to: Timestamp,
+            seed: String,
+            part_count: u64,
+        },
+        /// An agent's part of a contact waits for an evaluator.
+        EvaluationAssigned {
+            company_id: CompanyId,
+            evaluation_id: EvaluationId,
+            contact_id: ContactId,
+            agent_id: AgentId,
+            queue_id: QueueId,
+            ended_at: Timestamp,
+            form_id: FormId,
+            form_version: u32,
+            /// Empty for a random sample.
+            target: String,
+        },
+        /// An evaluator scored a contact.
+        EvaluationSubmitted {
+            company_id: CompanyId,
+            evaluation_id: EvaluationId,
+            contact_id: ContactId,
+            author: String,
+            assessment: Assessment,
+        },
+        /// The agent and the client can read an evaluation, and it counts.
+        EvaluationReleased { company_id: CompanyId, evaluation_id: EvaluationId, appeal_until: Timestamp },
+        /// An evaluation cannot be scored.
+        EvaluationCancelled { company_id: CompanyId, evaluation_id: EvaluationId, author: String },
+        /// The agent objects to answers of an evaluation.
+        AppealRaised {
+            company_id: CompanyId,
+            evaluation_id: EvaluationId,
+            contact_id: ContactId,
+            keys: Vec<String>,
+            comment: String,
+        },
+        /// A second evaluator decided an appeal.
+        AppealDecided {
+            company_id: CompanyId,
+            evaluation_id: EvaluationId,
+            contact_id: ContactId,
+            author: String,
+            answers: Vec<QuestionAnswer>,
+            comment: String,
+        },
+        /// A note on an evaluation that the agent reads and the client does not.
+        CoachingNoteAdded {
+            company_id: CompanyId,
+            evaluation_id: EvaluationId,
+            contact_id: ContactId,
+            author: String,
+            comment: String,
+        },
+        /// Several people are asked to score one contact. The author's answers are the reference.
+        CalibrationOpened {
+            company_id: CompanyId,
+            calibration_id: CalibrationId,
+            contact_id: ContactId,
+            agent_id: AgentId,
+            form_id: FormId,
+            form_version: u32,
+            author: String,
+            participants: Vec<String>,
+        },
+        /// A participant scored the contact of a calibration.
+        CalibrationScored {
+            company_id: CompanyId,
+            calibration_id: CalibrationId,
+            contact_id: ContactId,
+            author: String,
+            assessment: Assessment,
+        },
+        /// A calibration takes no more scores.
+        CalibrationClosed { company_id: CompanyId, calibration_id: CalibrationId, author: String },
+
+        // Figures.
+        /// An agent named the reason for a contact.
+        ContactReasonChosen { company_id: CompanyId, contact_id: ContactId, agent_id: AgentId, reason: String },
+        /// A month's results of a company's contract terms about quality.
+        QualityTermsPublished { company_id: CompanyId, month: String, revision: u32, figures: Vec<TermFigure> },
+        /// An agent's KPI and bonus for a complete month.
+        KpiStated { agent_id: AgentId, statement: KpiStatement },
+        /// A contest was announced.
+        ContestOpened { company_id: CompanyId, contest: Contest, author: String },
+        /// An agent entered or left a contest.
+        ContestEntryChanged { company_id: CompanyId, contest_id: ContestId, agent_id: AgentId, entered: bool },
+
+        // Speech.
+    }
+
+    /// The company that it belongs to.
+    some company_id: CompanyId;
+    /// The agent that it names.
+    some agent_id: AgentId;
+    /// The contact that it names.
+    some contact_id: ContactId;
+}
+
+impl LogFact for QualityFact {
+    const LOG: LogName = LogName::Quality;
+
+    fn name(&self) -> &'static str {
+        self.arm()
+    }
+
+    fn stream(&self) -> String {
+        let company = self.company_id().map(CompanyId::as_str);
+        company.or(self.agent_id().map(AgentId::as_str)).unwrap_or("quality").to_owned()
+    }
+
+    fn contact(&self) -> Option<&ContactId> {
+        self.contact_id()
+    }
+}

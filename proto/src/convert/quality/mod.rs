@@ -1,0 +1,93 @@
+//! Converts the facts of the quality log.
+
+mod definitions;
+
+use trunkline_model::facts::quality::{
+    Assessment, CompanyWork, Contest, EvaluationMark, KpiMeasure, KpiStatement, QualityFact, QuestionAnswer,
+    TermFigure,
+};
+
+pub use self::definitions::{evaluation_form, kpi_metric};
+use super::{DecodeError, Field};
+use crate::quality::v1 as wire;
+
+facts! {
+    QualityFact as quality_fact, body Quality, schema version 1;
+    // Exams and trials.
+
+    // Evaluations.
+    FormVersionAdopted { company_id, version, form }
+    SampleDrawn { company_id, form_id, seed, part_count | from as from_ms, to as to_ms }
+    EvaluationAssigned {
+        company_id, evaluation_id, contact_id, agent_id, queue_id, form_id, form_version, target
+        | ended_at as ended_at_ms
+    }
+    EvaluationSubmitted { company_id, evaluation_id, contact_id, author, assessment }
+    EvaluationReleased { company_id, evaluation_id | appeal_until as appeal_until_ms }
+    EvaluationCancelled { company_id, evaluation_id, author }
+    AppealRaised { company_id, evaluation_id, contact_id, keys, comment }
+    AppealDecided { company_id, evaluation_id, contact_id, author, answers, comment }
+    CoachingNoteAdded { company_id, evaluation_id, contact_id, author, comment }
+    CalibrationOpened {
+        company_id, calibration_id, contact_id, agent_id, form_id, form_version, author, participants
+    }
+    CalibrationScored { company_id, calibration_id, contact_id, author, assessment }
+    CalibrationClosed { company_id, calibration_id, author }
+
+    // Figures.
+    ContactReasonChosen { company_id, contact_id, agent_id, reason }
+    QualityTermsPublished { company_id, month, revision, figures }
+    KpiStated { agent_id, statement }
+    ContestOpened { company_id, contest, author }
+    ContestEntryChanged { company_id, contest_id, agent_id, entered }
+
+    // Speech.
+}
+
+message!(Assessment { answers, marks, feedback });
+message!(QuestionAnswer { key, point_count });
+repeated!(QuestionAnswer);
+message!(EvaluationMark { recording, offset_ms, key, comment });
+repeated!(EvaluationMark);
+message!(TermFigure { term, numerator, denominator });
+repeated!(TermFigure);
+message!(KpiStatement {
+    month,
+    revision,
+    scorecard,
+    measures,
+    quality_month_count,
+    payroll_month,
+    payable,
+    work
+});
+message!(KpiMeasure { numerator, denominator });
+repeated!(KpiMeasure);
+message!(CompanyWork { company_id, connected_ms });
+repeated!(CompanyWork);
+message!(Contest {
+    contest_id, title, metric, wrap_up_codes, quality_floor_basis_points | from as from_ms, to as to_ms
+});
+
+/// An assessment, for a response.
+pub fn assessment(assessment: &Assessment) -> Option<wire::Assessment> {
+    assessment.to_wire()
+}
+
+/// The assessment of a request.
+///
+/// # Errors
+/// When it is absent, or a number is out of range.
+pub fn read_assessment(assessment: Option<wire::Assessment>) -> Result<Assessment, DecodeError> {
+    Field::from_wire(assessment, "assessment")
+}
+
+/// A KPI statement, for a response.
+pub fn kpi_statement(statement: &KpiStatement) -> Option<wire::KpiStatement> {
+    statement.to_wire()
+}
+
+/// A contest, for a response.
+pub fn contest(contest: &Contest) -> Option<wire::Contest> {
+    contest.to_wire()
+}

@@ -1,0 +1,49 @@
+//! The sentences of the quality log. They leave out comments and logins.
+
+use trunkline_model::facts::quality::QualityFact as Fact;
+
+use super::short;
+
+pub(super) fn quality(fact: &Fact) -> String {
+    match fact {
+        // Exams and trials.
+
+        // Evaluations.
+        Fact::FormVersionAdopted { version, form, .. } => {
+            format!("{} is used in version {version}", short(&form.form_id))
+        }
+        Fact::SampleDrawn { form_id, part_count, .. } => {
+            format!("sample for {} drawn from {part_count} parts", short(form_id))
+        }
+        Fact::EvaluationAssigned { evaluation_id, agent_id, target, .. } => {
+            let why = if target.is_empty() { "random sample" } else { target.as_str() };
+            format!("{} of {} assigned: {why}", short(evaluation_id), short(agent_id))
+        }
+        Fact::EvaluationSubmitted { evaluation_id, .. } => format!("{} submitted", short(evaluation_id)),
+        Fact::EvaluationReleased { evaluation_id, .. } => format!("{} released", short(evaluation_id)),
+        Fact::EvaluationCancelled { evaluation_id, .. } => format!("{} cancelled", short(evaluation_id)),
+        Fact::AppealRaised { evaluation_id, keys, .. } => {
+            format!("{} appealed: {}", short(evaluation_id), keys.join(", "))
+        }
+        Fact::AppealDecided { evaluation_id, .. } => format!("appeal of {} decided", short(evaluation_id)),
+        Fact::CoachingNoteAdded { evaluation_id, .. } => format!("coaching note on {}", short(evaluation_id)),
+        Fact::CalibrationOpened { calibration_id, .. } => format!("{} opened", short(calibration_id)),
+        Fact::CalibrationScored { calibration_id, .. } => format!("{} scored", short(calibration_id)),
+        Fact::CalibrationClosed { calibration_id, .. } => format!("{} closed", short(calibration_id)),
+
+        // Figures.
+        Fact::ContactReasonChosen { reason, .. } => format!("reason for contact: {reason}"),
+        Fact::QualityTermsPublished { month, revision, .. } => {
+            format!("quality terms of {month} published, revision {revision}")
+        }
+        Fact::KpiStated { statement, .. } => {
+            format!("KPI of {} stated, revision {}", statement.month, statement.revision)
+        }
+        Fact::ContestOpened { contest, .. } => {
+            format!("{} opened on {}", short(&contest.contest_id), contest.metric.as_str())
+        }
+        Fact::ContestEntryChanged { contest_id, agent_id, entered, .. } => {
+            format!("{} {} {}", short(agent_id), if *entered { "entered" } else { "left" }, short(contest_id))
+        } // Speech.
+    }
+}

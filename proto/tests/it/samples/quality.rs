@@ -1,0 +1,257 @@
+use trunkline_model::facts::quality::*;
+use trunkline_model::vocabulary::Millis;
+
+use super::{NOON, Sample, euros, id};
+
+pub fn quality() -> Vec<Sample<QualityFact>> {
+    let mut samples = evaluations();
+    samples.extend(figures());
+    samples
+}
+
+pub fn form() -> EvaluationForm {
+    let question = EvaluationQuestion {
+        answer: AnswerKind::No,
+        optional: true,
+        critical: Some(ErrorClass::Compliance),
+        fatal: true,
+        condition_key: "paid".to_owned(),
+        condition_yes: true,
+        ..EvaluationQuestion::new("card", "Read the card number aloud")
+    };
+    EvaluationForm {
+        form_id: id("frm_voice"),
+        company_id: id("cmp_aurora"),
+        title: "Voice".to_owned(),
+        queues: vec![id("que_orders")],
+        shares: true,
+        pass_basis_points: 8_500,
+        sample_count: 2,
+        groups: vec![EvaluationGroup { title: "Payment".to_owned(), weight: 5, questions: vec![question] }],
+    }
+}
+
+pub fn scorecard() -> Scorecard {
+    Scorecard {
+        scorecard_id: id("scd_sales"),
+        title: "Sales".to_owned(),
+        teams: vec![id("tem_early")],
+        parts: vec![ScorecardPart {
+            metric: KpiMetric::Results,
+            weight: 30,
+            floor_hundredths: 3_000,
+            target_hundredths: 5_000,
+            wrap_up_codes: vec!["sold".to_owned()],
+        }],
+        evaluation_count_min: 4,
+        bonus: Some(euros(300_000_000)),
+    }
+}
+
+fn evaluations() -> Vec<Sample<QualityFact>> {
+    let answers = || vec![QuestionAnswer { key: "card".to_owned(), point_count: Some(1) }];
+    let mark = || EvaluationMark {
+        recording: 1,
+        offset_ms: Millis(85_000),
+        key: "card".to_owned(),
+        comment: "Paused in time".to_owned(),
+    };
+    let assessment = || Assessment { answers: answers(), marks: vec![mark()], feedback: "Clear".to_owned() };
+    let author = || "sven".to_owned();
+    vec![
+        (
+            "",
+            QualityFact::FormVersionAdopted { company_id: id("cmp_aurora"), version: 4, form: form() },
+            "frm_voice is used in version 4",
+        ),
+        (
+            "",
+            QualityFact::SampleDrawn {
+                company_id: id("cmp_aurora"),
+                form_id: id("frm_voice"),
+                from: NOON,
+                to: NOON + Millis(604_800_000),
+                seed: "5d1c".to_owned(),
+                part_count: 900,
+            },
+            "sample for frm_voice drawn from 900 parts",
+        ),
+        (
+            "",
+            QualityFact::EvaluationAssigned {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                contact_id: id("ctc_one"),
+                agent_id: id("agt_anna"),
+                queue_id: id("que_orders"),
+                ended_at: NOON,
+                form_id: id("frm_voice"),
+                form_version: 4,
+                target: "low_rating".to_owned(),
+            },
+            "evl_one of agt_anna assigned: low_rating",
+        ),
+        (
+            "",
+            QualityFact::EvaluationSubmitted {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                contact_id: id("ctc_one"),
+                author: author(),
+                assessment: assessment(),
+            },
+            "evl_one submitted",
+        ),
+        (
+            "",
+            QualityFact::EvaluationReleased {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                appeal_until: NOON,
+            },
+            "evl_one released",
+        ),
+        (
+            "",
+            QualityFact::EvaluationCancelled {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                author: author(),
+            },
+            "evl_one cancelled",
+        ),
+        (
+            "",
+            QualityFact::AppealRaised {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                contact_id: id("ctc_one"),
+                keys: vec!["card".to_owned()],
+                comment: "I paused".to_owned(),
+            },
+            "evl_one appealed: card",
+        ),
+        (
+            "",
+            QualityFact::AppealDecided {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                contact_id: id("ctc_one"),
+                author: author(),
+                answers: answers(),
+                comment: "Agreed".to_owned(),
+            },
+            "appeal of evl_one decided",
+        ),
+        (
+            "",
+            QualityFact::CoachingNoteAdded {
+                company_id: id("cmp_aurora"),
+                evaluation_id: id("evl_one"),
+                contact_id: id("ctc_one"),
+                author: author(),
+                comment: "Ask before a hold".to_owned(),
+            },
+            "coaching note on evl_one",
+        ),
+        (
+            "",
+            QualityFact::CalibrationOpened {
+                company_id: id("cmp_aurora"),
+                calibration_id: id("clb_one"),
+                contact_id: id("ctc_one"),
+                agent_id: id("agt_anna"),
+                form_id: id("frm_voice"),
+                form_version: 4,
+                author: author(),
+                participants: vec!["ines".to_owned()],
+            },
+            "clb_one opened",
+        ),
+        (
+            "",
+            QualityFact::CalibrationScored {
+                company_id: id("cmp_aurora"),
+                calibration_id: id("clb_one"),
+                contact_id: id("ctc_one"),
+                author: author(),
+                assessment: assessment(),
+            },
+            "clb_one scored",
+        ),
+        (
+            "",
+            QualityFact::CalibrationClosed {
+                company_id: id("cmp_aurora"),
+                calibration_id: id("clb_one"),
+                author: author(),
+            },
+            "clb_one closed",
+        ),
+    ]
+}
+
+fn figures() -> Vec<Sample<QualityFact>> {
+    let statement = KpiStatement {
+        month: "2026-02".to_owned(),
+        revision: 2,
+        scorecard: scorecard(),
+        measures: vec![KpiMeasure { numerator: 42, denominator: 1 }],
+        quality_month_count: 1,
+        payroll_month: "2026-03".to_owned(),
+        payable: Some(euros(15_000_000)),
+        work: vec![CompanyWork { company_id: id("cmp_aurora"), connected_ms: Millis(3_600_000) }],
+    };
+    let contest = Contest {
+        contest_id: id("cst_one"),
+        title: "Spring".to_owned(),
+        metric: KpiMetric::Results,
+        wrap_up_codes: vec!["sold".to_owned()],
+        from: NOON,
+        to: NOON + Millis(604_800_000),
+        quality_floor_basis_points: 8_000,
+    };
+    let figures = vec![TermFigure { term: "CSAT".to_owned(), numerator: 70, denominator: 100 }];
+    vec![
+        (
+            "",
+            QualityFact::ContactReasonChosen {
+                company_id: id("cmp_aurora"),
+                contact_id: id("ctc_one"),
+                agent_id: id("agt_anna"),
+                reason: "Booking/Change".to_owned(),
+            },
+            "reason for contact: Booking/Change",
+        ),
+        (
+            "",
+            QualityFact::QualityTermsPublished {
+                company_id: id("cmp_aurora"),
+                month: "2026-02".to_owned(),
+                revision: 1,
+                figures,
+            },
+            "quality terms of 2026-02 published, revision 1",
+        ),
+        (
+            "",
+            QualityFact::KpiStated { agent_id: id("agt_anna"), statement },
+            "KPI of 2026-02 stated, revision 2",
+        ),
+        (
+            "",
+            QualityFact::ContestOpened { company_id: id("cmp_aurora"), contest, author: "sven".to_owned() },
+            "cst_one opened on results",
+        ),
+        (
+            "",
+            QualityFact::ContestEntryChanged {
+                company_id: id("cmp_aurora"),
+                contest_id: id("cst_one"),
+                agent_id: id("agt_anna"),
+                entered: true,
+            },
+            "agt_anna entered cst_one",
+        ),
+    ]
+}
