@@ -122,6 +122,7 @@ impl Floor {
             beside: false,
         };
         api::ReserveAgentsRequest {
+            campaign_id: String::new(),
             command_id: self.mint.command().to_string(),
             cell: 0,
             routing_epoch: self.routing_epoch,

@@ -254,6 +254,7 @@ impl Client {
             }
             AgentCall::Reserve { offer } => {
                 let request = api::ReserveAgentsRequest {
+                    campaign_id: String::new(),
                     command_id,
                     cell: 0,
                     routing_epoch: self.setting.routing_epoch,
@@ -267,6 +268,7 @@ impl Client {
             }
             AgentCall::Accept { offer, token } => {
                 let request = api::AcceptReservationRequest {
+                    contact_id: String::new(),
                     command_id,
                     agent_id,
                     offer_id: names.marked("ofr_", offer),

@@ -86,7 +86,7 @@ impl<'a> Portal<'a> {
     /// Registers a call. Within 30 minutes, the portal answers a repeat with the same id.
     async fn register(&self, contact: &ContactRecord, user: u32, show: bool) -> Result<String, Failure> {
         let call_type = match contact.origin.as_str() {
-            "manual_outbound" => 1,
+            "manual_outbound" | "campaign" => 1,
             "callback" => 4,
             _ => 2,
         };

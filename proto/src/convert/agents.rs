@@ -8,7 +8,7 @@ use crate::agent_state::v1::ReservationOutcome;
 use crate::agents::v1 as wire;
 
 facts! {
-    AgentFact as agent_fact, body Agents, schema version 6 by version_of;
+    AgentFact as agent_fact, body Agents, schema version 7 by version_of;
     AgentSignedIn { agent_id, session_id, site_id }
     AgentSignedOut { agent_id, session_id, reason }
     AgentBecameReady { agent_id }
@@ -29,6 +29,9 @@ facts! {
     ReservationReleased { agent_id, offer_id, contact_id, token, outcome }
     ReservationUnconfirmed { agent_id, offer_id, contact_id, token | resolves_at as resolves_at_ms }
     ReservationTakenOver { agent_id, offer_id, contact_id, token, node_id }
+    AgentStoodBy { agent_id, offer_id, campaign_id, company_id, queue_id, token, node_id | expires_at as expires_at_ms }
+    StandByRecalled { agent_id, offer_id }
+    StandByEnded { agent_id, offer_id, campaign_id, company_id, queue_id, stood_ms, outcome }
     WrapUpStarted { agent_id, offer_id, contact_id, company_id, queue_id, channel; ends_at as ends_at_ms }
     WrapUpExtended { agent_id, offer_id, contact_id | ends_at as ends_at_ms }
     WrapUpEnded { agent_id, offer_id, contact_id, finished_by_agent, wrap_up_code }
@@ -42,9 +45,12 @@ facts! {
 /// Version 2: wrap-up may have no end; an older reader would take the missing end for the Unix epoch. Version 3: channels; an
 /// older reader would take everything for a call. Version 4: agents write notes, and consult others while the caller waits; an
 /// older reader would charge for a hold. Version 5: calls between colleagues leave a fact. Version 6: notes are sealed; an
-/// older reader would show the ciphertext.
+/// older reader would show the ciphertext. Version 7: agents stand by for campaigns.
 fn version_of(fact: &AgentFact) -> u32 {
     match fact {
+        AgentFact::AgentStoodBy { .. }
+        | AgentFact::StandByRecalled { .. }
+        | AgentFact::StandByEnded { .. } => 7,
         AgentFact::ContactNoted { note, .. } if is_sealed(note) => 6,
         AgentFact::InternalCallEnded { .. } => 5,
         AgentFact::ContactNoted { .. } => 4,

@@ -1,7 +1,8 @@
 //! Converts the facts of the contacts log.
 
 use trunkline_model::facts::{
-    About, CallFailure, ContactFact, FlowOutReason, LegQuality, MessageAuthor, OfferFailure, SipDialog,
+    AbandonCause, About, AttemptMode, AttemptOutcome, CallFailure, ContactFact, FlowOutReason, LegQuality,
+    MessageAuthor, OfferFailure, SipDialog,
 };
 use trunkline_model::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
 
@@ -10,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 10 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 11 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
@@ -57,6 +58,11 @@ facts! {
     CallPlaced { contact_id, company_id, queue_id, agent_id }
     CallbackBegun { contact_id, leg_id | attempt as attempt_count }
     CallbackFailed { contact_id, leg_id, reason, rang_ms }
+    AttemptBegun { contact_id, company_id, queue_id, campaign_id, lead_id, attempt_id, mode }
+    AttemptAnswered { contact_id, attempt_id, rang_ms }
+    AttemptFailed { contact_id, attempt_id, outcome, sip_status, q850_cause, rang, rang_ms }
+    AttemptAbandoned { contact_id, attempt_id, cause }
+    OptOutHeard { contact_id, attempt_id, campaign_id, lead_id }
     VoicemailBegun { contact_id, company_id }
     VoicemailLeft { contact_id, company_id, queue_id, visit, node_id, recorded_ms, byte_count, sha256 }
     RecordingStarted { contact_id, company_id, queue_id, recording, by }
@@ -78,8 +84,14 @@ facts! {
 /// a voicemail is a fact. A reader before it does not know those facts. Version 9: the audio quality of legs is measured, and agents
 /// consult queues. A reader before it would refuse a consultation without a colleague.
 /// Version 10: digital contacts have messages, and personal values are sealed. A reader before it knows neither.
+/// Version 11: campaigns call leads. A reader before it does not know those facts.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::AttemptBegun { .. }
+        | ContactFact::AttemptAnswered { .. }
+        | ContactFact::AttemptFailed { .. }
+        | ContactFact::AttemptAbandoned { .. }
+        | ContactFact::OptOutHeard { .. } => 11,
         _ if fact.has_sealed_value() => 10,
         ContactFact::ContactMessageAdded { .. } => 10,
         ContactFact::LegMeasured { .. } => 9,
@@ -212,6 +224,24 @@ values!(FlowOutReason as wire::FlowOutReason [
 values!(MonitorMode as wire::Listening [Silent, ToAgent, ToBoth]);
 values!(RecordingEnd as wire::RecordingEnd [Over, Stopped, Cut, MediaLost]);
 values!(CallFailure as wire::CallFailure [Busy, Unanswered, Refused, Unreachable, TakenBack]);
+values!(AttemptMode as wire::AttemptMode [Agentless, Preview, Progressive, Predictive]);
+values!(AttemptOutcome as wire::AttemptOutcome [
+    Busy, Unanswered, WrongNumber, Declined, Unwanted, Blocked, Failed, Cancelled
+]);
+values!(AbandonCause as wire::AbandonCause [NoAgent, HungUp, AgentLost, NodeStopped]);
+
+/// The mode of an attempt, as a number in a message.
+pub fn attempt_mode(mode: AttemptMode) -> i32 {
+    mode.to_wire()
+}
+
+/// Decodes the mode of an attempt.
+///
+/// # Errors
+/// When it is zero or not known.
+pub fn read_attempt_mode(number: i32) -> Result<AttemptMode, DecodeError> {
+    Field::from_wire(number, "mode")
+}
 
 /// Why a contact leaves its queue, as a number in a message.
 pub fn flow_out_reason(reason: FlowOutReason) -> i32 {

@@ -84,6 +84,8 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         DirectoryFact::ContractDefined(it) if it.tariff.as_deref().is_some_and(Tariff::prices_campaigns) => {
             18
         }
+        // An older reader would lose the limits of a trunk.
+        DirectoryFact::OperatorDefined(it) if it.trunks.iter().any(Trunk::limited) => 18,
         // An older reader would let a test company be given a contract.
         DirectoryFact::CompanyDefined(it) if it.test => 17,
         DirectoryFact::InboxDefined(_)
@@ -187,7 +189,18 @@ message!(Operator {
 });
 message!(Team { team_id, name });
 message!(Prompt { name, music, audio });
-message!(Trunk { trunk_id, address, caller_id, number_plan, user, registers, weight });
+message!(Trunk {
+    trunk_id,
+    address,
+    caller_id,
+    number_plan,
+    user,
+    registers,
+    weight,
+    line_count,
+    inbound_line_count,
+    per_second_count
+});
 repeated!(Trunk);
 message!(NumberPlan { country, national_prefix, international_prefix, national, incoming, outgoing });
 

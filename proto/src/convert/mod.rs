@@ -42,7 +42,7 @@ pub use agents::release_outcome;
 pub use audit::{action_audited, audit_entry, read_audit_entry};
 pub use billing::{counted_span, invoice_lines, rated_items, recorded_cost, vat_sums, work_parts};
 pub use channel::{channel, channel_rules, read_channel_rules};
-pub use contacts::{about, flow_out_reason, read_about};
+pub use contacts::{about, attempt_mode, flow_out_reason, read_about, read_attempt_mode};
 pub use directory::inbox::inbox_kind_number;
 pub use directory::{
     alert_kind, alert_kind_number, recording_rule, role, role_number, webhook, wrap_up_code, wrap_up_mode,

@@ -70,6 +70,13 @@ pub(super) fn agent(fact: &Fact) -> String {
         Fact::ReservationTakenOver { agent_id, offer_id, node_id, .. } => {
             format!("{} of {} goes on at {}", short(offer_id), short(agent_id), short(node_id))
         }
+        Fact::AgentStoodBy { agent_id, campaign_id, node_id, .. } => {
+            format!("{} stands by for {} on {}", short(agent_id), short(campaign_id), short(node_id))
+        }
+        Fact::StandByRecalled { agent_id, .. } => format!("{} is recalled from stand-by", short(agent_id)),
+        Fact::StandByEnded { agent_id, stood_ms, outcome, .. } => {
+            format!("{} stood by for {}: {}", short(agent_id), seconds(*stood_ms), words(outcome.as_str()))
+        }
         Fact::WrapUpStarted { agent_id, ends_at, channel, .. } => {
             let until = ends_at.map_or_else(|| "it says so".to_owned(), clock);
             format!("{} wraps up{} until {until}", short(agent_id), by(*channel))

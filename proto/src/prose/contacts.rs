@@ -156,6 +156,20 @@ pub(super) fn contact(fact: &Fact) -> String {
         Fact::CallPlaced { queue_id, agent_id, .. } => {
             format!("is called by {} for {}", short(agent_id), short(queue_id))
         }
+        Fact::AttemptBegun { campaign_id, lead_id, mode, .. } => {
+            format!("{} calls {} ({})", short(campaign_id), short(lead_id), mode.as_str())
+        }
+        Fact::AttemptAnswered { rang_ms, .. } => format!("the lead answered after {}", seconds(*rang_ms)),
+        Fact::AttemptFailed { outcome, sip_status, rang_ms, .. } => {
+            let status = sip_status.map(|status| format!(" (SIP {status})")).unwrap_or_default();
+            format!(
+                "the lead was not reached after {}: {}{status}",
+                seconds(*rang_ms),
+                words(outcome.as_str())
+            )
+        }
+        Fact::AttemptAbandoned { cause, .. } => format!("the call was abandoned: {}", words(cause.as_str())),
+        Fact::OptOutHeard { .. } => "the lead opted out".to_owned(),
         Fact::VoicemailBegun { .. } => "leaves a message".to_owned(),
         Fact::VoicemailLeft { node_id, recorded_ms, byte_count, .. } => {
             format!("left a message of {}, {byte_count} bytes on {}", seconds(*recorded_ms), short(node_id))

@@ -107,6 +107,7 @@ fn slot(slot: &Slot) -> api::AgentSlot {
         company_id: company_id.to_string(),
         queue_id: queue_id.to_string(),
         ends_at_ms: slot.deadline().map_or(0, |at| at.0),
+        campaign_id: String::new(),
         unconfirmed: slot.held().is_some_and(|it| it.unconfirmed_until.is_some()),
     }
 }

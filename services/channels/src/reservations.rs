@@ -23,6 +23,7 @@ pub(crate) async fn take(port: Port, agent_id: AgentId, contact_id: ContactId) -
             return Ok(());
         };
         let request = api::AcceptReservationRequest {
+            contact_id: String::new(),
             command_id: String::new(),
             agent_id: reservation.agent_id.to_string(),
             offer_id: reservation.offer_id.to_string(),

@@ -79,6 +79,7 @@ impl Effects {
     /// Asks for the reservations of one turn, under one command id until agent-state answers.
     pub(crate) fn reserve(&mut self, wishes: Vec<ReservationRequest>, spans: Vec<Span>) {
         let request = agent_state::ReserveAgentsRequest {
+            campaign_id: String::new(),
             command_id: self.mint.command().to_string(),
             cell: self.cell.0,
             routing_epoch: self.epoch.0,

@@ -14,11 +14,13 @@ pub enum Origin {
     Callback,
     /// An agent called the customer.
     ManualOutbound,
+    /// A campaign called the customer.
+    Campaign,
 }
 
 impl Origin {
     /// Every origin. Stored rows hold a position in this list, so new origins go at the end.
-    pub const ALL: [Self; 3] = [Self::Inbound, Self::Callback, Self::ManualOutbound];
+    pub const ALL: [Self; 4] = [Self::Inbound, Self::Callback, Self::ManualOutbound, Self::Campaign];
 
     /// The name in the API and in exports.
     pub const fn as_str(self) -> &'static str {
@@ -26,6 +28,7 @@ impl Origin {
             Self::Inbound => "inbound",
             Self::Callback => "callback",
             Self::ManualOutbound => "manual_outbound",
+            Self::Campaign => "campaign",
         }
     }
 }
@@ -49,7 +52,11 @@ impl ContactHistory {
     /// Applies the contact's next fact. The caller filters out duplicates.
     pub fn apply(&mut self, at: Timestamp, fact: &ContactFact) {
         match fact {
-            ContactFact::CallPlaced { .. } => {
+            ContactFact::AttemptBegun { .. } => {
+                self.origin = Origin::Campaign;
+                self.next_entry = Some(QueueEntry::Outbound);
+            }
+            ContactFact::CallPlaced { .. } if self.origin != Origin::Campaign => {
                 self.origin = Origin::ManualOutbound;
                 self.next_entry = Some(QueueEntry::Outbound);
             }
@@ -232,5 +239,5 @@ crate::saved_records! {
 }
 
 crate::saved_choices! {
-    Origin { Inbound, Callback, ManualOutbound }
+    Origin { Inbound, Callback, ManualOutbound, Campaign }
 }

@@ -58,7 +58,7 @@ pub enum QueueEntry {
     Requeue,
     /// The caller is owed a callback and holds no line.
     Callback,
-    /// The queue reserves the agent that places an outbound call.
+    /// An agent or a campaign called the customer.
     Outbound,
 }
 

@@ -2,8 +2,8 @@
 
 use super::LogFact;
 use crate::vocabulary::{
-    AgentId, Channel, CompanyId, ContactId, DeviceId, Epoch, LogName, Millis, NodeId, OfferId, QueueId,
-    SessionId, SiteId, Timestamp,
+    AgentId, CampaignId, Channel, CompanyId, ContactId, DeviceId, Epoch, LogName, Millis, NodeId, OfferId,
+    QueueId, SessionId, SiteId, Timestamp,
 };
 
 facts! {
@@ -97,6 +97,30 @@ facts! {
             contact_id: ContactId,
             token: u64,
             node_id: NodeId,
+        },
+        /// The agent is held for the next answered call of a campaign on one media node, until `expires_at`.
+        AgentStoodBy {
+            agent_id: AgentId,
+            offer_id: OfferId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            token: u64,
+            node_id: NodeId,
+            expires_at: Timestamp,
+        },
+        /// The agent is to leave its stand-by, as soon as no ringing call depends on it.
+        StandByRecalled { agent_id: AgentId, offer_id: OfferId },
+        /// The stand-by is over. With the outcome `Completed` the agent got a call: `AgentReserved` and
+        /// `ReservationAccepted` follow, with the same offer.
+        StandByEnded {
+            agent_id: AgentId,
+            offer_id: OfferId,
+            campaign_id: CampaignId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            stood_ms: Millis,
+            outcome: ReleaseOutcome,
         },
         /// Wrap-up began and ends by itself at `ends_at`; without one only the agent ends it.
         WrapUpStarted {

@@ -492,6 +492,12 @@ fn trunk_text(trunk: &Trunk) -> String {
     if trunk.weight > 0 {
         text += &format!(", weight {}", trunk.weight);
     }
+    if trunk.line_count > 0 {
+        text += &format!(", {} lines, {} kept for inbound calls", trunk.line_count, trunk.inbound_line_count);
+    }
+    if trunk.per_second_count > 0 {
+        text += &format!(", {} calls a second", trunk.per_second_count);
+    }
     text
 }
 

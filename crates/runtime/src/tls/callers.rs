@@ -117,6 +117,9 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["GetCall", "WatchCall", "AnswerCall", "MuteCall", "HoldCall", "RetrieveCall", "SendDtmf", "HangUpCall", "SwapCall"]),
         (&[Gateway], &["StopListening", "GetListening"]),
     ]),
+    ("trunkline.media.v1.CampaignCallService", &[
+        (&[Dialler], &["DialLead", "DescribePools"]),
+    ]),
     ("trunkline.media.v1.ContactService", &[
         (&[Gateway], &["OpenContact", "ScheduleCallback", "PromiseCallback", "CloseContact", "TakeContact", "DeclineContact", "CompleteContact"]),
     ]),
@@ -169,6 +172,9 @@ const TABLE: &[(&str, &[Row])] = &[
             "WatchQueues", "ReplanQueue", "PauseQueue", "DrainQueue", "ResumeQueue", "ReprioritiseContact",
             "MoveContact", "WantAgent", "PushContact", "PullContact",
         ]),
+    ]),
+    ("trunkline.routing.v1.StandByService", &[
+        (&[Dialler], &["RequestStandBys"]),
     ]),
 ];
 

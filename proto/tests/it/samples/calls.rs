@@ -185,6 +185,9 @@ pub fn carriers() -> Vec<Sample<DirectoryFact>> {
                     user: "account-7".to_owned(),
                     registers: true,
                     weight: 3,
+                    line_count: 0,
+                    inbound_line_count: 0,
+                    per_second_count: 0,
                     ..Trunk::new(id("trk_first"), "sip.example.net".to_owned())
                 }],
                 call_rules: vec![CallRule { prefix: "+7".to_owned(), allowed: true }],
@@ -192,5 +195,81 @@ pub fn carriers() -> Vec<Sample<DirectoryFact>> {
             }),
             "operator opr_northwind defined, months in Europe/Berlin",
         ),
+    ]
+}
+
+/// The facts of a campaign's call.
+pub fn attempts() -> Vec<Sample<ContactFact>> {
+    use trunkline_model::facts::{AbandonCause, AttemptMode, AttemptOutcome};
+    let begun = ContactFact::AttemptBegun {
+        contact_id: id("ctc_a1"),
+        company_id: id("cmp_aurora"),
+        queue_id: id("que_sales"),
+        campaign_id: id("cpg_renewals"),
+        lead_id: id("led_7"),
+        attempt_id: id("att_a1"),
+        mode: AttemptMode::Predictive,
+    };
+    let answered = ContactFact::AttemptAnswered {
+        contact_id: id("ctc_a1"),
+        attempt_id: id("att_a1"),
+        rang_ms: Millis(9_500),
+    };
+    let failed = ContactFact::AttemptFailed {
+        contact_id: id("ctc_a1"),
+        attempt_id: id("att_a1"),
+        outcome: AttemptOutcome::WrongNumber,
+        sip_status: Some(404),
+        q850_cause: 1,
+        rang: true,
+        rang_ms: Millis(1_500),
+    };
+    let abandoned = ContactFact::AttemptAbandoned {
+        contact_id: id("ctc_a1"),
+        attempt_id: id("att_a1"),
+        cause: AbandonCause::NoAgent,
+    };
+    let opted_out = ContactFact::OptOutHeard {
+        contact_id: id("ctc_a1"),
+        attempt_id: id("att_a1"),
+        campaign_id: id("cpg_renewals"),
+        lead_id: id("led_7"),
+    };
+    vec![
+        ("", begun, "cpg_renewals calls led_7 (predictive)"),
+        ("", answered, "the lead answered after 9.500 s"),
+        ("", failed, "the lead was not reached after 1.500 s: wrong number (SIP 404)"),
+        ("", abandoned, "the call was abandoned: no agent"),
+        ("", opted_out, "the lead opted out"),
+    ]
+}
+
+/// The facts of an agent that stands by for a campaign.
+pub fn stand_bys() -> Vec<Sample<trunkline_model::facts::AgentFact>> {
+    use trunkline_model::facts::{AgentFact, ReleaseOutcome};
+    let stood_by = AgentFact::AgentStoodBy {
+        agent_id: id("agt_anna"),
+        offer_id: id("ofr_s1"),
+        campaign_id: id("cpg_renewals"),
+        company_id: id("cmp_aurora"),
+        queue_id: id("que_sales"),
+        token: 4_096,
+        node_id: id("nod_m1"),
+        expires_at: super::NOON,
+    };
+    let recalled = AgentFact::StandByRecalled { agent_id: id("agt_anna"), offer_id: id("ofr_s1") };
+    let ended = AgentFact::StandByEnded {
+        agent_id: id("agt_anna"),
+        offer_id: id("ofr_s1"),
+        campaign_id: id("cpg_renewals"),
+        company_id: id("cmp_aurora"),
+        queue_id: id("que_sales"),
+        stood_ms: Millis(12_500),
+        outcome: ReleaseOutcome::Completed,
+    };
+    vec![
+        ("", stood_by, "agt_anna stands by for cpg_renewals on nod_m1"),
+        ("", recalled, "agt_anna is recalled from stand-by"),
+        ("", ended, "agt_anna stood by for 12.500 s: completed"),
     ]
 }

@@ -31,7 +31,6 @@ mod teams;
 mod threads;
 mod workforce;
 
-pub use agents::agents;
 pub use audit::audit;
 pub use campaigns::campaigns;
 pub use quality::quality;
@@ -51,8 +50,14 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
         calls::handed_on(),
         recorded::recorded(),
         messages::added(),
+        calls::attempts(),
     ]
     .concat()
+}
+
+/// The facts of the agents log.
+pub fn agents() -> Vec<Sample<trunkline_model::facts::AgentFact>> {
+    [agents::agents(), calls::stand_bys()].concat()
 }
 
 /// The facts of the billing log.

@@ -33,6 +33,19 @@ impl Lower {
                 })
                 .unwrap_or_default(),
             weight: self.whole(at, "weight", node.weight.as_ref(), "a weight: 0, 1, 2, …"),
+            line_count: self.whole(at, "lines", node.lines.as_ref(), "a count: 1, 2, …"),
+            inbound_line_count: self.whole(
+                at,
+                "inbound_lines",
+                node.inbound_lines.as_ref(),
+                "a count: 1, 2, …",
+            ),
+            per_second_count: self.whole(
+                at,
+                "calls_per_second",
+                node.calls_per_second.as_ref(),
+                "a count: 1, 2, …",
+            ),
         }
     }
 

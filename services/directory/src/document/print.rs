@@ -174,6 +174,9 @@ fn trunk(it: &Trunk) -> Map {
         .nonempty("user", &it.user)
         .when("registers", it.registers, "yes")
         .count("weight", it.weight, 0)
+        .count("lines", it.line_count, 0)
+        .count("inbound_lines", it.inbound_line_count, 0)
+        .count("calls_per_second", it.per_second_count, 0)
 }
 
 fn calendar(it: &Calendar) -> Map {

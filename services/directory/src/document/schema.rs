@@ -158,6 +158,12 @@ parts! {
         registers: Option<Text> = "no", "`yes` or `no`";
         /// Its part of the calls, in proportion to the other trunks. Trunks without one are tried last, in their order.
         weight: Option<DocumentSchema> = "0", "count, at most 1000";
+        /// How many calls the carrier allows at once; 0 for no limit. Only campaigns keep to it.
+        lines: Option<DocumentSchema> = "0", "count";
+        /// How many of those lines campaigns leave to other calls.
+        inbound_lines: Option<DocumentSchema> = "0", "count";
+        /// How many calls campaigns may begin in a second; 0 for no limit.
+        calls_per_second: Option<DocumentSchema> = "0", "count";
     }
 
     /// How a carrier writes telephone numbers.

@@ -74,6 +74,7 @@ impl Reservations {
     pub fn accept(&self, (offer_id, agent_id, token): Reservation, traceparent: &str, contact: Inbox) {
         let client = self.client.with_traceparent(traceparent);
         let request = api::AcceptReservationRequest {
+            contact_id: String::new(),
             command_id: String::new(),
             agent_id: agent_id.to_string(),
             offer_id: offer_id.to_string(),

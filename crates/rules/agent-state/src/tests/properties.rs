@@ -376,7 +376,10 @@ fn well_formed(machine: &Machine) {
             AgentFact::ContactNoted { offer_id, .. } => {
                 assert!(it.slots.contains_key(offer_id), "notes are about contacts in hand");
             }
-            AgentFact::InternalCallEnded { .. } => {}
+            AgentFact::InternalCallEnded { .. }
+            | AgentFact::AgentStoodBy { .. }
+            | AgentFact::StandByRecalled { .. }
+            | AgentFact::StandByEnded { .. } => {}
             AgentFact::LeaseLapsed { .. } | AgentFact::LeaseReleased { .. } => {}
         }
     }

@@ -25,6 +25,13 @@ impl Check<'_> {
                 let why = "expected a host and a port, as sip.example.net:5060 or with ;transport=tcp or ;transport=tls behind";
                 self.problem(format!("{path}.address"), why);
             }
+            if trunk.inbound_line_count > trunk.line_count {
+                let why = format!(
+                    "{} is more than the trunk's `lines`, {}",
+                    trunk.inbound_line_count, trunk.line_count
+                );
+                self.problem(format!("{path}.inbound_lines"), why);
+            }
         }
         let mut seen = BTreeSet::new();
         for (index, zone) in operator.wanted.number_zones.iter().enumerate() {

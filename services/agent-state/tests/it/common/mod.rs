@@ -353,6 +353,7 @@ pub fn go_ready(agent: &str) -> api::GoReadyRequest {
 
 pub fn reserve(agent: &str, contact: &str, epoch: u64, expires_at_ms: i64) -> api::ReserveAgentsRequest {
     api::ReserveAgentsRequest {
+        campaign_id: String::new(),
         command_id: String::new(),
         cell: 1,
         routing_epoch: epoch,
@@ -373,6 +374,7 @@ pub fn reserve(agent: &str, contact: &str, epoch: u64, expires_at_ms: i64) -> ap
 
 pub fn accept(agent: &str, contact: &str, token: u64, epoch: u64) -> api::AcceptReservationRequest {
     api::AcceptReservationRequest {
+        contact_id: String::new(),
         command_id: String::new(),
         agent_id: agent.to_owned(),
         offer_id: format!("ofr_{contact}"),
