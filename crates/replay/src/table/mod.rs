@@ -4,6 +4,7 @@ pub(crate) mod datetime;
 pub mod fault;
 pub mod notation;
 pub(crate) mod rows;
+pub mod stream;
 pub mod text;
 pub(crate) mod values;
 pub(crate) mod workbook;

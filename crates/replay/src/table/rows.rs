@@ -34,6 +34,11 @@ impl<'a> Rows<'a> {
         Self { separator, reader: Rc::default(), ..*self }
     }
 
+    /// The text that is still to be read, and the number of its first line.
+    pub(crate) fn remainder(&self) -> (&'a str, usize) {
+        (self.rest, self.line)
+    }
+
     /// Skips one line, whatever it contains.
     pub(crate) fn pass_line(&mut self) -> Option<(usize, &'a str)> {
         if self.rest.is_empty() {

@@ -18,7 +18,7 @@ use crate::table::{rows, workbook};
 pub const BYTES_MAX: usize = 2_000_000_000;
 
 /// The magic bytes of unsupported file formats, each with advice for the user.
-const OTHER_KINDS: [(&[u8], &str); 4] = [
+pub(crate) const OTHER_KINDS: [(&[u8], &str); 4] = [
     (b"BZh", "this is compressed by bzip2: unpack it with `bunzip2` first"),
     (b"\xfd7zXZ\0", "this is compressed by xz: unpack it with `unxz` first"),
     (b"\x28\xb5\x2f\xfd", "this is compressed by zstd: unpack it with `unzstd` first"),
@@ -168,7 +168,7 @@ fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> Result<String, Dec
 }
 
 /// Detects UTF-16 without a byte-order mark: in nearly every pair of bytes one is zero, always on the same side.
-fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
+pub(crate) fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
     let pairs = bytes[..bytes.len().min(4_096)].chunks_exact(2);
     let (mut count, mut first, mut second) = (0, 0, 0);
     for pair in pairs {
@@ -184,7 +184,7 @@ fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
 }
 
 /// Normalises line ends to `\n`, and removes the byte-order marks left inside concatenated files.
-fn plain(mut text: String) -> String {
+pub(crate) fn plain(mut text: String) -> String {
     if text.contains('\r') {
         text = text.replace("\r\n", "\n").replace('\r', "\n");
     }

@@ -50,7 +50,7 @@ fn csv(cells: &Range<Data>) -> String {
     text
 }
 
-fn field(cell: &Data, timed: bool) -> String {
+pub(crate) fn field(cell: &Data, timed: bool) -> String {
     match cell {
         Data::DateTime(it) => date_time(it, timed),
         Data::Float(number) => {
