@@ -1,6 +1,7 @@
 //! Converts the facts of the directory log and their definitions.
 
 pub(super) mod inbox;
+pub(super) mod oversight;
 
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, AudioSamples, BlocklistEntry, Calendar, CallRule, Company, Contract,
@@ -30,6 +31,9 @@ facts! {
     PassKeyMinted { secret | minted_at as minted_at_ms }
     PassEnded { pass_id | expires_at as expires_at_ms }
     AlertsAcknowledged { kind, queue_ids, agent_ids, author | expires_at as expires_at_ms }
+    ProposalDecided { proposal_id, outcome, author, reason | decided_at as decided_at_ms }
+    CalendarPinned { company_id, calendar_id, pinned }
+    CertificationRevoked { company_id, agent_id, author | revoked_at as revoked_at_ms }
     PersonSignedOut { login | signed_out_at as signed_out_at_ms }
     TrafficMoved { shares, percent_per_minute, at_once, author | moved_at as moved_at_ms }
     ;
@@ -45,6 +49,8 @@ facts! {
     ApiKeyDefined(api_key)
     BlocklistEntryDefined(blocklist_entry)
     PersonDefined(person)
+    ChangeProposed(proposal)
+    CertificationGranted(certification)
     ScriptDefined(script)
     InboxDefined(inbox)
     CannedReplyDefined(canned_reply)
@@ -86,6 +92,18 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         }
         // An older reader would lose the limits of a trunk.
         DirectoryFact::OperatorDefined(it) if it.trunks.iter().any(Trunk::limited) => 18,
+        // An older reader would offer contacts to uncertified agents, and apply changes without approval.
+        DirectoryFact::CompanyDefined(it)
+            if !it.approvals.is_empty() || it.exam.is_some() || it.trial.is_some() =>
+        {
+            18
+        }
+        DirectoryFact::ChangeProposed(_)
+        | DirectoryFact::ProposalDecided { .. }
+        | DirectoryFact::CalendarPinned { .. }
+        | DirectoryFact::CertificationGranted(_)
+        | DirectoryFact::CertificationRevoked { .. }
+        | DirectoryFact::AlertsAcknowledged { kind: AlertKind::CertificationsEnding, .. } => 18,
         // An older reader would let a test company be given a contract.
         DirectoryFact::CompanyDefined(it) if it.test => 17,
         DirectoryFact::InboxDefined(_)
@@ -237,6 +255,9 @@ message!(Company {
     recording_day_count,
     recordings_held,
     invoicing,
+    approvals,
+    exam,
+    trial,
     webhooks,
     wrap_up_codes
 });
@@ -392,7 +413,7 @@ values!(DefinitionKind as wire::DefinitionKind [
 ]);
 
 values!(AlertKind as wire::AlertKind [
-    LongWait, QueueStopped, ServiceLevel, Unreachable, LongBreak, InboxFailing
+    LongWait, QueueStopped, ServiceLevel, Unreachable, LongBreak, InboxFailing, CertificationsEnding
 ]);
 
 /// The kind of alert that a request names.

@@ -83,6 +83,28 @@ pub(super) fn directory(fact: &Fact) -> String {
                 if companies.is_empty() { String::new() } else { format!(" of {}", companies.join(", ")) };
             format!("a person defined as {}{sees}", it.role.as_str())
         }
+        Fact::ChangeProposed(it) => {
+            let scopes: Vec<_> = it.scopes.iter().map(|it| words(it.as_str())).collect();
+            format!(
+                "proposal {} waits for {}: {}",
+                short(&it.proposal_id),
+                short(&it.company_id),
+                scopes.join(", ")
+            )
+        }
+        Fact::ProposalDecided { proposal_id, outcome, .. } => {
+            format!("proposal {} {}", short(proposal_id), outcome.as_str())
+        }
+        Fact::CalendarPinned { company_id, calendar_id, pinned } => {
+            let does = if *pinned { "keeps the old" } else { "follows the" };
+            format!("{} {does} hours of {}", short(company_id), short(calendar_id))
+        }
+        Fact::CertificationGranted(it) => {
+            format!("{} certified for {} until {}", short(&it.agent_id), short(&it.company_id), it.expires_at)
+        }
+        Fact::CertificationRevoked { company_id, agent_id, .. } => {
+            format!("{} no longer certified for {}", short(agent_id), short(company_id))
+        }
         Fact::PassKeyMinted { .. } => "passes are signed with a new key".to_owned(),
         Fact::PassEnded { .. } => "a person signed out".to_owned(),
         Fact::AlertsAcknowledged { kind, queue_ids, agent_ids, .. } => {

@@ -12,6 +12,7 @@ mod inboxes;
 mod keys;
 mod lower;
 mod numbers;
+mod oversight;
 mod parties;
 mod people;
 mod plans;
@@ -49,6 +50,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
     parts
         .chain(schema::CONTRACT_PARTS)
         .chain(schema::TERM_PARTS)
+        .chain(schema::OVERSIGHT_PARTS)
         .chain(schema::WEBHOOK_PARTS)
         .chain(schema::PARTY_PARTS)
         .chain(schema::FLOW_PARTS)

@@ -5,6 +5,7 @@
 
 mod hours;
 mod inbox;
+mod oversight;
 mod prompt;
 mod screen_pop;
 mod team;
@@ -12,6 +13,7 @@ mod webhook;
 
 pub use hours::{Calendar, OpenDate, OpeningSpan};
 pub use inbox::*;
+pub use oversight::*;
 pub use prompt::{AudioSamples, Prompt};
 pub use screen_pop::{ScreenPop, ScreenPopError, ScreenPopVariable};
 pub use team::{AlertThresholds, Team};
@@ -23,8 +25,8 @@ use super::{
 };
 use crate::vocabulary::{
     AgentId, AlertKind, Announcement, CalendarId, Cell, ChannelRule, Clause, CompanyId, ContactId,
-    ContractId, Destination, FlowId, FlowStep, LogName, Millis, OperatorId, PhoneNumber, QueueId, QueuePlan,
-    RecordingRule, Share, SiteId, SkillId, SkillLevel, TeamId, Term, Timestamp,
+    ContractId, Destination, FlowId, FlowStep, LogName, Millis, OperatorId, PhoneNumber, ProposalId, QueueId,
+    QueuePlan, RecordingRule, Share, SiteId, SkillId, SkillLevel, TeamId, Term, Timestamp,
 };
 
 facts! {
@@ -93,6 +95,16 @@ facts! {
             login: String,
             signed_out_at: Timestamp,
         },
+        /// The changes of this revision to one company wait for its approval.
+        ChangeProposed(Proposal),
+        /// A proposal ended. When its changes apply, they are facts of the same revision.
+        ProposalDecided { proposal_id: ProposalId, outcome: ProposalOutcome, author: String, reason: String, decided_at: Timestamp },
+        /// A company keeps a calendar's hours as they were before this revision, or follows the calendar again.
+        CalendarPinned { company_id: CompanyId, calendar_id: CalendarId, pinned: bool },
+        /// An agent was certified for a company. It belongs to no revision.
+        CertificationGranted(Certification),
+        /// A certification ended before its expiry. It belongs to no revision.
+        CertificationRevoked { company_id: CompanyId, agent_id: AgentId, author: String, revoked_at: Timestamp },
         /// A supervisor acknowledged alerts of the floor.
         AlertsAcknowledged {
             kind: AlertKind,
@@ -261,6 +273,12 @@ pub struct Company {
     pub wrap_up_codes: Vec<WrapUpCode>,
     /// The endpoints to which its events are sent.
     pub webhooks: Vec<Webhook>,
+    /// What changes only with its approval, sorted.
+    pub approvals: Vec<ApprovalScope>,
+    /// The exam that certifies agents for it.
+    pub exam: Option<Box<Exam>>,
+    /// Its trial period.
+    pub trial: Option<Box<Trial>>,
 }
 
 /// Something an agent can do.
@@ -550,6 +568,11 @@ impl DirectoryFact {
             | Self::PassKeyMinted { .. }
             | Self::AlertsAcknowledged { .. }
             | Self::PassEnded { .. }
+            | Self::ChangeProposed(_)
+            | Self::ProposalDecided { .. }
+            | Self::CalendarPinned { .. }
+            | Self::CertificationGranted(_)
+            | Self::CertificationRevoked { .. }
             | Self::PersonSignedOut { .. }
             | Self::TrafficMoved { .. } => None,
             Self::OperatorDefined(it) => Some((DefinitionKind::Operator, it.operator_id.to_string())),

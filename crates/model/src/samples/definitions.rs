@@ -2,8 +2,8 @@
 
 use super::{COMPANY, id};
 use crate::facts::{
-    Agent, AlertThresholds, Company, Contract, DirectoryFact, Flow, Number, Operator, Person, PricedPer,
-    Queue, Role, UsageUnit,
+    Agent, AlertThresholds, Company, Contract, DirectoryFact, Exam, ExamQuestion, Flow, Number, Operator,
+    Person, PricedPer, Queue, Role, UsageUnit,
 };
 use crate::vocabulary::{Cell, CompanyId, Currency, Millis, Money, PhoneNumber, Share, Timestamp};
 
@@ -44,6 +44,25 @@ pub fn operator() -> Operator {
     }
 }
 
+/// A required exam of one question. It takes 30 minutes, may be repeated after an hour, and certifies for 100 days; a new version
+/// has 10 days of grace.
+pub fn exam(name: &str) -> Exam {
+    let (right, wrong) = (vec!["By name".to_owned()], vec!["Not at all".to_owned()]);
+    Exam {
+        exam_id: id(&format!("exm_{name}")),
+        title: name.to_owned(),
+        version: 1,
+        voluntary: false,
+        drawn_count: 0,
+        pass_basis_points: 8_000,
+        time_limit_ms: Millis::from_secs(1_800),
+        pause_ms: Millis::from_secs(3_600),
+        validity_ms: Millis::from_secs(100 * 86_400),
+        grace_ms: Millis::from_secs(10 * 86_400),
+        questions: vec![ExamQuestion { text: "How are callers greeted?".to_owned(), right, wrong }],
+    }
+}
+
 /// A company in the first cell, whose calls are to be answered within 20 s.
 pub fn company(name: &str) -> Company {
     Company {
@@ -61,6 +80,9 @@ pub fn company(name: &str) -> Company {
         invoicing: None,
         wrap_up_codes: Vec::new(),
         webhooks: Vec::new(),
+        approvals: Vec::new(),
+        exam: None,
+        trial: None,
     }
 }
 

@@ -8,6 +8,7 @@ pub enum AlertKind {
     QueueStopped,
     InboxFailing,
     ServiceLevel,
+    CertificationsEnding,
     Unreachable,
     LongBreak,
 }
@@ -15,6 +16,13 @@ pub enum AlertKind {
 impl AlertKind {
     /// Whether it is about queues; otherwise it is about agents.
     pub const fn about_queues(self) -> bool {
-        matches!(self, Self::LongWait | Self::QueueStopped | Self::InboxFailing | Self::ServiceLevel)
+        matches!(
+            self,
+            Self::LongWait
+                | Self::QueueStopped
+                | Self::InboxFailing
+                | Self::CertificationsEnding
+                | Self::ServiceLevel
+        )
     }
 }

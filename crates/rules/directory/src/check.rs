@@ -6,6 +6,7 @@ mod external;
 mod inboxes;
 mod integrations;
 mod invoice_profile;
+mod oversight;
 mod parties;
 mod pay;
 mod people;
@@ -66,6 +67,7 @@ impl<'a> Check<'a> {
         self.calendars();
         self.companies();
         self.agreements();
+        self.oversight();
         self.invoicing();
         self.test_companies();
         self.queues();

@@ -1,6 +1,7 @@
 //! Definitions in words, field by field, for plans.
 
 mod inboxes;
+mod oversight;
 mod parties;
 mod tariff;
 
@@ -97,6 +98,13 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("waiting_count_max", it.share.waiting_count_max),
             list("terms", &it.terms.iter().map(term_text).collect::<Vec<_>>()),
             field("retention", retention_text(it)),
+            list("approvals", &it.approvals.iter().map(|it| it.as_str()).collect::<Vec<_>>()),
+            optional("exam", it.exam.as_deref().map(oversight::exam_text)),
+            secret(
+                "exam questions",
+                &it.exam.iter().map(|it| format!("{:?}", it.questions)).collect::<String>(),
+            ),
+            optional("trial", it.trial.as_deref().map(oversight::trial_text)),
             optional("invoicing", it.invoicing.as_deref().map(parties::invoicing_text)),
             list("wrap_up_codes", &it.wrap_up_codes.iter().map(code_text).collect::<Vec<_>>()),
             list("webhooks", &it.webhooks.iter().map(parties::webhook_text).collect::<Vec<_>>()),
@@ -231,6 +239,11 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         ],
         DirectoryFact::PassKeyMinted { .. }
         | DirectoryFact::PassEnded { .. }
+        | DirectoryFact::ChangeProposed(_)
+        | DirectoryFact::ProposalDecided { .. }
+        | DirectoryFact::CalendarPinned { .. }
+        | DirectoryFact::CertificationGranted(_)
+        | DirectoryFact::CertificationRevoked { .. }
         | DirectoryFact::AlertsAcknowledged { .. }
         | DirectoryFact::PersonSignedOut { .. }
         | DirectoryFact::TrafficMoved { .. }

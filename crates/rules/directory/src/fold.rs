@@ -1,10 +1,12 @@
 //! The fold of the directory log.
 
 mod cells;
+pub(super) mod certifications;
 mod hash;
 mod inboxes;
 pub(super) mod names;
 mod ownership;
+pub(super) mod proposals;
 mod retired;
 pub(super) mod supervision;
 
@@ -58,6 +60,8 @@ pub struct Directory {
     contract_revisions: BTreeMap<(ContractId, u32), u64>,
     contracts: BTreeMap<ContractId, ContractHistory>,
     traffic: Option<Traffic>,
+    proposals: proposals::Proposals,
+    certifications: certifications::Certifications,
     pub(super) revocations: Revocations,
     /// Every agent that ever had this SIP user.
     by_sip_user: BTreeMap<String, BTreeSet<AgentId>>,
@@ -135,6 +139,7 @@ impl Directory {
             self.canned_replies.next_change_after(at),
             self.teams.next_change_after(at),
             self.prompts.next_change_after(at),
+            self.next_certification_change(at),
             contracts.filter(|since| *since > at).min(),
         ]
         .into_iter()
@@ -500,6 +505,11 @@ impl Directory {
             DirectoryFact::AudioStored { sha256, samples } => {
                 self.audio.insert(sha256.clone(), samples.length());
             }
+            DirectoryFact::ChangeProposed(_)
+            | DirectoryFact::ProposalDecided { .. }
+            | DirectoryFact::CalendarPinned { .. }
+            | DirectoryFact::CertificationGranted(_)
+            | DirectoryFact::CertificationRevoked { .. } => self.take_oversight(fact),
             // Session tokens concern only the gateways. These facts change no definition.
             DirectoryFact::PassKeyMinted { .. }
             | DirectoryFact::RevisionCommented { .. }
@@ -549,6 +559,7 @@ impl Directory {
     pub(super) fn withdraw(&mut self, at: Timestamp, by: u64) {
         self.revisions.retain(|number, revision| *number == by || revision.effective_at != at);
         self.operators.withdraw(at);
+        self.proposals.withdraw(at);
         self.companies.withdraw(at);
         self.skills.withdraw(at);
         self.calendars.withdraw(at);

@@ -70,6 +70,7 @@ carry! {
         company_id, name, cell, test, service_level_threshold_ms, share, personal_day_count, contact_day_count,
         recording_day_count, recordings_held,
         invoicing,
+        approvals, exam, trial,
         terms(each, |it| it.name.clone()),
         wrap_up_codes(each, |it| it.code.clone()),
         webhooks(each, |it| it.webhook_id.clone()),

@@ -168,6 +168,17 @@ impl<T: Rebase + Debug> Table<T> {
         versions.rev().find_map(|(_, definition)| definition.as_deref())
     }
 
+    /// The version in force just before another one.
+    pub(super) fn before(&self, key: &str, since: VersionKey) -> Option<&T> {
+        self.by_key.get(key)?.counts.range(..since).next_back()?.1.as_deref()
+    }
+
+    /// Every version of a key with its effective time, planned ones included, oldest first.
+    pub(super) fn dated(&self, key: &str) -> impl Iterator<Item = (Timestamp, &T)> {
+        let versions = self.by_key.get(key).into_iter().flat_map(|it| &it.counts);
+        versions.filter_map(|((since, _), definition)| Some((*since, definition.as_deref()?)))
+    }
+
     /// As [`Table::last`], of every key.
     pub(super) fn last_of_all(&self, at: Timestamp) -> impl Iterator<Item = &T> {
         self.by_key.keys().filter_map(move |key| self.last(key, at))

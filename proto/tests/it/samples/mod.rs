@@ -22,6 +22,7 @@ mod directory;
 mod flows;
 mod inboxes;
 mod messages;
+mod oversight;
 mod quality;
 mod recorded;
 mod reports;
@@ -71,6 +72,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
         directory::directory(),
         access::access(),
         teams::teams(),
+        oversight::oversight(),
         inboxes::inboxes(),
         calls::carriers(),
         messages::integrations(),

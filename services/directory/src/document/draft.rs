@@ -80,6 +80,9 @@ fn around(
         invoicing: None,
         wrap_up_codes: Vec::new(),
         webhooks: Vec::new(),
+        approvals: Vec::new(),
+        exam: None,
+        trial: None,
     };
     let queues = tariff.into_iter().flat_map(|it| &it.prices).flat_map(|it| &it.queues);
     let agent_id = "agt_one".parse().expect("a prefix and plain letters are an id");

@@ -368,6 +368,9 @@ impl Lower {
             recording_day_count,
             recordings_held,
             test: node.test,
+            approvals: self.approvals(at, &node.approvals),
+            exam: node.exam.as_ref().map(|it| self.one(format!("{at}.exam"), it, Self::exam).wanted),
+            trial: node.trial.as_ref().map(|it| self.one(format!("{at}.trial"), it, Self::trial).wanted),
             invoicing,
             webhooks: unplaced(self.all(&format!("{at}.webhooks"), &node.webhooks, Self::webhook)),
             wrap_up_codes: unplaced(self.all(

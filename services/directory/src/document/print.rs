@@ -2,6 +2,7 @@
 
 mod contract;
 mod inbox;
+mod oversight;
 mod parties;
 mod queue;
 mod tree;
@@ -236,6 +237,9 @@ fn company(it: &Company) -> Map {
         .count("waiting_count_max", it.share.waiting_count_max, 0)
         .parts("terms", it.terms.iter().map(term))
         .filled("retention", retention)
+        .texts("approvals", it.approvals.iter().map(|it| it.as_str()))
+        .part("exam", it.exam.as_deref().map(oversight::exam))
+        .part("trial", it.trial.as_deref().map(oversight::trial))
         .part("invoicing", it.invoicing.as_deref().map(|invoicing| parties::invoicing(invoicing, &it.name)))
         .parts("wrap_up_codes", codes)
         .parts("webhooks", it.webhooks.iter().map(webhook))

@@ -3,6 +3,7 @@
 mod contract;
 mod flow;
 pub(super) mod inbox;
+mod oversight;
 mod parties;
 mod queue;
 mod terms;
@@ -16,6 +17,7 @@ pub(super) use contract::{
     Band, Contract, Credit, Fee, Minimum, PARTS as CONTRACT_PARTS, Pay, Price, Surcharge,
 };
 pub(super) use flow::{Digits, FlowStep, Lookup, Menu, PARTS as FLOW_PARTS};
+pub(super) use oversight::{Exam, ExamQuestion, PARTS as OVERSIGHT_PARTS, Trial};
 pub(super) use parties::{Account, Address, Contact, Invoicing, PARTS as PARTY_PARTS, Seller};
 pub(super) use queue::{
     Ageing, Announcement, Callback, Destination, Exit, LastAgent, OutsideNumber, PARTS as QUEUE_PARTS, Queue,
@@ -248,6 +250,12 @@ parts! {
         retention: Option<Spanned<Retention>> = NOTHING, "keys";
         /// How it is invoiced. Without it, its months have no invoice.
         invoicing: Option<Spanned<Invoicing>> = NOTHING, "keys";
+        /// What changes only with the approval of one of its managers. A change of a list that is not empty needs approval too.
+        approvals: Vec<Text> = NOTHING, "list of `scripts`, `hours`, `wrap_up_codes`, `forms`";
+        /// The exam that certifies agents for it. Only certified agents get its contacts.
+        exam: Option<Spanned<Exam>> = NOTHING, "keys";
+        /// Its trial period.
+        trial: Option<Spanned<Trial>> = NOTHING, "keys";
         /// Where its contacts wait.
         queues: Vec<Spanned<Queue>> = NOTHING, "list";
         /// What its calls go through.

@@ -35,6 +35,8 @@ impl Directory {
             hasher.debug(traffic);
         }
         self.revocations.hash_into(&mut hasher);
+        self.proposals.hash_into(&mut hasher);
+        self.certifications.hash_into(&mut hasher);
         hasher.finish()
     }
 }

@@ -1,0 +1,101 @@
+//! Proposals, exams, certifications and trials.
+
+use trunkline_model::facts::{
+    ApprovalScope, Calendar, Certification, Company, DefinitionKind, DirectoryFact, Exam, HoursChange,
+    Proposal, ProposalOutcome, Trial,
+};
+use trunkline_model::samples;
+use trunkline_model::vocabulary::Millis;
+
+use super::{NOON, Sample, id};
+
+pub fn oversight() -> Vec<Sample<DirectoryFact>> {
+    let trial = Trial {
+        trial_id: id("trl_march"),
+        first_date: "2026-03-01".to_owned(),
+        last_date: "2026-03-31".to_owned(),
+        terms: vec!["service level".to_owned()],
+        evaluation_count_min: 40,
+    };
+    let company = Company {
+        approvals: vec![ApprovalScope::Scripts, ApprovalScope::Hours],
+        exam: Some(Box::new(Exam { drawn_count: 1, ..samples::exam("aurora") })),
+        trial: Some(Box::new(trial)),
+        ..samples::company("aurora")
+    };
+    let calendar = Calendar {
+        calendar_id: id("cal_office"),
+        name: String::new(),
+        time_zone: "Europe/Berlin".to_owned(),
+        open: Vec::new(),
+        closed_dates: vec!["2026-12-25".to_owned()],
+        open_dates: Vec::new(),
+    };
+    let pin = |pinned| DirectoryFact::CalendarPinned {
+        company_id: id("cmp_aurora"),
+        calendar_id: id("cal_office"),
+        pinned,
+    };
+    let hours = HoursChange {
+        kind: DefinitionKind::Flow,
+        key: "flw_aurora".to_owned(),
+        before: Vec::new(),
+        after: vec![calendar],
+    };
+    vec![
+        (
+            "overseen",
+            DirectoryFact::CompanyDefined(company),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
+            "",
+            DirectoryFact::ChangeProposed(Proposal {
+                proposal_id: id("prp_7-1"),
+                company_id: id("cmp_aurora"),
+                scopes: vec![ApprovalScope::Hours],
+                facts: vec![pin(false)],
+                hours: vec![hours],
+                planned_at: Some(NOON + Millis(60_000)),
+                proposed_at: NOON,
+                digest: "5f".repeat(32),
+            }),
+            "proposal prp_7-1 waits for cmp_aurora: hours",
+        ),
+        (
+            "",
+            DirectoryFact::ProposalDecided {
+                proposal_id: id("prp_7-1"),
+                outcome: ProposalOutcome::Overridden,
+                author: "ada".to_owned(),
+                reason: "Storm".to_owned(),
+                decided_at: NOON,
+            },
+            "proposal prp_7-1 overridden",
+        ),
+        ("", pin(true), "cmp_aurora keeps the old hours of cal_office"),
+        (
+            "",
+            DirectoryFact::CertificationGranted(Certification {
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+                exam_version: 2,
+                attempt_number: 3,
+                author: "sven".to_owned(),
+                granted_at: NOON,
+                expires_at: NOON + Millis(86_400_000),
+            }),
+            "agt_anna certified for cmp_aurora until 2026-03-03T12:00:00.000Z",
+        ),
+        (
+            "",
+            DirectoryFact::CertificationRevoked {
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+                author: "sven".to_owned(),
+                revoked_at: NOON,
+            },
+            "agt_anna no longer certified for cmp_aurora",
+        ),
+    ]
+}
