@@ -82,6 +82,7 @@ commands!(
     FinishWrapUpRequest,
     ExtendWrapUpRequest,
     SaveWrapUpDraftRequest,
+    RecordScriptAnswersRequest,
     RegisterDeviceRequest,
     UnregisterDeviceRequest,
     DefineRosterRequest,
@@ -141,6 +142,8 @@ calls! {
     extend_wrap_up(ExtendWrapUpRequest) -> ExtendWrapUpResponse;
     /// Saves the wrap-up code and the note entered so far.
     save_wrap_up_draft(SaveWrapUpDraftRequest) -> SaveWrapUpDraftResponse;
+    /// Records answers to a script.
+    record_script_answers(RecordScriptAnswersRequest) -> RecordScriptAnswersResponse;
     /// The saved wrap-up code and note.
     get_wrap_up_draft(GetWrapUpDraftRequest) -> GetWrapUpDraftResponse;
     /// Ends wrap-up.

@@ -36,6 +36,7 @@ facts! {
     WrapUpExtended { agent_id, offer_id, contact_id | ends_at as ends_at_ms }
     WrapUpEnded { agent_id, offer_id, contact_id, finished_by_agent, wrap_up_code }
     ContactNoted { agent_id, offer_id, contact_id, note }
+    ScriptAnswered { agent_id, offer_id, contact_id, company_id, script_id, answers, page, completed }
     InternalCallEnded { agent_id, colleague_id, outgoing, talked_ms }
     LeaseGranted { resource, holder, epoch, address | expires_at as expires_at_ms }
     LeaseLapsed { resource, holder, epoch }
@@ -51,6 +52,7 @@ fn version_of(fact: &AgentFact) -> u32 {
         AgentFact::AgentStoodBy { .. }
         | AgentFact::StandByRecalled { .. }
         | AgentFact::StandByEnded { .. } => 7,
+        AgentFact::ScriptAnswered { .. } => 7,
         AgentFact::ContactNoted { note, .. } if is_sealed(note) => 6,
         AgentFact::InternalCallEnded { .. } => 5,
         AgentFact::ContactNoted { .. } => 4,

@@ -2,6 +2,7 @@
 
 pub(super) mod inbox;
 pub(super) mod oversight;
+pub(super) mod script;
 
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, AudioSamples, BlocklistEntry, Calendar, CallRule, Company, Contract,
@@ -104,6 +105,9 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         | DirectoryFact::CertificationGranted(_)
         | DirectoryFact::CertificationRevoked { .. }
         | DirectoryFact::AlertsAcknowledged { kind: AlertKind::CertificationsEnding, .. } => 18,
+        // An older reader would show a script without its pages, and drop a company's consent when it rewrites the definition.
+        DirectoryFact::ScriptDefined(it) if !it.pages.is_empty() => 18,
+        DirectoryFact::CompanyDefined(it) if it.speech != Default::default() => 18,
         // An older reader would let a test company be given a contract.
         DirectoryFact::CompanyDefined(it) if it.test => 17,
         DirectoryFact::InboxDefined(_)
@@ -253,6 +257,7 @@ message!(Company {
     personal_day_count,
     contact_day_count,
     recording_day_count,
+    speech,
     recordings_held,
     invoicing,
     approvals,
@@ -281,7 +286,7 @@ impl Field for Option<Bitrix24> {
 
 message!(WrapUpCode { code, meaning });
 repeated!(WrapUpCode);
-message!(Script { script_id, company_id, queues, title, text });
+message!(Script { script_id, company_id, queues, title, text, pages });
 message!(Term {
     name,
     metric,

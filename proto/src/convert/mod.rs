@@ -45,6 +45,7 @@ pub use channel::{channel, channel_rules, read_channel_rules};
 pub use contacts::{about, attempt_mode, flow_out_reason, read_about, read_attempt_mode};
 pub use directory::inbox::inbox_kind_number;
 pub use directory::oversight::{approval_scope_number, proposal_outcome_number};
+pub use directory::script::script_page;
 pub use directory::{
     alert_kind, alert_kind_number, recording_rule, role, role_number, webhook, wrap_up_code, wrap_up_mode,
 };

@@ -109,6 +109,10 @@ pub(super) fn agent(fact: &Fact) -> String {
         Fact::ContactNoted { agent_id, note, .. } => {
             format!("{} wrote a note of {} characters", short(agent_id), note.chars().count())
         }
+        Fact::ScriptAnswered { agent_id, script_id, completed, .. } => {
+            let verb = if *completed { "completed" } else { "saved answers to" };
+            format!("{} {verb} script {}", short(agent_id), short(script_id))
+        }
         Fact::LeaseGranted { resource, holder, epoch, expires_at, .. } => {
             format!("{resource} leased to {}, epoch {epoch}, until {}", short(holder), clock(*expires_at))
         }

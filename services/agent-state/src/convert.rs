@@ -28,6 +28,8 @@ const CODE_LEN_MAX: usize = 64;
 const NOTE_LEN_MAX: usize = 4_000;
 /// Maximum length of a note in the log, where it may be sealed: base64 of the note and at most 107 bytes more.
 const SEALED_NOTE_LEN_MAX: usize = 5_500;
+/// Maximum length of the sealed answers to a script, in bytes.
+const SEALED_ANSWERS_LEN_MAX: usize = 24_000;
 /// Maximum length of a SIP URI, in bytes.
 const URI_LEN_MAX: usize = 1024;
 /// Maximum time span, in ms: a year.
@@ -145,6 +147,16 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
             let (agent_id, offer_id) = (id(&it.agent_id, "agent_id")?, if_said(&it.offer_id, "offer_id")?);
             let note = required(it.note, "note", SEALED_NOTE_LEN_MAX)?.trim().to_owned();
             (it.command_id, Action::NoteContact { agent_id, offer_id, note })
+        }
+        Logged::RecordScriptAnswers(it) => {
+            let action = Action::RecordScriptAnswers {
+                agent_id: id(&it.agent_id, "agent_id")?,
+                contact_id: id(&it.contact_id, "contact_id")?,
+                script_id: id(&it.script_id, "script_id")?,
+                answers: text(it.answers, "answers", SEALED_ANSWERS_LEN_MAX)?,
+                page: text(it.page, "page", NAME_LEN_MAX)?,
+            };
+            (it.command_id, action)
         }
         Logged::SaveWrapUpDraft(it) => {
             let (agent_id, offer_id) = (id(&it.agent_id, "agent_id")?, if_said(&it.offer_id, "offer_id")?);

@@ -325,6 +325,14 @@ impl AgentStateService for Service {
         command!(self, request, NoteContact, "note_contact", CommandResult::ContactNoted => api::NoteContactResponse {})
     }
 
+    async fn record_script_answers(
+        &self,
+        request: Request<api::RecordScriptAnswersRequest>,
+    ) -> Result<Response<api::RecordScriptAnswersResponse>, Status> {
+        command!(self, request, RecordScriptAnswers, "record_script_answers", CommandResult::ContactNoted =>
+            api::RecordScriptAnswersResponse {})
+    }
+
     async fn report_internal_call(
         &self,
         request: Request<api::ReportInternalCallRequest>,

@@ -52,6 +52,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
         .chain(schema::TERM_PARTS)
         .chain(schema::OVERSIGHT_PARTS)
         .chain(schema::WEBHOOK_PARTS)
+        .chain(schema::script::PARTS)
         .chain(schema::PARTY_PARTS)
         .chain(schema::FLOW_PARTS)
         .chain(schema::inbox::PARTS)

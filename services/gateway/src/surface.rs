@@ -514,6 +514,7 @@ mod tests {
             "AcceptReservation",
             "HoldReservation",
             "ReportInternalCall",
+            "RecordScriptAnswers",
             "TakeOverReservation",
             "ReleaseReservation",
             "AcquireLease",

@@ -98,7 +98,9 @@ pub async fn notes(
 fn remove_personal(fact: &mut AnyFact) {
     match fact {
         AnyFact::Contacts(fact) => fact.map_personal(&mut |_, _| String::new()),
-        AnyFact::Agents(AgentFact::ContactNoted { note, .. }) => note.clear(),
+        AnyFact::Agents(
+            AgentFact::ContactNoted { note, .. } | AgentFact::ScriptAnswered { answers: note, .. },
+        ) => note.clear(),
         _ => {}
     }
 }

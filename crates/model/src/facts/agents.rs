@@ -3,7 +3,7 @@
 use super::LogFact;
 use crate::vocabulary::{
     AgentId, CampaignId, Channel, CompanyId, ContactId, DeviceId, Epoch, LogName, Millis, NodeId, OfferId,
-    QueueId, SessionId, SiteId, Timestamp,
+    QueueId, ScriptId, SessionId, SiteId, Timestamp,
 };
 
 facts! {
@@ -145,6 +145,19 @@ facts! {
         },
         /// The agent wrote a note on a contact that it serves, also in wrap-up.
         ContactNoted { agent_id: AgentId, offer_id: OfferId, contact_id: ContactId, note: String },
+        /// The agent saved answers to a script. The last fact of a contact and a script has all its answers.
+        ScriptAnswered {
+            agent_id: AgentId,
+            offer_id: OfferId,
+            contact_id: ContactId,
+            company_id: CompanyId,
+            script_id: ScriptId,
+            /// Sealed; see [`decode_answers`](super::decode_answers).
+            answers: String,
+            /// The page at which the script stands; empty once it is completed.
+            page: String,
+            completed: bool,
+        },
         /// A call between the agent and a colleague ended. Each of the two has this fact.
         InternalCallEnded { agent_id: AgentId, colleague_id: AgentId, outgoing: bool, talked_ms: Millis },
         /// A resource has an owner; `epoch` is the Raft index of the grant.

@@ -8,6 +8,7 @@ mod inbox;
 mod oversight;
 mod prompt;
 mod screen_pop;
+mod speech;
 mod team;
 mod webhook;
 
@@ -16,6 +17,7 @@ pub use inbox::*;
 pub use oversight::*;
 pub use prompt::{AudioSamples, Prompt};
 pub use screen_pop::{ScreenPop, ScreenPopError, ScreenPopVariable};
+pub use speech::{PhraseRule, SpeechSettings};
 pub use team::{AlertThresholds, Team};
 pub use webhook::{Bitrix24, Bitrix24User, EventType, Webhook};
 
@@ -261,6 +263,8 @@ pub struct Company {
     pub personal_day_count: u32,
     /// Days after a contact ends until reports delete it and keep only its interval's figures; zero for never.
     pub contact_day_count: u32,
+    /// Its consent to transcripts, and its phrases.
+    pub speech: SpeechSettings,
     /// Retention of recordings, in days; zero for never deleting them.
     pub recording_day_count: u32,
     /// Whether the company is under legal hold: no recording, contact or personal data is deleted or erased.

@@ -74,6 +74,7 @@ pub fn company(name: &str) -> Company {
         terms: Vec::new(),
         personal_day_count: 0,
         contact_day_count: 0,
+        speech: Default::default(),
         recording_day_count: 0,
         recordings_held: false,
         test: false,

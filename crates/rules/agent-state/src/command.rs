@@ -8,7 +8,7 @@ use super::{
 use trunkline_model::facts::{ForcedPresence, ReleaseOutcome};
 use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, CommandId, CompanyId, ContactId, DeviceId, Epoch, Millis, NodeId, OfferId,
-    QueueId, SessionId, SiteId, Timestamp,
+    QueueId, ScriptId, SessionId, SiteId, Timestamp,
 };
 
 /// An action with what makes it safe to repeat and to replay.
@@ -116,6 +116,19 @@ pub enum Action {
         offer_id: Option<OfferId>,
         /// The note.
         note: String,
+    },
+    /// The agent saves answers to a script.
+    RecordScriptAnswers {
+        /// The agent.
+        agent_id: AgentId,
+        /// The contact that it serves or wraps up.
+        contact_id: ContactId,
+        /// The script.
+        script_id: ScriptId,
+        /// All answers so far, sealed.
+        answers: String,
+        /// The page at which the script stands; empty once it is completed.
+        page: String,
     },
     /// The agent saves the code and the note that it has entered so far.
     SaveWrapUpDraft {
@@ -314,6 +327,7 @@ impl Action {
             Self::TakeOverReservation { .. } => 23,
             Self::NoteContact { .. } => 24,
             Self::SaveWrapUpDraft { .. } => 25,
+            Self::RecordScriptAnswers { .. } => 80,
             Self::ReportInternalCall { .. } => 30,
             Self::BeginHistory { .. } => 60,
         }
@@ -335,6 +349,7 @@ impl Action {
             Self::HoldReservation { consulting: true, .. } => FEATURE_LEVEL_CONSULT,
             Self::HoldReservation { .. } => FEATURE_LEVEL_HOLD,
             Self::NoteContact { .. } => FEATURE_LEVEL_NOTES,
+            Self::RecordScriptAnswers { .. } => super::FEATURE_LEVEL_SCRIPTS,
             Self::BeginHistory { .. } => super::FEATURE_LEVEL_HISTORY,
             Self::SaveWrapUpDraft { .. } => FEATURE_LEVEL_DRAFTS,
             Self::ReportInternalCall { .. } => super::FEATURE_LEVEL_INTERNAL_CALLS,

@@ -36,7 +36,7 @@ use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 /// The highest feature level that this version supports. A rule that changes the outcome of an existing command applies only
 /// from a given level, which a command in the log raises. So a log is replayed under the rules that decided it, and replicas of
 /// two versions never diverge. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 8;
+pub const FEATURE_LEVEL: u32 = 9;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -82,6 +82,9 @@ pub const FEATURE_LEVEL_HISTORY: u32 = 8;
 
 /// From this level on, a sign-in in another cell registers the agent's phones there.
 pub const FEATURE_LEVEL_MOVES: u32 = 8;
+
+/// From this level on, answers to scripts are recorded.
+pub const FEATURE_LEVEL_SCRIPTS: u32 = 9;
 
 /// An agent whose presence has not changed for this long is steady.
 pub const STEADY_AFTER: Millis = Millis::from_secs(60);

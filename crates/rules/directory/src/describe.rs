@@ -105,6 +105,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 &it.exam.iter().map(|it| format!("{:?}", it.questions)).collect::<String>(),
             ),
             optional("trial", it.trial.as_deref().map(oversight::trial_text)),
+            field("speech", parties::speech_text(&it.speech)),
             optional("invoicing", it.invoicing.as_deref().map(parties::invoicing_text)),
             list("wrap_up_codes", &it.wrap_up_codes.iter().map(code_text).collect::<Vec<_>>()),
             list("webhooks", &it.webhooks.iter().map(parties::webhook_text).collect::<Vec<_>>()),
@@ -236,6 +237,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             list("queues", &it.queues),
             // Whole pages of text: that it differs is enough here.
             secret("text", &it.text),
+            secret("pages", &if it.pages.is_empty() { String::new() } else { format!("{:?}", it.pages) }),
         ],
         DirectoryFact::PassKeyMinted { .. }
         | DirectoryFact::PassEnded { .. }

@@ -68,7 +68,7 @@ carry! {
     }
     Company {
         company_id, name, cell, test, service_level_threshold_ms, share, personal_day_count, contact_day_count,
-        recording_day_count, recordings_held,
+        recording_day_count, recordings_held, speech,
         invoicing,
         approvals, exam, trial,
         terms(each, |it| it.name.clone()),
@@ -111,7 +111,7 @@ carry! {
         agent_idle_ms, transport,
     }
     CannedReply { reply_id, company_id, title, shortcut, language, text, queues(each, Clone::clone) }
-    Script { script_id, company_id, title, text, queues(each, Clone::clone) }
+    Script { script_id, company_id, title, text, pages, queues(each, Clone::clone) }
 }
 
 impl Rebase for Agent {

@@ -208,7 +208,9 @@ impl KeyStore {
     pub async fn open_any(&self, fact: &mut AnyFact) -> Result<(), KeyStoreError> {
         match fact {
             AnyFact::Contacts(fact) => self.open_fact(fact).await,
-            AnyFact::Agents(AgentFact::ContactNoted { note, .. }) => {
+            AnyFact::Agents(
+                AgentFact::ContactNoted { note, .. } | AgentFact::ScriptAnswered { answers: note, .. },
+            ) => {
                 *note = self.open(note).await?;
                 Ok(())
             }

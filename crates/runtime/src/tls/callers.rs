@@ -27,6 +27,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Media], &["RegisterDevice", "UnregisterDevice", "HoldReservation"]),
         (&[Channels, Media], &["AcceptReservation", "TakeOverReservation"]),
         (&[Media], &["ReportInternalCall"]),
+        (&[Reporting], &["RecordScriptAnswers"]),
         (&[Routing], &["ReserveAgents"]),
         (&[Channels, Media, Routing], &["ReleaseReservation"]),
         (&[Billing, Channels, Dialler, Directory, Media, Quality, Reporting, Routing, Workforce], &[
@@ -130,14 +131,20 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.media.v1.PhoneService", &[
         (&[Gateway], &["ConnectPhone", "ConnectVisitor"]),
     ]),
+    ("trunkline.media.v1.RecordingFileService", &[
+        (&[Quality], &["StoreRecordingFile", "GetRecordingFile", "RedactRecording"]),
+    ]),
     ("trunkline.media.v1.RecordingService", &[
-        (&[Gateway], &["GetRecording"]),
+        (&[Gateway, Quality], &["GetRecording"]),
     ]),
     ("trunkline.media.v1.SipRelayService", &[
         (&[Media], &["SendSipRequest", "ForwardSipRequest"]),
     ]),
     ("trunkline.media.v1.VoicemailService", &[
         (&[Gateway], &["GetVoicemail"]),
+    ]),
+    ("trunkline.quality.v1.SpeechService", &[
+        (&[Gateway], &["GetCallTranscript", "SearchTranscripts", "GetSpeechReport"]),
     ]),
     ("trunkline.reporting.v1.ExportService", &[
         (&[Gateway], &[
@@ -162,6 +169,9 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway, Channels], &["ListContacts"]),
         // A margin compares charges with the agents' time.
         (&[Gateway, Billing], &["ListTimesheets"]),
+    ]),
+    ("trunkline.reporting.v1.ScriptService", &[
+        (&[Gateway], &["SaveScriptAnswers"]),
     ]),
     ("trunkline.routing.v1.RoutingService", &[
         // As with agents.

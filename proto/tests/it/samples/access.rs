@@ -1,7 +1,8 @@
 //! Keys and people, as documents and the portal define them, and scripts.
 
 use trunkline_model::facts::{
-    ApiKey, Company, DefinitionKind, DirectoryFact, Person, Role, Script, SiteShare, WrapUpCode,
+    ApiKey, Company, DefinitionKind, DirectoryFact, Person, PhraseRule, Role, Script, ScriptBranch,
+    ScriptField, ScriptFieldKind, ScriptPage, SiteShare, SpeechSettings, WrapUpCode,
 };
 use trunkline_model::samples;
 
@@ -104,8 +105,59 @@ pub fn access() -> Vec<Sample<DirectoryFact>> {
                 queues: vec![id("que_aurora")],
                 title: "Greeting".to_owned(),
                 text: "# Welcome\n- ask for the **order number**".to_owned(),
+                pages: Vec::new(),
             }),
             "script scr_greeting of cmp_aurora defined: Greeting",
+        ),
+        (
+            "pages",
+            DirectoryFact::ScriptDefined(Script {
+                script_id: id("scr_order"),
+                company_id: id("cmp_aurora"),
+                queues: Vec::new(),
+                title: "Order".to_owned(),
+                text: String::new(),
+                pages: vec![ScriptPage {
+                    name: "seats".to_owned(),
+                    title: "Seats".to_owned(),
+                    text: "How many, {{lead.name}}?".to_owned(),
+                    fields: vec![ScriptField {
+                        name: "count".to_owned(),
+                        label: "Seats".to_owned(),
+                        kind: ScriptFieldKind::Integer,
+                        required: true,
+                        at_least: "1".to_owned(),
+                        at_most: "9".to_owned(),
+                        initial: "2".to_owned(),
+                        options: Vec::new(),
+                    }],
+                    branches: vec![ScriptBranch {
+                        field: "count".to_owned(),
+                        is: vec!["1".to_owned()],
+                        to: "end".to_owned(),
+                        ..ScriptBranch::default()
+                    }],
+                    next: "end".to_owned(),
+                }],
+            }),
+            "script scr_order of cmp_aurora defined: Order",
+        ),
+        (
+            "speech",
+            DirectoryFact::CompanyDefined(Company {
+                speech: SpeechSettings {
+                    transcribed: true,
+                    language: "en".to_owned(),
+                    phrases: vec![PhraseRule {
+                        name: "Guarantee".to_owned(),
+                        forbidden: true,
+                        texts: vec!["I guarantee".to_owned()],
+                        queues: vec![id("que_aurora")],
+                    }],
+                },
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
         ),
         (
             "script",

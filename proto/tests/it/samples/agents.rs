@@ -317,6 +317,20 @@ pub fn agents() -> Vec<Sample<AgentFact>> {
         ),
         (
             "",
+            AgentFact::ScriptAnswered {
+                agent_id: agent(),
+                offer_id: offer(),
+                contact_id: contact(),
+                company_id: id("cmp_aurora"),
+                script_id: id("scr_order"),
+                answers: "seats\u{1f}2\u{1e}".to_owned(),
+                page: "payment".to_owned(),
+                completed: false,
+            },
+            "agt_anna saved answers to script scr_order",
+        ),
+        (
+            "",
             AgentFact::InternalCallEnded {
                 agent_id: agent(),
                 colleague_id: id("agt_ben"),

@@ -74,6 +74,7 @@ fn around(
         terms: tariff.into_iter().flat_map(|it| &it.credits).map(|it| term(&it.term)).collect(),
         personal_day_count: 0,
         contact_day_count: 0,
+        speech: Default::default(),
         recording_day_count: 0,
         recordings_held: false,
         test: false,

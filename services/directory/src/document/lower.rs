@@ -365,6 +365,7 @@ impl Lower {
             terms: unplaced(self.all(&format!("{at}.terms"), &node.terms, Self::term)),
             personal_day_count,
             contact_day_count,
+            speech: self.speech(at, node),
             recording_day_count,
             recordings_held,
             test: node.test,

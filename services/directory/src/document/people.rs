@@ -1,9 +1,12 @@
-//! The people who sign in at the portal, and what agents see at their desks.
+//! The people who sign in at the portal, and what agents see and say at their desks.
 
-use trunkline_model::facts::{Person, Role, Script, WrapUpCode};
+use trunkline_model::facts::{
+    Person, PhraseRule, Role, Script, ScriptBranch, ScriptField, ScriptFieldKind, ScriptPage, SpeechSettings,
+    WrapUpCode,
+};
 use trunkline_model::vocabulary::CompanyId;
 
-use super::lower::Lower;
+use super::lower::{Lower, unplaced};
 use super::schema;
 
 impl Lower {
@@ -51,7 +54,65 @@ impl Lower {
             company_id: company_id.clone(),
             queues: queues.map(|(index, node)| self.id(at, &format!("queues[{index}]"), node)).collect(),
             title: self.text(at, "title", &node.title),
-            text: self.text(at, "text", &node.text),
+            text: self.optional_text(at, "text", node.text.as_ref()),
+            pages: unplaced(self.all(&format!("{at}.pages"), &node.pages, Self::script_page)),
+        }
+    }
+
+    fn script_page(&mut self, at: &str, node: &schema::script::ScriptPage) -> ScriptPage {
+        ScriptPage {
+            name: self.text(at, "name", &node.name),
+            title: self.optional_text(at, "title", node.title.as_ref()),
+            text: self.optional_text(at, "text", node.text.as_ref()),
+            fields: unplaced(self.all(&format!("{at}.fields"), &node.fields, Self::script_field)),
+            branches: unplaced(self.all(&format!("{at}.branches"), &node.branches, Self::script_branch)),
+            next: self.optional_text(at, "next", node.next.as_ref()),
+        }
+    }
+
+    fn script_field(&mut self, at: &str, node: &schema::script::ScriptField) -> ScriptField {
+        let kind =
+            self.one_of(at, "kind", node.kind.as_ref(), &ScriptFieldKind::ALL, ScriptFieldKind::as_str);
+        ScriptField {
+            name: self.text(at, "name", &node.name),
+            label: self.optional_text(at, "label", node.label.as_ref()),
+            kind: kind.unwrap_or_default(),
+            required: node.required,
+            options: self.texts(&format!("{at}.options"), &node.options),
+            at_least: self.optional_text(at, "at_least", node.at_least.as_ref()),
+            at_most: self.optional_text(at, "at_most", node.at_most.as_ref()),
+            initial: self.optional_text(at, "initial", node.initial.as_ref()),
+        }
+    }
+
+    fn script_branch(&mut self, at: &str, node: &schema::script::ScriptBranch) -> ScriptBranch {
+        ScriptBranch {
+            field: self.text(at, "field", &node.field),
+            is: self.texts(&format!("{at}.is"), &node.is),
+            at_least: self.optional_text(at, "at_least", node.at_least.as_ref()),
+            at_most: self.optional_text(at, "at_most", node.at_most.as_ref()),
+            to: self.text(at, "to", &node.to),
+        }
+    }
+
+    pub(super) fn speech(&mut self, at: &str, node: &schema::Company) -> SpeechSettings {
+        let read = |it: &mut Self, at: &str, node: &schema::script::Speech| SpeechSettings {
+            transcribed: node.transcribe,
+            language: it.optional_text(at, "language", node.language.as_ref()),
+            phrases: unplaced(it.all(&format!("{at}.phrases"), &node.phrases, Self::phrase)),
+        };
+        node.speech
+            .as_ref()
+            .map(|node| self.one(format!("{at}.speech"), node, read).wanted)
+            .unwrap_or_default()
+    }
+
+    fn phrase(&mut self, at: &str, node: &schema::script::Phrase) -> PhraseRule {
+        PhraseRule {
+            name: self.text(at, "name", &node.name),
+            forbidden: node.forbidden,
+            texts: self.texts(&format!("{at}.texts"), &node.texts),
+            queues: self.texts(&format!("{at}.queues"), &node.queues),
         }
     }
 

@@ -5,6 +5,7 @@ mod inbox;
 mod oversight;
 mod parties;
 mod queue;
+mod script;
 mod tree;
 
 use std::collections::BTreeMap;
@@ -110,11 +111,7 @@ fn definition(fact: &DirectoryFact, zone: &str) -> Option<Map> {
         DirectoryFact::PersonDefined(it) => person(it),
         DirectoryFact::InboxDefined(it) => inbox::inbox(it),
         DirectoryFact::CannedReplyDefined(it) => inbox::canned_reply(it),
-        DirectoryFact::ScriptDefined(it) => map
-            .text("id", &it.script_id)
-            .text("title", &it.title)
-            .texts("queues", &it.queues)
-            .text("text", &it.text),
+        DirectoryFact::ScriptDefined(it) => script::script(it),
         _ => return None,
     })
 }
@@ -240,6 +237,7 @@ fn company(it: &Company) -> Map {
         .texts("approvals", it.approvals.iter().map(|it| it.as_str()))
         .part("exam", it.exam.as_deref().map(oversight::exam))
         .part("trial", it.trial.as_deref().map(oversight::trial))
+        .filled("speech", script::speech(&it.speech))
         .part("invoicing", it.invoicing.as_deref().map(|invoicing| parties::invoicing(invoicing, &it.name)))
         .parts("wrap_up_codes", codes)
         .parts("webhooks", it.webhooks.iter().map(webhook))

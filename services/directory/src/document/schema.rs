@@ -6,6 +6,7 @@ pub(super) mod inbox;
 mod oversight;
 mod parties;
 mod queue;
+pub(super) mod script;
 mod terms;
 mod webhook;
 
@@ -248,6 +249,8 @@ parts! {
         terms: Vec<Spanned<Term>> = NOTHING, "list";
         /// How long reports keep its contacts. Without it, for ever.
         retention: Option<Spanned<Retention>> = NOTHING, "keys";
+        /// Whether its recordings are transcribed, and the phrases to look for.
+        speech: Option<Spanned<script::Speech>> = NOTHING, "keys";
         /// How it is invoiced. Without it, its months have no invoice.
         invoicing: Option<Spanned<Invoicing>> = NOTHING, "keys";
         /// What changes only with the approval of one of its managers. A change of a list that is not empty needs approval too.
@@ -292,8 +295,10 @@ parts! {
         title: Text = NEEDED, "text";
         /// The queues of this company whose agents see it. Without it, all.
         queues: Vec<Text> = NOTHING, "list of `que_…`";
-        /// The text: plain, or with headings, lists, emphasis and links as in Markdown.
-        text: Text = NEEDED, "text, at most 20000 bytes";
+        /// The text: plain, or with headings, lists, emphasis and links as in Markdown. A script without pages needs it.
+        text: Option<Text> = NOTHING, "text, at most 20000 bytes";
+        /// Its steps, with forms and branches. It begins at the first.
+        pages: Vec<Spanned<script::ScriptPage>> = NOTHING, "list, at most 100";
     }
 
     /// What a call goes through: hours, greeting, steps, queue, survey.

@@ -178,7 +178,26 @@ companies:
       - { id: inb_app, name: App, queue: que_mail, api: { url: "https://app.delphi.example/in", text_length_max: 500, files: true, window: 2d } }
     canned_replies:
       - { id: rpl_hello, title: Greeting, shortcut: hi, language: el, queues: [que_chat], text: "Hello {first_name}" }
+    speech:
+      transcribe: true
+      language: el
+      phrases:
+        - { name: Promise, forbidden: true, texts: [I guarantee, no risk], queues: [que_loans] }
     scripts:
+      - id: scr_apply
+        title: Application
+        pages:
+          - name: start
+            title: Amount
+            text: "How much, {{lead.name}}?"
+            fields:
+              - { name: amount, label: Amount, kind: number, required: true, at_least: 100, at_most: 9999.50, initial: "{{lead.offer}}" }
+              - { name: insured, kind: choice, options: [yes, no, 1] }
+            branches:
+              - { field: insured, is: [no], to: end }
+              - { field: amount, at_least: 100, at_most: 500, to: end }
+            next: income
+          - { name: income, fields: [{ name: employer }] }
       - id: scr_loans
         title: "Loans: first steps"
         queues: [que_loans]

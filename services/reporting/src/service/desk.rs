@@ -108,7 +108,11 @@ impl ReportingApi {
                 company_name: company.map(|it| it.name.clone()).unwrap_or_default(),
                 queue_name: queue.map(|it| it.name.clone()).unwrap_or_default(),
                 scripts: scripts
-                    .map(|it| DeskScript { title: it.title.clone(), text: it.text.clone() })
+                    .map(|it| DeskScript {
+                        title: it.title.clone(),
+                        text: it.text.clone(),
+                        ..DeskScript::default()
+                    })
                     .collect(),
                 wrap_up_codes: company
                     .iter()

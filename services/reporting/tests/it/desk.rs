@@ -43,6 +43,7 @@ fn script(name: &str, queues: &[&str]) -> DirectoryFact {
         queues: queues.iter().map(|it| id(it)).collect(),
         title: name.to_owned(),
         text: format!("# {name}"),
+        pages: Vec::new(),
     })
 }
 

@@ -84,6 +84,8 @@ pub enum EventType {
     MessageSent,
     /// A case was opened or changed.
     CaseChanged,
+    /// An agent reached the end of a script with forms.
+    ScriptCompleted,
 }
 
 impl EventType {
@@ -99,6 +101,7 @@ impl EventType {
         Self::MessageReceived,
         Self::MessageSent,
         Self::CaseChanged,
+        Self::ScriptCompleted,
     ];
 
     /// The name in payloads and documents.
@@ -114,6 +117,7 @@ impl EventType {
             Self::MessageReceived => "message.received",
             Self::MessageSent => "message.sent",
             Self::CaseChanged => "case.changed",
+            Self::ScriptCompleted => "script.completed",
         }
     }
 

@@ -5,7 +5,9 @@ use crate::command::Wish;
 use crate::reply::Rejection;
 use crate::roster::QueuePolicy;
 use trunkline_model::facts::{AgentFact, WrapUpMode};
-use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, Millis, OfferId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{
+    Channel, CompanyId, ContactId, Millis, OfferId, QueueId, ScriptId, Timestamp,
+};
 
 /// An agent's wrap-up. It follows the queue's current policy.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,6 +98,35 @@ impl Agent {
         let (offer_id, contact_id) = (slot.offer_id().clone(), slot.contact_id().clone());
         let agent_id = self.agent_id.clone();
         moment.tell(AgentFact::ContactNoted { agent_id, offer_id, contact_id, note });
+        Ok(())
+    }
+
+    /// Records the agent's answers to a script of a contact in conversation or wrap-up.
+    pub(crate) fn answer_script(
+        &mut self,
+        contact_id: ContactId,
+        script_id: ScriptId,
+        answers: String,
+        page: String,
+        moment: &mut DecisionContext<'_>,
+    ) -> Result<(), Rejection> {
+        let served = |it: &&Slot| it.in_conversation() || it.wrap_up().is_some();
+        let slot = self.slots.iter().filter(served).find(|it| *it.contact_id() == contact_id);
+        let (offer_id, company_id) = match slot.ok_or(Rejection::NotTalking)? {
+            Slot::Held(held) => (held.wish.offer_id.clone(), held.wish.company_id.clone()),
+            Slot::WrapUp(wrap_up) => (wrap_up.offer_id.clone(), wrap_up.company_id.clone()),
+        };
+        let (agent_id, completed) = (self.agent_id.clone(), page.is_empty());
+        moment.tell(AgentFact::ScriptAnswered {
+            agent_id,
+            offer_id,
+            contact_id,
+            company_id,
+            script_id,
+            answers,
+            page,
+            completed,
+        });
         Ok(())
     }
 

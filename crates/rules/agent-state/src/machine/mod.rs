@@ -202,6 +202,13 @@ impl Machine {
                 self.change(turn, &agent_id, now, |it, moment| it.note_contact(offer_id, note, moment))?;
                 Ok(CommandResult::ContactNoted)
             }
+            Action::RecordScriptAnswers { agent_id, contact_id, script_id, answers, page } => {
+                self.known(&agent_id)?;
+                self.change(turn, &agent_id, now, |it, moment| {
+                    it.answer_script(contact_id, script_id, answers, page, moment)
+                })?;
+                Ok(CommandResult::ContactNoted)
+            }
             Action::ReportInternalCall { agent_id, colleague_id, outgoing, busy_for, talked } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |it, moment| match busy_for {

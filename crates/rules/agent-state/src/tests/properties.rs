@@ -373,7 +373,7 @@ fn well_formed(machine: &Machine) {
                 let before = epochs.insert(resource.clone(), *epoch);
                 assert!(before < Some(*epoch), "two ownerships never have one epoch");
             }
-            AgentFact::ContactNoted { offer_id, .. } => {
+            AgentFact::ContactNoted { offer_id, .. } | AgentFact::ScriptAnswered { offer_id, .. } => {
                 assert!(it.slots.contains_key(offer_id), "notes are about contacts in hand");
             }
             AgentFact::InternalCallEnded { .. }

@@ -85,3 +85,14 @@ pub(super) fn webhook_text(it: &trunkline_model::facts::Webhook) -> String {
     let personal = if it.personal_data { " with personal data" } else { "" };
     format!("{}{name}: {what}{personal} to {}", it.webhook_id, it.url)
 }
+
+pub(super) fn speech_text(it: &trunkline_model::facts::SpeechSettings) -> String {
+    let mut parts = vec![if it.transcribed { "transcribed" } else { "not transcribed" }.to_owned()];
+    parts.extend((!it.language.is_empty()).then(|| format!("language {}", it.language)));
+    for phrase in &it.phrases {
+        let kind = if phrase.forbidden { "forbidden" } else { "required" };
+        let queues: String = phrase.queues.iter().map(|it| format!(" in {it}")).collect();
+        parts.push(format!("{} ({kind}{queues}): {}", phrase.name, phrase.texts.join(" / ")));
+    }
+    parts.join(", ")
+}

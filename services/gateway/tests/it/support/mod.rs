@@ -326,6 +326,7 @@ voter! {
         request_wrap_up RequestWrapUpRequest RequestWrapUpResponse;
         extend_wrap_up ExtendWrapUpRequest ExtendWrapUpResponse;
         note_contact NoteContactRequest NoteContactResponse;
+        record_script_answers RecordScriptAnswersRequest RecordScriptAnswersResponse;
         save_wrap_up_draft SaveWrapUpDraftRequest SaveWrapUpDraftResponse;
         get_wrap_up_draft GetWrapUpDraftRequest GetWrapUpDraftResponse;
         list_agents ListAgentsRequest ListAgentsResponse;

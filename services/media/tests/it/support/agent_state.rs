@@ -273,6 +273,12 @@ impl AgentStateService for Service {
     ) -> Result<Response<NoteContactResponse>, Status> {
         absent()
     }
+    async fn record_script_answers(
+        &self,
+        _: Request<RecordScriptAnswersRequest>,
+    ) -> Result<Response<RecordScriptAnswersResponse>, Status> {
+        absent()
+    }
     async fn save_wrap_up_draft(
         &self,
         _: Request<SaveWrapUpDraftRequest>,

@@ -314,6 +314,7 @@ unknown! {
     force_presence ForcePresenceRequest ForcePresenceResponse;
     finish_wrap_up FinishWrapUpRequest FinishWrapUpResponse;
     note_contact NoteContactRequest NoteContactResponse;
+    record_script_answers RecordScriptAnswersRequest RecordScriptAnswersResponse;
     save_wrap_up_draft SaveWrapUpDraftRequest SaveWrapUpDraftResponse;
     get_wrap_up_draft GetWrapUpDraftRequest GetWrapUpDraftResponse;
     request_wrap_up RequestWrapUpRequest RequestWrapUpResponse;

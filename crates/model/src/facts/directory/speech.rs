@@ -1,0 +1,27 @@
+//! A company's settings for speech analytics.
+
+use crate::vocabulary::QueueId;
+
+/// Whether a company's calls are transcribed, and what is looked for in them.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct SpeechSettings {
+    /// The company's consent: its audio may go to the operator's speech-to-text server.
+    pub transcribed: bool,
+    /// The language of its calls, by ISO 639-1; empty to let the server detect it.
+    pub language: String,
+    /// What its agents must say, or must not.
+    pub phrases: Vec<PhraseRule>,
+}
+
+/// A required or forbidden phrase.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PhraseRule {
+    /// Its name in reports.
+    pub name: String,
+    /// Whether agents must not say it. Otherwise they must.
+    pub forbidden: bool,
+    /// Its wordings; any of them counts.
+    pub texts: Vec<String>,
+    /// The queues in which it applies; all when empty.
+    pub queues: Vec<QueueId>,
+}
