@@ -44,6 +44,15 @@ pub(super) fn quality(fact: &Fact) -> String {
         }
         Fact::ContestEntryChanged { contest_id, agent_id, entered, .. } => {
             format!("{} {} {}", short(agent_id), if *entered { "entered" } else { "left" }, short(contest_id))
-        } // Speech.
+        }
+
+        // Speech.
+        Fact::RecordingAnalysed { recording, .. } => format!("speech in recording {recording} measured"),
+        Fact::TranscriptStored { recording, model, masked_count, .. } => {
+            format!("recording {recording} transcribed by {model}, spans masked: {masked_count}")
+        }
+        Fact::TranscriptionFailed { recording, reason, .. } => {
+            format!("recording {recording} gets no transcript: {reason}")
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! Converts the facts of the quality log.
 
 mod definitions;
+mod speech;
 
 use trunkline_model::facts::quality::{
     Assessment, CompanyWork, Contest, EvaluationMark, KpiMeasure, KpiStatement, QualityFact, QuestionAnswer,
@@ -8,6 +9,7 @@ use trunkline_model::facts::quality::{
 };
 
 pub use self::definitions::{evaluation_form, kpi_metric};
+pub use self::speech::{read_phrase_results, read_speech_parts, speech_parts};
 use super::{DecodeError, Field};
 use crate::quality::v1 as wire;
 
@@ -42,6 +44,9 @@ facts! {
     ContestEntryChanged { company_id, contest_id, agent_id, entered }
 
     // Speech.
+    RecordingAnalysed { company_id, contact_id, recording, parts }
+    TranscriptStored { company_id, contact_id, recording, model, masked_count, phrases }
+    TranscriptionFailed { company_id, contact_id, recording, reason }
 }
 
 message!(Assessment { answers, marks, feedback });

@@ -6,6 +6,7 @@ use super::{NOON, Sample, euros, id};
 pub fn quality() -> Vec<Sample<QualityFact>> {
     let mut samples = evaluations();
     samples.extend(figures());
+    samples.extend(speech());
     samples
 }
 
@@ -252,6 +253,53 @@ fn figures() -> Vec<Sample<QualityFact>> {
                 entered: true,
             },
             "agt_anna entered cst_one",
+        ),
+    ]
+}
+
+fn speech() -> Vec<Sample<QualityFact>> {
+    let part = SpeechPart {
+        agent_id: id("agt_anna"),
+        measured_ms: Millis(52_000),
+        agent_ms: Millis(26_000),
+        customer_ms: Millis(18_000),
+        overtalk_ms: Millis(2_000),
+        silence_ms: Millis(6_000),
+    };
+    let phrase =
+        PhraseResult { agent_id: id("agt_anna"), phrase: "Promise".to_owned(), forbidden: true, found: true };
+    vec![
+        (
+            "",
+            QualityFact::RecordingAnalysed {
+                company_id: id("cmp_aurora"),
+                contact_id: id("ctc_one"),
+                recording: 1,
+                parts: vec![part],
+            },
+            "speech in recording 1 measured",
+        ),
+        (
+            "",
+            QualityFact::TranscriptStored {
+                company_id: id("cmp_aurora"),
+                contact_id: id("ctc_one"),
+                recording: 1,
+                model: "whisper-1".to_owned(),
+                masked_count: 2,
+                phrases: vec![phrase],
+            },
+            "recording 1 transcribed by whisper-1, spans masked: 2",
+        ),
+        (
+            "",
+            QualityFact::TranscriptionFailed {
+                company_id: id("cmp_aurora"),
+                contact_id: id("ctc_one"),
+                recording: 2,
+                reason: "expired".to_owned(),
+            },
+            "recording 2 gets no transcript: expired",
         ),
     ]
 }

@@ -3,10 +3,12 @@
 mod assessment;
 mod form;
 mod scorecard;
+mod speech;
 
 pub use assessment::*;
 pub use form::*;
 pub use scorecard::*;
+pub use speech::*;
 
 use super::LogFact;
 use crate::vocabulary::{
@@ -118,6 +120,19 @@ facts! {
         ContestEntryChanged { company_id: CompanyId, contest_id: ContestId, agent_id: AgentId, entered: bool },
 
         // Speech.
+        /// Speech was measured in a recording, from its audio alone.
+        RecordingAnalysed { company_id: CompanyId, contact_id: ContactId, recording: u32, parts: Vec<SpeechPart> },
+        /// A recording's transcript is stored beside it, and the card numbers in its audio are silenced.
+        TranscriptStored {
+            company_id: CompanyId,
+            contact_id: ContactId,
+            recording: u32,
+            model: String,
+            masked_count: u32,
+            phrases: Vec<PhraseResult>,
+        },
+        /// A recording gets no transcript.
+        TranscriptionFailed { company_id: CompanyId, contact_id: ContactId, recording: u32, reason: String },
     }
 
     /// The company that it belongs to.
