@@ -1,1 +1,3 @@
 //! Campaigns, leads, calling rules and permits.
+
+pub mod list;

@@ -1,0 +1,143 @@
+//! What the columns of a list mean: by the client's choice, else by their names.
+
+/// What a column holds. Every column also reaches the agent and the flow under its name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ColumnRole {
+    /// Telephone numbers, in the order in which they are tried.
+    Number,
+    /// The client's own id of the person.
+    Key,
+    /// The person's name, or a part of it.
+    Name,
+    /// An IANA time zone.
+    Zone,
+    /// An ISO 3166-2 region, such as `US-FL`.
+    Region,
+    /// How and when the person agreed to be called.
+    Consent,
+    /// An e-mail address.
+    Email,
+    /// Anything else.
+    Other,
+}
+
+impl ColumnRole {
+    /// Every role.
+    pub const ALL: [Self; 8] = [
+        Self::Number,
+        Self::Key,
+        Self::Name,
+        Self::Zone,
+        Self::Region,
+        Self::Consent,
+        Self::Email,
+        Self::Other,
+    ];
+
+    /// The word used in requests.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Number => "number",
+            Self::Key => "key",
+            Self::Name => "name",
+            Self::Zone => "zone",
+            Self::Region => "region",
+            Self::Consent => "consent",
+            Self::Email => "email",
+            Self::Other => "other",
+        }
+    }
+
+    /// The role with this word.
+    pub fn parse(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|it| it.as_str() == word)
+    }
+
+    /// The role that a column's name suggests, in English, German, French or Russian.
+    pub fn of(name: &str) -> Self {
+        let name: String =
+            name.chars().filter(|it| it.is_alphabetic()).flat_map(char::to_lowercase).collect();
+        let known = |role: &Self| role.names().split_whitespace().any(|it| it == name);
+        Self::ALL.into_iter().find(known).unwrap_or(Self::Other)
+    }
+
+    /// Without digits, blanks and punctuation: `Phone 2` is `phone`.
+    const fn names(self) -> &'static str {
+        match self {
+            Self::Number => {
+                "number numbers phone phones phoneno phonenumber telephone telephonenumber tel mobile mobilephone mobilenumber \
+                 cell cellphone homephone workphone altphone landline msisdn telefon telefonnummer telnr rufnummer mobil \
+                 mobilnummer mobiltelefon handy handynummer festnetz téléphone tél portable numérodetéléphone телефон телефоны \
+                 тел номертелефона мобильный мобильныйтелефон контактныйтелефон домашнийтелефон рабочийтелефон доптелефон"
+            }
+            Self::Key => {
+                "key id customerid clientid leadid externalid customernumber accountnumber kundennummer kundennr numéroclient \
+                 идентификатор кодклиента idклиента"
+            }
+            Self::Name => {
+                "name fullname firstname lastname surname customer customername vorname nachname nom prénom имя фамилия \
+                 отчество фио клиент"
+            }
+            Self::Zone => "zone timezone tz zeitzone fuseauhoraire часовойпояс",
+            Self::Region => "region state bundesland région регион",
+            Self::Consent => "consent optin einwilligung consentement согласие",
+            Self::Email => "email mail emailaddress emailadresse courriel почта элпочта электроннаяпочта",
+            Self::Other => "",
+        }
+    }
+}
+
+/// The most columns of a list.
+pub const COLUMN_COUNT_MAX: usize = 100;
+
+/// The columns of a list.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Columns {
+    /// As in the header. An empty or repeated name is followed by the column's number.
+    pub names: Vec<String>,
+    /// One for each name.
+    pub roles: Vec<ColumnRole>,
+}
+
+impl Columns {
+    /// The columns below a header. `chosen` gives roles by name, and overrides what the names suggest.
+    pub fn new(header: &[String], chosen: &[(String, ColumnRole)]) -> Self {
+        let width = header.iter().rposition(|it| !it.is_empty()).map_or(0, |last| last + 1);
+        let mut names: Vec<String> = Vec::new();
+        for (nth, name) in header[..width].iter().enumerate() {
+            names.push(match name.as_str() {
+                "" => format!("column {}", nth + 1),
+                _ if names.contains(name) => format!("{name} {}", nth + 1),
+                _ => name.clone(),
+            });
+        }
+        let role = |name: &String| {
+            let choice = chosen.iter().find(|(it, _)| it.to_lowercase() == name.to_lowercase());
+            choice.map_or_else(|| ColumnRole::of(name), |(_, role)| *role)
+        };
+        Self { roles: names.iter().map(role).collect(), names }
+    }
+
+    /// The columns of a file without a header, from its first row: `column 1` and so on.
+    pub fn unnamed(first: &[String], country: &str, chosen: &[(String, ColumnRole)]) -> Self {
+        let names: Vec<String> = (1..=first.len()).map(|nth| format!("column {nth}")).collect();
+        let with_numbers = names.iter().zip(first).filter(|(_, cell)| super::has_numbers(cell, country));
+        let mut found: Vec<_> = with_numbers.map(|(name, _)| (name.clone(), ColumnRole::Number)).collect();
+        // Of several, one may be a customer number that looks like a telephone number: the client has to choose.
+        if found.len() > 1 {
+            found.clear();
+        }
+        Self::new(&names, &[chosen, found.as_slice()].concat())
+    }
+
+    /// Whether a column has this role.
+    pub fn has(&self, role: ColumnRole) -> bool {
+        self.roles.contains(&role)
+    }
+
+    /// The cells of a row that have this role and are not empty.
+    pub(super) fn cells<'a>(&self, row: &'a [String], role: ColumnRole) -> impl Iterator<Item = &'a str> {
+        let cells = row.iter().zip(&self.roles);
+        cells.filter(move |(cell, of)| **of == role && !cell.is_empty()).map(|(cell, _)| cell.as_str())
+    }
+}

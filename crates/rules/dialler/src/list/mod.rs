@@ -1,0 +1,79 @@
+//! Call lists as clients send them: which row is the header, what the columns mean, and what becomes of each row.
+
+mod columns;
+mod numbers;
+mod row;
+#[cfg(test)]
+mod tests;
+
+pub use columns::{COLUMN_COUNT_MAX, ColumnRole, Columns};
+pub use numbers::{country_of, has_number_plan};
+pub use row::{ListedLead, RowNotice, RowRefusal, RowRules, remark_text};
+
+/// The most rows of one list.
+pub const ROW_COUNT_MAX: u64 = 2_000_000;
+
+/// Where the table of a file begins.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TableStart {
+    /// The columns.
+    pub columns: Columns,
+    /// The line of the header; without one, the line before the first row. Titles stand above it.
+    pub header_line: usize,
+}
+
+impl TableStart {
+    /// Finds the header among the first rows of a file, which come with their lines. `None` without any row.
+    ///
+    /// The header is the first row that names a column of numbers or addresses. With unknown names, it is the first row above
+    /// the data that is as wide as the data.
+    pub fn find(
+        rows: &[(usize, Vec<String>)],
+        country: &str,
+        chosen: &[(String, ColumnRole)],
+    ) -> Option<Self> {
+        let filled = |cells: &[String]| cells.iter().filter(|it| !it.is_empty()).count();
+        let named = |(line, cells): &(usize, Vec<String>)| Self {
+            columns: Columns::new(cells, chosen),
+            header_line: *line,
+        };
+        let is_data = |cells: &[String]| cells.iter().any(|it| has_numbers(it, country) || it.contains('@'));
+        let reaches = |it: &Self| it.columns.has(ColumnRole::Number) || it.columns.has(ColumnRole::Email);
+        if let Some(header) = rows.iter().filter(|(_, cells)| !is_data(cells)).map(named).find(reaches) {
+            return Some(header);
+        }
+        let first_data = rows.iter().position(|(_, cells)| is_data(cells));
+        let Some((above, [(line, cells), ..])) = first_data.map(|it| rows.split_at(it)) else {
+            return rows.iter().rev().max_by_key(|(_, cells)| filled(cells)).map(named);
+        };
+        let unnamed = Columns::unnamed(cells, country, chosen);
+        let Some(header) = above.iter().find(|(_, header)| filled(header) >= filled(cells)) else {
+            return Some(Self { columns: unnamed, header_line: line.saturating_sub(1) });
+        };
+        // A damaged number above the first good one belongs to a row, which must be refused and not taken for the header.
+        let digit_count = |cell: &str| cell.bytes().filter(u8::is_ascii_digit).count();
+        if header
+            .1
+            .iter()
+            .zip(cells)
+            .any(|(above, cell)| digit_count(above) > 2 && has_numbers(cell, country))
+        {
+            return Some(Self { columns: unnamed, header_line: header.0.saturating_sub(1) });
+        }
+        // The names are unknown, so the first row shows where the numbers are.
+        let with_numbers =
+            header.1.iter().zip(&unnamed.roles).filter(|(name, role)| {
+                **role == ColumnRole::Number && ColumnRole::of(name) == ColumnRole::Other
+            });
+        let found = with_numbers.map(|(name, role)| (name.clone(), *role));
+        let chosen: Vec<_> = chosen.iter().cloned().chain(found).collect();
+        Some(Self { columns: Columns::new(&header.1, &chosen), header_line: header.0 })
+    }
+}
+
+/// Whether a cell has a telephone number. A date has none, although `01.03.2027` could be dialled in some countries.
+fn has_numbers(cell: &str, country: &str) -> bool {
+    let mut read = numbers::RowNumbers::default();
+    read.read(cell, country);
+    !read.numbers.is_empty() && row::date_in(cell, country).is_none()
+}
