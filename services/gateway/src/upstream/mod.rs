@@ -1,5 +1,6 @@
 //! The connections to the services behind the gateway.
 
+mod cells;
 pub(crate) mod codec;
 mod digital;
 mod exports;
@@ -12,6 +13,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::StreamExt;
+use futures::future::try_join_all;
 use futures::stream::BoxStream;
 use http::HeaderValue;
 use http::header::AUTHORIZATION;
@@ -208,6 +210,16 @@ impl Upstreams {
                     let at_channels =
                         |channel: Channel, left: Duration| attempt_at(&digital_path, None, channel, left);
                     Box::pin(self.ask_media_and_channels(route, &message, anywhere, at_channels)).await
+                }
+                Service::Dialler | Service::Quality if cells::spans_all(route, &message) => {
+                    let owners = self.owners(route.service)?;
+                    let in_cell = |cell: Cell| {
+                        owners.ask(Some(cell), time_max, move |channel, left| {
+                            attempt(Some(cell), channel, left)
+                        })
+                    };
+                    let asking = (0..self.platform.log.cell_count()).map(Cell).map(in_cell);
+                    Ok(cells::join(route, try_join_all(asking).await?))
                 }
                 _ if exports::reach(route) == Reach::All => {
                     Ok(exports::join(route, self.owners(route.service)?.ask_all(time_max, anywhere).await?))
