@@ -53,7 +53,7 @@ secrets() {
         kube create secret generic kafka-files --from-file="$kafka_dir/tls/ca.crt" &&
         kube create secret generic carriers --from-literal=trk_carrier=hush &&
         deploy/certificates "$tls" sip-tls sip.example.com && kube create secret generic sip-tls --from-file="$tls/sip-tls" || return
-    for service in agent-state billing channels directory gateway media reporting routing; do
+    for service in agent-state billing channels dialler directory gateway media quality reporting routing workforce; do
         deploy/certificates "$tls" "$service" "$service.trunkline.$namespace" &&
             kube create secret generic "trunkline-$service-tls" --from-file="$tls/$service" || return
     done

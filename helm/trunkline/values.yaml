@@ -145,6 +145,36 @@ channels:
   nodeSelector: {}
   tolerations: []
 
+# Outbound campaigns (docs/campaigns.md); it needs keyStore. With 0 replicas it does not run.
+dialler:
+  replicas: 0              # a second one is a standby
+  storage: 20Gi
+  storageClass: ""
+  files: []                # Secrets whose files are in /files/NAME of these pods alone
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 2Gi}}
+  nodeSelector: {}
+  tolerations: []
+
+# Evaluations, exams, trials and speech analytics (docs/quality.md). With 0 replicas it does not run.
+quality:
+  replicas: 0              # a second one is a standby
+  storage: 10Gi
+  storageClass: ""
+  files: []                # Secrets whose files are in /files/NAME of these pods alone
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 1Gi}}
+  nodeSelector: {}
+  tolerations: []
+
+# Forecasts and rosters (docs/rosters.md). With 0 replicas it does not run.
+workforce:
+  replicas: 0              # a second one is a standby
+  storage: 1Gi
+  storageClass: ""
+  files: []                # Secrets whose files are in /files/NAME of these pods alone
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 2Gi}}
+  nodeSelector: {}
+  tolerations: []
+
 gateway:
   replicas: 2
   autoscaling:             # a HorizontalPodAutoscaler; it needs the metrics server

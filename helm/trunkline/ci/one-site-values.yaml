@@ -9,6 +9,9 @@ kafka:
 archive: {bucket: "s3://trunkline/logs", endpoint: "https://minio.storage:9000", secret: trunkline-archive}
 keyStore: {bucket: "s3://trunkline-keys", endpoint: "https://minio.storage:9000", secret: trunkline-keys}
 channels: {bucket: "s3://trunkline-messages", endpoint: "https://minio.storage:9000", secret: trunkline-messages}
+dialler: {replicas: 2}
+quality: {replicas: 1}
+workforce: {replicas: 1}
 tls: {enabled: true, issuer: trunkline}
 env: {OTEL_EXPORTER_OTLP_ENDPOINT: "https://collector.monitoring:4317"}
 settings:

@@ -80,13 +80,13 @@ groups:
     annotations: {summary: "Prometheus has no metrics of any Trunkline process: the cluster is gone, or it is not scraped"}
   - alert: TrunklineServiceAbsent
     expr: |
-      max by (namespace, job) (last_over_time(up{job=~"agent-state|billing|channels|directory|gateway|media|reporting|routing"}[6h]))
-      unless max by (namespace, job) (up{job=~"agent-state|billing|channels|directory|gateway|media|reporting|routing"})
+      max by (namespace, job) (last_over_time(up{job=~"agent-state|billing|channels|dialler|directory|gateway|media|quality|reporting|routing|workforce"}[6h]))
+      unless max by (namespace, job) (up{job=~"agent-state|billing|channels|dialler|directory|gateway|media|quality|reporting|routing|workforce"})
     for: 2m
     labels: {severity: critical}
     annotations: {summary: "{{ $labels.job }} in {{ $labels.namespace }} has no pod with an address: all are pending or deleted"}
   - alert: TrunklineServiceDown
-    expr: max by (namespace, job) (up{job=~"billing|channels|directory|gateway|reporting|routing"}) == 0
+    expr: max by (namespace, job) (up{job=~"billing|channels|dialler|directory|gateway|quality|reporting|routing|workforce"}) == 0
     for: 1m
     labels: {severity: critical}
     annotations: {summary: "No pod of {{ $labels.job }} in {{ $labels.namespace }} answers"}
@@ -103,7 +103,7 @@ groups:
   - alert: TrunklineNoOwner
     expr: |
       max by (namespace, kind) (
-        trunkline_agent_state_leases_vacant{kind=~"billing|channels|directory|reports"} and on (namespace, pod) trunkline_agent_state_raft_leads == 1
+        trunkline_agent_state_leases_vacant{kind=~"billing|channels|dialler|directory|quality|reports|workforce"} and on (namespace, pod) trunkline_agent_state_raft_leads == 1
       ) > 0
     for: 5m
     labels: {severity: warning}

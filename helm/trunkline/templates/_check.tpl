@@ -26,6 +26,9 @@
 {{- if and .Values.channels.bucket (not (.Values.keyStore).bucket) }}
 {{- fail "channels.bucket: messages are encrypted, so set keyStore too" }}
 {{- end }}
+{{- if and (.Values.dialler).replicas (not (.Values.keyStore).bucket) }}
+{{- fail "dialler.replicas: leads are encrypted, so set keyStore too" }}
+{{- end }}
 {{- if and .Values.tls.issuer (not .Values.tls.enabled) }}
 {{- fail "tls.issuer: certificates are made only when tls.enabled is true" }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- if and .Values.tls.enabled .Values.tls.issuer }}
-{{- range $service := list "agent-state" "billing" "channels" "directory" "gateway" "media" "reporting" "routing" }}
+{{- range $service := list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting" "routing" "workforce" }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

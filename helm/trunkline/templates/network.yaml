@@ -10,7 +10,7 @@
   "routing" (list "directory" "gateway" "media") }}
 # Nothing may connect to a pod but what is named below. Media on the host network is beyond a policy's reach: there the
 # machine's own firewall counts.
-{{- range $service := list "agent-state" "directory" "routing" "billing" "reporting" "channels" "media" "gateway" }}
+{{- range $service := list "agent-state" "directory" "routing" "billing" "reporting" "channels" "dialler" "quality" "workforce" "media" "gateway" }}
 {{- if not (and (eq $service "media") $.Values.media.hostNetwork) }}
 ---
 apiVersion: networking.k8s.io/v1
