@@ -44,6 +44,9 @@ pub(crate) fn process_a_service(
         ("billing", 1),
         ("reporting", 1),
         ("channels", 1),
+        ("dialler", 1),
+        ("quality", 1),
+        ("workforce", 1),
         ("media", shape.media),
         ("gateway", 1),
     ];
