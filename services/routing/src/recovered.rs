@@ -89,7 +89,10 @@ pub(crate) fn input_of(source: Source) -> Option<Input> {
         | Source::Billing(..)
         | Source::Reports(..)
         | Source::Audit(..)
-        | Source::Threads(..) => None,
+        | Source::Threads(..)
+        | Source::Campaigns(..)
+        | Source::Quality(..)
+        | Source::Workforce(..) => None,
     }
 }
 
