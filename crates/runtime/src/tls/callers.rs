@@ -83,6 +83,12 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.WebhookService", &[
         (&[Gateway], &["ListEvents", "ListWebhooks", "ListWebhookDeliveries", "TestWebhook", "EnableWebhook", "RetryWebhookDelivery"]),
     ]),
+    ("trunkline.dialler.v1.CampaignReportService", &[
+        (&[Gateway], &["GetFunnel", "GetCampaignDay", "GetComplianceReport", "DownloadAttempts"]),
+    ]),
+    ("trunkline.dialler.v1.LeadListService", &[
+        (&[Gateway], &["UploadListPart", "PreviewList", "ImportList", "AddLeads", "ListLeadLists", "ListRows", "DownloadListResults"]),
+    ]),
     ("trunkline.directory.v1.AccessService", &[
         (&[Gateway], &[
             "ListPeople", "AddPerson", "ChangePerson", "RemovePerson", "InvitePerson", "SignPersonOut", "SetPassword", "AdmitPerson",
