@@ -7,6 +7,18 @@ use super::short;
 pub(super) fn quality(fact: &Fact) -> String {
     match fact {
         // Exams and trials.
+        Fact::ExamBegun { agent_id, exam_id, attempt_number, .. } => {
+            format!("{} began {}, attempt {attempt_number}", short(agent_id), short(exam_id))
+        }
+        Fact::ExamSubmitted { agent_id, right_count, question_count, passed, .. } => {
+            let result = if *passed { "passed" } else { "failed" };
+            format!("{} {result} with {right_count} of {question_count}", short(agent_id))
+        }
+        Fact::DefectRaised { defect_id, severity, .. } => {
+            format!("{} raised: {severity:?}", short(defect_id))
+        }
+        Fact::DefectChanged { defect_id, status, .. } => format!("{} changed: {status:?}", short(defect_id)),
+        Fact::TrialDecided { trial_id, verdict, .. } => format!("{} decided: {verdict:?}", short(trial_id)),
 
         // Evaluations.
         Fact::FormVersionAdopted { version, form, .. } => {

@@ -514,6 +514,7 @@ pub(crate) fn change(it: core::Change) -> pb::Change {
         subject_key: it.key,
         detail: it.detail,
         grave: it.grave,
+        approver_company_id: it.approver.map(|it| it.to_string()).unwrap_or_default(),
     }
 }
 

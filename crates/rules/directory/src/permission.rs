@@ -27,10 +27,29 @@ macro_rules! permissions {
 }
 
 permissions! {
+    // The first `CLIENT_ONLY_COUNT` are decisions of a client company, which the operator cannot make for it.
+    /// Approve and reject proposed changes.
+    ApprovalsDecide = "approvals.decide",
+    /// Close defects, and decide about a trial.
+    TrialsDecide = "trials.decide",
     /// Read the display names of ids.
     NamesRead = "names.read",
     /// Read a company's reports, terms and live figures.
     ReportsRead = "reports.read",
+    /// Read a company's proposals.
+    ApprovalsRead = "approvals.read",
+    /// Read which agents are certified for a company.
+    CertificationsRead = "certifications.read",
+    /// Grant and revoke certifications.
+    CertificationsWrite = "certifications.write",
+    /// Take exams.
+    ExamsTake = "exams.take",
+    /// Read a company's trial and its defects.
+    TrialsRead = "trials.read",
+    /// Record defects.
+    DefectsRaise = "defects.raise",
+    /// Assign defects, and mark them fixed.
+    DefectsFix = "defects.fix",
     /// Read a company's contacts, callbacks and list of voicemails.
     ContactsRead = "contacts.read",
     /// Read the messages, files and cases of threads.
@@ -103,6 +122,8 @@ permissions! {
     ClusterWrite = "cluster.write",
 }
 
+const CLIENT_ONLY_COUNT: usize = 2;
+
 impl Permission {
     /// The permission of that name.
     pub fn parse(name: &str) -> Option<Self> {
@@ -160,10 +181,19 @@ impl Grant {
     pub const fn of(role: Role) -> Self {
         use Permission::*;
         match role {
-            Role::Administrator => Self { permissions: Permission::ALL, scope: GrantScope::Everything },
+            Role::Administrator => Self {
+                permissions: Permission::ALL.split_at(CLIENT_ONLY_COUNT).1,
+                scope: GrantScope::Everything,
+            },
             Role::Supervisor => Self {
                 permissions: &[
                     NamesRead,
+                    ApprovalsRead,
+                    CertificationsRead,
+                    CertificationsWrite,
+                    TrialsRead,
+                    DefectsRaise,
+                    DefectsFix,
                     ReportsRead,
                     ContactsRead,
                     ThreadsRead,
@@ -191,12 +221,17 @@ impl Grant {
                 scope: GrantScope::Everything,
             },
             Role::Agent => Self {
-                permissions: &[NamesRead, ContactsHandle, AgentsWatch, ShiftsRequest],
+                permissions: &[NamesRead, ExamsTake, ContactsHandle, AgentsWatch, ShiftsRequest],
                 scope: GrantScope::OwnAgent,
             },
             Role::Manager => Self {
                 permissions: &[
                     NamesRead,
+                    ApprovalsRead,
+                    ApprovalsDecide,
+                    TrialsRead,
+                    TrialsDecide,
+                    DefectsRaise,
                     ReportsRead,
                     ContactsRead,
                     ThreadsRead,
@@ -214,6 +249,8 @@ impl Grant {
             Role::Reader => Self {
                 permissions: &[
                     NamesRead,
+                    ApprovalsRead,
+                    TrialsRead,
                     ReportsRead,
                     ContactsRead,
                     ExportsRead,

@@ -6,7 +6,7 @@ use crate::check::check;
 use crate::describe::{difference, summary};
 use crate::{DesiredState, Directory, Problem};
 use trunkline_model::facts::{DefinitionKind, DirectoryFact};
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::vocabulary::{CompanyId, Timestamp};
 
 /// The kind of change to a definition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,12 +32,14 @@ pub struct Change {
     pub detail: String,
     /// Whether it needs confirmation: it removes a company, a contract, or all existing API keys.
     pub grave: bool,
+    /// The company whose approval it waits for; `None` for a change that applies.
+    pub approver: Option<CompanyId>,
 }
 
 impl Change {
     fn new(kind: ChangeKind, subject: DefinitionKind, key: String, detail: String) -> Self {
         let gone = matches!(subject, DefinitionKind::Company | DefinitionKind::Contract);
-        Self { kind, subject, key, detail, grave: kind == ChangeKind::Retired && gone }
+        Self { kind, subject, key, detail, grave: kind == ChangeKind::Retired && gone, approver: None }
     }
 
     /// The change from one version of a definition to the next, where `None` is its absence. `None` when neither defines anything.

@@ -13,8 +13,18 @@ use trunkline_proto::directory::v1::{
 use trunkline_proto::reporting::v1::Erasure;
 
 /// The subject is the first of these fields that the request has.
-const SUBJECT_FIELDS: [&str; 8] =
-    ["contact_id", "export_id", "invoice_id", "login", "name", "dispute_id", "item_id", "agent_id"];
+const SUBJECT_FIELDS: [&str; 10] = [
+    "contact_id",
+    "export_id",
+    "invoice_id",
+    "login",
+    "name",
+    "dispute_id",
+    "item_id",
+    "agent_id",
+    "proposal_id",
+    "trial_id",
+];
 /// The most changed definitions that are listed by name; the rest are only counted.
 const CHANGES_NAMED_MAX: usize = 10;
 

@@ -95,6 +95,13 @@ const TABLE: &[(&str, &[Row])] = &[
             "ListApiKeys", "AddApiKey", "RotateApiKey", "RevokeApiKey",
         ]),
     ]),
+    ("trunkline.directory.v1.ApprovalService", &[
+        (&[Gateway], &["ListProposals", "ApproveProposal", "RejectProposal", "OverrideProposal", "WithdrawProposal"]),
+    ]),
+    ("trunkline.directory.v1.CertificationService", &[
+        (&[Gateway], &["ListCertifications", "GrantCertification", "RevokeCertification"]),
+        (&[Quality], &["RecordExamPass"]),
+    ]),
     ("trunkline.directory.v1.ConfigurationService", &[
         (&[Gateway], &[
             "GetDocument", "ListDefinitions", "PlanChangeSet", "ApplyChangeSet", "ListRevisions", "GetRevision", "PlanRestore",
@@ -152,6 +159,12 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.quality.v1.SpeechService", &[
         (&[Gateway], &["GetCallTranscript", "SearchTranscripts", "GetSpeechReport"]),
     ]),
+    ("trunkline.quality.v1.ExamService", &[
+        (&[Gateway], &["ListExams", "BeginExam", "SubmitExam"]),
+    ]),
+    ("trunkline.quality.v1.TrialService", &[
+        (&[Gateway], &["GetTrial", "RaiseDefect", "UpdateDefect", "ReviewDefect", "DecideTrial"]),
+    ]),
     ("trunkline.reporting.v1.ExportService", &[
         (&[Gateway], &[
             "CreateExport", "ListExports", "GetExportFile", "DeleteExport", "CreateSchedule", "ListSchedules", "DeleteSchedule",
@@ -165,10 +178,12 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.reporting.v1.ReportingService", &[
         (&[Gateway], &[
-            "ListIntervals", "GetReport", "ListTerms", "WatchLive", "GetContact", "ListCallbacks", "ListVoicemails",
+            "ListIntervals", "GetReport", "WatchLive", "GetContact", "ListCallbacks", "ListVoicemails",
             "GetLiveBoard", "GetStaffing", "GetReportingState", "GetDeskContact",
         ]),
         (&[Gateway], &["ListTransferTargets", "ListAgentQueues", "GetAgentDay", "ListAgentCallbacks"]),
+        // The exit criteria of a trial name terms.
+        (&[Gateway, Quality], &["ListTerms"]),
         (&[Gateway], &["GetAudioQuality"]),
         (&[Channels], &["LookUpContact"]),
         // A customer's timeline shows calls.

@@ -2,6 +2,7 @@
 
 mod definitions;
 mod speech;
+pub mod trials;
 
 use trunkline_model::facts::quality::{
     Assessment, CompanyWork, Contest, EvaluationMark, KpiMeasure, KpiStatement, QualityFact, QuestionAnswer,
@@ -16,6 +17,11 @@ use crate::quality::v1 as wire;
 facts! {
     QualityFact as quality_fact, body Quality, schema version 1;
     // Exams and trials.
+    ExamBegun { company_id, agent_id, exam_id, exam_version, attempt_number, seed | deadline_at as deadline_at_ms }
+    ExamSubmitted { company_id, agent_id, attempt_number, right_count, question_count, passed }
+    DefectRaised { company_id, trial_id, defect_id, severity, title, owner, due_date, examples, author }
+    DefectChanged { company_id, defect_id, status, owner, due_date, comment, author }
+    TrialDecided { company_id, trial_id, verdict, first_date, last_date, criteria, comment, author }
 
     // Evaluations.
     FormVersionAdopted { company_id, version, form }
@@ -44,7 +50,7 @@ facts! {
     ContestEntryChanged { company_id, contest_id, agent_id, entered }
 
     // Speech.
-    RecordingAnalysed { company_id, contact_id, recording, parts }
+    RecordingAnalysed { company_id, contact_id, recording, parts, transcript_requested }
     TranscriptStored { company_id, contact_id, recording, model, masked_count, phrases }
     TranscriptionFailed { company_id, contact_id, recording, reason }
 }

@@ -1,5 +1,8 @@
 //! Proposals, exams, certifications and trials.
 
+use trunkline_model::facts::quality::{
+    CriterionKind, DefectExample, DefectSeverity, DefectStatus, QualityFact, TrialCriterion, TrialVerdict,
+};
 use trunkline_model::facts::{
     ApprovalScope, Calendar, Certification, Company, DefinitionKind, DirectoryFact, Exam, HoursChange,
     Proposal, ProposalOutcome, Trial,
@@ -30,6 +33,7 @@ pub fn oversight() -> Vec<Sample<DirectoryFact>> {
         open: Vec::new(),
         closed_dates: vec!["2026-12-25".to_owned()],
         open_dates: Vec::new(),
+        special_days: Vec::new(),
     };
     let pin = |pinned| DirectoryFact::CalendarPinned {
         company_id: id("cmp_aurora"),
@@ -96,6 +100,88 @@ pub fn oversight() -> Vec<Sample<DirectoryFact>> {
                 revoked_at: NOON,
             },
             "agt_anna no longer certified for cmp_aurora",
+        ),
+    ]
+}
+
+pub fn exams_and_trials() -> Vec<Sample<QualityFact>> {
+    let criterion = TrialCriterion {
+        kind: CriterionKind::Term,
+        term: "service level".to_owned(),
+        unit: "share".to_owned(),
+        target_number: 8_000,
+        value_number: 8_412,
+        measured: true,
+        more_is_better: true,
+        met: true,
+    };
+    vec![
+        (
+            "",
+            QualityFact::ExamBegun {
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+                exam_id: id("exm_aurora"),
+                exam_version: 2,
+                attempt_number: 3,
+                seed: "5f2a".to_owned(),
+                deadline_at: NOON,
+            },
+            "agt_anna began exm_aurora, attempt 3",
+        ),
+        (
+            "",
+            QualityFact::ExamSubmitted {
+                company_id: id("cmp_aurora"),
+                agent_id: id("agt_anna"),
+                attempt_number: 3,
+                right_count: 8,
+                question_count: 10,
+                passed: true,
+            },
+            "agt_anna passed with 8 of 10",
+        ),
+        (
+            "",
+            QualityFact::DefectRaised {
+                company_id: id("cmp_aurora"),
+                trial_id: id("trl_march"),
+                defect_id: id("dfc_one"),
+                severity: DefectSeverity::Blocking,
+                title: "Old prices".to_owned(),
+                owner: "sven".to_owned(),
+                due_date: "2026-03-09".to_owned(),
+                examples: vec![DefectExample { contact_id: id("ctc_one"), comment: "At 1:10".to_owned() }],
+                author: "ines".to_owned(),
+            },
+            "dfc_one raised: Blocking",
+        ),
+        (
+            "",
+            QualityFact::DefectChanged {
+                company_id: id("cmp_aurora"),
+                defect_id: id("dfc_one"),
+                status: DefectStatus::Fixed,
+                owner: "sven".to_owned(),
+                due_date: "2026-03-09".to_owned(),
+                comment: "Briefed".to_owned(),
+                author: "sven".to_owned(),
+            },
+            "dfc_one changed: Fixed",
+        ),
+        (
+            "",
+            QualityFact::TrialDecided {
+                company_id: id("cmp_aurora"),
+                trial_id: id("trl_march"),
+                verdict: TrialVerdict::Extend,
+                first_date: "2026-03-01".to_owned(),
+                last_date: "2026-04-15".to_owned(),
+                criteria: vec![criterion],
+                comment: "Two more weeks".to_owned(),
+                author: "ines".to_owned(),
+            },
+            "trl_march decided: Extend",
         ),
     ]
 }

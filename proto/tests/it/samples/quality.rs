@@ -6,6 +6,7 @@ use super::{NOON, Sample, euros, id};
 pub fn quality() -> Vec<Sample<QualityFact>> {
     let mut samples = evaluations();
     samples.extend(figures());
+    samples.extend(super::oversight::exams_and_trials());
     samples.extend(speech());
     samples
 }
@@ -276,6 +277,7 @@ fn speech() -> Vec<Sample<QualityFact>> {
                 contact_id: id("ctc_one"),
                 recording: 1,
                 parts: vec![part],
+                transcript_requested: true,
             },
             "speech in recording 1 measured",
         ),

@@ -76,6 +76,7 @@ impl Transition {
             after_json: json(&self.after),
             secret_changed,
             fields_taken_over: Vec::new(),
+            approver_company_id: String::new(),
         }
     }
 

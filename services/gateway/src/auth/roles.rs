@@ -100,7 +100,9 @@ mod tests {
                 assert!(other == Access::Hidden || reach(&caller(role), route) == Itself, "{name} {role:?}");
             }
             for company_id in ["cmp_aurora", "cmp_boreal"] {
-                assert_eq!(of(Role::Administrator, company_id), Access::Granted, "{name}");
+                let clients = ["approvals.decide", "trials.decide"].contains(&route.permission.as_str());
+                let expected = if clients { Access::Forbidden } else { Access::Granted };
+                assert_eq!(of(Role::Administrator, company_id), expected, "{name}");
                 if route.method != Method::GET {
                     assert_ne!(of(Role::Reader, company_id), Access::Granted, "{name}");
                 }

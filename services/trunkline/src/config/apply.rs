@@ -360,6 +360,7 @@ mod tests {
             subject_key: key.to_owned(),
             detail: String::new(),
             grave,
+            approver_company_id: String::new(),
         }
     }
 

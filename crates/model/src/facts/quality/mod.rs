@@ -4,16 +4,18 @@ mod assessment;
 mod form;
 mod scorecard;
 mod speech;
+mod trials;
 
 pub use assessment::*;
 pub use form::*;
 pub use scorecard::*;
 pub use speech::*;
+pub use trials::*;
 
 use super::LogFact;
 use crate::vocabulary::{
-    AgentId, CalibrationId, CompanyId, ContactId, ContestId, EvaluationId, FormId, LogName, QueueId,
-    Timestamp,
+    AgentId, CalibrationId, CompanyId, ContactId, ContestId, DefectId, EvaluationId, ExamId, FormId, LogName,
+    QueueId, Timestamp, TrialId,
 };
 
 facts! {
@@ -22,6 +24,58 @@ facts! {
     #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
     pub enum QualityFact {
         // Exams and trials.
+        /// An agent began an attempt at a company's exam.
+        ExamBegun {
+            company_id: CompanyId,
+            agent_id: AgentId,
+            exam_id: ExamId,
+            exam_version: u32,
+            attempt_number: u32,
+            seed: String,
+            deadline_at: Timestamp,
+        },
+        /// The agent answered the questions of an attempt.
+        ExamSubmitted {
+            company_id: CompanyId,
+            agent_id: AgentId,
+            attempt_number: u32,
+            right_count: u32,
+            question_count: u32,
+            passed: bool,
+        },
+        /// A defect was found during a trial.
+        DefectRaised {
+            company_id: CompanyId,
+            trial_id: TrialId,
+            defect_id: DefectId,
+            severity: DefectSeverity,
+            title: String,
+            owner: String,
+            due_date: String,
+            examples: Vec<DefectExample>,
+            author: String,
+        },
+        /// A defect has another status, owner or due date.
+        DefectChanged {
+            company_id: CompanyId,
+            defect_id: DefectId,
+            status: DefectStatus,
+            owner: String,
+            due_date: String,
+            comment: String,
+            author: String,
+        },
+        /// A company decided about its trial, on these figures.
+        TrialDecided {
+            company_id: CompanyId,
+            trial_id: TrialId,
+            verdict: TrialVerdict,
+            first_date: String,
+            last_date: String,
+            criteria: Vec<TrialCriterion>,
+            comment: String,
+            author: String,
+        },
 
         // Evaluations.
         /// A version of a form is used for the first time.
@@ -121,7 +175,7 @@ facts! {
 
         // Speech.
         /// Speech was measured in a recording, from its audio alone.
-        RecordingAnalysed { company_id: CompanyId, contact_id: ContactId, recording: u32, parts: Vec<SpeechPart> },
+        RecordingAnalysed { company_id: CompanyId, contact_id: ContactId, recording: u32, parts: Vec<SpeechPart>, transcript_requested: bool },
         /// A recording's transcript is stored beside it, and the card numbers in its audio are silenced.
         TranscriptStored {
             company_id: CompanyId,

@@ -70,5 +70,6 @@ fn change(it: &pb::Difference) -> pb::Change {
         subject_key: it.key.clone(),
         detail: String::new(),
         grave,
+        approver_company_id: it.approver_company_id.clone(),
     }
 }
