@@ -53,11 +53,17 @@ facts! {
 /// Version 6: invoices are marked as paid, and a month is disputed before its invoice. A reader before it does not know these facts.
 /// Version 7: messages are counted. A reader before it would leave them out of invoices.
 /// Version 8: attempts of campaigns are counted, and stand-by is measured. A reader before it would leave them out of invoices.
+/// Version 8: overflow to a client's centre is an activity. A reader before it does not know it.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
         BillingFact::AttemptCounted { .. } => 8,
         BillingFact::WorkMeasured { spans, .. }
             if spans.iter().any(|it| it.activity == Activity::StandBy) =>
+        {
+            8
+        }
+        BillingFact::WorkMeasured { spans, .. }
+            if spans.iter().any(|it| it.activity == Activity::Overflow) =>
         {
             8
         }

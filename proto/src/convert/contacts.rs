@@ -85,6 +85,7 @@ facts! {
 /// consult queues. A reader before it would refuse a consultation without a colleague.
 /// Version 10: digital contacts have messages, and personal values are sealed. A reader before it knows neither.
 /// Version 11: campaigns call leads. A reader before it does not know those facts.
+/// Version 11: calls overflow to a client's centre. A reader before it does not know that reason.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
         ContactFact::AttemptBegun { .. }
@@ -92,6 +93,7 @@ fn version_of(fact: &ContactFact) -> u32 {
         | ContactFact::AttemptFailed { .. }
         | ContactFact::AttemptAbandoned { .. }
         | ContactFact::OptOutHeard { .. } => 11,
+        ContactFact::ContactFlowedOut { reason: FlowOutReason::ClientCentre, .. } => 11,
         _ if fact.has_sealed_value() => 10,
         ContactFact::ContactMessageAdded { .. } => 10,
         ContactFact::LegMeasured { .. } => 9,
@@ -219,7 +221,7 @@ values!(OfferFailure as wire::OfferFailure [
 ]);
 values!(FlowOutReason as wire::FlowOutReason [
     QueueFull, NobodySignedIn, WaitedTooLong, MediaLost, Drained, Overflowed, QueueDrained, NobodyCan,
-    NobodyReady, ExitKey, CallbackPromised, CallbackBegun, CallbackFailed, CalledOff
+    NobodyReady, ExitKey, CallbackPromised, CallbackBegun, CallbackFailed, CalledOff, ClientCentre
 ]);
 values!(MonitorMode as wire::Listening [Silent, ToAgent, ToBoth]);
 values!(RecordingEnd as wire::RecordingEnd [Over, Stopped, Cut, MediaLost]);

@@ -3,6 +3,7 @@
 pub(super) mod inbox;
 pub(super) mod oversight;
 pub(super) mod script;
+mod staffing;
 
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, AudioSamples, BlocklistEntry, Calendar, CallRule, Company, Contract,
@@ -79,6 +80,7 @@ facts! {
 /// reader would show a limited supervisor everything.
 /// Version 17 has inboxes and canned replies; an older reader does not know these facts.
 /// Version 17 also has webhooks, screen pops, terms on response times and prices per message.
+/// Version 18 has staff groups, special days, lending and overflow to a client's centre; an older reader would lend every agent.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -108,6 +110,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         // An older reader would show a script without its pages, and drop a company's consent when it rewrites the definition.
         DirectoryFact::ScriptDefined(it) if !it.pages.is_empty() => 18,
         DirectoryFact::CompanyDefined(it) if it.speech != Default::default() => 18,
+        _ if staffing::shares_load(fact) => 18,
         // An older reader would let a test company be given a contract.
         DirectoryFact::CompanyDefined(it) if it.test => 17,
         DirectoryFact::InboxDefined(_)
@@ -206,6 +209,7 @@ message!(Operator {
     agents_unnamed,
     callers_shown,
     sellers,
+    staff_groups,
     pay_rules,
     alerts
 });
@@ -253,6 +257,7 @@ message!(Company {
     test,
     service_level_threshold_ms,
     share,
+    lending,
     terms,
     personal_day_count,
     contact_day_count,
@@ -310,7 +315,7 @@ values!(TermPeriod as wire::TermPeriod [Day, Week, Month, Quarter]);
 values!(CountedWhen as wire::CountedWhen [Entered, Left, Ended]);
 values!(Treatment as wire::Treatment [Ignored, Missed, MissedAfter, KeptWithin]);
 message!(Skill { skill_id, name });
-message!(Calendar { calendar_id, name, time_zone, open, closed_dates, open_dates });
+message!(Calendar { calendar_id, name, time_zone, open, closed_dates, open_dates, special_days });
 message!(OpenDate { date, from_minute, to_minute });
 repeated!(OpenDate);
 message!(OpeningSpan { weekday, from_minute, to_minute });
@@ -336,6 +341,7 @@ message!(Queue {
     service_level_threshold_ms,
     plan,
     announcements,
+    client_centre,
     alerts,
     recording
 });

@@ -13,7 +13,7 @@ use super::{DecodeError, Field};
 use crate::routing::v1 as wire;
 
 facts! {
-    RoutingFact as routing_fact, body Routing, schema version 7 by version_of;
+    RoutingFact as routing_fact, body Routing, schema version 8 by version_of;
     ContactQueued {
         contact_id, company_id, queue_id, visit, priority, required_skills, node_id, place, plan,
         caller_digest, wanted
@@ -45,6 +45,7 @@ facts! {
 /// owners; an older reader would ring a phone for an e-mail. Version 5: scheduled callbacks are remembered; an older reader
 /// would make them although the caller was served. Version 6: agents consult colleagues; an older reader would give their
 /// callers to others. Version 7: agents consult queues, and a transfer to a colleague is a cause of its own.
+/// Version 8: agents are not lent, and calls overflow to a client's centre; an older reader knows neither reason.
 fn version_of(fact: &RoutingFact) -> u32 {
     let promised = |wanted: &WantedAgent| wanted.because == WantedBecause::Promised;
     match fact {
@@ -53,6 +54,12 @@ fn version_of(fact: &RoutingFact) -> u32 {
         } => 7,
         RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Transferred => 7,
         RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Consulted => 6,
+        RoutingFact::ContactTurnedAway { way_out, .. } if way_out.reason == FlowOutReason::ClientCentre => 8,
+        RoutingFact::OfferMade { passed_over, .. }
+            if passed_over.iter().any(|it| it.reason == PassedOverReason::NotLent) =>
+        {
+            8
+        }
         RoutingFact::CallbackArranged { .. } => 5,
         RoutingFact::ContactQueued { plan, .. } | RoutingFact::ContactReplanned { plan, .. }
             if plan.channel != Channel::Voice || !selects_as_ever(plan) =>
@@ -107,7 +114,7 @@ impl Field for Option<WantedAgent> {
 }
 
 values!(PassedOverReason as wire::PassedOverReason [
-    IdleLessLong, LacksSkill, NotReady, Busy, MissedThisContact, NoDevice, RanksBehind, AnotherWanted
+    IdleLessLong, LacksSkill, NotReady, Busy, MissedThisContact, NoDevice, RanksBehind, AnotherWanted, NotLent
 ]);
 values!(OpenedReason as wire::OpenedReason [
     TimeOver, SignedOut, NotReady, NoDevice, Busy, LacksSkill, Missed

@@ -51,6 +51,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
         .chain(schema::CONTRACT_PARTS)
         .chain(schema::TERM_PARTS)
         .chain(schema::OVERSIGHT_PARTS)
+        .chain(schema::staffing::PARTS)
         .chain(schema::WEBHOOK_PARTS)
         .chain(schema::script::PARTS)
         .chain(schema::PARTY_PARTS)

@@ -144,6 +144,7 @@ mod tests {
                 .collect(),
             closed_dates: closed.iter().map(|day| (*day).to_owned()).collect(),
             open_dates: Vec::new(),
+            special_days: Vec::new(),
         }
     }
 

@@ -188,6 +188,8 @@ pub enum Measure {
     BotMessages,
     /// Threads in which an agent replied, each once.
     Conversations,
+    /// Calls that the client's own contact centre answered as overflow.
+    OverflowCalls,
     /// Attempts of campaigns. The operator's own failures and abandoned calls are free.
     Attempts,
     /// Leads of campaigns, each at its first attempt.
@@ -200,7 +202,7 @@ pub enum Measure {
 
 impl Measure {
     /// Every measure, in declaration order.
-    pub const ALL: [Measure; 15] = [
+    pub const ALL: [Measure; 16] = [
         Self::ContactTime,
         Self::TeamTime,
         Self::AutomatedTime,
@@ -212,6 +214,7 @@ impl Measure {
         Self::CustomerMessages,
         Self::BotMessages,
         Self::Conversations,
+        Self::OverflowCalls,
         Self::Attempts,
         Self::Leads,
         Self::Reached,
@@ -232,6 +235,7 @@ impl Measure {
             Self::CustomerMessages => "customer_messages",
             Self::BotMessages => "bot_messages",
             Self::Conversations => "conversations",
+            Self::OverflowCalls => "overflow_calls",
             Self::Attempts => "attempts",
             Self::Leads => "leads",
             Self::Reached => "reached",
@@ -265,11 +269,16 @@ impl Measure {
                 .filter(|it| {
                     !matches!(
                         it,
-                        Activity::Automated | Activity::Lost | Activity::Outside | Activity::StandBy
+                        Activity::Automated
+                            | Activity::Lost
+                            | Activity::Outside
+                            | Activity::Overflow
+                            | Activity::StandBy
                     )
                 })
                 .collect(),
             Self::AutomatedTime => vec![Activity::Automated],
+            Self::OverflowCalls => vec![Activity::Overflow],
             _ => Vec::new(),
         }
     }
@@ -298,13 +307,15 @@ pub enum Activity {
     Idle,
     /// The agent was not ready.
     Paused,
+    /// The caller talked to the client's own contact centre, as overflow.
+    Overflow,
     /// The agent waited on an open line for a campaign's next call. In a session this time is idle.
     StandBy,
 }
 
 impl Activity {
     /// Every activity, in declaration order.
-    pub const ALL: [Activity; 11] = [
+    pub const ALL: [Activity; 12] = [
         Self::Ring,
         Self::Talk,
         Self::Hold,
@@ -315,6 +326,7 @@ impl Activity {
         Self::Lost,
         Self::Idle,
         Self::Paused,
+        Self::Overflow,
         Self::StandBy,
     ];
 
@@ -331,6 +343,7 @@ impl Activity {
             Self::Lost => "lost",
             Self::Idle => "idle",
             Self::Paused => "paused",
+            Self::Overflow => "overflow",
             Self::StandBy => "stand_by",
         }
     }

@@ -9,15 +9,17 @@ mod oversight;
 mod prompt;
 mod screen_pop;
 mod speech;
+mod staffing;
 mod team;
 mod webhook;
 
-pub use hours::{Calendar, OpenDate, OpeningSpan};
+pub use hours::{Calendar, OpenDate, OpeningSpan, SpecialDay};
 pub use inbox::*;
 pub use oversight::*;
 pub use prompt::{AudioSamples, Prompt};
 pub use screen_pop::{ScreenPop, ScreenPopError, ScreenPopVariable};
 pub use speech::{PhraseRule, SpeechSettings};
+pub use staffing::{ClientCentre, Lending, OverflowDirection, StaffGroup};
 pub use team::{AlertThresholds, Team};
 pub use webhook::{Bitrix24, Bitrix24User, EventType, Webhook};
 
@@ -231,6 +233,8 @@ pub struct Operator {
     pub sellers: Vec<Seller>,
     /// What agents are paid. An agent without a rule of its own has the first.
     pub pay_rules: Vec<PayRule>,
+    /// The groups of queues that are staffed together.
+    pub staff_groups: Vec<StaffGroup>,
     /// When the floor raises alerts.
     pub alerts: AlertThresholds,
 }
@@ -257,6 +261,8 @@ pub struct Company {
     pub service_level_threshold_ms: Millis,
     /// Its share of the resources that companies have in common.
     pub share: Share,
+    /// When its dedicated agents may serve other companies; at any time when absent.
+    pub lending: Option<Lending>,
     /// Its SLA terms.
     pub terms: Vec<Term>,
     /// Days after a contact ends until reports erase its personal data; zero for never.
@@ -337,6 +343,8 @@ pub struct Queue {
     pub announcements: Vec<Announcement>,
     /// Whether conversations are recorded.
     pub recording: RecordingRule,
+    /// Overflow to or from the client's own contact centre.
+    pub client_centre: Option<Box<ClientCentre>>,
     /// The [`ScreenPop`] template of the page that opens when an agent answers; empty for none.
     pub screen_pop: String,
     /// When the floor raises alerts about it.
@@ -380,6 +388,7 @@ impl Queue {
             service_level_threshold_ms: Millis::ZERO,
             announcements: Vec::new(),
             recording: RecordingRule::Never,
+            client_centre: None,
             screen_pop: String::new(),
             alerts: AlertThresholds::default(),
         }

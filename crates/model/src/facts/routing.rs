@@ -200,11 +200,13 @@ pub enum PassedOverReason {
     RanksBehind,
     /// Eligible, but the contact prefers another agent.
     AnotherWanted,
+    /// Dedicated to another company, which cannot lend an agent now.
+    NotLent,
 }
 
 impl PassedOverReason {
     /// Every reason, in declaration order.
-    pub const ALL: [PassedOverReason; 8] = [
+    pub const ALL: [PassedOverReason; 9] = [
         Self::IdleLessLong,
         Self::LacksSkill,
         Self::NotReady,
@@ -213,6 +215,7 @@ impl PassedOverReason {
         Self::NoDevice,
         Self::RanksBehind,
         Self::AnotherWanted,
+        Self::NotLent,
     ];
 
     /// The words shown to a person.
@@ -226,6 +229,7 @@ impl PassedOverReason {
             Self::NoDevice => "no reachable device",
             Self::RanksBehind => "ranks behind",
             Self::AnotherWanted => "another agent is wanted first",
+            Self::NotLent => "kept for its own company",
         }
     }
 }

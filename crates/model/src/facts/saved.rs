@@ -31,13 +31,13 @@ crate::saved_choices! {
     QueueMode { Open, Paused, Drained }
     FlowOutReason {
         QueueFull, NobodySignedIn, WaitedTooLong, MediaLost, Drained, Overflowed, QueueDrained, NobodyCan, NobodyReady, ExitKey,
-        CallbackPromised, CallbackBegun, CallbackFailed, CalledOff
+        CallbackPromised, CallbackBegun, CallbackFailed, CalledOff, ClientCentre
     }
     ReleaseOutcome {
         Completed, Declined, Unanswered, CallerGone, Rescinded, Expired, Failed, MediaLost, SignedOut, SessionLost
     }
     Party { Caller, Agent, System, Outside }
     UsageUnit { TalkTime, WorkTime, SignedInTime }
-    Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, StandBy }
+    Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy }
     InvoiceLineKind { Time, Pieces, Passed, Flat, Fee, Minimum, Credit, Bonus }
 }

@@ -40,6 +40,7 @@ pub fn operator() -> Operator {
         callers_shown: false,
         sellers: Vec::new(),
         pay_rules: Vec::new(),
+        staff_groups: Vec::new(),
         alerts: AlertThresholds::default(),
     }
 }
@@ -71,6 +72,7 @@ pub fn company(name: &str) -> Company {
         cell: Cell(0),
         service_level_threshold_ms: Millis::from_secs(20),
         share: Share::default(),
+        lending: None,
         terms: Vec::new(),
         personal_day_count: 0,
         contact_day_count: 0,

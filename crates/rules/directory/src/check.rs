@@ -83,6 +83,7 @@ impl<'a> Check<'a> {
         self.integrations();
         self.inboxes();
         self.teams();
+        self.load_sharing();
         self.alerts();
         self.prompts();
         self.orphans();

@@ -3,6 +3,7 @@
 mod inboxes;
 mod oversight;
 mod parties;
+mod staffing;
 mod tariff;
 
 use trunkline_model::facts::{
@@ -84,6 +85,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 list("sellers", &it.sellers.iter().map(parties::seller_text).collect::<Vec<_>>()),
                 field("callers_for_readers", if it.callers_shown { "shown" } else { "masked" }),
                 list("pay", &it.pay_rules.iter().map(tariff::pay_text).collect::<Vec<_>>()),
+                list("staff_groups", &it.staff_groups.iter().map(staffing::group_text).collect::<Vec<_>>()),
                 field("alerts", alerts_text(&it.alerts)),
             ]
         }
@@ -95,6 +97,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("guaranteed_agents", it.share.guaranteed_agent_count),
             field("quota_agents", it.share.quota_agent_count),
             field("agents_max", it.share.agent_count_max),
+            optional("lending", it.lending.as_ref().map(staffing::lending_text)),
             field("waiting_count_max", it.share.waiting_count_max),
             list("terms", &it.terms.iter().map(term_text).collect::<Vec<_>>()),
             field("retention", retention_text(it)),
@@ -121,6 +124,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 list("open", &open),
                 field("time_zone", &it.time_zone),
                 list("closed_dates", &it.closed_dates),
+                list("special_days", &it.special_days),
                 list("open_dates", &it.open_dates.iter().map(open_date_text).collect::<Vec<_>>()),
                 field("name", &it.name),
             ]
@@ -155,6 +159,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("service_level_threshold", span_text(it.service_level_threshold_ms)),
             list("exits", &it.plan.exits.iter().map(exit_text).collect::<Vec<_>>()),
             field("recording", it.recording.as_str()),
+            optional("client_centre", it.client_centre.as_deref().map(staffing::centre_text)),
             field("screen_pop", &it.screen_pop),
             list("announcements", &it.announcements.iter().map(announcement_text).collect::<Vec<_>>()),
             field("alerts", alerts_text(&it.alerts)),

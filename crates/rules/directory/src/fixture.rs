@@ -71,6 +71,7 @@ pub(super) fn good() -> DesiredState {
                 open: vec![OpeningSpan { weekday: 1, from_minute: 480, to_minute: 1080 }],
                 closed_dates: vec!["2026-12-25".to_owned()],
                 open_dates: Vec::new(),
+                special_days: Vec::new(),
             },
         )],
         companies: vec![

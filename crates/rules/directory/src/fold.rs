@@ -8,6 +8,7 @@ pub(super) mod names;
 mod ownership;
 pub(super) mod proposals;
 mod retired;
+mod staff_groups;
 pub(super) mod supervision;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -65,12 +65,14 @@ carry! {
         call_rules(each, |it| it.prefix.clone()),
         sellers(each, |it| it.seller_id.clone()),
         pay_rules(each, |it| it.name.clone()),
+        staff_groups(each, |it| it.staff_group_id.clone()),
     }
     Company {
         company_id, name, cell, test, service_level_threshold_ms, share, personal_day_count, contact_day_count,
         recording_day_count, recordings_held, speech,
         invoicing,
         approvals, exam, trial,
+        lending,
         terms(each, |it| it.name.clone()),
         wrap_up_codes(each, |it| it.code.clone()),
         webhooks(each, |it| it.webhook_id.clone()),
@@ -82,12 +84,13 @@ carry! {
         calendar_id, name, time_zone, open,
         closed_dates(each, Clone::clone),
         open_dates(each, Clone::clone),
+        special_days(each, |it| it.date.clone()),
     }
     Queue {
         queue_id, company_id, name, required_skills, priority, offer_timeout_ms, wrap_up_ms, wait_ms_max,
         waiting_count_max, miss_count_max, reoffer_after_ms, wrap_up_mode, wrap_up_code_required,
         wrap_up_extension_ms_max, miss_reason, miss_return_ms, service_level_threshold_ms, announcements, recording,
-        alerts, screen_pop, plan(parts),
+        alerts, client_centre, screen_pop, plan(parts),
     }
     QueuePlan {
         tier, head_start_ms, ageing, steps, selection, ring, last_agent, pullable, channel,

@@ -222,6 +222,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
                     OpeningSpan { weekday: 6, from_minute: 0, to_minute: 1440 },
                 ],
                 closed_dates: vec!["2026-12-25".to_owned()],
+                special_days: vec![],
                 open_dates: vec![],
             }),
             "calendar cal_berlin defined: 2 spans a week, 1 closed days, Europe/Berlin",
@@ -234,6 +235,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
                 time_zone: "Europe/Berlin".to_owned(),
                 open: vec![OpeningSpan { weekday: 4, from_minute: 480, to_minute: 1080 }],
                 closed_dates: vec![],
+                special_days: vec![],
                 open_dates: vec![OpenDate {
                     date: "2026-12-24".to_owned(),
                     from_minute: 480,

@@ -1,7 +1,8 @@
 //! Teams, limited supervisors, alert thresholds and uploads.
 
 use trunkline_model::facts::{
-    Agent, AlertThresholds, AudioSamples, DirectoryFact, Operator, Person, Prompt, Role, Team,
+    Agent, AlertThresholds, AudioSamples, Company, DirectoryFact, Lending, Operator, Person, Prompt, Role,
+    StaffGroup, Team,
 };
 use trunkline_model::samples;
 
@@ -11,6 +12,29 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
     let (team_id, staff_number) = (Some(id("tem_travel")), "NW-7".to_owned());
     let (teams, companies) = (vec![id("tem_travel")], vec![id("cmp_aurora")]);
     vec![
+        (
+            "staffed",
+            DirectoryFact::OperatorDefined(Operator {
+                staff_groups: vec![StaffGroup {
+                    shrinkage_basis_points: 800,
+                    ..StaffGroup::new(id("stg_travel"), vec![id("que_aurora")])
+                }],
+                ..samples::operator()
+            }),
+            "operator opr_northwind defined, months in Europe/Berlin",
+        ),
+        (
+            "lending",
+            DirectoryFact::CompanyDefined(Company {
+                lending: Some(Lending {
+                    borrowers: vec![id("cmp_cobalt")],
+                    service_level_basis_points: 8_500,
+                    free_agent_count: 2,
+                }),
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
         (
             "",
             DirectoryFact::TeamDefined(Team { team_id: id("tem_travel"), name: "Travel".to_owned() }),

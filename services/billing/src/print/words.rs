@@ -9,7 +9,7 @@ pub(super) struct Translations {
     /// The units of one-price contracts: the name in the line, the display name and the meaning.
     pub units: [(&'static str, &'static str, &'static str); 3],
     /// In the order of [`Activity::ALL`].
-    activities: [&'static str; 11],
+    activities: [&'static str; Activity::ALL.len()],
     pub minimum: &'static str,
     pub credit: &'static str,
     pub bonus: &'static str,
@@ -69,6 +69,7 @@ static ENGLISH: Translations = Translations {
         "interrupted time",
         "idle time",
         "breaks",
+        "overflow to the client's centre",
         "stand-by for campaigns",
     ],
     minimum: "Difference to the agreed minimum",
@@ -130,6 +131,7 @@ static GERMAN: Translations = Translations {
         "Unterbrechung",
         "Bereitschaft",
         "Pausen",
+        "Überlauf zum Center des Kunden",
         "Bereitschaft für Kampagnen",
     ],
     minimum: "Differenz zum vereinbarten Mindestbetrag",
@@ -187,6 +189,7 @@ static RUSSIAN: Translations = Translations {
         "время обрыва",
         "ожидание",
         "перерывы",
+        "перелив в центр клиента",
         "ожидание звонка кампании",
     ],
     minimum: "Разница до согласованного минимума",

@@ -3,6 +3,8 @@
 //! An invalid value is replaced by a placeholder, so that all problems are found in one pass; a document with a problem never
 //! leaves this module.
 
+mod staffing;
+
 use std::fmt::Display;
 use std::str::FromStr;
 
@@ -265,6 +267,7 @@ impl Lower {
             callers_shown: self.callers_shown(at, node),
             sellers: unplaced(self.all(&format!("{at}.sellers"), &node.sellers, Self::seller)),
             pay_rules: unplaced(self.all(&format!("{at}.pay"), &node.pay, Self::pay)),
+            staff_groups: self.staff_groups(at, node),
             alerts: self.alerts(at, node.alerts.as_ref()),
         }
     }
@@ -323,7 +326,8 @@ impl Lower {
         let open_dates = open_dates.collect();
         let time_zone = self.text(at, "time_zone", &node.time_zone);
         let name = self.optional_text(at, "name", node.name.as_ref());
-        Calendar { calendar_id, name, time_zone, open, closed_dates, open_dates }
+        let special_days = self.texts(&format!("{at}.special_days"), &node.special_days);
+        Calendar { calendar_id, name, time_zone, open, closed_dates, open_dates, special_days }
     }
 
     pub(super) fn company(&mut self, at: &str, node: &schema::Company) -> Company {
@@ -372,6 +376,7 @@ impl Lower {
             approvals: self.approvals(at, &node.approvals),
             exam: node.exam.as_ref().map(|it| self.one(format!("{at}.exam"), it, Self::exam).wanted),
             trial: node.trial.as_ref().map(|it| self.one(format!("{at}.trial"), it, Self::trial).wanted),
+            lending: self.lending(at, node),
             invoicing,
             webhooks: unplaced(self.all(&format!("{at}.webhooks"), &node.webhooks, Self::webhook)),
             wrap_up_codes: unplaced(self.all(
@@ -411,6 +416,7 @@ impl Lower {
             miss_reason: self.optional_text(at, "miss_reason", node.miss_reason.as_ref()),
             miss_return_ms: self.span_or(at, "miss_return", node.miss_return.as_ref(), Millis::ZERO),
             plan: self.plan(at, node),
+            client_centre: self.client_centre(at, node),
             service_level_threshold_ms: self.span_or(
                 at,
                 "service_level_threshold",

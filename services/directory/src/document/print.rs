@@ -6,6 +6,7 @@ mod oversight;
 mod parties;
 mod queue;
 mod script;
+mod staffing;
 mod tree;
 
 use std::collections::BTreeMap;
@@ -141,6 +142,7 @@ fn operator(it: &Operator) -> Map {
         .when("callers_for_readers", it.callers_shown, "shown")
         .parts("sellers", it.sellers.iter().map(parties::seller))
         .parts("pay", it.pay_rules.iter().map(contract::pay))
+        .parts("staff_groups", it.staff_groups.iter().map(staffing::group))
         .filled("alerts", alerts(&it.alerts))
 }
 
@@ -187,6 +189,7 @@ fn calendar(it: &Calendar) -> Map {
         .put("open", Tree::List(texts(open)))
         .texts("closed_dates", &it.closed_dates)
         .texts("open_dates", dates)
+        .texts("special_days", &it.special_days)
 }
 
 /// Weekly spans in their order. Successive days with the same hours become one range, as `mon-fri 08:00-18:00`.
@@ -231,6 +234,7 @@ fn company(it: &Company) -> Map {
         .count("guaranteed_agents", it.share.guaranteed_agent_count, 0)
         .count("quota_agents", it.share.quota_agent_count, 0)
         .count("agents_max", it.share.agent_count_max, 0)
+        .part("lending", it.lending.as_ref().map(staffing::lending))
         .count("waiting_count_max", it.share.waiting_count_max, 0)
         .parts("terms", it.terms.iter().map(term))
         .filled("retention", retention)

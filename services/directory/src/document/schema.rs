@@ -7,6 +7,7 @@ mod oversight;
 mod parties;
 mod queue;
 pub(super) mod script;
+pub(super) mod staffing;
 mod terms;
 mod webhook;
 
@@ -90,6 +91,8 @@ parts! {
         /// What agents are paid, so that `trunkline margin` can compare it with the revenue from their work. An agent without a
         /// rule of its own has the first. Clients see nothing of it.
         pay: Vec<Spanned<Pay>> = NOTHING, "list";
+        /// Groups of queues that share agents. Staffing and rosters are planned by group.
+        staff_groups: Vec<Spanned<staffing::StaffGroup>> = NOTHING, "list";
         /// When the floor raises alerts.
         alerts: Option<Spanned<Alerts>> = NOTHING, "keys";
     }
@@ -223,6 +226,8 @@ parts! {
         closed_dates: Vec<Text> = NOTHING, "list of `2026-12-25`";
         /// Days with hours of their own instead of the week's, such as half a holiday. A day may be listed several times.
         open_dates: Vec<Text> = NOTHING, "list of `2026-12-24 08:00-12:00`";
+        /// Days whose contacts arrive as on another weekday, such as holidays. Only forecasts read them.
+        special_days: Vec<Text> = NOTHING, "list of `2026-12-24 like sat`";
     }
 
     /// A client company.
@@ -243,6 +248,8 @@ parts! {
         quota_agents: Option<DocumentSchema> = "0", "count";
         /// While this many agents work for it, its contacts wait although agents are free; 0 for no limit.
         agents_max: Option<DocumentSchema> = "0", "count";
+        /// When the agents whose `team_company` it is may serve other companies. Without it, at any time.
+        lending: Option<Spanned<staffing::Lending>> = NOTHING, "keys";
         /// How many contacts may wait in all its queues. More are turned away; 0 for no limit.
         waiting_count_max: Option<DocumentSchema> = "0", "count";
         /// Its SLA terms, at most 100.

@@ -19,6 +19,9 @@ operator:
   agent_names: hidden
   callers_for_readers: shown
   alerts: { wait: 45s, service_level: 85.5 %, margin: 1 %, contacts_min: 4, break: 20m }
+  staff_groups:
+    - { id: stg_bank, name: Bank, queues: [que_loans], teams: [tem_late], calendar: cal_bank, service_level: 85 %, occupancy_max: 90 %,
+        shrinkage: 7.5 % }
   sellers:
     - id: sel_eu
       name: Meridian Europe GmbH
@@ -45,6 +48,7 @@ calendars:
     open: [sat 09:00-12:00, mon-fri 08:00-16:30]
     closed_dates: [2027-01-06]
     open_dates: [2026-12-24 08:00-11:00]
+    special_days: [2026-12-24 like sat]
 companies:
   - id: cmp_delphi
     name: Delphi Bank
@@ -52,6 +56,7 @@ companies:
     guaranteed_agents: 1
     quota_agents: 5
     agents_max: 9
+    lending: { to: [cmp_load], service_level: 85 %, keep_free: 2 }
     waiting_count_max: 70
     retention: { personal: 90d, contacts: 400d, recordings: 30d, hold: yes }
     invoicing:
@@ -104,6 +109,8 @@ companies:
         ring: { at_once: 2, one_more_every: 5s, most: 4 }
         last_agent: { within: 7d, for: 20s, wait_if_busy: true }
         pullable: true
+        client_centre: { direction: to_client, number: "+12125550177", trunk: trk_main, ring: 20s, share: 30 %, expected_wait_max: 2m,
+          first_day: 2026-11-15, last_day: 2027-01-15 }
         service_level_threshold: 40s
         recording: always
         screen_pop: "https://crm.example/find?phone={caller}"

@@ -75,6 +75,7 @@ fn flow_out(reason: i32) -> Result<FlowOutReason, Status> {
         Ok(WireReason::NobodyCan) => Ok(FlowOutReason::NobodyCan),
         Ok(WireReason::NobodyReady) => Ok(FlowOutReason::NobodyReady),
         Ok(WireReason::Overflowed) => Ok(FlowOutReason::Overflowed),
+        Ok(WireReason::ClientCentre) => Ok(FlowOutReason::ClientCentre),
         // The callback is called off.
         Ok(WireReason::CallbackPromised) => Ok(FlowOutReason::CallbackPromised),
         Ok(

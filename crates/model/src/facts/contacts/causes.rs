@@ -96,11 +96,13 @@ pub enum FlowOutReason {
     CallbackFailed,
     /// The callback was cancelled.
     CalledOff,
+    /// The call went to the client's own contact centre.
+    ClientCentre,
 }
 
 impl FlowOutReason {
     /// Every reason, in declaration order.
-    pub const ALL: [FlowOutReason; 14] = [
+    pub const ALL: [FlowOutReason; 15] = [
         Self::QueueFull,
         Self::NobodySignedIn,
         Self::WaitedTooLong,
@@ -115,6 +117,7 @@ impl FlowOutReason {
         Self::CallbackBegun,
         Self::CallbackFailed,
         Self::CalledOff,
+        Self::ClientCentre,
     ];
 
     /// The word used in reports.
@@ -134,6 +137,7 @@ impl FlowOutReason {
             Self::CallbackBegun => "callback_begun",
             Self::CallbackFailed => "callback_failed",
             Self::CalledOff => "called_off",
+            Self::ClientCentre => "client_centre",
         }
     }
 }

@@ -92,6 +92,7 @@ fn a_case_is_due_after_working_time() {
         open,
         closed_dates: Vec::new(),
         open_dates: Vec::new(),
+        special_days: Vec::new(),
     };
     // 2 January 1970 was a Friday.
     let friday_at_16 = Timestamp(DAY + 16 * HOUR);

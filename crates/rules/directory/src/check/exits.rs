@@ -75,8 +75,11 @@ impl Check<'_> {
     fn call_buttons(&mut self, ways: &RouteGraph<'_>) {
         let wanted = self.wanted;
         let external = |to: &Destination| matches!(to, Destination::Number(_));
-        let queues =
-            wanted.queues.iter().filter(|it| ways_of("", &it.wanted).iter().any(|it| external(it.2)));
+        let overflows = |it: &Queue| it.client_centre.as_ref().is_some_and(|it| it.number.is_some());
+        let queues = wanted
+            .queues
+            .iter()
+            .filter(|it| overflows(&it.wanted) || ways_of("", &it.wanted).iter().any(|it| external(it.2)));
         let flows =
             wanted.flows.iter().filter(|it| ways_of_flow("", &it.wanted).iter().any(|it| external(it.2)));
         let forwarding: Vec<&str> = queues

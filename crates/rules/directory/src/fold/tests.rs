@@ -162,6 +162,7 @@ fn a_calendar_that_nobody_defined_is_closed() {
             open: vec![OpeningSpan { weekday: 4, from_minute: 0, to_minute: 1440 }],
             closed_dates: Vec::new(),
             open_dates: Vec::new(),
+            special_days: Vec::new(),
         }),
     ]);
     // The epoch was a Thursday.

@@ -30,6 +30,7 @@ fn directory() -> Directory {
         open: Vec::new(),
         closed_dates: Vec::new(),
         open_dates: Vec::new(),
+        special_days: Vec::new(),
     };
     let mut facts =
         vec![DirectoryFact::AgentDefined(samples::agent("ben")), DirectoryFact::CalendarDefined(never)];

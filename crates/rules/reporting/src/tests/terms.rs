@@ -36,6 +36,7 @@ fn definitions(agreed: &[(Timestamp, Term)]) -> Definitions {
         open: weekdays.map(|weekday| OpeningSpan { weekday, from_minute: 480, to_minute: 1080 }).collect(),
         closed_dates: vec!["2026-12-24".to_owned()],
         open_dates: Vec::new(),
+        special_days: Vec::new(),
     };
     let mut facts =
         vec![DirectoryFact::OperatorDefined(samples::operator()), DirectoryFact::CalendarDefined(office)];

@@ -60,6 +60,7 @@ pub(super) fn queue(it: &Queue) -> Map {
         .part("last_agent", last_agent)
         .flag("pullable", plan.pullable)
         .parts("exits", plan.exits.iter().map(exit))
+        .part("client_centre", it.client_centre.as_deref().map(super::staffing::client_centre))
         .span("service_level_threshold", it.service_level_threshold_ms, 0)
         .word("recording", it.recording.as_str(), "never")
         .nonempty("screen_pop", &it.screen_pop)

@@ -62,6 +62,8 @@ parts! {
         pullable: bool = "false", "`true` or `false`";
         /// Other exits from the queue, each cause once.
         exits: Vec<Spanned<Exit>> = NOTHING, "list";
+        /// Overflow to or from the client's own contact centre.
+        client_centre: Option<Spanned<super::staffing::ClientCentre>> = NOTHING, "keys";
         /// What it is for.
         channel: Option<Text> = "voice", "`voice`, `chat`, `email` or `task`";
         /// A contact answered within this counts for the service level. 0s for the threshold of the company.

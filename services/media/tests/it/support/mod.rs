@@ -332,6 +332,7 @@ async fn apply_directory(log: &SharedLog) {
             open: Vec::new(),
             closed_dates: Vec::new(),
             open_dates: Vec::new(),
+            special_days: Vec::new(),
         }),
         DirectoryFact::SkillDefined(Skill { skill_id: id("skl_sales"), name: "sales".to_owned() }),
         DirectoryFact::QueueDefined(Queue { queue_id: id("que_leaving"), plan: ways_out(), ..sales() }),
