@@ -6,6 +6,11 @@ use super::short;
 
 pub(super) fn workforce(fact: &Fact) -> String {
     match fact {
+        Fact::ForecastAdjusted { adjustment: it } => {
+            let what = if it.promotion { "promotion" } else { "adjustment" };
+            format!("{what} of {} from {} to {}: {}", short(&it.company_id), it.from, it.to, it.kind.as_str())
+        }
+        Fact::AdjustmentWithdrawn { .. } => "withdrawn".to_owned(),
         Fact::RosterDrafted { week, shifts, .. } => {
             format!("week of {week} drafted, shifts: {}", shifts.len())
         }

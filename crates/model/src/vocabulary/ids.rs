@@ -134,6 +134,8 @@ macro_rules! ids {
 ids! {
     /// A request for leave, or a reported absence.
     AbsenceId "abs";
+    /// A change to a forecast, or to the history that it learns from.
+    AdjustmentId "adj";
     /// One person who serves contacts.
     AgentId "agt";
     /// One permitted call or notice to a lead.

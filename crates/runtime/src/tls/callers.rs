@@ -170,6 +170,15 @@ const TABLE: &[(&str, &[Row])] = &[
             "CreateExport", "ListExports", "GetExportFile", "DeleteExport", "CreateSchedule", "ListSchedules", "DeleteSchedule",
         ]),
     ]),
+    ("trunkline.reporting.v1.DemandService", &[(&[Workforce], &["GetDemand"])]),
+    ("trunkline.workforce.v1.ForecastService", &[
+        (&[Gateway], &[
+            "GetForecast", "GetForecastAccuracy", "AnnouncePromotion", "WithdrawPromotion", "AdjustForecast",
+            "WithdrawAdjustment", "ListStaffGroups", "GetStaffingNeed",
+        ]),
+        (&[Gateway, Reporting], &["ListAdjustments"]),
+    ]),
+    ("trunkline.workforce.v1.WhatIfService", &[(&[Gateway], &["RunWhatIf", "PriceWhatIf", "GetSharingSaving"])]),
     ("trunkline.reporting.v1.IntradayService", &[
         (&[Gateway], &["GetIntraday", "ListAbandonedContacts", "GetTodayFigures", "GetContactParties"]),
     ]),

@@ -1,7 +1,8 @@
 //! Converts the facts of the workforce log.
 
 use trunkline_model::facts::workforce::{
-    ExcuseReason, PlannedActivity, PlannedKind, RequestStatus, Shift, WorkforceFact,
+    AdjustmentKind, ExcuseReason, ForecastAdjustment, PlannedActivity, PlannedKind, RequestStatus, Shift,
+    WorkforceFact,
 };
 
 use super::{DecodeError, Field, WireEnum};
@@ -20,6 +21,8 @@ facts! {
     SwapDecided { swap_id, status, author }
     ExceptionExcused { agent_id, reason, author | from as from_ms, to as to_ms }
     CalendarFeedChanged { agent_id, token_digest }
+    ForecastAdjusted { adjustment }
+    AdjustmentWithdrawn { adjustment_id, author }
 }
 
 message!(Shift { agent_id, activities, pinned | from as from_ms, to as to_ms });
@@ -29,6 +32,33 @@ repeated!(PlannedActivity);
 values!(PlannedKind as wire::PlannedKind [Break, Training]);
 values!(RequestStatus as wire::RequestStatus [Requested, Accepted, Approved, Declined, Withdrawn]);
 values!(ExcuseReason as wire::ExcuseReason [Technical, OtherWork, Personal]);
+
+message!(ForecastAdjustment {
+    adjustment_id, company_id, queue_ids, kind, factor_basis_points, contact_count, handle_ms, promotion, reason, author
+    | from as from_ms, to as to_ms
+});
+repeated!(ForecastAdjustment);
+values!(AdjustmentKind as wire::AdjustmentKind [Factor, Extra, Total, Exclusion]);
+
+/// The wire form of adjustments.
+pub fn adjustments<'a>(
+    all: impl IntoIterator<Item = &'a ForecastAdjustment>,
+) -> Vec<wire::ForecastAdjustment> {
+    all.into_iter().filter_map(Field::to_wire).collect()
+}
+
+/// The adjustments of a response.
+///
+/// # Errors
+/// When an id or a kind is missing or malformed.
+pub fn read_adjustments(all: Vec<wire::ForecastAdjustment>) -> Result<Vec<ForecastAdjustment>, DecodeError> {
+    Field::from_wire(all, "adjustments")
+}
+
+/// The kind of a wire number; `None` when it is unspecified or unknown.
+pub fn adjustment_kind(number: i32) -> Option<AdjustmentKind> {
+    WireEnum::from_number(number, "kind").ok()
+}
 
 /// The wire form of shifts.
 pub fn shifts<'a>(shifts: impl IntoIterator<Item = &'a Shift>) -> Vec<wire::Shift> {

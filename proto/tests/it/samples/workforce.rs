@@ -1,7 +1,8 @@
 use trunkline_model::facts::workforce::{
-    ExcuseReason, PlannedActivity, PlannedKind, RequestStatus, Shift, WorkforceFact as Fact,
+    AdjustmentKind, ExcuseReason, ForecastAdjustment, PlannedActivity, PlannedKind, RequestStatus, Shift,
+    WorkforceFact as Fact,
 };
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{NOON, Sample, id};
 
@@ -16,6 +17,27 @@ fn shift(agent: &str) -> Shift {
 pub fn workforce() -> Vec<Sample<Fact>> {
     let (week, author) = (|| "2026-03-02".to_owned(), || "sven".to_owned());
     vec![
+        (
+            "",
+            Fact::ForecastAdjusted {
+                adjustment: ForecastAdjustment {
+                    adjustment_id: id("adj_sale"),
+                    company_id: id("cmp_aurora"),
+                    queue_ids: vec![id("que_aurora")],
+                    from: Timestamp(0),
+                    to: Timestamp(86_400_000),
+                    kind: AdjustmentKind::Extra,
+                    factor_basis_points: 0,
+                    contact_count: 500,
+                    handle_ms: Millis(240_000),
+                    promotion: true,
+                    reason: "Winter sale".to_owned(),
+                    author: author(),
+                },
+            },
+            "promotion of cmp_aurora from 1970-01-01T00:00:00.000Z to 1970-01-02T00:00:00.000Z: extra",
+        ),
+        ("", Fact::AdjustmentWithdrawn { adjustment_id: id("adj_sale"), author: author() }, "withdrawn"),
         (
             "",
             Fact::RosterDrafted {

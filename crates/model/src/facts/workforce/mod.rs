@@ -1,12 +1,16 @@
 //! The facts of the workforce log: forecasts, rosters, absences and swaps. The log holds results, so folding it never runs
 //! the solver.
 
+mod forecast;
 mod shift;
 
+pub use forecast::{AdjustmentKind, ForecastAdjustment};
 pub use shift::*;
 
 use super::LogFact;
-use crate::vocabulary::{AbsenceId, AgentId, ContactId, LogName, StaffGroupId, SwapId, Timestamp};
+use crate::vocabulary::{
+    AbsenceId, AdjustmentId, AgentId, ContactId, LogName, StaffGroupId, SwapId, Timestamp,
+};
 
 facts! {
     /// A fact about a forecast, a roster or an agent's request.
@@ -49,6 +53,10 @@ facts! {
         ExceptionExcused { agent_id: AgentId, from: Timestamp, to: Timestamp, reason: ExcuseReason, author: String },
         /// The secret address of an agent's calendar feed was replaced or revoked.
         CalendarFeedChanged { agent_id: AgentId, token_digest: String },
+        /// A planner adjusted a forecast, or a client announced a promotion.
+        ForecastAdjusted { adjustment: ForecastAdjustment },
+        /// An adjustment no longer applies.
+        AdjustmentWithdrawn { adjustment_id: AdjustmentId, author: String },
     }
 }
 
@@ -61,6 +69,8 @@ impl LogFact for WorkforceFact {
 
     fn stream(&self) -> String {
         match self {
+            Self::ForecastAdjusted { adjustment } => adjustment.adjustment_id.to_string(),
+            Self::AdjustmentWithdrawn { adjustment_id, .. } => adjustment_id.to_string(),
             Self::RosterDrafted { staff_group_id, .. }
             | Self::ShiftsChanged { staff_group_id, .. }
             | Self::RosterPublished { staff_group_id, .. }

@@ -72,6 +72,8 @@ pub(super) fn answer(
             from_ms: span.from.0,
             counts: Some(counts_answer(counts)),
             forecast_numerator,
+            forecast_hundredths: 0,
+            updated_hundredths: None,
             forecast_agent_count: needed(expected),
             needed_agent_count: needed(offered),
             staffed_ms: staffed.get(index).map_or(0, |it| it.0),
@@ -83,6 +85,7 @@ pub(super) fn answer(
     Ok(GetIntradayResponse {
         intervals: intervals.iter().zip(&counts).enumerate().map(interval).collect(),
         total: Some(counts_answer(&total)),
+        unadjusted: true,
         target_basis_points,
         threshold_ms: selection.threshold.0,
         forecast_week_count: forecast.week_count(),
