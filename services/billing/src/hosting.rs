@@ -126,6 +126,10 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
             wait(&terms, cell, &mut ledger, store, work).await?;
         }
     }
+    if let Some(decided) = ledger.consumed(LogName::Campaigns) {
+        // An attempt never waits for a price.
+        while inputs.campaigns.next_to(decided).await?.is_some() {}
+    }
     let open_work = inputs.open_work(&directory);
     store.run(move |store| store.save_open_work(cell, open_work)).await?;
     drop(Figures::open(log, cell, view, store).await);

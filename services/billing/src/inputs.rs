@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use futures::FutureExt as _;
-use trunkline_billing_rules::{Talks, Work};
+use trunkline_billing_rules::{Talks, Work, attempt_work};
+use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::facts::{AgentFact, ContactFact, Delivered, DirectoryFact, LogFact as _, Outcome};
 use trunkline_model::vocabulary::{Cell, InputPosition, LogName, Position};
 use trunkline_proto::convert::WireFact;
@@ -43,6 +44,9 @@ pub(crate) struct Inputs {
     talks: Talks,
     pub agents: FactReader<AgentFact>,
     pub engagements: SharedEngagements,
+    pub campaigns: FactReader<CampaignFact>,
+    /// Whether an attempt was read. Until then no record names the campaigns log, which earlier releases do not know.
+    has_attempts: bool,
 }
 
 impl Inputs {
@@ -53,6 +57,8 @@ impl Inputs {
             cell,
             contacts: reader(log, cell, mark(LogName::Contacts)).await?,
             agents: reader(log, cell, mark(LogName::Agents)).await?,
+            campaigns: reader(log, cell, mark(LogName::Campaigns)).await?,
+            has_attempts: false,
             talks: open_work.talks,
             engagements: SharedEngagements::new(open_work.engagements),
         })
@@ -63,6 +69,7 @@ impl Inputs {
         let marks = [
             ((LogName::Contacts, self.cell), mark_of(&self.contacts)),
             ((LogName::Agents, self.cell), mark_of(&self.agents)),
+            ((LogName::Campaigns, self.cell), mark_of(&self.campaigns)),
             ((LogName::Directory, DIRECTORY), mark_of(directory)),
         ];
         let marks: BTreeMap<_, _> = marks.into_iter().filter_map(|(of, mark)| Some((of, mark?))).collect();
@@ -78,6 +85,7 @@ impl Inputs {
         let positions = [
             (ContactFact::LOG, self.cell, self.contacts.position()),
             (AgentFact::LOG, self.cell, self.agents.position()),
+            (CampaignFact::LOG, self.cell, self.campaigns.position().filter(|_| self.has_attempts)),
             (DirectoryFact::LOG, DIRECTORY, directory.position()),
         ];
         let known = |(log, cell, position): (LogName, Cell, Option<Position>)| {
@@ -90,6 +98,7 @@ impl Inputs {
     pub fn unhurried(&mut self) {
         self.contacts.pace(Pace::Unhurried);
         self.agents.pace(Pace::Unhurried);
+        self.campaigns.pace(Pace::Unhurried);
     }
 
     /// The work ended by a contacts record and by the records already available after it.
@@ -104,10 +113,22 @@ impl Inputs {
         record.outcome.facts.iter().flat_map(|event| self.talks.fold(event)).collect()
     }
 
+    /// The attempts settled by a campaigns record and by the records already available after it.
+    pub fn attempted(&mut self, first: Delivered<CampaignFact>) -> Result<Vec<Work>, LogError> {
+        let work = burst(&mut self.campaigns, first, attempts)?;
+        self.has_attempts |= !work.is_empty();
+        Ok(work)
+    }
+
     /// The work ended by an agents record and by the records already available after it.
     pub fn worked(&mut self, first: Delivered<AgentFact>) -> Result<Vec<Work>, LogError> {
         burst(&mut self.agents, first, |outcome| self.engagements.fold(outcome))
     }
+}
+
+/// The attempts that one record of campaigns settled.
+pub(crate) fn attempts(outcome: &Outcome<CampaignFact>) -> Vec<Work> {
+    outcome.facts.iter().filter_map(attempt_work).collect()
 }
 
 /// The work ended by a record and by the records already available after it. A batch needs only one directory read and one

@@ -1,5 +1,5 @@
 //! The owner of billing for one cell. It takes the lease, reads its own log into the store, and then prices each piece of work exactly
-//! once, when the facts of contacts and agents end it.
+//! once, when the facts of contacts, agents and campaigns end it.
 //!
 //! The store holds each log's read position and the work in progress. A tenure therefore resumes where the last one stopped, or
 //! from the start of the logs if there is no store. Item ids are derived from the work, so the ledger recognises work that was
@@ -168,6 +168,13 @@ pub(crate) async fn own(
             owner.keep_sometimes(&mut inputs, &mut kept_at).await?;
         }
     }
+    if let Some(end) = log.end(LogName::Campaigns, cell).await? {
+        while let Some(delivered) = inputs.campaigns.next_to(end).await? {
+            let work = inputs.attempted(delivered)?;
+            owner.price(&mut inputs, work).await?;
+            owner.keep_sometimes(&mut inputs, &mut kept_at).await?;
+        }
+    }
     owner.look_back(&mut inputs).await?;
     owner.keep(&mut inputs).await?;
     owner.reached(&inputs);
@@ -187,6 +194,10 @@ pub(crate) async fn own(
             }
             delivered = inputs.agents.next() => {
                 let work = inputs.worked(delivered?)?;
+                owner.price(&mut inputs, work).await?;
+            }
+            delivered = inputs.campaigns.next() => {
+                let work = inputs.attempted(delivered?)?;
                 owner.price(&mut inputs, work).await?;
             }
             read = owner.directory.next() => owner.learn(&read?),

@@ -19,7 +19,7 @@ use trunkline_runtime::host::owner::Standby;
 use trunkline_runtime::platform::Platform;
 
 use crate::figures::Figures;
-use crate::inputs::{DIRECTORY, Inputs, reader};
+use crate::inputs::{DIRECTORY, Inputs, attempts, reader};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::owner::{KEPT_EVERY, LookBacks, WAITING_COUNT, fold_directory, reopen_after};
 use crate::price::waiting_of;
@@ -118,6 +118,7 @@ impl LedgerStandby {
         let (log, cell) = (self.platform.log.clone(), self.cell);
         let (contacts_end, agents_end) =
             (log.end(LogName::Contacts, cell).await?, log.end(LogName::Agents, cell).await?);
+        let campaigns_end = log.end(LogName::Campaigns, cell).await?;
         if let Some(end) =
             log.end(LogName::Billing, cell).await?.filter(|it| Some(*it) > self.ledger.reader.position())
         {
@@ -149,6 +150,10 @@ impl LedgerStandby {
                 let Some(record) = self.inputs.agents.next_to(end).await? else { break };
                 let work = self.inputs.engagements.fold(&record.outcome);
                 self.await_items(work, LogName::Agents, record.position);
+            }
+            while let Some(end) = campaigns_end.filter(|_| self.pending.len() < PENDING_COUNT_MAX) {
+                let Some(record) = self.inputs.campaigns.next_to(end).await? else { break };
+                self.await_items(attempts(&record.outcome), LogName::Campaigns, record.position);
             }
             // The owner needs a moment for the newest work: the next batch settles it.
             if self.pending.len() < PENDING_COUNT_MAX {

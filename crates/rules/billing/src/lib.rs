@@ -65,7 +65,7 @@ pub use tariff::usage::{Usage, UsageKind};
 pub use terms::Terms;
 pub use unpriced::{Count, Unpriced, UnpricedPart, unpriced_parts};
 pub use versions::contacts_invoiced;
-pub use work::campaign::CountedAttempt;
+pub use work::campaign::{CountedAttempt, attempt_work};
 pub use work::message::CountedMessage;
 pub use work::talks::Talks;
 pub use work::{Contradiction, Engagements, Piece, Work};

@@ -1,4 +1,5 @@
 mod balance;
+mod campaigns;
 mod costs;
 mod margin;
 mod messages;

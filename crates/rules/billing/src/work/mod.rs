@@ -347,6 +347,7 @@ impl AgentWork {
             AgentFact::ReservationRetrieved { offer_id, .. } => {
                 self.engaged(offer_id, |it| it.retrieve(mark.at));
             }
+            AgentFact::StandByEnded { .. } => return campaign::stand_by_work(event).into_iter().collect(),
             AgentFact::AgentBecameReady { .. } => self.stands(mark.at, Activity::Idle),
             AgentFact::AgentBecameNotReady { .. } => self.stands(mark.at, Activity::Paused),
             AgentFact::ReservationUnconfirmed { offer_id, .. } => {
