@@ -249,7 +249,10 @@ fn timesheet(facts: &[&Recorded<AgentFact>]) -> Time {
             reporting::Activity::Talk | reporting::Activity::Written => &mut time.talk,
             reporting::Activity::Hold => &mut time.hold,
             reporting::Activity::WrapUp => &mut time.wrap_up,
-            reporting::Activity::Ring | reporting::Activity::Paused | reporting::Activity::Idle => continue,
+            reporting::Activity::Ring
+            | reporting::Activity::StandBy
+            | reporting::Activity::Paused
+            | reporting::Activity::Idle => continue,
         };
         *sum = *sum + *span;
     }

@@ -1,7 +1,7 @@
 //! The timesheets: how agents spend their working time, folded from the agents log alone.
 //!
 //! Every millisecond of a session belongs to exactly one activity, the first of this list that applies: talk, hold,
-//! written work, ring, wrap-up, paused (with its reason), idle. The first five also belong to a channel and a company. If several
+//! written work, ring, wrap-up, stand-by, paused (with its reason), idle. The first six also belong to a channel and a company. If several
 //! contacts have the same activity, the first channel counts ([`Channel`]), and within a channel the contact that came
 //! first: an e-mail that a call interrupts gets no time during the call. The sum over all activities of a session is
 //! exactly its wall clock.
@@ -39,6 +39,8 @@ pub enum Activity {
     Ring,
     /// Wrap-up.
     WrapUp,
+    /// Waits on an open line for a campaign's next call.
+    StandBy,
     /// Not ready, for a reason.
     Paused,
     /// Ready, with nothing to do.
@@ -47,8 +49,16 @@ pub enum Activity {
 
 impl Activity {
     /// Every activity, in order of precedence.
-    pub const ALL: [Activity; 7] =
-        [Self::Talk, Self::Hold, Self::Written, Self::Ring, Self::WrapUp, Self::Paused, Self::Idle];
+    pub const ALL: [Activity; 8] = [
+        Self::Talk,
+        Self::Hold,
+        Self::Written,
+        Self::Ring,
+        Self::WrapUp,
+        Self::StandBy,
+        Self::Paused,
+        Self::Idle,
+    ];
 
     /// The word used in reports.
     pub const fn as_str(self) -> &'static str {
@@ -58,6 +68,7 @@ impl Activity {
             Self::Written => "written",
             Self::Ring => "ring",
             Self::WrapUp => "wrap_up",
+            Self::StandBy => "stand_by",
             Self::Paused => "paused",
             Self::Idle => "idle",
         }
@@ -95,7 +106,7 @@ pub enum Presence {
 /// An engagement of an agent: one reservation, from its grant to the end of its wrap-up.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Engagement {
-    /// Talk, hold, ring or wrap-up.
+    /// Talk, hold, ring, wrap-up or stand-by.
     pub activity: Activity,
     /// The contact's channel.
     pub channel: Channel,
@@ -354,7 +365,14 @@ fn turn_session(session: &mut Session, fact: &AgentFact, sequence: u64) {
             let engagement = Engagement { activity, channel: *channel, place: sequence, company_id };
             engagements.insert(offer_id.clone(), engagement);
         }
-        AgentFact::ReservationReleased { offer_id, .. } | AgentFact::WrapUpEnded { offer_id, .. } => {
+        AgentFact::AgentStoodBy { offer_id, company_id, .. } => {
+            let (activity, company_id) = (Activity::StandBy, company_id.clone());
+            let engagement = Engagement { activity, channel: Channel::Voice, place: sequence, company_id };
+            engagements.insert(offer_id.clone(), engagement);
+        }
+        AgentFact::ReservationReleased { offer_id, .. }
+        | AgentFact::WrapUpEnded { offer_id, .. }
+        | AgentFact::StandByEnded { offer_id, .. } => {
             engagements.remove(offer_id);
         }
         _ => {}
