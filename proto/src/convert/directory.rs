@@ -1,5 +1,6 @@
 //! Converts the facts of the directory log and their definitions.
 
+mod campaigns;
 pub(super) mod inbox;
 pub(super) mod oversight;
 pub(super) mod script;
@@ -111,6 +112,9 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         DirectoryFact::ScriptDefined(it) if !it.pages.is_empty() => 18,
         DirectoryFact::CompanyDefined(it) if it.speech != Default::default() => 18,
         _ if staffing::shares_load(fact) => 18,
+        // An older reader would drop campaigns and rule sets when it writes the definition again.
+        DirectoryFact::CompanyDefined(it) if !it.campaigns.is_empty() => 18,
+        DirectoryFact::OperatorDefined(it) if !it.rule_sets.is_empty() => 18,
         // An older reader would let a test company be given a contract.
         DirectoryFact::CompanyDefined(it) if it.test => 17,
         DirectoryFact::InboxDefined(_)
@@ -205,6 +209,7 @@ message!(Operator {
     waiting_count_max,
     trunks,
     number_zones,
+    rule_sets,
     call_rules,
     agents_unnamed,
     callers_shown,
@@ -268,6 +273,7 @@ message!(Company {
     approvals,
     exam,
     trial,
+    campaigns,
     webhooks,
     wrap_up_codes
 });

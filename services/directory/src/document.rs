@@ -3,6 +3,7 @@
 //! A document states everything: what it leaves out is removed. Its keys are defined in `schema.rs`, from which also the
 //! [`reference`] comes; `docs/configuration.md` has an example. A key that is not there is refused, with its line.
 
+mod campaigns;
 mod contracts;
 mod draft;
 mod external;
@@ -52,6 +53,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
         .chain(schema::TERM_PARTS)
         .chain(schema::OVERSIGHT_PARTS)
         .chain(schema::staffing::PARTS)
+        .chain(schema::campaign::PARTS)
         .chain(schema::WEBHOOK_PARTS)
         .chain(schema::script::PARTS)
         .chain(schema::PARTY_PARTS)

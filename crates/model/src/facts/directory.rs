@@ -19,7 +19,7 @@ pub use oversight::*;
 pub use prompt::{AudioSamples, Prompt};
 pub use screen_pop::{ScreenPop, ScreenPopError, ScreenPopVariable};
 pub use speech::{PhraseRule, SpeechSettings};
-pub use staffing::{ClientCentre, Lending, OverflowDirection, StaffGroup};
+pub use staffing::{ClientCentre, Lending, OverflowDirection, ServiceGoal, StaffGroup};
 pub use team::{AlertThresholds, Team};
 pub use webhook::{Bitrix24, Bitrix24User, EventType, Webhook};
 
@@ -233,6 +233,8 @@ pub struct Operator {
     pub sellers: Vec<Seller>,
     /// What agents are paid. An agent without a rule of its own has the first.
     pub pay_rules: Vec<PayRule>,
+    /// The rules for outbound calls.
+    pub rule_sets: Vec<super::campaigns::RuleSet>,
     /// The groups of queues that are staffed together.
     pub staff_groups: Vec<StaffGroup>,
     /// When the floor raises alerts.
@@ -281,6 +283,8 @@ pub struct Company {
     pub invoicing: Option<Box<Invoicing>>,
     /// The allowed wrap-up codes; any code is accepted when empty.
     pub wrap_up_codes: Vec<WrapUpCode>,
+    /// Its outbound campaigns.
+    pub campaigns: Vec<super::campaigns::Campaign>,
     /// The endpoints to which its events are sent.
     pub webhooks: Vec<Webhook>,
     /// What changes only with its approval, sorted.

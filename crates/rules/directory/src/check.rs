@@ -1,5 +1,6 @@
 //! The validation rules for a desired configuration. Each finds every place that violates it.
 
+pub(crate) mod campaigns;
 mod contracts;
 mod exits;
 mod external;
@@ -72,6 +73,7 @@ impl<'a> Check<'a> {
         self.test_companies();
         self.queues();
         self.flows();
+        self.campaigns();
         self.numbers();
         self.contracts();
         self.agents();

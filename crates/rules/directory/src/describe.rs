@@ -80,6 +80,10 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 field("waiting_count_max", it.waiting_count_max),
                 list("trunks", &it.trunks.iter().map(trunk_text).collect::<Vec<_>>()),
                 list("number_zones", &it.number_zones.iter().map(zone_text).collect::<Vec<_>>()),
+                list(
+                    "rule_sets",
+                    &it.rule_sets.iter().map(crate::campaigns::rule_set_text).collect::<Vec<_>>(),
+                ),
                 list("call_rules", &it.call_rules.iter().map(rule_text).collect::<Vec<_>>()),
                 field("agent_names", if it.agents_unnamed { "hidden" } else { "shown" }),
                 list("sellers", &it.sellers.iter().map(parties::seller_text).collect::<Vec<_>>()),
@@ -111,6 +115,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("speech", parties::speech_text(&it.speech)),
             optional("invoicing", it.invoicing.as_deref().map(parties::invoicing_text)),
             list("wrap_up_codes", &it.wrap_up_codes.iter().map(code_text).collect::<Vec<_>>()),
+            list("campaigns", &it.campaigns.iter().map(crate::campaigns::campaign_text).collect::<Vec<_>>()),
             list("webhooks", &it.webhooks.iter().map(parties::webhook_text).collect::<Vec<_>>()),
         ],
         DirectoryFact::SkillDefined(it) => vec![field("name", &it.name)],
@@ -380,7 +385,7 @@ fn retention_text(it: &Company) -> String {
     text
 }
 
-fn opening_text(span: &trunkline_model::facts::OpeningSpan) -> String {
+pub(crate) fn opening_text(span: &trunkline_model::facts::OpeningSpan) -> String {
     let day = match span.weekday {
         1 => "mon",
         2 => "tue",
@@ -397,7 +402,7 @@ fn open_date_text(span: &OpenDate) -> String {
     format!("{} {}", span.date, hours_text(span.from_minute, span.to_minute))
 }
 
-fn hours_text(from_minute: u16, to_minute: u16) -> String {
+pub(crate) fn hours_text(from_minute: u16, to_minute: u16) -> String {
     let clock = |minute: u16| format!("{:02}:{:02}", minute / 60, minute % 60);
     format!("{}-{}", clock(from_minute), clock(to_minute))
 }

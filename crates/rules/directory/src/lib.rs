@@ -7,6 +7,7 @@
 mod access;
 mod agent_numbers;
 mod agent_skills;
+mod campaigns;
 mod check;
 mod describe;
 mod document;
@@ -30,6 +31,8 @@ mod versions;
 pub use access::{AccessChange, AccessRejection};
 pub use agent_numbers::AgentNumbers;
 pub use agent_skills::{SkillChange, SkillRevision};
+pub use campaigns::{PRESETS, days_text, holiday_falls_on, limit_text, preset};
+pub use check::campaigns::is_region;
 pub use check::problems;
 pub use describe::{percent_text, span_text};
 pub use document::{DesiredState, Located, Problem, WantedContract};

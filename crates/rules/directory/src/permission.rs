@@ -68,6 +68,14 @@ permissions! {
     DisputesWrite = "disputes.write",
     /// Open and close digital contacts, and schedule callbacks.
     ContactsWrite = "contacts.write",
+    /// Read campaigns, their live status, their figures and the rule sets.
+    CampaignsRead = "campaigns.read",
+    /// Start and pause campaigns.
+    CampaignsControl = "campaigns.control",
+    /// Read leads and do-not-call lists, and ask why a number was called or not.
+    LeadsRead = "leads.read",
+    /// Add and withdraw leads, and record consents and do-not-call entries.
+    LeadsWrite = "leads.write",
     /// Work at the agent desktop: presence, call control and wrap-up.
     ContactsHandle = "contacts.handle",
     /// Follow the states of agents.
@@ -165,6 +173,10 @@ impl Grant {
                 ThreadsRead,
                 RecordingsListen,
                 VoicemailsListen,
+                CampaignsRead,
+                CampaignsControl,
+                LeadsRead,
+                LeadsWrite,
                 ExportsRead,
                 ExportsWrite,
                 InvoicesRead,
@@ -199,6 +211,10 @@ impl Grant {
                     ThreadsRead,
                     RecordingsListen,
                     VoicemailsListen,
+                    CampaignsRead,
+                    CampaignsControl,
+                    LeadsRead,
+                    LeadsWrite,
                     ExportsRead,
                     ExportsWrite,
                     InvoicesRead,
@@ -237,6 +253,10 @@ impl Grant {
                     ThreadsRead,
                     RecordingsListen,
                     VoicemailsListen,
+                    CampaignsRead,
+                    CampaignsControl,
+                    LeadsRead,
+                    LeadsWrite,
                     ExportsRead,
                     ExportsWrite,
                     InvoicesRead,
@@ -252,6 +272,7 @@ impl Grant {
                     ApprovalsRead,
                     TrialsRead,
                     ReportsRead,
+                    CampaignsRead,
                     ContactsRead,
                     ExportsRead,
                     InvoicesRead,

@@ -62,6 +62,7 @@ carry! {
         not_ready_reasons(each, |it| it.reason.clone()),
         trunks(each, |it| it.trunk_id.clone()),
         number_zones(each, |it| it.prefix.clone()),
+        rule_sets(each, |it| it.rule_set_id.clone()),
         call_rules(each, |it| it.prefix.clone()),
         sellers(each, |it| it.seller_id.clone()),
         pay_rules(each, |it| it.name.clone()),
@@ -75,6 +76,7 @@ carry! {
         lending,
         terms(each, |it| it.name.clone()),
         wrap_up_codes(each, |it| it.code.clone()),
+        campaigns(each, |it| it.campaign_id.clone()),
         webhooks(each, |it| it.webhook_id.clone()),
     }
     Skill { skill_id, name }

@@ -35,6 +35,12 @@ pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
             on_the_way(&format!("{path}.exits[{index}].to"), &exit.to, &mut prompt);
         }
     }
+    for placed in &wanted.companies {
+        for (index, it) in placed.wanted.campaigns.iter().enumerate() {
+            prompt(format!("{}.campaigns[{index}].abandon_prompt", placed.path), &it.abandon_prompt);
+            prompt(format!("{}.campaigns[{index}].opt_out_prompt", placed.path), &it.opt_out_prompt);
+        }
+    }
     for placed in &wanted.flows {
         let (path, flow) = (&placed.path, &placed.wanted);
         prompt(format!("{path}.greeting_prompt"), &flow.greeting_prompt);

@@ -1,8 +1,8 @@
 //! Converts the facts of the campaigns log.
 
 use trunkline_model::facts::campaigns::{
-    AttemptCause, AttemptOutcome, CampaignFact, CloseReason, DialMode, LeadNumber, ListRow, PermitEvidence,
-    RowFate, SuppressionSource,
+    AttemptCause, AttemptOutcome, Campaign, CampaignFact, CloseReason, DialMode, LeadNumber, ListRow,
+    PermitEvidence, RowFate, RuleSet, SuppressionSource,
 };
 
 use crate::campaigns::v1 as wire;
@@ -64,4 +64,14 @@ values!(SuppressionSource as wire::SuppressionSource [Client, Agent, OptOut, Net
 /// The wire form of a permit's evidence.
 pub fn permit_evidence(evidence: &PermitEvidence) -> Option<wire::PermitEvidence> {
     super::Field::to_wire(evidence)
+}
+
+/// The wire form of a campaign.
+pub fn campaign(it: &Campaign) -> Option<crate::directory::v1::Campaign> {
+    super::Field::to_wire(it)
+}
+
+/// The wire form of a rule set.
+pub fn rule_set(it: &RuleSet) -> Option<crate::directory::v1::RuleSet> {
+    super::Field::to_wire(it)
 }

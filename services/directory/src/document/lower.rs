@@ -258,6 +258,7 @@ impl Lower {
                 &node.number_zones,
                 Self::number_zone,
             )),
+            rule_sets: self.rule_sets(at, node),
             call_rules: self.call_rules(at, node),
             agents_unnamed: self
                 .one_of(at, "agent_names", node.agent_names.as_ref(), &[false, true], |unnamed| {
@@ -378,6 +379,7 @@ impl Lower {
             trial: node.trial.as_ref().map(|it| self.one(format!("{at}.trial"), it, Self::trial).wanted),
             lending: self.lending(at, node),
             invoicing,
+            campaigns: unplaced(self.all(&format!("{at}.campaigns"), &node.campaigns, Self::campaign)),
             webhooks: unplaced(self.all(&format!("{at}.webhooks"), &node.webhooks, Self::webhook)),
             wrap_up_codes: unplaced(self.all(
                 &format!("{at}.wrap_up_codes"),

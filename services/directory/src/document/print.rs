@@ -1,5 +1,6 @@
 //! Writes definitions as a document has them: the inverse of `lower`. Secrets are replaced by `keep_secret`.
 
+mod campaign;
 mod contract;
 mod inbox;
 mod oversight;
@@ -136,6 +137,7 @@ fn operator(it: &Operator) -> Map {
         .count("waiting_count_max", it.waiting_count_max, 0)
         .parts("trunks", it.trunks.iter().map(trunk))
         .parts("number_zones", zones)
+        .parts("rule_sets", it.rule_sets.iter().map(campaign::rule_set))
         .texts("agents_may_call", rules(true))
         .texts("agents_may_not_call", rules(false))
         .when("agent_names", it.agents_unnamed, "hidden")
@@ -244,6 +246,7 @@ fn company(it: &Company) -> Map {
         .filled("speech", script::speech(&it.speech))
         .part("invoicing", it.invoicing.as_deref().map(|invoicing| parties::invoicing(invoicing, &it.name)))
         .parts("wrap_up_codes", codes)
+        .parts("campaigns", it.campaigns.iter().map(campaign::campaign))
         .parts("webhooks", it.webhooks.iter().map(webhook))
 }
 

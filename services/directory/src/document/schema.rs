@@ -1,5 +1,6 @@
 //! The shape of the document. Every scalar keeps its place; what it means is read in `lower`.
 
+pub(super) mod campaign;
 mod contract;
 mod flow;
 pub(super) mod inbox;
@@ -77,6 +78,8 @@ parts! {
         trunks: Vec<Spanned<Trunk>> = NOTHING, "list";
         /// The time zones of external numbers, for callbacks. All others use the operator's zone.
         number_zones: Vec<Spanned<NumberZone>> = NOTHING, "list";
+        /// The rules for outbound campaigns.
+        rule_sets: Vec<Spanned<campaign::RuleSet>> = NOTHING, "list, at most 200";
         /// The prefixes of external numbers that agents may call and transfer to. Without it, none.
         agents_may_call: Vec<Text> = NOTHING, "list of `+49`";
         /// The prefixes that agents may not call, although a shorter prefix allows them.
@@ -276,6 +279,8 @@ parts! {
         contracts: Vec<Spanned<Contract>> = NOTHING, "list";
         /// The results that agents record for a contact. Without it, any code is accepted.
         wrap_up_codes: Vec<Spanned<WrapUpCode>> = NOTHING, "list, at most 200";
+        /// Its outbound campaigns.
+        campaigns: Vec<Spanned<campaign::Campaign>> = NOTHING, "list, at most 200";
         /// The endpoints to which its events are sent.
         webhooks: Vec<Spanned<Webhook>> = NOTHING, "list, at most 10";
         /// What agents say and ask, shown while they serve its contacts.

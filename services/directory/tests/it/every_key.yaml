@@ -14,6 +14,12 @@ operator:
       weight: 3
       number_plan: { country: 1, sends: national, incoming: [{ from: "9", to: "" }], outgoing: [{ from: "1", to: "91" }] }
   number_zones: [{ numbers: "+1415", time_zone: America/Los_Angeles }]
+  rule_sets:
+    - { id: rul_us-sales, preset: us-sales, review: "Counsel, 2026-12-01", from: 2026-01-01, until: 2030-12-31 }
+    - { id: rul_us-ky, extends: rul_us-sales, regions: [US-KY], hours: [daily 10:00-21:00] }
+    - { id: rul_uk, preset: uk }
+    - { id: rul_fr-sales, preset: fr-sales }
+    - { id: rul_ru-debt, preset: ru-debt }
   agents_may_call: ["+1"]
   agents_may_not_call: ["+1900"]
   agent_names: hidden
@@ -78,6 +84,14 @@ companies:
       - { name: AHT, metric: average_handling_time, target: 5m30s, period: quarter }
       - { name: Replies, metric: first_response_in_time, target: 90 %, threshold: 4h, period: month }
     wrap_up_codes: [{ code: sold, meaning: Loan sold }, { code: other }]
+    campaigns:
+      - { id: cpg_loans, name: Loans, queue: que_loans, purpose: sales, mode: predictive, time_zone: Europe/Athens,
+          hours: [mon-fri 09:00-17:00], caller_id: "+12125550100", trunk: trk_main, ring: 20s, attempts: 4, closes_on: [other],
+          retry: { busy: 5m, unanswered: 2h, machine: 2d, declined: never, abandoned: 3d, connected: 7d, failed: 1m },
+          successes: [sold], refusals: [other], abandoned_max: 1.5 %, abandon_prompt: sorry, opt_out_key: "9",
+          opt_out_prompt: thanks, keep_free: 2, lines: 30, per_second: 3 }
+      - { id: cpg_due, queue: que_rest, purpose: debt, mode: agentless, flow: flw_survey, caller_id: "+12125550100", waiting_max: 2 }
+      - { id: cpg_card, queue: que_mail, purpose: notice, mode: agentless, inbox: inb_mail, subject: Your card, text: "Hello {name}" }
     webhooks:
       - { id: whk_crm, name: CRM, url: "https://crm.example/events", events: [contact.ended], personal_data: true }
       - id: whk_portal

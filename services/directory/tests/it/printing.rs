@@ -54,6 +54,8 @@ fn every_key_survives_printing() {
     // These are other spellings of what is printed, or secrets. Uploads and cells need a cluster.
     let unprinted = [
         "overflow",
+        "preset",
+        "extends",
         "sip_password",
         "sip_ha1_md5",
         "sip_ha1_sha256",

@@ -25,9 +25,11 @@ macro_rules! words {
 }
 
 mod attempt;
+mod definition;
 mod lead;
 
 pub use attempt::*;
+pub use definition::*;
 pub use lead::*;
 
 use super::LogFact;
