@@ -7,7 +7,6 @@ use std::time::Duration;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 use trunkline_directory_rules::Directory;
-use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadId, Timestamp};
 use trunkline_proto::channels::v1::MessageContent;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
@@ -16,8 +15,7 @@ use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::event_log::archive::ArchiveStore;
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::projection::Shared;
-use trunkline_runtime::host::sources::Input;
+use trunkline_runtime::host::projection::{DirectoryFold, Shared};
 use trunkline_runtime::owners::{Owners, addresses};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::tls::Identity;
@@ -28,20 +26,6 @@ use crate::content::ContentStore;
 
 /// How long a timeline waits for a customer's calls.
 const CALLS_TIME_MAX: Duration = Duration::from_secs(2);
-
-/// The fold of the directory log.
-#[derive(Default)]
-pub(crate) struct DirectoryFold(pub Directory);
-
-impl Projection for DirectoryFold {
-    type Event = Input;
-
-    fn fold(&mut self, input: &Input) {
-        if let Input::Directory(_, delivered) = input {
-            delivered.outcome.facts.iter().for_each(|fact| self.0.fold(fact));
-        }
-    }
-}
 
 /// The settings, the configuration and the clients of a process.
 pub(crate) struct Context {

@@ -5,7 +5,7 @@
 //! | job | file |
 //! |---|---|
 //! | follow the logs; decide, append and reply | `follower.rs`; `owner.rs` |
-//! | the rows on disk; the encrypted objects | `store.rs`; `content.rs` |
+//! | the encrypted objects | `content.rs` |
 //! | a tenure's handle for requests and inboxes; messages in and out | `port.rs`; `intake.rs`, `outbox.rs` |
 //! | reservations at agent-state; wake-ups of streams; erasure and retention | `reservations.rs`; `watchers.rs`; `erasure.rs` |
 //! | gRPC; the tasks of mailboxes and messengers | `api/`; `inboxes/` |
@@ -23,7 +23,6 @@ mod outbox;
 mod owner;
 mod port;
 mod reservations;
-mod store;
 mod watchers;
 
 use std::net::TcpListener;
@@ -41,7 +40,6 @@ use trunkline_runtime::shutdown::Shutdown;
 use crate::cells::Cells;
 pub use crate::config::{ChannelsConfig, OBJECTS_DIR};
 use crate::context::Context;
-use crate::follower::Follower;
 use crate::inboxes::Inboxes;
 
 /// Why channels ended without being asked to.
@@ -89,7 +87,7 @@ pub async fn run(
             let (cells, inboxes, placement) = (cells.clone(), inboxes.clone(), placement.clone());
             group.spawn("channels/owner", async move {
                 let idle = |reason| cells.idle(cell, reason);
-                let stand_by = || Box::pin(Follower::begin(cells.context(), cell));
+                let stand_by = || Box::pin(follower::begin(cells.context(), cell));
                 let tenure = |grant, follower| Box::pin(owner::own(&cells, &inboxes, cell, grant, follower));
                 Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
             });

@@ -8,20 +8,21 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 use tokio::time::sleep_until;
-use trunkline_channels_rules::{Decision, Outputs, OwnerState, RowsMut};
+use trunkline_channels_rules::{Decision, Index, Outputs, OwnerState, RowsMut};
 use trunkline_model::facts::{AgentFact, ContactFact, Outcome, Recorded, ReleaseOutcome, ThreadFact};
 use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Timestamp, is_sealed};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::host::owner::Grant;
+use trunkline_runtime::host::rows::{CellError, RowFollower};
 use trunkline_runtime::host::sources::Input;
 use trunkline_runtime::key_store::KeyStore;
 use trunkline_runtime::telemetry::names;
 
 use crate::cells::Cells;
 use crate::context::Context;
-use crate::follower::{CellError, Follower, fold};
+use crate::follower::fold;
 use crate::inboxes::Inboxes;
 use crate::port::{Job, Port, Reply};
 use crate::watchers::Topic;
@@ -38,7 +39,7 @@ struct Owner {
     context: Arc<Context>,
     port: Port,
     grant: Grant,
-    follower: Follower,
+    follower: RowFollower,
     state: OwnerState,
     threads: FactWriter<ThreadFact>,
     contacts: FactWriter<ContactFact>,
@@ -52,7 +53,7 @@ pub(crate) async fn own(
     inboxes: &Inboxes,
     cell: Cell,
     grant: Grant,
-    mut follower: Follower,
+    mut follower: RowFollower,
 ) -> Result<(), CellError> {
     let context = Arc::clone(cells.context());
     let (log, lane) = (&context.platform.log, format!("channels/{cell}"));
@@ -79,7 +80,7 @@ pub(crate) async fn own(
         now,
     };
     Box::pin(owner.resume()).await?;
-    let _ownership = cells.own(port.clone());
+    let _ownership = cells.own(cell, port.clone());
     tracing::info!(%cell, live_count = owner.state.live_count(), "owns the digital contacts of a cell");
     // Tasks of their own: the owner must not wait while one of them parses a mail. They end when the set is dropped.
     let mut tasks = tokio::task::JoinSet::new();
@@ -107,7 +108,7 @@ impl Owner {
     async fn resume(&mut self) -> Result<(), CellError> {
         let lost_at = self.grant.previous_renewed_at.unwrap_or(self.now);
         let (contacts, uncounted) =
-            self.follower.store.read(|index| (index.held_contacts(), index.uncounted()))?;
+            self.follower.store.read(|rows| (Index(rows).held_contacts(), Index(rows).uncounted()))?;
         let mut jobs = vec![Job::unanswered(move |it| it.resume_reservations(lost_at))];
         let open_until = tokio::time::Instant::now() + REFERENCES_TIME_MAX;
         let mut unopened_count = 0_u32;
@@ -162,7 +163,7 @@ impl Owner {
                 self.port.watchers().sweep();
                 self.meter(
                     self.state.live_count(),
-                    self.follower.store.read(|index| index.outgoing_count())?,
+                    self.follower.store.read(|rows| Index(rows).outgoing_count())?,
                 );
                 continue;
             }

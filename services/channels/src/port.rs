@@ -12,12 +12,12 @@ use trunkline_model::vocabulary::{Cell, Epoch, InboxId};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::owners::not_owned;
 use trunkline_runtime::platform::Platform;
+use trunkline_runtime::store::rows::RowStore;
 use trunkline_runtime::{error_chain, telemetry};
 
 use crate::config::ChannelsConfig;
 use crate::content::{ContentError, ContentStore};
 use crate::context::Context;
-use crate::store::Store;
 use crate::watchers::Watchers;
 
 const TENURE_ENDED: &str = "this process no longer owns the cell";
@@ -123,7 +123,7 @@ struct Shared {
     context: Arc<Context>,
     cell: Cell,
     epoch: Epoch,
-    store: Arc<Store>,
+    store: Arc<RowStore>,
     /// Its caches last for the tenure only: another owner may erase what they hold.
     content: ContentStore,
     jobs: mpsc::Sender<Job>,
@@ -137,7 +137,7 @@ impl Port {
         context: Arc<Context>,
         cell: Cell,
         epoch: Epoch,
-        store: Arc<Store>,
+        store: Arc<RowStore>,
         jobs: mpsc::Sender<Job>,
     ) -> Self {
         let content = ContentStore::new(context.place.clone(), &context.platform);
@@ -199,7 +199,10 @@ impl Port {
         if self.shared.jobs.is_closed() {
             return Err(tenure_ended());
         }
-        self.shared.store.read(query).map_err(|error| PortError::Unavailable(error_chain(&error)))
+        self.shared
+            .store
+            .read(|rows| query(Index(rows)))
+            .map_err(|error| PortError::Unavailable(error_chain(&error)))
     }
 
     /// As [`Port::read`], for a query that the rules may refuse.

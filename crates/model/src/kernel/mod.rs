@@ -5,6 +5,7 @@ mod engine;
 mod index;
 mod projection;
 mod rng;
+pub mod rows;
 mod saved;
 mod state_hash;
 mod timers;

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::{RwLock, RwLockReadGuard};
+use trunkline_directory_rules::Directory;
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
 
@@ -38,6 +39,20 @@ impl<P> Shared<P> {
 
     pub(crate) fn change(&self, change: impl FnOnce(&mut P)) {
         change(&mut self.0.write());
+    }
+}
+
+/// The fold of the directory log.
+#[derive(Default)]
+pub struct DirectoryFold(pub Directory);
+
+impl Projection for DirectoryFold {
+    type Event = Input;
+
+    fn fold(&mut self, input: &Input) {
+        if let Input::Directory(_, delivered) = input {
+            delivered.outcome.facts.iter().for_each(|fact| self.0.fold(fact));
+        }
     }
 }
 

@@ -1,58 +1,56 @@
 //! A cell's rows, in a redb file. The file is disposable: it is folded from the logs, and holds no personal data in the clear.
+#![allow(clippy::missing_errors_doc, reason = "every error is that of the file")]
 
 use std::cell::RefCell;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use redb::{
     Database, DatabaseError, Durability, ReadableDatabase, ReadableTable, StorageError, TableDefinition,
     WriteTransaction,
 };
-use trunkline_channels_rules::{Index, Order, Rows, RowsMut};
-use trunkline_model::vocabulary::Cell;
-use trunkline_runtime::host::sources::Marks;
-use trunkline_runtime::store::open_database;
+use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 
-/// The version of the rows. It is part of the file's name, so a program of another version folds its own file.
-const VERSION: u32 = 1;
+use super::open_database;
+use crate::host::sources::Marks;
+
 const ROWS: TableDefinition<&str, &[u8]> = TableDefinition::new("rows");
 /// The row with the positions up to which the logs are folded at least.
 const MARKS: &str = "marks";
 
 /// Why the file cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[error("could not use the index of threads")]
-pub(crate) struct StoreError(#[source] Box<redb::Error>);
+#[error("could not use the file of rows")]
+pub struct RowStoreError(#[source] Box<redb::Error>);
 
 /// The rows of one cell.
-pub(crate) struct Store {
+pub struct RowStore {
     database: Database,
     path: PathBuf,
 }
 
 /// Changes that readers do not see yet. Dropping it discards them.
-pub(crate) struct Uncommitted(Option<Box<WriteTransaction>>);
+pub struct Uncommitted(Option<Box<WriteTransaction>>);
 
 impl Uncommitted {
     /// Shows the changes to readers. The next checkpoint makes them durable.
-    pub fn commit(self) -> Result<(), StoreError> {
+    pub fn commit(self) -> Result<(), RowStoreError> {
         self.0.map_or(Ok(()), |write| write.commit().map_err(failed))
     }
 }
 
-fn failed(error: impl Into<redb::Error>) -> StoreError {
-    StoreError(Box::new(error.into()))
+fn failed(error: impl Into<redb::Error>) -> RowStoreError {
+    RowStoreError(Box::new(error.into()))
 }
 
-impl Store {
+impl RowStore {
     /// Opens or makes a cell's file. One that cannot be opened is replaced. Blocks.
-    pub fn open(data_dir: &Path, cell: Cell, cache_bytes: usize) -> Result<Self, StoreError> {
-        let path = data_dir.join("channels").join(format!("index-{cell}.v{VERSION}.redb"));
+    pub fn open(path: PathBuf, cache_bytes: usize) -> Result<Self, RowStoreError> {
         let database = match open_database(&path, cache_bytes) {
             Err(error)
                 if !matches!(error, DatabaseError::DatabaseAlreadyOpen)
                     && std::fs::remove_file(&path).is_ok() =>
             {
-                tracing::warn!(%cell, %error, "the index of threads is folded anew");
+                tracing::warn!(path = %path.display(), %error, "a file of rows is folded anew");
                 open_database(&path, cache_bytes)
             }
             opened => opened,
@@ -67,11 +65,11 @@ impl Store {
     /// Deletes the file, so that the next standby folds the logs from their start.
     pub fn discard(&self) {
         if let Err(error) = std::fs::remove_file(&self.path) {
-            tracing::warn!(path = %self.path.display(), %error, "could not delete the index of threads");
+            tracing::warn!(path = %self.path.display(), %error, "could not delete a file of rows");
         }
     }
 
-    fn damaged(&self, error: impl Into<redb::Error>) -> StoreError {
+    fn damaged(&self, error: impl Into<redb::Error>) -> RowStoreError {
         let error = failed(error);
         if matches!(*error.0, redb::Error::Corrupted(_)) {
             self.discard();
@@ -80,10 +78,10 @@ impl Store {
     }
 
     /// Reads the committed rows.
-    pub fn read<T>(&self, query: impl FnOnce(Index<'_>) -> T) -> Result<T, StoreError> {
+    pub fn read<T>(&self, query: impl FnOnce(&dyn Rows) -> T) -> Result<T, RowStoreError> {
         let read = self.database.begin_read().map_err(failed)?;
         let rows = RowTable::new(read.open_table(ROWS).map_err(|error| self.damaged(error))?);
-        let result = query(Index(&rows));
+        let result = query(&rows);
         rows.error.take().map_or(Ok(result), |error| Err(self.damaged(error)))
     }
 
@@ -91,7 +89,7 @@ impl Store {
     pub fn change<T>(
         &self,
         change: impl FnOnce(&mut dyn RowsMut) -> T,
-    ) -> Result<(T, Uncommitted), StoreError> {
+    ) -> Result<(T, Uncommitted), RowStoreError> {
         let mut write = self.database.begin_write().map_err(failed)?;
         write.set_durability(Durability::None).map_err(failed)?;
         let (result, changed, error) = {
@@ -105,12 +103,12 @@ impl Store {
     }
 
     /// The positions of the last checkpoint.
-    pub fn marks(&self) -> Result<Marks, StoreError> {
-        self.read(|index| index.0.get(MARKS).and_then(|row| Marks::from_bytes(&row)).unwrap_or_default())
+    pub fn marks(&self) -> Result<Marks, RowStoreError> {
+        self.read(|rows| rows.get(MARKS).and_then(|row| Marks::from_bytes(&row)).unwrap_or_default())
     }
 
     /// Makes the committed rows durable, with the positions up to which they are folded. Blocks.
-    pub fn checkpoint(&self, marks: &Marks) -> Result<(), StoreError> {
+    pub fn checkpoint(&self, marks: &Marks) -> Result<(), RowStoreError> {
         let mut write = self.database.begin_write().map_err(failed)?;
         // Otherwise a start after a crash reads the whole file.
         write.set_quick_repair(true);
@@ -182,8 +180,8 @@ mod tests {
     #[test]
     fn readers_see_only_committed_rows_and_a_file_that_cannot_be_opened_is_replaced() {
         let data = tempfile::tempdir().unwrap();
-        let open = || Store::open(data.path(), Cell(0), 1 << 20).unwrap();
-        let all = |store: &Store| store.read(|index| index.0.range("a", "c", Order::Descending, 9)).unwrap();
+        let open = || RowStore::open(data.path().join("rows.redb"), 1 << 20).unwrap();
+        let all = |store: &RowStore| store.read(|rows| rows.range("a", "c", Order::Descending, 9)).unwrap();
         let store = open();
         let write = |key: &str| store.change(|rows| rows.put(key, key.as_bytes().to_vec())).unwrap().1;
         write("a").commit().unwrap();
