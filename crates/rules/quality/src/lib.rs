@@ -1,1 +1,12 @@
-//! Evaluations, exams, trials and KPIs.
+//! The rules of quality management (docs/quality.md, ADR 0054).
+//!
+//! The state of a cell is a table of rows, folded from its quality, contacts and agents logs. A command is a function that reads
+//! the rows through a [`Decision`] and records facts in it.
+
+mod contacts;
+mod decision;
+mod fold;
+
+pub use contacts::{ContactSummary, contact};
+pub use decision::Decision;
+pub use fold::{fold_agent, fold_contact, fold_quality};

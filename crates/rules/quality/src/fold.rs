@@ -1,0 +1,32 @@
+//! Passes each fact to the modules that keep rows. A row is folded from one log, so the order between the logs does not matter.
+
+use trunkline_model::facts::quality::QualityFact;
+use trunkline_model::facts::{AgentFact, ContactFact, Recorded};
+use trunkline_model::kernel::rows::{Rows, RowsMut, read, write};
+
+use crate::contacts;
+
+/// Folds a fact of the quality log, unless the rows have it: the owner folds its facts when it decides them.
+pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
+    let meta = &recorded.meta;
+    if meta.sequence <= last_sequence(rows, &meta.stream) {
+        return;
+    }
+    write(rows, &format!("sequence/{}", meta.stream), &meta.sequence);
+    contacts::fold_reason(rows, recorded);
+}
+
+/// Folds a fact of the contacts log.
+pub fn fold_contact(rows: &mut dyn RowsMut, recorded: &Recorded<ContactFact>) {
+    contacts::fold(rows, recorded);
+}
+
+/// Folds a fact of the agents log.
+pub fn fold_agent(rows: &mut dyn RowsMut, recorded: &Recorded<AgentFact>) {
+    contacts::fold_work(rows, recorded);
+}
+
+/// The number of a stream's last fact; zero before the first.
+pub(crate) fn last_sequence(rows: &dyn Rows, stream: &str) -> u64 {
+    read(rows, &format!("sequence/{stream}")).unwrap_or(0)
+}

@@ -1,0 +1,44 @@
+//! The gRPC interface, one file a service.
+
+use std::fmt::Display;
+use std::ops::RangeInclusive;
+use std::str::FromStr;
+
+use tonic::Status;
+use tonic::service::Routes;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+
+use crate::cells::Cells;
+
+/// Answers every service of quality.
+#[derive(Clone)]
+pub(crate) struct QualityApi(pub Cells);
+
+pub(crate) fn routes(cells: &Cells) -> Routes {
+    let api = QualityApi(cells.clone());
+    Routes::default()
+}
+
+pub(crate) fn invalid(code: &'static str, why: impl Into<String>) -> Status {
+    status_of(RejectionKind::InvalidArgument, code, why)
+}
+
+pub(crate) fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
+    text.parse().map_err(|error: T::Err| invalid("MALFORMED_ID", error.to_string()))
+}
+
+/// An id, or `None` for the empty text.
+pub(crate) fn optional_id<T: FromStr<Err: Display>>(text: &str) -> Result<Option<T>, Status> {
+    if text.is_empty() { Ok(None) } else { id(text).map(Some) }
+}
+
+/// A text without outer white space, whose length in characters is within bounds.
+pub(crate) fn text(what: &str, text: &str, bounds: RangeInclusive<usize>) -> Result<String, Status> {
+    match text.trim().chars().count() {
+        len if bounds.contains(&len) => Ok(text.trim().to_owned()),
+        len => Err(invalid(
+            "BAD_TEXT",
+            format!("{what} has {len} characters: expected {} to {}", bounds.start(), bounds.end()),
+        )),
+    }
+}
