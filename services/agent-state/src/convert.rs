@@ -205,15 +205,21 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
         Logged::ReserveAgents(it) => {
             let wishes = it.wishes.into_iter().map(wish).collect::<Result<_, _>>()?;
             let (cell, routing_epoch) = (Cell(it.cell), Epoch(it.routing_epoch));
-            (it.command_id, Action::ReserveAgents { cell, routing_epoch, wishes })
+            let action = match if_said(&it.campaign_id, "campaign_id")? {
+                Some(campaign_id) => Action::ReserveStandBys { cell, routing_epoch, campaign_id, wishes },
+                None => Action::ReserveAgents { cell, routing_epoch, wishes },
+            };
+            (it.command_id, action)
         }
         Logged::AcceptReservation(it) => {
-            let action = Action::AcceptReservation {
-                agent_id: id(&it.agent_id, "agent_id")?,
-                offer_id: id(&it.offer_id, "offer_id")?,
-                token: it.token,
-                node_id: id(&it.node_id, "node_id")?,
-                media_epoch: Epoch(it.media_epoch),
+            let (agent_id, offer_id) = (id(&it.agent_id, "agent_id")?, id(&it.offer_id, "offer_id")?);
+            let (token, node_id, media_epoch) =
+                (it.token, id(&it.node_id, "node_id")?, Epoch(it.media_epoch));
+            let action = match if_said(&it.contact_id, "contact_id")? {
+                Some(contact_id) => {
+                    Action::ConnectStandBy { agent_id, offer_id, token, contact_id, node_id, media_epoch }
+                }
+                None => Action::AcceptReservation { agent_id, offer_id, token, node_id, media_epoch },
             };
             (it.command_id, action)
         }

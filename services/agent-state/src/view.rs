@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_agent_state_rules::{Activity, Agent, Holding, NextPresence, Presence, Slot, State};
+use trunkline_agent_state_rules::{Activity, Agent, Holding, NextPresence, Presence, Slot, StandBy, State};
 use trunkline_model::vocabulary::{AgentId, Channels};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::common::v1::Channel;
@@ -69,13 +69,13 @@ fn seen(agent: &Agent) -> api::AgentView {
     let site_id = agent.session.as_ref().and_then(|it| it.site_id.as_ref());
     let activity = agent.activity();
     let wrap_up_ends_at = agent.wrap_ups().filter_map(|it| it.ends_at).min();
-    let contact = agent.slots.iter().find(|it| it.activity() == activity).map(Slot::contact_id);
+    let contact = agent.slots.iter().find(|it| it.activity() == activity).map(contact_of);
     api::AgentView {
         agent_id: agent.agent_id.to_string(),
         activity: said(activity).into(),
         since_ms: agent.since.0,
         reason,
-        contact_id: contact.map(ToString::to_string).unwrap_or_default(),
+        contact_id: contact.unwrap_or_default(),
         session_id: agent.session.as_ref().map(|it| it.session_id.to_string()).unwrap_or_default(),
         // From `;home=` on, the URI holds media's routing parameters, with a flow token.
         device_uri: agent
@@ -94,6 +94,15 @@ fn seen(agent: &Agent) -> api::AgentView {
     }
 }
 
+fn stand_by(slot: &Slot) -> Option<&StandBy> {
+    slot.held()?.stand_by.as_ref()
+}
+
+/// Empty for a stand-by, whose contact is a placeholder.
+fn contact_of(slot: &Slot) -> String {
+    if stand_by(slot).is_some() { String::new() } else { slot.contact_id().to_string() }
+}
+
 fn slot(slot: &Slot) -> api::AgentSlot {
     let (company_id, queue_id) = match slot {
         Slot::Held(held) => (&held.wish.company_id, &held.wish.queue_id),
@@ -102,12 +111,12 @@ fn slot(slot: &Slot) -> api::AgentSlot {
     api::AgentSlot {
         channel: Channel::from(slot.channel()).into(),
         activity: said(slot.activity()).into(),
-        contact_id: slot.contact_id().to_string(),
+        contact_id: contact_of(slot),
         offer_id: slot.offer_id().to_string(),
         company_id: company_id.to_string(),
         queue_id: queue_id.to_string(),
         ends_at_ms: slot.deadline().map_or(0, |at| at.0),
-        campaign_id: String::new(),
+        campaign_id: stand_by(slot).map(|it| it.campaign_id.to_string()).unwrap_or_default(),
         unconfirmed: slot.held().is_some_and(|it| it.unconfirmed_until.is_some()),
     }
 }

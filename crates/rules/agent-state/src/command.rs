@@ -7,8 +7,8 @@ use super::{
 };
 use trunkline_model::facts::{ForcedPresence, ReleaseOutcome};
 use trunkline_model::vocabulary::{
-    AgentId, Cell, Channel, CommandId, CompanyId, ContactId, DeviceId, Epoch, Millis, NodeId, OfferId,
-    QueueId, ScriptId, SessionId, SiteId, Timestamp,
+    AgentId, CampaignId, Cell, Channel, CommandId, CompanyId, ContactId, DeviceId, Epoch, Millis, NodeId,
+    OfferId, QueueId, ScriptId, SessionId, SiteId, Timestamp,
 };
 
 /// An action with what makes it safe to repeat and to replay.
@@ -181,6 +181,32 @@ pub enum Action {
         /// The reservation requests, in order; at most [`super::WISH_COUNT_MAX`].
         wishes: Vec<Wish>,
     },
+    /// Reserves agents to stand by for a campaign, as [`Action::ReserveAgents`] does for offers.
+    ReserveStandBys {
+        /// The routing partition.
+        cell: Cell,
+        /// The epoch of its lease `routing/<cell>`.
+        routing_epoch: Epoch,
+        /// The campaign.
+        campaign_id: CampaignId,
+        /// The reservation requests. Their contacts are placeholders.
+        wishes: Vec<Wish>,
+    },
+    /// A lead answered, and an agent that stands by gets the call.
+    ConnectStandBy {
+        /// The agent.
+        agent_id: AgentId,
+        /// The stand-by.
+        offer_id: OfferId,
+        /// Its fence.
+        token: u64,
+        /// The answered call.
+        contact_id: ContactId,
+        /// The requesting media node.
+        node_id: NodeId,
+        /// The epoch of its lease `media/<node>`.
+        media_epoch: Epoch,
+    },
     /// The agent answered.
     AcceptReservation {
         /// The agent.
@@ -329,6 +355,8 @@ impl Action {
             Self::SaveWrapUpDraft { .. } => 25,
             Self::RecordScriptAnswers { .. } => 80,
             Self::ReportInternalCall { .. } => 30,
+            Self::ReserveStandBys { .. } => 31,
+            Self::ConnectStandBy { .. } => 32,
             Self::BeginHistory { .. } => 60,
         }
     }
@@ -353,6 +381,7 @@ impl Action {
             Self::BeginHistory { .. } => super::FEATURE_LEVEL_HISTORY,
             Self::SaveWrapUpDraft { .. } => FEATURE_LEVEL_DRAFTS,
             Self::ReportInternalCall { .. } => super::FEATURE_LEVEL_INTERNAL_CALLS,
+            Self::ReserveStandBys { .. } | Self::ConnectStandBy { .. } => super::FEATURE_LEVEL_STAND_BY,
             Self::TakeOverReservation { .. } => FEATURE_LEVEL_TAKE_OVER,
             Self::ReleaseReservation { outcome: ReleaseOutcome::SessionLost, .. } => FEATURE_LEVEL_GIVE_BACK,
             Self::DefineRoster(roster) => roster.feature_level(),
@@ -382,6 +411,7 @@ impl Action {
                 | Self::GoReady { .. }
                 | Self::ForcePresence { force: ForcedState::Ready, .. }
                 | Self::ReserveAgents { .. }
+                | Self::ReserveStandBys { .. }
         )
     }
 }

@@ -259,7 +259,24 @@ impl LoggedAgent {
                 };
                 self.open_work.insert(key, end);
             }
-            AgentFact::ReservationReleased { offer_id, .. } | AgentFact::WrapUpEnded { offer_id, .. } => {
+            AgentFact::AgentStoodBy { agent_id, offer_id, campaign_id, company_id, queue_id, .. } => {
+                // The log does not show that the agent stood by for any time.
+                let (key, stood_ms, outcome) =
+                    (offer_id.clone(), Default::default(), ReleaseOutcome::MediaLost);
+                let end = AgentFact::StandByEnded {
+                    agent_id,
+                    offer_id,
+                    campaign_id,
+                    company_id,
+                    queue_id,
+                    stood_ms,
+                    outcome,
+                };
+                self.open_work.insert(key, end);
+            }
+            AgentFact::ReservationReleased { offer_id, .. }
+            | AgentFact::WrapUpEnded { offer_id, .. }
+            | AgentFact::StandByEnded { offer_id, .. } => {
                 self.open_work.remove(&offer_id);
             }
             // The other facts begin nothing that the end of the session does not end.

@@ -21,7 +21,7 @@ mod tests;
 
 pub use agent::{
     Activity, Agent, NextPresence, PauseLimit, Presence, Reservation, Session, SessionLease, Slot, Stage,
-    Steadiness, WrapUp, WrapUpDraft,
+    StandBy, Steadiness, WrapUp, WrapUpDraft,
 };
 pub use command::{Action, Command, CommandSequence, Device, ForcedState, Wish};
 pub use history::{LogEnd, LoggedState, Mismatch, REASON_RECOVERY, index_of};
@@ -82,6 +82,9 @@ pub const FEATURE_LEVEL_HISTORY: u32 = 8;
 
 /// From this level on, a sign-in in another cell registers the agent's phones there.
 pub const FEATURE_LEVEL_MOVES: u32 = 8;
+
+/// From this level on agents stand by for campaigns.
+pub const FEATURE_LEVEL_STAND_BY: u32 = 9;
 
 /// From this level on, answers to scripts are recorded.
 pub const FEATURE_LEVEL_SCRIPTS: u32 = 9;

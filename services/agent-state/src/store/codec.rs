@@ -9,18 +9,18 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_agent_state_rules::{
     Agent, Answer, CommandResult, Device, Holding, Lease, NextPresence, OutboxFact, OutboxKey, PauseLimit,
-    Presence, QueuePolicy, Rejection, Reservation, Roster, Session, SessionLease, Slot, Stage, Steadiness,
-    Wish, WishAnswer, WrapUp, WrapUpDraft,
+    Presence, QueuePolicy, Rejection, Reservation, Roster, Session, SessionLease, Slot, Stage, StandBy,
+    Steadiness, Wish, WishAnswer, WrapUp, WrapUpDraft,
 };
 use trunkline_model::facts::{AgentFact, Outcome, ReleaseOutcome, WrapUpMode};
 use trunkline_model::vocabulary::{
-    AgentId, Cell, Channel, ChannelRule, Channels, CommandId, CompanyId, ContactId, DeviceId, Epoch, Millis,
-    NodeId, OfferId, QueueId, SessionId, SiteId, Timestamp,
+    AgentId, CampaignId, Cell, Channel, ChannelRule, Channels, CommandId, CompanyId, ContactId, DeviceId,
+    Epoch, Millis, NodeId, OfferId, QueueId, SessionId, SiteId, Timestamp,
 };
 use trunkline_proto::convert::WireFact;
 
 /// The version written. A change of any table below raises it, and older bytes stay readable.
-pub const VERSION: u8 = 7;
+pub const VERSION: u8 = 8;
 
 /// Why bytes cannot be decoded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -147,7 +147,10 @@ macro_rules! ids {
         }
     )*};
 }
-ids!(AgentId, CommandId, CompanyId, ContactId, DeviceId, NodeId, OfferId, QueueId, SessionId, SiteId);
+ids!(
+    AgentId, CampaignId, CommandId, CompanyId, ContactId, DeviceId, NodeId, OfferId, QueueId, SessionId,
+    SiteId
+);
 
 /// Appends bytes with their length.
 pub fn put_bytes(bytes: &[u8], out: &mut Vec<u8>) {
@@ -478,8 +481,9 @@ records! {
     Steadiness { changed_at, told }
     Reservation {
         wish, token, cell, routing_epoch, stage, unconfirmed_until, traceparent; 2: wrap_up_requested; 4: taken_over_by;
-        6: draft
+        6: draft; 8: stand_by
     }
+    StandBy { campaign_id, since, recalled }
     WrapUpDraft { code, note }
     Wish { offer_id, agent_id, contact_id, company_id, queue_id, node_id, expires_at; 2: ring_many; 3: channel; 5: beside }
     Device { contact_uri, node_id, expires_at }

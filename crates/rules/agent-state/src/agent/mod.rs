@@ -13,6 +13,7 @@ mod presence;
 mod reservation;
 mod session;
 mod slots;
+mod stand_by;
 mod steadiness;
 mod wrap_up;
 
@@ -21,6 +22,7 @@ pub use presence::{NextPresence, PauseLimit, Presence};
 pub use reservation::{Reservation, Stage};
 pub use session::{Session, SessionLease};
 pub use slots::Slot;
+pub use stand_by::StandBy;
 pub use steadiness::Steadiness;
 pub use wrap_up::WrapUp;
 

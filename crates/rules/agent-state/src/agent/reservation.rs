@@ -1,6 +1,6 @@
 //! The reservation of an agent for an offer: reserve, accept, hold, release.
 
-use super::{Agent, DecisionContext, NextPresence, Slot, WrapUpDraft};
+use super::{Agent, DecisionContext, NextPresence, Slot, StandBy, WrapUpDraft};
 use crate::FEATURE_LEVEL_NOT_REACHED;
 use crate::command::Wish;
 use crate::reply::Rejection;
@@ -9,7 +9,7 @@ use trunkline_model::facts::{AgentFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
 
 /// An exclusive hold on an agent for one offer.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Reservation {
     /// The reservation request.
     pub wish: Wish,
@@ -32,6 +32,24 @@ pub struct Reservation {
     pub traceparent: String,
     /// The code and the note that the agent has entered so far.
     pub draft: WrapUpDraft,
+    /// Set while the agent stands by for a campaign. The request's contact is a placeholder then.
+    pub stand_by: Option<StandBy>,
+}
+
+/// Voters of different releases compare hashes of this text, so `stand_by` appears only when it is set.
+impl std::fmt::Debug for Reservation {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let mut text = f.debug_struct("Reservation");
+        text.field("wish", &self.wish).field("token", &self.token).field("cell", &self.cell);
+        text.field("routing_epoch", &self.routing_epoch).field("stage", &self.stage);
+        text.field("unconfirmed_until", &self.unconfirmed_until).field("taken_over_by", &self.taken_over_by);
+        text.field("wrap_up_requested", &self.wrap_up_requested).field("traceparent", &self.traceparent);
+        text.field("draft", &self.draft);
+        if let Some(stand_by) = &self.stand_by {
+            text.field("stand_by", stand_by);
+        }
+        text.finish()
+    }
 }
 
 /// The stage of a reservation.
@@ -49,19 +67,7 @@ pub enum Stage {
 
 impl Agent {
     pub(crate) fn reserve(&mut self, held: Reservation, moment: &mut DecisionContext<'_>) {
-        let wish = held.wish.clone();
-        moment.tell(AgentFact::AgentReserved {
-            agent_id: wish.agent_id,
-            offer_id: wish.offer_id,
-            contact_id: wish.contact_id,
-            company_id: wish.company_id,
-            queue_id: wish.queue_id,
-            token: held.token,
-            node_id: wish.node_id,
-            routing_epoch: held.routing_epoch,
-            expires_at: wish.expires_at,
-            channel: wish.channel,
-        });
+        moment.tell(held.stood_by().unwrap_or_else(|| held.reserved()));
         self.slots.push(Slot::Held(held));
     }
 
@@ -74,6 +80,9 @@ impl Agent {
         let held = self.held_under_mut(offer_id).ok_or(Rejection::NoSuchReservation)?;
         if held.unconfirmed_until.is_some() {
             return Err(Rejection::Unconfirmed);
+        }
+        if held.stand_by.is_some() {
+            return Err(Rejection::NoSuchReservation);
         }
         if held.accepted() {
             return Ok(());
@@ -138,7 +147,7 @@ impl Agent {
         let at = self.slots.iter().position(|it| it.held().is_some() && it.offer_id() == offer_id);
         let Some(place) = at else { return };
         let Slot::Held(held) = self.slots[place].clone() else { return };
-        moment.tell(self.released(&held, outcome));
+        moment.tell(self.released(&held, moment.at, outcome));
         let policy = moment.policy(&held.wish.queue_id);
         let (talked, missed) = match held.accepted() {
             true => (matches!(outcome, ReleaseOutcome::Completed | ReleaseOutcome::MediaLost), false),
@@ -147,7 +156,8 @@ impl Agent {
                     outcome,
                     ReleaseOutcome::Declined | ReleaseOutcome::Unanswered | ReleaseOutcome::Expired
                 );
-                (false, missed)
+                // A stand-by that runs out was not missed: the campaign had no call for the agent.
+                (false, missed && !(held.stand_by.is_some() && outcome == ReleaseOutcome::Expired))
             }
         };
         // The customer did not answer the callback, and the agent requested wrap-up to note that.
@@ -177,6 +187,11 @@ impl Agent {
     /// Marks the agent's reservations on a media node as unconfirmed, after the node lost or renewed its lease.
     pub(crate) fn unconfirm(&mut self, node_id: &NodeId, moment: &mut DecisionContext<'_>) {
         let resolves_at = moment.at + UNCONFIRMED_GRACE;
+        // No other node continues a stand-by, so there is nothing to wait for.
+        let stand_by = self.held().find(|it| it.stand_by.is_some() && it.node_id() == node_id);
+        if let Some(offer_id) = stand_by.map(|it| it.wish.offer_id.clone()) {
+            self.release(&offer_id, ReleaseOutcome::MediaLost, moment);
+        }
         for slot in &mut self.slots {
             let Slot::Held(held) = slot else { continue };
             if !held.proven_by(node_id) {
@@ -209,18 +224,34 @@ impl Agent {
         moment.tell(AgentFact::ReservationTakenOver { agent_id, offer_id, contact_id, token, node_id });
     }
 
-    pub(super) fn released(&self, held: &Reservation, outcome: ReleaseOutcome) -> AgentFact {
-        AgentFact::ReservationReleased {
+    pub(super) fn released(&self, held: &Reservation, at: Timestamp, outcome: ReleaseOutcome) -> AgentFact {
+        held.stand_by_ended(at, outcome).unwrap_or_else(|| AgentFact::ReservationReleased {
             agent_id: self.agent_id.clone(),
             offer_id: held.wish.offer_id.clone(),
             contact_id: held.wish.contact_id.clone(),
             token: held.token,
             outcome,
-        }
+        })
     }
 }
 
 impl Reservation {
+    pub(super) fn reserved(&self) -> AgentFact {
+        let wish = self.wish.clone();
+        AgentFact::AgentReserved {
+            agent_id: wish.agent_id,
+            offer_id: wish.offer_id,
+            contact_id: wish.contact_id,
+            company_id: wish.company_id,
+            queue_id: wish.queue_id,
+            token: self.token,
+            node_id: wish.node_id,
+            routing_epoch: self.routing_epoch,
+            expires_at: wish.expires_at,
+            channel: wish.channel,
+        }
+    }
+
     /// Whether the agent answered.
     pub fn accepted(&self) -> bool {
         self.stage != Stage::Offered

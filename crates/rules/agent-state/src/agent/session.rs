@@ -206,7 +206,7 @@ impl Agent {
         for slot in over {
             match slot {
                 Slot::Held(held) => {
-                    moment.tell(self.released(&held, outcome));
+                    moment.tell(self.released(&held, moment.at, outcome));
                     self.submit_draft(held, moment);
                 }
                 Slot::WrapUp(wrap_up) => self.close_wrap_up(wrap_up, by_agent, String::new(), moment),

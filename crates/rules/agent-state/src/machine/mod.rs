@@ -235,7 +235,13 @@ impl Machine {
             }
             Action::DefineRoster(roster) => Ok(self.define_roster(turn, roster)),
             Action::ReserveAgents { cell, routing_epoch, wishes } => {
-                self.reserve_agents(turn, cell, routing_epoch, wishes)
+                self.reserve_agents(turn, cell, routing_epoch, wishes, None)
+            }
+            Action::ReserveStandBys { cell, routing_epoch, campaign_id, wishes } => {
+                self.reserve_agents(turn, cell, routing_epoch, wishes, Some(&campaign_id))
+            }
+            Action::ConnectStandBy { agent_id, offer_id, token, contact_id, node_id, media_epoch } => {
+                self.connect_stand_by(turn, &agent_id, &offer_id, token, contact_id, &node_id, media_epoch)
             }
             Action::AcceptReservation { agent_id, offer_id, token, node_id, media_epoch } => {
                 self.accept(turn, &agent_id, &offer_id, token, &node_id, media_epoch)
@@ -409,6 +415,10 @@ impl Machine {
         let mut moment =
             DecisionContext { at, roster: &roster, feature_level, facts: Vec::new(), unseen: false };
         let result = change(&mut agent, &mut moment);
+        // A pause waits for the end of a stand-by as it does for the end of a call.
+        if agent.next.is_some() {
+            agent.recall(&mut moment);
+        }
         let (facts, unseen) = (moment.facts, moment.unseen);
         self.state.roster = roster;
         if agent.activity() != before {

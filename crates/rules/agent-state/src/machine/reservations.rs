@@ -1,21 +1,23 @@
 //! Routes the commands for reservations to the agents: reserve, accept, hold, take over, release.
 
 use super::{ApplyContext, Machine};
-use crate::agent::{Agent, DecisionContext, Reservation, Stage, WrapUpDraft};
+use crate::agent::{Agent, DecisionContext, Reservation, Stage, StandBy, WrapUpDraft};
 use crate::command::Wish;
 use crate::lease::{Lease, media_resource, routing_resource};
 use crate::reply::{CommandResult, Rejection, Reply, WishAnswer};
 use crate::{FEATURE_LEVEL_REACHABILITY, RESERVATION_LEN_MAX, RING_COUNT_MAX, WISH_COUNT_MAX, token};
 use trunkline_model::facts::ReleaseOutcome;
-use trunkline_model::vocabulary::{AgentId, Cell, Channel, ContactId, Epoch, NodeId, OfferId};
+use trunkline_model::vocabulary::{AgentId, CampaignId, Cell, Channel, ContactId, Epoch, NodeId, OfferId};
 
 impl Machine {
+    /// With a campaign, the reservations are stand-bys.
     pub(super) fn reserve_agents(
         &mut self,
         turn: &mut ApplyContext,
         cell: Cell,
         epoch: Epoch,
         wishes: Vec<Wish>,
+        campaign_id: Option<&CampaignId>,
     ) -> Reply {
         self.current(&routing_resource(cell), epoch)?;
         if self.state.wish_count as usize + wishes.len() > WISH_COUNT_MAX {
@@ -26,7 +28,7 @@ impl Machine {
             let offer_id = wish.offer_id.clone();
             let token = token(turn.index, self.state.wish_count as usize);
             self.state.wish_count += 1;
-            let granted = self.reserve(turn, cell, epoch, token, wish);
+            let granted = self.reserve(turn, cell, epoch, token, wish, campaign_id);
             answers.push(WishAnswer { offer_id, granted });
         }
         Ok(CommandResult::Reserved { answers })
@@ -39,6 +41,7 @@ impl Machine {
         routing_epoch: Epoch,
         token: u64,
         wish: Wish,
+        campaign_id: Option<&CampaignId>,
     ) -> Result<u64, Rejection> {
         let now = self.state.now;
         let agent_id = wish.agent_id.clone();
@@ -87,6 +90,7 @@ impl Machine {
             wrap_up_requested: false,
             draft: WrapUpDraft::default(),
             traceparent,
+            stand_by: campaign_id.map(|id| StandBy { campaign_id: id.clone(), since: now, recalled: false }),
         };
         self.change(turn, &agent_id, now, |agent, moment| agent.reserve(held, moment));
         Ok(token)
@@ -109,6 +113,29 @@ impl Machine {
         if ring_many {
             self.stop_ringing(turn, &contact_id, agent_id);
         }
+        Ok(CommandResult::Accepted)
+    }
+
+    #[allow(clippy::too_many_arguments, reason = "the fields of one action")]
+    pub(super) fn connect_stand_by(
+        &mut self,
+        turn: &mut ApplyContext,
+        agent_id: &AgentId,
+        offer_id: &OfferId,
+        token: u64,
+        contact_id: ContactId,
+        node_id: &NodeId,
+        media_epoch: Epoch,
+    ) -> Reply {
+        let now = self.state.now;
+        self.carried(agent_id, offer_id, token, node_id, media_epoch)?;
+        if let Some(other) = self.reservations_of(&contact_id).find(|it| it.token != token) {
+            return Err(Rejection::ContactReserved { offer_id: other.wish.offer_id.clone() });
+        }
+        self.continue_trace(turn, agent_id, offer_id);
+        self.change(turn, agent_id, now, |agent, moment| {
+            agent.connect_stand_by(offer_id, contact_id, moment)
+        })?;
         Ok(CommandResult::Accepted)
     }
 
@@ -180,6 +207,10 @@ impl Machine {
             self.current(&routing_resource(held.cell), epoch)?;
         } else {
             self.carried(agent_id, offer_id, token, node_id, epoch)?;
+        }
+        if outcome == ReleaseOutcome::Rescinded && held.stand_by.is_some() {
+            self.change(turn, agent_id, now, Agent::recall);
+            return Ok(CommandResult::Released { released: false });
         }
         match (held.accepted(), outcome) {
             (true, ReleaseOutcome::Rescinded) => return Err(Rejection::AlreadyAccepted),
