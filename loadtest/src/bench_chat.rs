@@ -48,7 +48,7 @@ pub struct Options {
 
 /// What the event streams have shown.
 #[derive(Default)]
-struct Seen {
+struct ReceivedEvents {
     /// The agent and the contact of each chat that was offered.
     offers: BTreeMap<usize, (usize, String)>,
     /// The milliseconds that each timed message took, by its text.
@@ -56,11 +56,11 @@ struct Seen {
 }
 
 #[derive(Clone)]
-struct Bench {
+struct ChatBench {
     gateway: String,
     rest: Arc<Rest>,
     began: Instant,
-    seen: Arc<Mutex<Seen>>,
+    seen: Arc<Mutex<ReceivedEvents>>,
 }
 
 /// Measures, and writes one line of JSON a figure. Returns whether every bar was met.
@@ -97,7 +97,8 @@ async fn measure(
     std::fs::write(&file, document(agent_count))?;
     trunkline.demand(&["apply", "-f", &file.to_string_lossy(), "--author", "bench", "--yes"]).await?;
     let rest = Arc::new(Rest::new(&process.http, KEY));
-    let bench = &Bench { gateway: process.http.clone(), rest, began: Instant::now(), seen: Arc::default() };
+    let bench =
+        &ChatBench { gateway: process.http.clone(), rest, began: Instant::now(), seen: Arc::default() };
     let mut streams = JoinSet::new();
     for agent in 0..agent_count {
         for verb in ["signIn", "goReady"] {
@@ -167,10 +168,10 @@ fn document(agent_count: usize) -> String {
         })
     };
     json!({
-        "operator": { "id": "opr_bench", "name": "Bench", "time_zone": "UTC" },
+        "operator": { "id": "opr_bench", "name": "ChatBench", "time_zone": "UTC" },
         "api_keys": [{ "name": "bench", "key_sha256": KEY_SHA256 }],
         "companies": [{
-            "id": "cmp_bench", "name": "Bench", "service_level_threshold": "20s",
+            "id": "cmp_bench", "name": "ChatBench", "service_level_threshold": "20s",
             "queues": [{ "id": "que_chat", "name": "Chat", "channel": "chat", "offer_timeout": "60s" }],
             "inboxes": [{
                 "id": "inb_site", "name": "Site", "queue": "que_chat", "web_chat": { "origins": ["https://shop.example"] },
@@ -185,7 +186,7 @@ fn visitor(chat: usize) -> String {
     format!("X-Visitor-Token: the-token-of-the-visitor-{chat}")
 }
 
-impl Bench {
+impl ChatBench {
     /// Sends a request on a connection of its own, and returns the response after its status line.
     async fn request(&self, line: &str, header: &str, body: &str) -> Result<BufReader<TcpStream>, Failure> {
         let mut socket = BufReader::new(TcpStream::connect(&self.gateway).await?);

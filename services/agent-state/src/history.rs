@@ -94,7 +94,8 @@ impl Gate {
         loop {
             if self.is_open() || !follows() {
                 tokio::time::sleep(if self.is_open() { COMPARE_EVERY } else { RETRY_AFTER }).await;
-            } else if matches!(compare(consensus, log, false).await, Ok(Found::Same)) && follows() {
+            } else if matches!(compare(consensus, log, false).await, Ok(HistoryComparison::Same)) && follows()
+            {
                 self.set(GateState::Open);
             } else {
                 tokio::time::sleep(COMPARE_EVERY).await;
@@ -104,7 +105,7 @@ impl Gate {
 }
 
 /// The result of a comparison.
-enum Found {
+enum HistoryComparison {
     Same,
     Mismatch(Mismatch),
     /// `trunkline recover` has begun a history that these voters are not in yet.
@@ -115,7 +116,11 @@ enum Found {
     },
 }
 
-async fn compare(consensus: &Consensus, log: &SharedLog, leads: bool) -> Result<Found, OutboxError> {
+async fn compare(
+    consensus: &Consensus,
+    log: &SharedLog,
+    leads: bool,
+) -> Result<HistoryComparison, OutboxError> {
     let published = consensus.machine().view().machine.state().published;
     let (mut end, mut recovery) = (LogEnd::default(), None);
     for cell in (0..log.cell_count()).map(Cell) {
@@ -134,8 +139,10 @@ async fn compare(consensus: &Consensus, log: &SharedLog, leads: bool) -> Result<
     let view = consensus.machine().view();
     let state = view.machine.state();
     Ok(match recovery.filter(|_| end.history_id != state.history_id) {
-        Some((epoch, at)) => Found::Recovery { history_id: end.history_id, epoch, at },
-        None => end.compare(published, state).map_or_else(Found::Mismatch, |()| Found::Same),
+        Some((epoch, at)) => HistoryComparison::Recovery { history_id: end.history_id, epoch, at },
+        None => end
+            .compare(published, state)
+            .map_or_else(HistoryComparison::Mismatch, |()| HistoryComparison::Same),
     })
 }
 
@@ -145,7 +152,9 @@ impl Leading {
     /// # Errors
     /// When the log cannot be read or this replica no longer leads.
     pub async fn continues_log(&self) -> Result<bool, OutboxError> {
-        if !self.gate.shared_log || matches!(compare(&self.consensus, &self.log, true).await?, Found::Same) {
+        if !self.gate.shared_log
+            || matches!(compare(&self.consensus, &self.log, true).await?, HistoryComparison::Same)
+        {
             return Ok(true);
         }
         self.gate.set(GateState::Unchecked);
@@ -158,15 +167,15 @@ impl Leading {
         let mut refused = false;
         loop {
             let pause = match compare(&self.consensus, &self.log, true).await {
-                Ok(Found::Same) if !refused => return self.gate.set(GateState::Open),
-                Ok(Found::Mismatch(mismatch)) if !refused => {
+                Ok(HistoryComparison::Same) if !refused => return self.gate.set(GateState::Open),
+                Ok(HistoryComparison::Mismatch(mismatch)) if !refused => {
                     tracing::error!(reason = %mismatch, "the voters serve nothing");
                     self.health.not_ready(mismatch.to_string());
                     self.gate.set(GateState::Refused(mismatch));
                     refused = true;
                     COMPARE_EVERY
                 }
-                Ok(Found::Recovery { history_id, epoch, at }) => {
+                Ok(HistoryComparison::Recovery { history_id, epoch, at }) => {
                     refused = false;
                     self.gate.set(GateState::Unchecked);
                     match self.recover(history_id, epoch, at).await {

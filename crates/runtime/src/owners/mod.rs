@@ -96,11 +96,11 @@ struct Shared {
     configured: Vec<String>,
     agent_state: Option<AgentStateClient>,
     connect: Box<dyn Fn(&str) -> Channel + Send + Sync>,
-    known: Mutex<Known>,
+    known: Mutex<AddressCache>,
 }
 
 #[derive(Default)]
-struct Known {
+struct AddressCache {
     /// The address of each of the service's leases, by resource.
     leases: BTreeMap<String, String>,
     read_at: Option<Instant>,
@@ -358,7 +358,7 @@ impl Owners {
             (it.resource.starts_with(&cells) || it.resource.starts_with(&members)) && reachable(&it.address)
         });
         let mut known = self.0.known.lock();
-        let Known { leases, channels, last, .. } = &mut *known;
+        let AddressCache { leases, channels, last, .. } = &mut *known;
         *leases = ours.map(|it| (it.resource, it.address)).collect();
         let current =
             |address: &String| self.0.configured.contains(address) || leases.values().any(|it| it == address);

@@ -103,13 +103,13 @@ impl Receiver {
 
 /// What reporting and the message store know.
 #[derive(Default)]
-pub struct Known {
+pub struct FakePersonalData {
     pub contacts: Mutex<BTreeMap<String, ContactRecord>>,
     pub text: Mutex<Option<String>>,
 }
 
 #[async_trait::async_trait]
-impl PersonalData for Known {
+impl PersonalData for FakePersonalData {
     async fn contact(&self, _: &CompanyId, contact_id: &ContactId) -> Result<Option<ContactRecord>, String> {
         Ok(self.contacts.lock().get(contact_id.as_str()).cloned())
     }
@@ -142,7 +142,7 @@ impl<F: WireFact> LogWriter<F> {
 pub struct World {
     pub dir: tempfile::TempDir,
     pub receiver: Receiver,
-    pub known: Arc<Known>,
+    pub known: Arc<FakePersonalData>,
     pub contacts: LogWriter<ContactFact>,
     pub threads: LogWriter<ThreadFact>,
     directory: LogWriter<DirectoryFact>,

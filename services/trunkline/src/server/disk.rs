@@ -67,10 +67,10 @@ pub(crate) struct Disk {
     health: Health,
     component: Component,
     telemetry: Telemetry,
-    seen: Mutex<Seen>,
+    seen: Mutex<DiskWatch>,
 }
 
-struct Seen {
+struct DiskWatch {
     state: DiskState,
     reserve: Option<File>,
     full_at: Option<Instant>,
@@ -93,7 +93,12 @@ impl Disk {
             health: health.clone(),
             component: health.component("disk"),
             telemetry: telemetry.clone(),
-            seen: Mutex::new(Seen { state: DiskState::Room, reserve: None, full_at: None, writable: true }),
+            seen: Mutex::new(DiskWatch {
+                state: DiskState::Room,
+                reserve: None,
+                full_at: None,
+                writable: true,
+            }),
         };
         disk.measure();
         Arc::new(disk)

@@ -35,12 +35,12 @@ pub struct Archiver {
     archive: Archive,
     clock: Clock,
     kept: Millis,
-    known: Mutex<Known>,
+    known: Mutex<ArchiveProgress>,
 }
 
 /// What the archiver remembers, so that a pass neither lists the archive nor reads it.
 #[derive(Default)]
-struct Known {
+struct ArchiveProgress {
     cursors: BTreeMap<(LogName, Cell), Cursor>,
     history_id: String,
     point: Option<RecoveryPoint>,
@@ -84,7 +84,7 @@ impl Archiver {
     /// # Errors
     /// Never.
     pub async fn run(&self, recovery_point: Duration, say: impl Fn(&[LogError])) -> Result<(), Infallible> {
-        *self.known.lock() = Known::default();
+        *self.known.lock() = ArchiveProgress::default();
         let (pause, mut next_round) = (round_pause(self.kept), Instant::now());
         loop {
             let began = Instant::now();
