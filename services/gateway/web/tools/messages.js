@@ -1,7 +1,7 @@
 // Messages are parsed once, when the portal is built: the browser gets them ready, and no parser.
 import { parse } from '@formatjs/icu-messageformat-parser';
 
-const MESSAGES = /src\/i18n\/(more\/|staff\/|setup\/)?[a-z]+\.json$/;
+const MESSAGES = /src\/i18n\/([a-z]+\/)?[a-z]+\.json$/;
 
 export function readyMessages() {
   return {

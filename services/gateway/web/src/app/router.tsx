@@ -134,6 +134,11 @@ const integrations = createRoute({
   path: '/integrations',
   component: lazyRouteComponent(() => import('../pages/admin/integrations/Integrations'), 'Integrations'),
 });
+const campaignSetup = createRoute({
+  getParentRoute: () => setup,
+  path: '/campaigns',
+  component: lazyRouteComponent(() => import('../pages/admin/campaigns/CampaignSetup'), 'CampaignSetup'),
+});
 const revisions = createRoute({
   getParentRoute: () => setup,
   path: '/revisions',
@@ -170,6 +175,7 @@ const ofSetup = [
   clients,
   flows,
   integrations,
+  campaignSetup,
   revisions,
   configuration,
   keys,

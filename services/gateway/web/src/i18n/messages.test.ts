@@ -1,19 +1,12 @@
 import { TYPE } from '@formatjs/icu-messageformat-parser/no-parser.js';
 import { expect, test } from 'vitest';
 
-import firstEn from './en.json';
-import moreEn from './more/en.json';
-import moreRu from './more/ru.json';
-import firstRu from './ru.json';
-import setupEn from './setup/en.json';
-import setupRu from './setup/ru.json';
-import staffEn from './staff/en.json';
-import staffRu from './staff/ru.json';
-
-const [en, ru] = [
-  { ...firstEn, ...moreEn, ...staffEn, ...setupEn },
-  { ...firstRu, ...moreRu, ...staffRu, ...setupRu },
-];
+/** The catalogues of each language, in the same order. */
+const [english, russian] = [
+  import.meta.glob('./**/en.json', { eager: true, import: 'default' }),
+  import.meta.glob('./**/ru.json', { eager: true, import: 'default' }),
+].map((files) => Object.values(files));
+const [en, ru] = [Object.assign({}, ...english), Object.assign({}, ...russian)];
 
 /** The names of the values that a message uses, in plurals too. */
 function values(parts, found = new Set()) {
@@ -28,11 +21,8 @@ function values(parts, found = new Set()) {
 const named = (message) => [...values(message)].toSorted();
 
 test('both languages have the same messages', () => {
-  expect(Object.keys(firstRu)).toEqual(Object.keys(firstEn));
-  expect(Object.keys(moreRu)).toEqual(Object.keys(moreEn));
-  expect(Object.keys(staffRu)).toEqual(Object.keys(staffEn));
-  expect(Object.keys(setupRu)).toEqual(Object.keys(setupEn));
-  expect(Object.keys(en)).toEqual([firstEn, moreEn, staffEn, setupEn].flatMap((part) => Object.keys(part)));
+  expect(russian.map(Object.keys)).toEqual(english.map(Object.keys));
+  expect(Object.keys(en)).toEqual(english.flatMap(Object.keys));
 });
 
 test.each(Object.keys(en))('%s has the same values in both languages', (id) => {

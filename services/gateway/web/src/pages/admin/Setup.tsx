@@ -42,6 +42,8 @@ const GROUPS: [MessageId, Entry[]][] = [
       ['prompts', 'setup.nav.prompts', 'prompt'],
       ['trunks', 'setup.nav.trunks', 'trunks'],
       ['blocklist', 'setup.nav.blocklist', 'blocklist_entry'],
+      ['campaigns', 'nav.campaigns'],
+      ['rules', 'campaign.rules.title'],
     ],
   ],
   [

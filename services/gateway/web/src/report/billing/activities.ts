@@ -12,6 +12,7 @@ const ACTIVITIES: Record<string, MessageId> = {
   ACTIVITY_LOST: 'activity.lost',
   ACTIVITY_IDLE: 'activity.idle',
   ACTIVITY_PAUSED: 'activity.paused',
+  ACTIVITY_STAND_BY: 'activity.standBy',
 };
 
 /** The activities that a price counts, as a list in words: “talk and hold”. */

@@ -28,8 +28,20 @@ const TIMED = ['per minute', 'per hour'];
 const COUNTED = ['each', 'per 100', 'per 1000'];
 const OF_CONTACTS = ['contact_time', 'team_time', 'automated_time', 'contacts', 'results', 'messages'];
 const OF_MESSAGES = ['agent_messages', 'customer_messages', 'bot_messages', 'conversations'];
-const MEASURES = [...OF_CONTACTS, ...OF_MESSAGES, 'passed_costs'];
-const ACTIVITIES = ['ring', 'talk', 'hold', 'consultation', 'wrap_up', 'outside', 'automated', 'idle', 'paused'];
+const OF_CAMPAIGNS = ['attempts', 'leads', 'reached', 'lead_results'];
+const MEASURES = [...OF_CONTACTS, ...OF_MESSAGES, ...OF_CAMPAIGNS, 'passed_costs'];
+const ACTIVITIES = [
+  'ring',
+  'talk',
+  'hold',
+  'consultation',
+  'wrap_up',
+  'outside',
+  'automated',
+  'idle',
+  'paused',
+  'stand_by',
+];
 
 /** The single price of a contract as a list of one, which charges the same. */
 function asTariff(value: Fields, name: string): Fields {
@@ -205,7 +217,7 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
       </Labelled>
       {passed ? <PercentField k="charged" fallback={100} /> : <MoneyField k="price" per={timed ? TIMED : COUNTED} />}
       {timed && <SpanField k="increment" fallback={1} />}
-      {(of.measure === 'results' || textsOf(of.wrap_up_codes).length > 0) && (
+      {(textOf(of.measure).endsWith('results') || textsOf(of.wrap_up_codes).length > 0) && (
         <ChipsField k="wrap_up_codes" options={codes} />
       )}
       {!passed && (
@@ -219,7 +231,7 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
           )}
           {timed && <SpanField k="first_increment" fallback={1} />}
           {timed && <WordField k="rounding" of="up nearest" />}
-          {!OF_MESSAGES.includes(textOf(of.measure)) && <SpanField k="short" />}
+          {![...OF_MESSAGES, ...OF_CAMPAIGNS].includes(textOf(of.measure)) && <SpanField k="short" />}
           {quantity('free')}
           <QueuesField />
           <Rows k="bands" add={t('setup.contract.addBand')} blank={{ price: zero }}>

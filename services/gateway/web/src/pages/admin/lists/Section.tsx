@@ -4,7 +4,15 @@ import type { ReactNode } from 'react';
 import { Missing } from '../../../app/routes/Missing';
 import type { MessageId } from '../../../i18n/languages';
 import type { Kind } from '../changes/edits';
-import { BreakReasons, CannedReplyForm, ContractForm, InboxForm, OperatorForm, Trunks } from '../forms/lazyForms';
+import {
+  BreakReasons,
+  CannedReplyForm,
+  ContractForm,
+  InboxForm,
+  OperatorForm,
+  RuleSets,
+  Trunks,
+} from '../forms/lazyForms';
 import { QueueForm } from '../forms/QueueForm';
 import { BlockedForm, CalendarForm, GroupForm, NumberForm, ScriptForm } from '../forms/SmallForms';
 import { PromptForm } from '../prompts/PromptForm';
@@ -27,6 +35,7 @@ const LISTS: Record<string, [Kind, MessageId, () => ReactNode]> = {
 const OF_OPERATOR: Record<string, [MessageId, () => ReactNode]> = {
   breaks: ['setup.nav.breaks', BreakReasons],
   trunks: ['setup.nav.trunks', Trunks],
+  rules: ['campaign.rules.title', RuleSets],
   settings: ['setup.nav.settings', OperatorForm],
 };
 

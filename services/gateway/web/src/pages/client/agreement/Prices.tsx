@@ -28,6 +28,10 @@ const MEASURES: Record<Price['measure'], MessageId | null> = {
   MEASURE_CUSTOMER_MESSAGES: 'price.customerMessages',
   MEASURE_BOT_MESSAGES: 'price.botMessages',
   MEASURE_CONVERSATIONS: 'price.conversations',
+  MEASURE_ATTEMPTS: 'price.attempts',
+  MEASURE_LEADS: 'price.leads',
+  MEASURE_REACHED: 'price.reached',
+  MEASURE_LEAD_RESULTS: 'price.leadResults',
 };
 
 const timed = (price: Price) => price.perMs !== '0';
