@@ -56,10 +56,13 @@ fn version_of(fact: &RoutingFact) -> u32 {
         RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Consulted => 6,
         RoutingFact::ContactTurnedAway { way_out, .. } if way_out.reason == FlowOutReason::ClientCentre => 8,
         RoutingFact::OfferMade { passed_over, .. }
-            if passed_over.iter().any(|it| it.reason == PassedOverReason::NotLent) =>
+            if passed_over.iter().any(|it| {
+                matches!(it.reason, PassedOverReason::NotLent | PassedOverReason::NotCertified)
+            }) =>
         {
             8
         }
+        RoutingFact::ContactOpened { reason: OpenedReason::NotCertified, .. } => 8,
         RoutingFact::CallbackArranged { .. } => 5,
         RoutingFact::ContactQueued { plan, .. } | RoutingFact::ContactReplanned { plan, .. }
             if plan.channel != Channel::Voice || !selects_as_ever(plan) =>
@@ -114,10 +117,10 @@ impl Field for Option<WantedAgent> {
 }
 
 values!(PassedOverReason as wire::PassedOverReason [
-    IdleLessLong, LacksSkill, NotReady, Busy, MissedThisContact, NoDevice, RanksBehind, AnotherWanted, NotLent
+    IdleLessLong, LacksSkill, NotReady, Busy, MissedThisContact, NoDevice, RanksBehind, AnotherWanted, NotLent, NotCertified
 ]);
 values!(OpenedReason as wire::OpenedReason [
-    TimeOver, SignedOut, NotReady, NoDevice, Busy, LacksSkill, Missed
+    TimeOver, SignedOut, NotReady, NoDevice, Busy, LacksSkill, Missed, NotCertified
 ]);
 values!(WantedBecause as wire::WantedBecause [LastAgent, Owner, Pushed, Pulled, Promised, Consulted, Transferred]);
 values!(QueueMode as wire::QueueMode [Open, Paused, Drained]);

@@ -101,6 +101,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
         R::NotTheirs
         | R::TooLate
         | R::SameAgent
+        | R::NotCertified
         | R::UnknownAgent
         | R::Erased
         | R::NotWithBot

@@ -189,7 +189,10 @@ impl<'a> Trial<'a> {
                 }
             }
             Question::Hours(calendar_id) => {
-                let open = self.directory.open(calendar_id, self.now);
+                let open = self
+                    .contact
+                    .company_id()
+                    .is_some_and(|it| self.directory.open_for(it, calendar_id, self.now));
                 let kind = if open { "open" } else { "closed" };
                 self.steps.push(step(kind, calendar_id, format!("{calendar_id} is {kind}")));
                 Answer::Hours { open }

@@ -202,11 +202,13 @@ pub enum PassedOverReason {
     AnotherWanted,
     /// Dedicated to another company, which cannot lend an agent now.
     NotLent,
+    /// Has no valid certification for the company.
+    NotCertified,
 }
 
 impl PassedOverReason {
     /// Every reason, in declaration order.
-    pub const ALL: [PassedOverReason; 9] = [
+    pub const ALL: [PassedOverReason; 10] = [
         Self::IdleLessLong,
         Self::LacksSkill,
         Self::NotReady,
@@ -216,6 +218,7 @@ impl PassedOverReason {
         Self::RanksBehind,
         Self::AnotherWanted,
         Self::NotLent,
+        Self::NotCertified,
     ];
 
     /// The words shown to a person.
@@ -230,6 +233,7 @@ impl PassedOverReason {
             Self::RanksBehind => "ranks behind",
             Self::AnotherWanted => "another agent is wanted first",
             Self::NotLent => "kept for its own company",
+            Self::NotCertified => "not certified",
         }
     }
 }
@@ -251,11 +255,13 @@ pub enum OpenedReason {
     LacksSkill,
     /// The agent missed the offer.
     Missed,
+    /// The agent has no valid certification for the company.
+    NotCertified,
 }
 
 impl OpenedReason {
     /// Every reason, in declaration order.
-    pub const ALL: [OpenedReason; 7] = [
+    pub const ALL: [OpenedReason; 8] = [
         Self::TimeOver,
         Self::SignedOut,
         Self::NotReady,
@@ -263,6 +269,7 @@ impl OpenedReason {
         Self::Busy,
         Self::LacksSkill,
         Self::Missed,
+        Self::NotCertified,
     ];
 
     /// The words shown to a person.
@@ -275,6 +282,7 @@ impl OpenedReason {
             Self::Busy => "busy",
             Self::LacksSkill => "lacks a skill",
             Self::Missed => "missed this contact",
+            Self::NotCertified => "not certified",
         }
     }
 }

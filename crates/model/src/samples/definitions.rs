@@ -2,8 +2,8 @@
 
 use super::{COMPANY, id};
 use crate::facts::{
-    Agent, AlertThresholds, Company, Contract, DirectoryFact, Exam, ExamQuestion, Flow, Number, Operator,
-    Person, PricedPer, Queue, Role, UsageUnit,
+    Agent, AlertThresholds, Certification, Company, Contract, DirectoryFact, Exam, ExamQuestion, Flow,
+    Number, Operator, Person, PricedPer, Queue, Role, UsageUnit,
 };
 use crate::vocabulary::{Cell, CompanyId, Currency, Millis, Money, PhoneNumber, Share, Timestamp};
 
@@ -62,6 +62,19 @@ pub fn exam(name: &str) -> Exam {
         validity_ms: Millis::from_secs(100 * 86_400),
         grace_ms: Millis::from_secs(10 * 86_400),
         questions: vec![ExamQuestion { text: "How are callers greeted?".to_owned(), right, wrong }],
+    }
+}
+
+/// A trainer's certification for version 1 of a company's exam, valid from time zero.
+pub fn certification(agent: &str, company: &str, expires_at: Timestamp) -> Certification {
+    Certification {
+        company_id: id(&format!("cmp_{company}")),
+        agent_id: id(&format!("agt_{agent}")),
+        exam_version: 1,
+        attempt_number: 0,
+        author: "sven".to_owned(),
+        granted_at: Timestamp(0),
+        expires_at,
     }
 }
 

@@ -85,7 +85,7 @@ impl<'a> DestinationResolver<'a> {
     /// The same without a survey. A survey's own survey would recurse for ever.
     fn without_survey(&self, company: &Company, flow: &Flow, queue: &Queue) -> Service {
         let hours = flow.calendar_id.clone().map(|calendar_id| {
-            let open = self.directory.open(&calendar_id, self.at);
+            let open = self.directory.open_for(&company.company_id, &calendar_id, self.at);
             (calendar_id, open)
         });
         let closed = hours.as_ref().is_some_and(|(_, open)| !open);

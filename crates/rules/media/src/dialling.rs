@@ -134,11 +134,13 @@ pub fn dialled_target(directory: &Directory, user: &str, at: Timestamp) -> Optio
     Some(flow.map_or_else(|| Target::Number(number), |flow| Target::Queue(flow.queue_id.clone())))
 }
 
-/// Whether an agent has the skills of a queue, and is in the cell of its company.
+/// Whether an agent has the skills of a queue, is in the cell of its company, and has the certification that the company requires.
 pub fn serves(directory: &Directory, agent: &Agent, queue: &Queue, at: Timestamp) -> bool {
     let cell = directory.company(&queue.company_id, at).map(|company| company.cell);
     let level = |skill_id: &_| level_of(&agent.skills, skill_id);
-    cell == Some(agent.cell) && queue.required_skills.iter().all(|clause| clause.holds(level))
+    cell == Some(agent.cell)
+        && directory.certified(&agent.agent_id, &queue.company_id, at)
+        && queue.required_skills.iter().all(|clause| clause.holds(level))
 }
 
 /// The queues for which an agent can call customers, in the order of their ids. None when no rule allows any number.

@@ -34,6 +34,8 @@ pub enum CallRefusal {
     UnknownAgent,
     #[error("cannot go to an agent without a phone")]
     ColleagueHasNoPhone,
+    #[error("cannot go to an agent that is not certified for its company")]
+    NotCertified,
     #[error("cannot go to an agent that is signed out or on a break")]
     NotAvailable,
     #[error("cannot go to an agent that is on another call")]
@@ -71,6 +73,7 @@ impl CallRefusal {
             Self::QueueClosed => "QUEUE_CLOSED",
             Self::SameAgent => "SAME_AGENT",
             Self::UnknownAgent => "UNKNOWN_AGENT",
+            Self::NotCertified => "NOT_CERTIFIED",
             Self::ColleagueHasNoPhone | Self::SupervisorHasNoPhone => "NOT_REACHABLE",
             Self::NotAvailable => "NOT_AVAILABLE",
             Self::Busy => "BUSY",
@@ -89,7 +92,7 @@ impl CallRefusal {
     /// The SIP status for a phone that gave the command.
     pub const fn sip_status(self) -> u16 {
         match self {
-            Self::NumberNotAllowed => 403,
+            Self::NumberNotAllowed | Self::NotCertified => 403,
             Self::ColleagueHasNoPhone | Self::NotAvailable | Self::QueueClosed => 480,
             Self::Consults | Self::Busy => 486,
             _ => 404,

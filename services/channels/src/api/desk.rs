@@ -134,7 +134,14 @@ impl Desk {
             return Ok(None);
         }
         let (calendar, now) = self.port.context().with_directory(|directory, now| {
-            (inbox.calendar_id.as_ref().and_then(|it| directory.calendar(it, now)).cloned(), now)
+            (
+                inbox
+                    .calendar_id
+                    .as_ref()
+                    .and_then(|it| directory.calendar_for(&inbox.company_id, it, now))
+                    .cloned(),
+                now,
+            )
         });
         let due = (due_in_ms > 0).then(|| due_at(calendar.as_ref(), now, Millis(due_in_ms))).flatten();
         due.map(Some)

@@ -79,7 +79,7 @@ impl VisitorService for ChannelsApi {
     ) -> Result<Response<api::DescribeChatResponse>, Status> {
         let (port, inbox, chat) = self.web_chat(&request.get_ref().inbox_id)?;
         let open = port.context().with_directory(|directory, now| {
-            inbox.calendar_id.as_ref().is_none_or(|it| directory.open(it, now))
+            inbox.calendar_id.as_ref().is_none_or(|it| directory.open_for(&inbox.company_id, it, now))
         });
         let staffed = inbox.bot.is_some() || staffed(&port, &inbox).await?;
         Ok(Response::new(api::DescribeChatResponse {

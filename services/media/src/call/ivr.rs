@@ -26,7 +26,8 @@ impl ContactTask {
             }
             Question::Hours(calendar_id) => {
                 let directory = self.node.directory.read();
-                Answer::Hours { open: directory.open(&calendar_id, self.node.now()) }
+                let open = |company_id| directory.open_for(company_id, &calendar_id, self.node.now());
+                Answer::Hours { open: self.engine.company_id().is_some_and(open) }
             }
             Question::Customer { url, wait_ms, digits } => {
                 let asked = LookupRequest {

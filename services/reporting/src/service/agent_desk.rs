@@ -56,6 +56,8 @@ impl ReportingApi {
         // A digital contact can go only to a colleague that serves its channel.
         let others = others
             .filter(|it| channel == Channel::Voice || it.channels.iter().any(|rule| rule.channel == channel));
+        let others = others
+            .filter(|it| queue.is_none_or(|queue| directory.certified(&it.agent_id, &queue.company_id, now)));
         let mut others: Vec<_> = others.map(|it| (presence(&book, &it.agent_id, channel), it)).collect();
 
         let mut queues = Vec::new();

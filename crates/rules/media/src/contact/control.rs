@@ -120,6 +120,7 @@ impl Contact {
             CallControl::StopMonitoring => Ok(Input::MonitorEnded { supervisor_id }),
             CallControl::TakeOver => {
                 self.takeover_refusal(agent_id).map_or_else(device, Err)?;
+                self.check_certified(agent_id, context)?;
                 let ready = context.availability == Availability::Ready;
                 ready.then_some(Input::TakeOver { supervisor_id }).ok_or(CallRefusal::SupervisorNotReady)
             }
@@ -184,6 +185,7 @@ impl Contact {
             }
             Target::Agent(colleague_id) => {
                 context.check_colleague(agent_id, colleague_id)?;
+                self.check_certified(colleague_id, context)?;
                 Ok((
                     back,
                     Some(Owner { agent_id: colleague_id.clone(), until: context.now + TRANSFER_WAIT_MAX }),
@@ -208,6 +210,7 @@ impl Contact {
             Target::Queue(queue_id) => self.open_queue(&queue_id, context).map(ConsultedParty::Queue),
             Target::Agent(colleague_id) => {
                 context.check_colleague(agent_id, &colleague_id)?;
+                self.check_certified(&colleague_id, context)?;
                 let free = !context.availability.on_call();
                 free.then_some(ConsultedParty::Agent(colleague_id)).ok_or(CallRefusal::Busy)
             }
@@ -216,6 +219,13 @@ impl Contact {
                 Ok(ConsultedParty::Number { leg_id: context.leg_id.clone(), number })
             }
         }
+    }
+
+    /// Routing would never offer the contact to an uncertified agent; the refusal says so at once.
+    fn check_certified(&self, agent_id: &AgentId, context: &ControlContext<'_>) -> Result<(), CallRefusal> {
+        let certified =
+            self.company_id().is_none_or(|it| context.directory.certified(agent_id, it, context.now));
+        certified.then_some(()).ok_or(CallRefusal::NotCertified)
     }
 
     /// A voice queue of the contact's company. It is closed when flows lead to it, and all their calendars are closed. The
@@ -229,7 +239,11 @@ impl Contact {
         let queue = directory.queue(queue_id, now).filter(|it| Some(&it.company_id) == self.company_id());
         let queue = queue.filter(|it| it.plan.channel == Channel::Voice).ok_or(CallRefusal::UnknownQueue)?;
         let flows = directory.flows(now).filter(|flow| flow.queue_id == *queue_id);
-        let open = flows.map(|flow| flow.calendar_id.as_ref().is_none_or(|it| directory.open(it, now))).max();
+        let open = flows
+            .map(|flow| {
+                flow.calendar_id.as_ref().is_none_or(|it| directory.open_for(&flow.company_id, it, now))
+            })
+            .max();
         if open == Some(false) && self.queue().is_none_or(|own| own.queue_id != *queue_id) {
             return Err(CallRefusal::QueueClosed);
         }

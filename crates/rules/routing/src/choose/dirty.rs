@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use super::certified::{Gates, Need};
 use super::matching::{MatchCandidates, Misses};
 use super::pools::Pools;
 use super::rings::Rings;
@@ -128,18 +129,20 @@ impl Router {
             self.pools =
                 Pools::of(known.map(|it| (&it.agent_id, it.skills.as_slice(), it.channels.as_slice())));
             self.pools.shares = Shares::of(self.directory.companies(self.now));
+            self.pools.gates = Gates::of(&self.directory, self.now, |agent_id| self.pools.number(agent_id));
             self.touched.agents = self.agents.all().map(|(agent_id, _)| agent_id.clone()).collect();
             self.touched.contacts = self.book.in_order().map(|(contact_id, _)| contact_id.clone()).collect();
             let (directory, cell, now) = (&self.directory, self.cell, self.now);
             for queue in directory.queues(now).filter(|it| directory.is_in_cell(&it.company_id, cell, now)) {
                 let want = Want::of(queue.required_skills.clone(), &queue.plan);
-                self.pools.prepare_for(&queue.queue_id, &want);
+                self.pools.prepare_for(&queue.queue_id, Need::of(&want, &queue.company_id));
             }
             // Contacts may still wait in queues that are no longer defined.
             for queue_id in self.book.lines().queue_ids() {
                 let retired = directory.queue(queue_id, now).is_none();
                 if let Some(queue) = directory.last_queue(queue_id, now).filter(|_| retired) {
-                    self.pools.prepare_for(queue_id, &Want::of(queue.required_skills.clone(), &queue.plan));
+                    let want = Want::of(queue.required_skills.clone(), &queue.plan);
+                    self.pools.prepare_for(queue_id, Need::of(&want, &queue.company_id));
                 }
             }
             self.marked.all();
@@ -195,9 +198,9 @@ impl Router {
                     // The contact belongs to this agent, who missed it. The router calls the same agent again
                     // after a while.
                     Some(agent) if missed.until(waiting, self.pools.agent_id(agent)).is_some() => {}
-                    Some(agent) => self.pools.seeks_one(ask.clone(), group, agent, &waiting.want),
+                    Some(agent) => self.pools.seeks_one(ask.clone(), group, agent, waiting.into()),
                     None => {
-                        self.pools.seeks(ask.clone(), group, &waiting.want, rings.more, again_at.is_some());
+                        self.pools.seeks(ask.clone(), group, waiting, rings.more, again_at.is_some());
                     }
                 }
                 fresh.contacts.push(ask);

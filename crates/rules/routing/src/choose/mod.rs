@@ -7,6 +7,7 @@
 //! These add to it:
 //!
 //! - `availability.rs`: how near an agent is to being offered a contact.
+//! - `certified.rs`: which agents may serve a company that requires a certification.
 //! - `shares.rs`: whose contacts come first where companies share agents.
 //! - `wanted.rs`: contacts that want one agent before all others.
 //! - `rings.rs`: how many phones ring for a contact.
@@ -14,6 +15,7 @@
 //! - `watches.rs`: pools that no agent serves.
 
 pub(super) mod availability;
+pub(super) mod certified;
 pub(super) mod dirty;
 pub(super) mod matching;
 pub(super) mod pool;

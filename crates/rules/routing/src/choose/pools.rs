@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use super::availability::{AgentAvailability, Availability, served};
+use super::certified::{GateNo, Gates, Need};
 use super::pool::Pool;
 use super::selection::{Fixed, Key, key_of};
 use super::shares::{GroupNo, NO_SHARE, Shares};
@@ -32,7 +33,9 @@ pub(crate) struct Pools {
     pub(super) agents: Vec<Agent>,
     numbers: Index<AgentId, AgentNo>,
     pub(super) pools: Vec<Pool>,
-    by_want: Index<Want, PoolNo>,
+    by_want: BTreeMap<GateNo, Index<Want, PoolNo>>,
+    /// The agents who are certified for each company. It is set before the first pool is made.
+    pub gates: Gates,
     /// For each defined queue, the pool of a contact that enters it now.
     queues: BTreeMap<QueueId, PoolNo>,
     /// Whether the number of available agents has changed in any pool.
@@ -107,13 +110,13 @@ impl Pools {
     }
 
     /// Creates the pool for a [`Want`] before a contact needs it.
-    pub(crate) fn prepare(&mut self, want: &Want) {
-        self.pool(want);
+    pub(crate) fn prepare<'a>(&mut self, need: impl Into<Need<'a>>) {
+        self.pool(need.into());
     }
 
     /// Creates the pool of a queue before a contact enters it.
-    pub(crate) fn prepare_for(&mut self, queue_id: &QueueId, want: &Want) {
-        let pool = self.pool(want);
+    pub(crate) fn prepare_for(&mut self, queue_id: &QueueId, need: Need<'_>) {
+        let pool = self.pool(need);
         self.queues.insert(queue_id.clone(), pool);
     }
 
@@ -183,18 +186,29 @@ impl Pools {
     }
 
     /// Registers a contact as seeking up to `count` agents. `missed` is set if an agent recently missed it.
-    pub(crate) fn seeks(&mut self, ask: SeekOrder, group: GroupNo, want: &Want, count: u32, missed: bool) {
-        let among = AgentScope::Pool(self.pool(want));
+    pub(crate) fn seeks<'a>(
+        &mut self,
+        ask: SeekOrder,
+        group: GroupNo,
+        need: impl Into<Need<'a>>,
+        count: u32,
+        missed: bool,
+    ) {
+        let among = AgentScope::Pool(self.pool(need.into()));
         self.enter(SeekingContact { ask, among, group, count, missed });
     }
 
     /// Registers a contact as seeking only this agent. Its pool is created too, because explanations list the other agents who
     /// could serve it.
-    pub(crate) fn seeks_one(&mut self, ask: SeekOrder, group: GroupNo, agent: AgentNo, want: &Want) {
-        self.prepare(want);
+    pub(crate) fn seeks_one(&mut self, ask: SeekOrder, group: GroupNo, agent: AgentNo, need: Need<'_>) {
+        self.prepare(need);
+        // A contact that was pushed or promised to an agent needs no skill of it, but still the certification.
+        if !self.certified(agent, need) {
+            return;
+        }
         self.enter(SeekingContact {
             ask,
-            among: AgentScope::One(agent, want.channel),
+            among: AgentScope::One(agent, need.want.channel),
             group,
             count: 1,
             missed: false,
@@ -233,15 +247,16 @@ impl Pools {
     }
 
     /// The pool for a [`Want`]. The first use creates the pool, which scans every agent once.
-    fn pool(&mut self, want: &Want) -> PoolNo {
-        if let Some(pool) = self.by_want.get(want) {
-            return *pool;
+    fn pool(&mut self, need: Need<'_>) -> PoolNo {
+        if let Some(pool) = self.existing(need) {
+            return pool;
         }
+        let (want, gate) = (need.want, self.gates.gate(need));
         let number = PoolNo::try_from(self.pools.len()).unwrap_or(PoolNo::MAX);
         let mut pool = Pool::of(want.clone());
         for (agent, it) in self.agents.iter_mut().enumerate() {
-            if want.fulfilled_by(&it.skills, &it.rules) {
-                let agent = AgentNo::try_from(agent).unwrap_or(AgentNo::MAX);
+            let agent = AgentNo::try_from(agent).unwrap_or(AgentNo::MAX);
+            if want.fulfilled_by(&it.skills, &it.rules) && self.gates.admits(gate, agent) {
                 let fixed = want.fixed(&it.agent_id, &it.skills);
                 pool.able = true;
                 it.pools.push((number, fixed));
@@ -251,21 +266,25 @@ impl Pools {
         // The new pool has only counted the available agents; their number has not changed.
         pool.restaffed = false;
         self.pools.push(pool);
-        self.by_want.insert(want.clone(), number);
+        self.by_want.entry(gate).or_default().insert(want.clone(), number);
         number
+    }
+
+    fn existing(&self, need: Need<'_>) -> Option<PoolNo> {
+        self.by_want.get(&self.gates.gate(need))?.get(need.want).copied()
     }
 
     /// Since when the pool of `want` has been unserved. Starts watching the pool; [`Pools::turned`] returns `leaver` when this
     /// changes.
-    pub(crate) fn watch(&mut self, now: Timestamp, want: &Want, leaver: Option<&ContactId>) -> Watch {
-        let number = self.pool(want);
+    pub(crate) fn watch(&mut self, now: Timestamp, need: Need<'_>, leaver: Option<&ContactId>) -> Watch {
+        let number = self.pool(need);
         let missing = self.pools[number as usize].missing();
         self.watches.begin(now, number, missing, leaver)
     }
 
     /// The same for a pool that is already watched; `None` for any other.
-    pub(crate) fn watched(&self, want: &Want) -> Option<Watch> {
-        self.by_want.get(want).and_then(|pool| self.watches.get(*pool))
+    pub(crate) fn watched(&self, need: Need<'_>) -> Option<Watch> {
+        self.existing(need).and_then(|pool| self.watches.get(pool))
     }
 
     /// Contacts to recheck because their pool gained or lost its last agent: the last one who is signed in,
@@ -281,7 +300,7 @@ impl Pools {
 
     /// Whether another company's contact has precedence by its claim. Counts only contacts that have no agent yet and compete
     /// for the same agents.
-    pub(crate) fn others_first(&self, want: &Want, group: GroupNo) -> bool {
+    pub(crate) fn others_first(&self, need: Need<'_>, group: GroupNo) -> bool {
         let Some(ours) = self.shares.precedence(group) else { return false };
         let without_share =
             self.pools.iter().zip(0..).map(|(it, pool)| (AgentScope::Pool(pool), NO_SHARE, &it.seekers));
@@ -296,32 +315,43 @@ impl Pools {
             let alone = Channel::ALL.map(|channel| AgentScope::One(agent, channel));
             pools.chain(alone).any(|among| theirs.contains(&among))
         };
-        !theirs.is_empty() && self.staff(want).any(|(_, _, agent)| shared(agent))
+        !theirs.is_empty() && self.staff(need).any(|(_, _, agent)| shared(agent))
     }
 
     /// The signed-in agents who can serve `want`: first those who are available or lack only a phone, in selection order; then
     /// the others.
-    pub(crate) fn staff(&self, want: &Want) -> impl Iterator<Item = (Availability, Key, AgentNo)> {
-        let pool = self.by_want.get(want).map(|pool| &self.pools[*pool as usize]);
+    pub(crate) fn staff<'a>(
+        &self,
+        need: impl Into<Need<'a>>,
+    ) -> impl Iterator<Item = (Availability, Key, AgentNo)> {
+        let pool = self.existing(need.into()).map(|pool| &self.pools[pool as usize]);
         pool.into_iter().flat_map(|pool| pool.staff(|agent| self.standing(agent)))
     }
 
     /// The signed-in agents who cannot serve `want`, the longest idle first.
-    pub(crate) fn others(&self, want: &Want) -> impl Iterator<Item = AgentNo> {
-        let able = move |agent: &AgentNo| self.able(*agent, want);
+    pub(crate) fn others<'a>(&self, need: impl Into<Need<'a>>) -> impl Iterator<Item = AgentNo> {
+        let need: Need<'a> = need.into();
+        let able = move |agent: &AgentNo| self.able(*agent, need);
         self.signed_in.iter().map(|(_, agent)| *agent).filter(move |agent| !able(agent))
     }
 
     /// How many agents of the directory can serve `want`, signed in or not.
-    pub(crate) fn able_count(&self, want: &Want) -> u32 {
-        let able = self.agents.iter().filter(|it| want.fulfilled_by(&it.skills, &it.rules)).count();
+    pub(crate) fn able_count(&self, need: Need<'_>) -> u32 {
+        let able = (0..).zip(&self.agents).filter(|(agent, _)| self.able(*agent, need)).count();
         u32::try_from(able).unwrap_or(u32::MAX)
     }
 
+    /// The agents who lack only the certification, each with whether it is signed in.
+    pub(crate) fn uncertified(&self, need: Need<'_>) -> impl Iterator<Item = bool> {
+        let lacking =
+            (0..).zip(&self.agents).filter(move |(agent, _)| self.lacks_only_certification(*agent, need));
+        lacking.map(|(_, it)| it.standing.is_some())
+    }
+
     /// How many signed-in agents can serve `want`, by availability.
-    pub(crate) fn staffing(&self, want: &Want) -> BTreeMap<Availability, u32> {
+    pub(crate) fn staffing(&self, need: Need<'_>) -> BTreeMap<Availability, u32> {
         use Availability::{Available, Busy, NoDevice, NotReady};
-        let pool = self.by_want.get(want).map(|pool| &self.pools[*pool as usize]);
+        let pool = self.existing(need).map(|pool| &self.pools[pool as usize]);
         let counts = pool.into_iter().flat_map(|pool| {
             [Available, NoDevice, Busy, NotReady].map(|nearness| (nearness, pool.count(nearness)))
         });
@@ -355,8 +385,21 @@ impl Pools {
     }
 
     /// Whether an agent can serve `want`.
-    pub(crate) fn able(&self, agent: AgentNo, want: &Want) -> bool {
+    pub(crate) fn able<'a>(&self, agent: AgentNo, need: impl Into<Need<'a>>) -> bool {
+        let need: Need<'a> = need.into();
+        self.skilled(agent, need.want) && self.certified(agent, need)
+    }
+
+    pub(crate) fn lacks_only_certification(&self, agent: AgentNo, need: Need<'_>) -> bool {
+        !self.certified(agent, need) && self.skilled(agent, need.want)
+    }
+
+    fn skilled(&self, agent: AgentNo, want: &Want) -> bool {
         let it = &self.agents[agent as usize];
         want.fulfilled_by(&it.skills, &it.rules)
+    }
+
+    fn certified(&self, agent: AgentNo, need: Need<'_>) -> bool {
+        self.gates.admits(self.gates.gate(need), agent)
     }
 }

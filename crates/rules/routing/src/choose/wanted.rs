@@ -131,6 +131,11 @@ impl Router {
         let WantedAgent { agent_id, wait_if_busy, .. } = wanted;
         let defined = self.directory.agent(agent_id, self.now);
         let stays = matches!(wanted.because, WantedBecause::Promised | WantedBecause::Consulted);
+        // A consultation is for that colleague alone: it stays unanswered until media ends it.
+        let certified = self.directory.certified(agent_id, &waiting.company_id, self.now);
+        if !certified && defined.is_some() && wanted.because != WantedBecause::Consulted {
+            return Some(OpenedReason::NotCertified);
+        }
         if stays && defined.is_some() {
             return None;
         }

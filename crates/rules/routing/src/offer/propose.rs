@@ -154,11 +154,12 @@ impl Router {
         let waits = |it: &&Waiting| {
             let wanted = it.wanted.as_ref().is_none_or(|wanted| wanted.agent_id == wish.agent_id);
             let paused = self.switched(&it.queue_id, QueueMode::Paused);
-            it.visit == visit && it.leaves_for().is_none() && wanted && !paused
+            let certified = self.directory.certified(&wish.agent_id, &it.company_id, self.now);
+            it.visit == visit && it.leaves_for().is_none() && wanted && !paused && certified
         };
         let Some(waiting) = waiting.filter(waits).filter(|_| wish.expires_at > self.now) else {
-            // The caller has left or wants another agent now, the queue was paused, or the answer took too
-            // long. No phone will ring.
+            // The caller has left or wants another agent now, the queue was paused, the certification has ended, or
+            // the answer took too long. No phone will ring.
             self.release(wish.agent_id, wish.offer_id, token);
             return;
         };
@@ -230,12 +231,12 @@ pub(crate) fn passed_over(
         .keys()
         .filter(|agent_id| missed.until(waiting, agent_id).is_some())
         .filter_map(|agent_id| pools.number(agent_id))
-        .filter(|agent| Some(*agent) != chosen && pools.able(*agent, want) && available(*agent).is_some())
+        .filter(|agent| Some(*agent) != chosen && pools.able(*agent, waiting) && available(*agent).is_some())
         .filter_map(|agent| Some((pools.key(agent, want)?, agent)))
         .collect();
     missing.sort_unstable();
     let group = chosen.and_then(|agent| pools.key(agent, want)).map(Key::group);
-    let others = pools.staff(want).filter(|(_, _, agent)| {
+    let others = pools.staff(waiting).filter(|(_, _, agent)| {
         Some(*agent) != chosen && missing.iter().all(|(_, missing)| missing != agent)
     });
     let others = others.map(|(nearness, key, agent)| {
@@ -247,8 +248,11 @@ pub(crate) fn passed_over(
         };
         (agent, reason)
     });
-    let unskilled = pools.others(want).filter(|agent| Some(*agent) != chosen);
-    let unskilled = unskilled.map(|agent| (agent, PassedOverReason::LacksSkill));
+    let unskilled = pools.others(waiting).filter(|agent| Some(*agent) != chosen);
+    let unskilled = unskilled.map(|agent| match pools.lacks_only_certification(agent, waiting.into()) {
+        true => (agent, PassedOverReason::NotCertified),
+        false => (agent, PassedOverReason::LacksSkill),
+    });
     let missing = missing.iter().map(|(_, agent)| (*agent, PassedOverReason::MissedThisContact));
     let nearest = missing.chain(others).chain(unskilled).take(PASSED_OVER_MAX);
     nearest.map(|(agent, reason)| PassedOver { agent_id: pools.agent_id(agent).clone(), reason }).collect()

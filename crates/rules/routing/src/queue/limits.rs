@@ -40,7 +40,7 @@ impl Router {
             let to = plan.exit(ExitCause::QueueFull).cloned().unwrap_or(Destination::end());
             return Some((WayOut { reason, to }, full));
         }
-        let way_out = self.unserved_at_entry(required, plan)?;
+        let way_out = self.unserved_at_entry(company_id, required, plan)?;
         Some((way_out, (CapacityLimit::Queue, self.book.waiting_in(queue_id))))
     }
 

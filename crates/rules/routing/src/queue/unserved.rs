@@ -9,22 +9,28 @@
 //! not leave while a phone rings for it or is about to. It does not leave while it waits for one agent alone either: when that agent
 //! cannot take it, the contact is first opened to all agents, and the time it has waited counts.
 
+use crate::choose::certified::Need;
 use crate::choose::watches::{first_exit, leads_out};
 use crate::engine::{Cause, Router, Timer};
 use crate::state::waiting::Waiting;
 use crate::state::want::Want;
 use trunkline_model::facts::WayOut;
-use trunkline_model::vocabulary::{CapacityLimit, Clause, ContactId, QueuePlan, Timestamp};
+use trunkline_model::vocabulary::{CapacityLimit, Clause, CompanyId, ContactId, QueuePlan, Timestamp};
 
 impl Router {
     /// The exit that a contact takes instead of joining a queue where no agent serves it.
-    pub(crate) fn unserved_at_entry(&mut self, required: &[Clause], plan: &QueuePlan) -> Option<WayOut> {
+    pub(crate) fn unserved_at_entry(
+        &mut self,
+        company_id: &CompanyId,
+        required: &[Clause],
+        plan: &QueuePlan,
+    ) -> Option<WayOut> {
         // Before the router has caught up, it does not know which agents are there.
         if !leads_out(plan) || !self.decides() {
             return None;
         }
         let want = Want::of(required.to_vec(), plan);
-        let watch = self.pools.watch(self.now, &want, None);
+        let watch = self.pools.watch(self.now, Need::of(&want, company_id), None);
         first_exit(plan.exits.iter(), watch, self.now)
             .filter(|(at, _)| *at <= self.now)
             .map(|(_, way_out)| way_out)
@@ -43,7 +49,7 @@ impl Router {
         // An exit of an older plan may lead to something that is no longer defined. Such an exit does not
         // open.
         let exits = waiting.plan.exits.iter().filter(|exit| !self.leads_nowhere(&exit.to));
-        first_exit(exits, self.pools.watched(&waiting.want)?, waiting.queued_at)
+        first_exit(exits, self.pools.watched(waiting.into())?, waiting.queued_at)
     }
 
     /// Sends away a contact that has been unserved for too long, or else sets a timer for that moment. Returns whether the
@@ -52,7 +58,7 @@ impl Router {
         let Some(waiting) = self.book.waiting(contact_id).filter(|it| leads_out(&it.plan)) else {
             return false;
         };
-        self.pools.watch(self.now, &waiting.want, Some(contact_id));
+        self.pools.watch(self.now, waiting.into(), Some(contact_id));
         let Some((at, way_out)) = self.unserved_exit(contact_id, waiting) else { return false };
         if at > self.now {
             self.timers.set(Timer::Unserved(contact_id.clone()), at);

@@ -28,6 +28,8 @@ pub struct Explanation<'a> {
     pub candidates: Vec<PassedOver>,
     /// The skills it needs that no agent of the directory has at any level.
     pub nobody_has: Vec<SkillId>,
+    /// How many agents lack only the company's certification.
+    pub uncertified_count: u32,
     /// The next change of its plan.
     pub next_step: Option<NextStep>,
     /// When the contact leaves if no agent serves it until then, and where it goes.
@@ -72,6 +74,8 @@ pub enum WaitReason {
         /// The agent, the reason, and until when the contact waits.
         wanted: WantedAgent,
     },
+    /// The agents with the skills, or all of them who are signed in, lack the company's certification.
+    NotCertified,
     /// No agent of the directory can do what the contact needs.
     NobodyCan,
     /// No agent who can serve the contact is signed in.
@@ -133,6 +137,7 @@ impl Router {
             staffing,
             candidates: passed_over(&self.pools, waiting, None, &missed),
             nobody_has: self.pools.unheard_of(&waiting.want).into_iter().cloned().collect(),
+            uncertified_count: self.pools.uncertified(waiting.into()).map(|_| 1).sum(),
             next_step: next_step(waiting),
             unserved_exit: self.unserved_exit(contact_id, waiting).map(|(at, way_out)| (at, way_out.to)),
             expected: pace.and_then(|pace| pace.expected(place)),
@@ -146,7 +151,7 @@ impl Router {
             share: self.pools.shares.of_company(&waiting.company_id),
             at_work: self.pools.shares.at_work(group),
             claim: self.pools.shares.precedence(group).map(|(claim, _)| claim),
-            others_first: self.pools.others_first(&waiting.want, group),
+            others_first: self.pools.others_first(waiting.into(), group),
         }
     }
 
@@ -159,10 +164,10 @@ impl Router {
     }
 
     fn staffing(&self, waiting: &Waiting) -> Staffing {
-        let counts = self.pools.staffing(&waiting.want);
+        let counts = self.pools.staffing(waiting.into());
         let count = |nearness| counts.get(&nearness).copied().unwrap_or(0);
         Staffing {
-            able: self.pools.able_count(&waiting.want),
+            able: self.pools.able_count(waiting.into()),
             available: count(Availability::Available),
             no_device: count(Availability::NoDevice),
             busy: count(Availability::Busy),
@@ -205,10 +210,16 @@ impl Router {
             return WaitReason::WaitsForAgent { wanted: wanted.clone() };
         }
         let until = waiting.missed.keys().filter_map(|agent_id| missed.until(waiting, agent_id)).min();
+        let deserted = available + no_device + busy + not_ready == 0;
         match until {
+            _ if deserted
+                && self.pools.uncertified(waiting.into()).any(|signed_in| signed_in || able == 0) =>
+            {
+                WaitReason::NotCertified
+            }
             _ if able == 0 => WaitReason::NobodyCan,
             Some(until) if available > 0 => WaitReason::Missed { until },
-            _ if available + no_device + busy + not_ready == 0 => WaitReason::NobodySignedIn,
+            _ if deserted => WaitReason::NobodySignedIn,
             _ if no_device > 0 && busy == 0 => WaitReason::NoDevice,
             _ if busy == 0 => WaitReason::NobodyReady,
             _ => WaitReason::AllBusy,
@@ -243,6 +254,7 @@ impl WaitReason {
             Self::Leaves { .. }
             | Self::QueuePaused { .. }
             | Self::NodeLost
+            | Self::NotCertified
             | Self::NobodyCan
             | Self::NobodySignedIn
             | Self::NobodyReady
@@ -261,6 +273,7 @@ impl WaitReason {
             Self::KeptBack { .. } => "kept_back",
             Self::HardQuota => "hard_quota",
             Self::WaitsForAgent { .. } => "waits_for_agent",
+            Self::NotCertified => "not_certified",
             Self::NobodyCan => "nobody_can",
             Self::NobodySignedIn => "nobody_signed_in",
             Self::NobodyReady => "nobody_ready",
@@ -317,7 +330,8 @@ impl Explanation<'_> {
             WaitReason::HardQuota => {
                 one_of(self.share.at_work, "at work for its company becomes free").into_iter().collect()
             }
-            WaitReason::NobodySignedIn
+            WaitReason::NotCertified
+            | WaitReason::NobodySignedIn
             | WaitReason::NobodyReady
             | WaitReason::AllBusy
             | WaitReason::NoDevice => Vec::new(),
@@ -337,6 +351,8 @@ impl Explanation<'_> {
             releases.extend(one_of(not_ready, "who can serve it becomes ready"));
             releases.extend(one_of(no_device, "who can serve it has a phone again"));
             releases.extend(one_of(away, "who can serve it signs in"));
+            let certified = format!("with its skills is certified for {}", self.waiting.company_id);
+            releases.extend(one_of(self.uncertified_count, &certified));
         }
         if let Some((at, to)) = &self.unserved_exit {
             releases.push(format!("it goes to {to} at {at}, if no agent serves it before"));

@@ -115,12 +115,13 @@ fn best_agent(
 }
 
 /// Why contacts with these requirements are unserved; `None` if an agent serves them.
-fn missing(router: &Router, want: &Want) -> Option<Unserved> {
-    if !router.directory.agents(router.now).any(|agent| skilled(router, &agent.agent_id, want)) {
+fn missing(router: &Router, waiting: &Waiting) -> Option<Unserved> {
+    let want = &waiting.want;
+    let able = |agent_id: &AgentId| skilled(router, agent_id, want) && certified(router, agent_id, waiting);
+    if !router.directory.agents(router.now).any(|agent| able(&agent.agent_id)) {
         return Some(Unserved::NobodyCan);
     }
-    let there =
-        router.agents.all().filter(|(agent_id, view)| view.signed_in && skilled(router, agent_id, want));
+    let there = router.agents.all().filter(|(agent_id, view)| view.signed_in && able(agent_id));
     let there: Vec<_> = there.collect();
     let serves = |(agent_id, view): &(&AgentId, &AgentView)| {
         let reached = want.channel != Channel::Voice || view.reachable(router.now);
@@ -138,8 +139,8 @@ fn missing(router: &Router, want: &Want) -> Option<Unserved> {
 /// stay anyway: those for which a phone rings, those that want one agent, and those whose media node is unreachable.
 pub(crate) fn check_unserved(router: &Router) {
     for (contact_id, waiting) in router.book.in_order().filter(|(_, it)| leads_out(&it.plan)) {
-        let watch = router.pools.watched(&waiting.want).unwrap();
-        assert_eq!(watch.missing(), missing(router, &waiting.want), "{contact_id}");
+        let watch = router.pools.watched(waiting.into()).unwrap();
+        assert_eq!(watch.missing(), missing(router, waiting), "{contact_id}");
         let exits = waiting.plan.exits.iter().filter(|exit| !router.leads_nowhere(&exit.to));
         let exit = first_exit(exits, watch, waiting.queued_at);
         let rings = router.book.offers().any(|(_, offer)| offer.contact_id == *contact_id)
@@ -157,6 +158,7 @@ pub(crate) fn could_serve(router: &Router, waiting: &Waiting, agent_id: &AgentId
         .is_some_and(|wanted| matches!(wanted.because, WantedBecause::Pushed | WantedBecause::Promised));
     waiting.wanted.as_ref().is_none_or(|wanted| wanted.agent_id == *agent_id)
         && (skilled(router, agent_id, &waiting.want) || pushed)
+        && certified(router, agent_id, waiting)
         && available(router, agent_id, view, waiting.want.channel)
         && !missed(router, waiting, agent_id)
 }
@@ -177,6 +179,10 @@ fn fits(router: &Router, agent_id: &AgentId, view: &AgentView, channel: Channel)
 fn skilled(router: &Router, agent_id: &AgentId, want: &Want) -> bool {
     let known = router.directory.agent(agent_id, router.now);
     known.is_some_and(|agent| want.fulfilled_by(&agent.skills, &agent.channels))
+}
+
+fn certified(router: &Router, agent_id: &AgentId, waiting: &Waiting) -> bool {
+    router.directory.certified(agent_id, &waiting.company_id, router.now)
 }
 
 /// The rank of an agent who is busy or not ready.
@@ -218,6 +224,8 @@ fn passed_over(
                 && Some(key.group()) == group;
             let (nearness, reason) = if !skilled(router, agent_id, &waiting.want) {
                 (5, PassedOverReason::LacksSkill)
+            } else if !certified(router, agent_id, waiting) {
+                (5, PassedOverReason::NotCertified)
             } else if kept_back || !fits(router, agent_id, view, waiting.want.channel) {
                 (3, PassedOverReason::Busy)
             } else if !view.ready {

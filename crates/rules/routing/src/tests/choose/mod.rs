@@ -1,5 +1,6 @@
 //! Which agent gets a contact.
 
+mod certified;
 pub(super) mod presets;
 pub(super) mod pushed;
 pub(super) mod rings;
