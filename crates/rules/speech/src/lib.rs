@@ -1,1 +1,22 @@
-//! Speech detection, card number masking and phrase matching.
+//! Speech analytics without input or output: who speaks when, what goes to a speech-to-text server, which words are masked,
+//! and how transcripts are searched.
+//!
+//! Times are milliseconds from the start of a recording. The crate handles every sample of every recording, so it is
+//! optimised in debug builds too, and depends on nothing.
+
+mod audio;
+mod figures;
+mod masking;
+mod phrases;
+mod piece;
+pub mod search;
+pub mod spans;
+#[cfg(test)]
+mod tests;
+
+pub use audio::{Audio, Speaker};
+pub use figures::TalkFigures;
+pub use masking::{MASK, mask_card_numbers};
+pub use phrases::find_phrase;
+pub use piece::{Line, Piece, Segment};
+pub use spans::Span;

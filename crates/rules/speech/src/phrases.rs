@@ -1,0 +1,39 @@
+//! Finds a phrase in a transcript that has errors.
+
+/// The words of a text in lower case, without punctuation. `Don't` is `dont`, and `ё` is `е`.
+pub(crate) fn words(text: &str) -> Vec<String> {
+    let plain = text.to_lowercase().replace(['\'', '’'], "").replace('ё', "е");
+    plain.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+}
+
+/// The words of consecutive lines, each with the index of its line.
+pub(crate) fn words_of_lines(lines: &[&str]) -> Vec<(usize, String)> {
+    lines
+        .iter()
+        .enumerate()
+        .flat_map(|(index, line)| words(line).into_iter().map(move |it| (index, it)))
+        .collect()
+}
+
+/// The line of one speaker in which a phrase begins. One word in five may be wrong, missing or added.
+///
+/// Source: Sellers (1980), the edit distance to the closest substring, over words.
+pub fn find_phrase(lines: &[&str], phrase: &str) -> Option<usize> {
+    let wanted = words(phrase);
+    // For each prefix of the phrase: its least distance to text that ends here, and the line in which that text begins.
+    let mut column: Vec<(usize, usize)> = (0..=wanted.len()).map(|distance| (distance, 0)).collect();
+    let mut best = None;
+    for (line, word) in words_of_lines(lines) {
+        let mut diagonal = (0, line);
+        column[0] = diagonal;
+        for (index, expected) in wanted.iter().enumerate() {
+            let replaced = (diagonal.0 + usize::from(*expected != word), diagonal.1);
+            diagonal = column[index + 1];
+            column[index + 1] =
+                replaced.min((diagonal.0 + 1, diagonal.1)).min((column[index].0 + 1, column[index].1));
+        }
+        let found = column[wanted.len()];
+        best = Some(best.map_or(found, |it: (usize, usize)| it.min(found)));
+    }
+    best.filter(|(distance, _)| !wanted.is_empty() && *distance <= wanted.len() / 5).map(|(_, line)| line)
+}

@@ -1,0 +1,136 @@
+//! Packs speech into the pieces that a speech-to-text server gets, and maps its times back.
+//!
+//! Only speech is sent: Whisper invents text for silence, and takes as long for it as for words.
+
+use crate::audio::Speaker;
+use crate::spans::{Span, union};
+
+/// Whisper works on windows of 30 s.
+const PIECE_MS_MAX: i64 = 28_000;
+/// The audio kept around speech, whose first and last sounds are quiet.
+const MARGIN_MS: i64 = 200;
+/// The silence after each part of a piece, at which the server can end a segment.
+pub(crate) const PAUSE_MS: i64 = 400;
+/// How wrong the times of a segment may be.
+const TIME_ERROR_MS: i64 = 500;
+
+/// The audio of one request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Piece {
+    /// The channel.
+    pub speaker: Speaker,
+    /// The spans of the recording that follow each other in it. Never empty.
+    pub(crate) parts: Vec<Span>,
+}
+
+/// A stretch of text as the server returns it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Segment {
+    /// Its time within the piece.
+    pub span: Span,
+    /// Its text.
+    pub text: String,
+}
+
+/// What one party said at a stretch.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Line {
+    /// The channel.
+    pub speaker: Speaker,
+    /// Its time within the recording.
+    pub span: Span,
+    /// All audio that may hold its words. The lines of a piece cover all of the piece, whatever times the server gave.
+    pub audio: Vec<Span>,
+    /// The words, separated by single spaces.
+    pub text: String,
+}
+
+impl Piece {
+    /// The pieces for a channel's speech. None of them joins speech across one of `breaks`, such as a change of agent.
+    pub fn pack(speaker: Speaker, speech: &[Span], breaks: &[i64]) -> Vec<Self> {
+        let widened =
+            speech.iter().map(|it| Span::new((it.from_ms - MARGIN_MS).max(0), it.to_ms + MARGIN_MS));
+        let (mut pieces, mut length_ms) = (Vec::<Self>::new(), 0);
+        for span in union(widened.collect(), 0) {
+            for from_ms in (span.from_ms..span.to_ms).step_by((PIECE_MS_MAX - PAUSE_MS) as usize) {
+                let part = Span::new(from_ms, span.to_ms.min(from_ms + PIECE_MS_MAX - PAUSE_MS));
+                length_ms += part.length_ms() + PAUSE_MS;
+                let broken = |it: &Self| {
+                    breaks.iter().any(|at| it.parts[0].from_ms < *at && *at <= from_ms + MARGIN_MS)
+                };
+                match pieces.last_mut() {
+                    Some(last) if length_ms <= PIECE_MS_MAX && !broken(last) => last.parts.push(part),
+                    _ => {
+                        length_ms = part.length_ms() + PAUSE_MS;
+                        pieces.push(Self { speaker, parts: vec![part] });
+                    }
+                }
+            }
+        }
+        pieces
+    }
+
+    /// Its length as a file.
+    pub fn length_ms(&self) -> i64 {
+        self.parts.iter().map(|it| it.length_ms() + PAUSE_MS).sum()
+    }
+
+    /// The lines of the server's segments, whose times may be any numbers.
+    pub fn lines(&self, segments: Vec<Segment>) -> Vec<Line> {
+        let (segments, length_ms) = (whole_words(segments), self.length_ms());
+        let mut start_ms = 0;
+        let times: Vec<Span> = segments
+            .iter()
+            .map(|it| {
+                start_ms = it.span.from_ms.clamp(start_ms, length_ms);
+                Span::new(start_ms, it.span.to_ms.clamp(start_ms, length_ms))
+            })
+            .collect();
+        let line = |(index, segment): (usize, Segment)| {
+            let own = times[index];
+            let from_ms = index.checked_sub(1).map_or(0, |before| times[before].to_ms.min(own.from_ms));
+            let to_ms = times.get(index + 1).map_or(length_ms, |next| next.from_ms.max(own.to_ms));
+            let audio = self.in_recording(Span::new(from_ms - TIME_ERROR_MS, to_ms + TIME_ERROR_MS));
+            // A segment often begins in the margin of the part before its words.
+            let mut heard = self.in_recording(own);
+            heard.retain(|it| it.length_ms() > 2 * MARGIN_MS);
+            let span = [&heard, &audio]
+                .into_iter()
+                .find_map(|it| Some(Span::new(it.first()?.from_ms, it.last()?.to_ms)));
+            Line { speaker: self.speaker, span: span.unwrap_or(self.parts[0]), audio, text: segment.text }
+        };
+        segments.into_iter().enumerate().map(line).collect()
+    }
+
+    fn in_recording(&self, span: Span) -> Vec<Span> {
+        let mut start_ms = 0;
+        let shared = self.parts.iter().filter_map(|part| {
+            let shift_ms = part.from_ms - start_ms;
+            start_ms += part.length_ms() + PAUSE_MS;
+            part.overlap(Span::new(span.from_ms + shift_ms, span.to_ms + shift_ms))
+        });
+        shared.collect()
+    }
+}
+
+/// Joins the segments that whisper.cpp splits within a word, and drops notes such as `[BLANK_AUDIO]`.
+fn whole_words(mut segments: Vec<Segment>) -> Vec<Segment> {
+    // Whisper begins each word with a space. A server that trims its segments does not split words.
+    if segments.first().is_some_and(|it| it.text.starts_with(' ')) {
+        segments.dedup_by(|next, kept| {
+            let continued = !next.text.starts_with(' ');
+            if continued {
+                kept.text.push_str(&next.text);
+                kept.span.to_ms = next.span.to_ms;
+            }
+            continued
+        });
+    }
+    segments.retain_mut(|it| {
+        let words = it.text.split(|it: char| it.is_whitespace() || it.is_control());
+        it.text = words.filter(|it| !it.is_empty()).collect::<Vec<_>>().join(" ");
+        let note = it.text.starts_with(['[', '(']) && it.text.find([']', ')']) == Some(it.text.len() - 1);
+        it.text.contains(char::is_alphanumeric) && (!note || it.text.contains(char::is_numeric))
+    });
+    segments
+}

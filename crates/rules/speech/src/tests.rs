@@ -1,0 +1,223 @@
+use crate::search::{self, Query, QueryError};
+use crate::spans::difference;
+use crate::{Audio, Line, Piece, Segment, Span, Speaker, TalkFigures, find_phrase, mask_card_numbers};
+
+fn seconds(spans: &[(i64, i64)]) -> Vec<Span> {
+    spans.iter().map(|(from, to)| Span::new(from * 1_000, to * 1_000)).collect()
+}
+
+/// A recording with a loud tone in each party's spans, and `noise` as the µ-law code elsewhere.
+fn recording(length_ms: i64, customer: &[Span], agent: &[Span], noise: u8) -> Vec<u8> {
+    let mut file = b"RIFF\0\0\0\0WAVEfmt \x08\0\0\0\x07\0\x02\0\x40\x1f\0\0data\xff\xff\xff\x7f".to_vec();
+    for sample in 0..length_ms * 8 {
+        for spans in [customer, agent] {
+            let code = if spans.iter().any(|it| (it.from_ms..it.to_ms).contains(&(sample / 8))) {
+                0x20
+            } else {
+                noise
+            };
+            file.push(code | (((sample / 10 % 2) as u8) << 7));
+        }
+    }
+    file
+}
+
+#[test]
+fn overtalk_and_silence_come_from_the_audio_without_holds() {
+    let (agent, customer) = (seconds(&[(0, 10), (24, 40)]), seconds(&[(8, 18), (50, 58)]));
+    // Digital silence, and a line with noise at -37 dBFS.
+    for noise in [0x7f, 0x5e] {
+        let file = recording(60_000, &customer, &agent, noise);
+        let audio = Audio::from_wav(&file).unwrap();
+        assert_eq!(
+            (audio.speech(Speaker::Agent), audio.speech(Speaker::Customer)),
+            (agent.clone(), customer.clone())
+        );
+        assert_eq!(audio.duration_ms(), 60_000);
+    }
+    let figures =
+        TalkFigures::of(&agent, &customer, &difference(&seconds(&[(0, 60)]), &seconds(&[(41, 49)])));
+    let expected = TalkFigures {
+        measured_ms: 52_000,
+        agent_ms: 26_000,
+        customer_ms: 18_000,
+        overtalk_ms: 2_000,
+        silence_ms: 6_000,
+    };
+    assert_eq!(figures, expected);
+    assert_eq!((figures.silence_ms * 100_000 / figures.measured_ms + 5) / 10, 1_154, "11.54 %");
+}
+
+#[test]
+fn clicks_are_no_speech_and_gaps_between_words_are() {
+    let sounds = [Span::new(1_000, 1_040), Span::new(3_000, 3_500), Span::new(3_800, 4_200)];
+    let file = recording(6_000, &sounds, &[], 0x7f);
+    assert_eq!(Audio::from_wav(&file).unwrap().speech(Speaker::Customer), [Span::new(3_000, 4_200)]);
+    for other in [&b""[..], b"RIFF\0\0\0\0WAVEdata\0\0\0\0", &file[..30]] {
+        assert!(Audio::from_wav(other).is_none());
+    }
+}
+
+#[test]
+fn pieces_hold_only_speech_and_end_at_28_s_and_at_a_change_of_agent() {
+    let speech = seconds(&[(1, 11), (30, 40), (60, 70), (100, 160)]);
+    let lengths = |breaks: &[i64]| {
+        Piece::pack(Speaker::Agent, &speech, breaks).iter().map(Piece::length_ms).collect::<Vec<_>>()
+    };
+    assert_eq!(lengths(&[]), [21_600, 10_800, 28_000, 28_000, 5_600]);
+    assert_eq!(lengths(&[20_000]), [10_800, 21_600, 28_000, 28_000, 5_600]);
+    let file = recording(45_000, &[], &speech, 0x7f);
+    let wav = Audio::from_wav(&file).unwrap().wav(&Piece::pack(Speaker::Agent, &speech, &[])[0]);
+    assert_eq!(wav.len(), 44 + 21_600 * 16);
+    let silent = |ms: usize| wav[44 + ms * 16..][..2] == [0, 0];
+    assert_eq!([100, 300, 10_500, 11_100].map(silent), [true, false, true, false]);
+}
+
+#[test]
+fn the_times_of_segments_are_mapped_back_whatever_they_are() {
+    let piece = &Piece::pack(Speaker::Agent, &seconds(&[(1, 3), (30, 34)]), &[])[0];
+    let lines = |segments: &[(i64, i64, &str)]| {
+        let segment = |(from_ms, to_ms, text): &(i64, i64, &str)| Segment {
+            span: Span::new(*from_ms, *to_ms),
+            text: (*text).to_owned(),
+        };
+        piece.lines(segments.iter().map(segment).collect())
+    };
+    let usual = lines(&[
+        (0, 2_200, " Good\n morning."),
+        (2_200, 5_000, " Your mail"),
+        (5_000, 7_000, "box"),
+        (7_000, 7_600, " [BLANK_AUDIO]"),
+    ]);
+    let shown: Vec<_> = usual.iter().map(|it| (it.span.from_ms, it.span.to_ms, it.text.as_str())).collect();
+    assert_eq!(shown, [(800, 3_000, "Good morning."), (29_800, 34_000, "Your mailbox")]);
+    for (from_ms, to_ms) in [(i64::MIN, i64::MAX), (i64::MAX, i64::MIN), (0, 0), (3_000, 3_100)] {
+        let audio = &lines(&[(from_ms, to_ms, "words")])[0].audio;
+        assert_eq!(
+            audio,
+            &[Span::new(800, 3_200), Span::new(29_800, 34_200)],
+            "a lone segment may be anywhere in its piece"
+        );
+    }
+}
+
+/// Lines of 2 s each, as start in seconds and text. An agent's lines begin with `>`.
+#[track_caller]
+fn check_masking(said: &[(i64, &str)], expected: &str) {
+    let line = |(at, text): &(i64, &str)| {
+        let span = Span::new(at * 1_000, at * 1_000 + 2_000);
+        let speaker = if text.starts_with('>') { Speaker::Agent } else { Speaker::Customer };
+        Line { speaker, span, audio: vec![span], text: text.trim_start_matches('>').to_owned() }
+    };
+    let mut lines: Vec<Line> = said.iter().map(line).collect();
+    let silenced = mask_card_numbers(&mut lines);
+    assert_eq!(lines.iter().map(|it| it.text.as_str()).collect::<Vec<_>>().join(" | "), expected);
+    for it in lines {
+        assert_eq!(
+            silenced.iter().any(|span| span.overlap(it.span) == Some(it.span)),
+            it.text.contains("****"),
+            "{}",
+            it.text
+        );
+    }
+}
+
+#[test]
+fn long_runs_of_digits_are_masked_although_luhn_fails() {
+    for (said, expected) in [
+        ("461-318-6091390", "****"),
+        ("It is 4111 1111, then 1111 1111. Thanks.", "It is **** Thanks."),
+        ("four six one three, double eight six oh nine for one three nine zero", "****"),
+        ("forty-two seventy six thirteen eighty one fifty five ninety", "****"),
+        ("сорок два семьдесят шесть ноль ноль двенадцать тридцать четыре пятьдесят пять", "****"),
+        ("einundvierzig elf zweiundzwanzig dreißig zwölf fünfundfünfzig", "****"),
+    ] {
+        check_masking(&[(0, said)], expected);
+    }
+}
+
+#[test]
+fn other_numbers_are_kept() {
+    for said in [
+        "booking 482913",
+        "Call me on 030 1234 5678.",
+        "6 to 13 February 2027 costs 1,148 euros and 50 cents",
+        "forty two seventy six thirteen eighty one fifty five",
+    ] {
+        check_masking(&[(0, said)], said);
+    }
+    check_masking(&[(0, "482913"), (3, ">482913, got it")], "482913 | 482913, got it");
+    check_masking(&[(0, "482913"), (40, "482913")], "482913 | 482913");
+}
+
+#[test]
+fn a_number_in_groups_its_read_back_and_the_digits_after_it_are_masked() {
+    let said = [
+        (0, "2 seats"),
+        (5, "4111 1111"),
+        (8, ">4111, go on"),
+        (11, "1111 1111"),
+        (30, "March 28"),
+        (50, ">That is 90 euros"),
+    ];
+    check_masking(&said, "2 seats | **** | **** go on | **** | March **** | That is 90 euros");
+    check_masking(
+        &[(0, ">And the security"), (3, ">code?"), (6, "It's 737"), (40, "Seat 14")],
+        "And the security | code? | It's **** | Seat 14",
+    );
+}
+
+#[test]
+fn a_phrase_is_found_with_one_wrong_word_in_five() {
+    let lines =
+        ["Good morning!", "This call maybe", "recorded for training. I don't", "guarantee it. Всё включено."];
+    for (phrase, line) in [
+        ("good MORNING", Some(0)),
+        ("This call is recorded for training", Some(1)),
+        ("call maybe being recorded for", Some(1)),
+        ("this call is recorded", None),
+        ("that call is recorded for training", None),
+        ("I guarantee", None),
+        ("don’t guarantee", Some(2)),
+        ("все включено", Some(3)),
+        ("…", None),
+    ] {
+        assert_eq!(find_phrase(&lines, phrase), line, "{phrase}");
+    }
+}
+
+#[test]
+fn the_index_finds_what_the_transcript_has() {
+    let speakers = [
+        vec!["I want a refund for my", "cancelled trip, booking 482913."],
+        vec!["Оформим возврат по e-mail."],
+    ];
+    for (query, found) in [
+        ("REFUND", true),
+        ("cancel возвр", true),
+        ("cancelled", true),
+        ("cancellation", false),
+        ("ref", false),
+        ("\"my cancelled trip\"", true),
+        ("«trip cancelled»", false),
+        ("“482913 оформим”", false),
+        ("e-mail 482913", true),
+        ("refund voucher", false),
+    ] {
+        let query = Query::parse(query).unwrap();
+        assert_eq!(query.find(&speakers).is_some(), found, "{query:?}");
+        for key in [None, Some(7)] {
+            let entry = search::entry(5, "ctc_a", 2, key, &speakers);
+            let (mut candidates, file) = (Vec::new(), [&entry[..], &entry[..entry.len() - 1]].concat());
+            let read_len = search::scan(&file, Some(&query.probe(Some(7))), &mut |it| {
+                candidates.push((it.arrived_at_ms, it.contact_id.to_vec(), it.recording));
+            });
+            assert_eq!(read_len, entry.len(), "a torn entry is not read");
+            assert_eq!(candidates, Vec::from_iter(found.then(|| (5, b"ctc_a".to_vec(), 2))), "{query:?}");
+        }
+    }
+    assert_eq!(
+        (Query::parse(" \"\" ?"), Query::parse(&"a".repeat(201))),
+        (Err(QueryError::Empty), Err(QueryError::TooLong))
+    );
+}
