@@ -101,6 +101,11 @@ impl Router {
             return self.turn_away(contact_id, queue_id, *visit, node_id, (called_off(), there), cause);
         }
         let keeps_place = *keeps_place || self.book.keeps_place(contact_id);
+        let new_call = *visit == 1 && !keeps_place && owner.is_none();
+        if let Some(way_out) = new_call.then(|| self.client_centre_exit(contact_id, queue_id)).flatten() {
+            let there = (CapacityLimit::Queue, self.book.waiting_in(queue_id));
+            return self.turn_away(contact_id, queue_id, *visit, node_id, (way_out, there), cause);
+        }
         if let Some(way_out) = self.kept_out(keeps_place, company_id, queue_id, &required_skills, &plan) {
             return self.turn_away(contact_id, queue_id, *visit, node_id, way_out, cause);
         }

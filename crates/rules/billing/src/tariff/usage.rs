@@ -98,7 +98,7 @@ impl Usage {
             (UsageKind::Contact { served: true } | UsageKind::Written, Measure::ContactTime) => true,
             (
                 UsageKind::Contact { .. } | UsageKind::StandBy,
-                Measure::ContactTime | Measure::AutomatedTime,
+                Measure::ContactTime | Measure::AutomatedTime | Measure::OverflowCalls,
             ) => self.spans.iter().any(|it| price.activities.contains(&it.activity)),
             (UsageKind::Contact { served }, Measure::Contacts | Measure::Results) => *served,
             (UsageKind::Written, Measure::Contacts | Measure::Results | Measure::Messages) => true,

@@ -1,7 +1,7 @@
 //! A caller's time without an agent: announcements, recording a voicemail, or talking to an external number.
 
 use crate::work::{Mark, Work, item_id};
-use trunkline_model::facts::{Activity, ContactFact, Meta, Recorded, WorkSpan};
+use trunkline_model::facts::{Activity, ContactFact, FlowOutReason, Meta, Recorded, WorkSpan};
 use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, EventId, QueueId, Timestamp};
 
 /// One contact's time without an agent so far.
@@ -12,6 +12,7 @@ pub(crate) struct CallerTime {
     queue_id: Option<QueueId>,
     /// The fact with which the present announcement or conversation began.
     began: Option<Mark>,
+    /// An empty last span marks a call to the client's centre that is under way.
     spans: Vec<WorkSpan>,
     /// The first and the last fact that bound the spans.
     causes: Option<(EventId, EventId)>,
@@ -36,8 +37,15 @@ impl CallerTime {
             ContactFact::VoicemailLeft { recorded_ms, .. } => {
                 self.add(Activity::Automated, at - *recorded_ms, &event.meta);
             }
+            ContactFact::ContactFlowedOut { reason: FlowOutReason::ClientCentre, .. } => {
+                self.spans.push(WorkSpan::new(Activity::Overflow, at, at));
+            }
+            ContactFact::OutsideFailed { .. } | ContactFact::ContactEnded { .. } => {
+                self.spans.pop_if(|it| it.from == it.to);
+            }
             ContactFact::OutsideDisconnected { talked_ms, .. } => {
-                self.add(Activity::Outside, at - *talked_ms, &event.meta);
+                let marked = self.spans.pop_if(|it| it.from == it.to);
+                self.add(marked.map_or(Activity::Outside, |it| it.activity), at - *talked_ms, &event.meta);
             }
             _ => {}
         }

@@ -17,7 +17,7 @@ use crate::state::waiting::{Rank, Waiting};
 use crate::state::want::Want;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{QueueMode, RoutingFact};
-use trunkline_model::vocabulary::{AgentId, ContactId, Millis, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Millis, Timestamp};
 
 /// How long the router keeps a contact from an agent who missed it, when the contact's queue was never defined.
 const REOFFER_AFTER_DEFAULT: Millis = Millis(30_000);
@@ -72,6 +72,10 @@ impl Missed<'_> {
 impl Misses for Missed<'_> {
     fn missed(&self, rank: &Rank, agent_id: &AgentId) -> bool {
         self.book.waiting(&rank.2).is_some_and(|waiting| self.until(waiting, agent_id).is_some())
+    }
+
+    fn borrower(&self, rank: &Rank) -> Option<&CompanyId> {
+        self.book.waiting(&rank.2)?.borrower()
     }
 }
 
@@ -145,6 +149,7 @@ impl Router {
                     self.pools.prepare_for(queue_id, Need::of(&want, &queue.company_id));
                 }
             }
+            self.pools.lenders = self.lenders();
             self.marked.all();
             self.learn_whom_to_remember();
             fresh.all = true;
@@ -211,6 +216,7 @@ impl Router {
                 None => drop(self.timers.cancel(&timer)),
             }
         }
+        fresh.all |= self.pools.review_lenders(&self.book);
         fresh
     }
 

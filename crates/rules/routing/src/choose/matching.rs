@@ -7,7 +7,7 @@
 //! - **C, no double use.** An agent is in one pair at most, and a contact in no more pairs than phones may ring
 //!   for it.
 //! - **D, nothing is left.** After a turn, no available agent could serve a contact that still seeks one,
-//!   unless the contact's company may have no more agents (`shares.rs`).
+//!   unless the contact's company may have no more agents (`shares.rs`) or the agent is not lent to it (`lending.rs`).
 //! - **E, order.** The turn goes through the contacts in the order of service. The first contact that can be served gets
 //!   the agent whom its selection puts first (`selection.rs`); then the next contact has its turn. A contact is skipped
 //!   only when no available agent can serve it, or by the claim of another company (`shares.rs`). A contact that is its
@@ -29,7 +29,7 @@ use super::pools::{AgentNo, AgentScope, PoolNo, Pools, SeekOrder, SeekingContact
 use super::selection::chance;
 use super::shares::{FIRST, GroupNo, NO_SHARE, Precedence};
 use crate::state::waiting::{NEXT, Rank};
-use trunkline_model::vocabulary::{AgentId, Channel, ContactId, SelectionStrategy};
+use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, SelectionStrategy};
 
 /// With more fresh agents than this, a turn looks at all fronts instead of the fronts of each agent.
 const FRESH_MAX: usize = 16;
@@ -58,6 +58,11 @@ impl MatchCandidates {
 pub(crate) trait Misses {
     /// Whether the router keeps a contact from an agent for now, because the agent missed it.
     fn missed(&self, rank: &Rank, agent_id: &AgentId) -> bool;
+
+    /// The company that would borrow a dedicated agent for a contact; `None` when lending does not restrict the contact.
+    fn borrower(&self, _rank: &Rank) -> Option<&CompanyId> {
+        None
+    }
 }
 
 /// A place to look for the next contact to serve: the contacts of one group that seek among the same agents,
@@ -96,7 +101,7 @@ impl Pools {
                     self.take(&rank.2, agent);
                     fronts.extend(self.reopened());
                 }
-                // Every available agent missed this contact: go on to the next contact.
+                // Every available agent missed this contact, or is not lent: go on to the next contact.
                 None => front.from = Bound::Excluded(seeker.ask.clone()),
             }
         }
@@ -106,12 +111,16 @@ impl Pools {
     /// The agent that a contact gets: the one whom its selection puts first among the available agents who
     /// can serve it.
     fn best_agent(&self, seeker: &SeekingContact, misses: &impl Misses) -> Option<AgentNo> {
+        let rank = &seeker.ask.1;
+        let lent = |agent: AgentNo| self.lends(agent, || misses.borrower(rank));
         let pool = match seeker.among {
             AgentScope::Pool(pool) => &self.pools[pool as usize],
-            AgentScope::One(agent, channel) => return self.available(agent, channel).then_some(agent),
+            AgentScope::One(agent, channel) => {
+                return (self.available(agent, channel) && lent(agent)).then_some(agent);
+            }
         };
-        let rank = &seeker.ask.1;
-        let serves = |agent: &AgentNo| !seeker.missed || !misses.missed(rank, self.agent_id(*agent));
+        let serves =
+            |agent: &AgentNo| (!seeker.missed || !misses.missed(rank, self.agent_id(*agent))) && lent(*agent);
         match pool.want.selection.strategy {
             SelectionStrategy::Random => pool.available_from(chance(rank.2.as_str())).find(serves),
             _ => pool.available().map(|(_, agent)| agent).find(serves),

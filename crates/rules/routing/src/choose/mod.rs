@@ -9,6 +9,7 @@
 //! - `availability.rs`: how near an agent is to being offered a contact.
 //! - `certified.rs`: which agents may serve a company that requires a certification.
 //! - `shares.rs`: whose contacts come first where companies share agents.
+//! - `lending.rs`: when a company's dedicated agents may serve other companies.
 //! - `wanted.rs`: contacts that want one agent before all others.
 //! - `rings.rs`: how many phones ring for a contact.
 //! - `pools.rs`, `pool.rs`: contacts and agents, kept sorted for the next turn.
@@ -17,6 +18,7 @@
 pub(super) mod availability;
 pub(super) mod certified;
 pub(super) mod dirty;
+pub(super) mod lending;
 pub(super) mod matching;
 pub(super) mod pool;
 pub(super) mod pools;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use super::availability::{AgentAvailability, Availability, served};
 use super::certified::{GateNo, Gates, Need};
+use super::lending::Lenders;
 use super::pool::Pool;
 use super::selection::{Fixed, Key, key_of};
 use super::shares::{GroupNo, NO_SHARE, Shares};
@@ -47,6 +48,8 @@ pub(crate) struct Pools {
     pub(super) fronts: BTreeMap<(AgentScope, GroupNo), BTreeSet<SeekOrder>>,
     /// The precedence of companies that share agents.
     pub shares: Shares,
+    /// The companies that lend their agents on conditions.
+    pub lenders: Lenders,
     /// The signed-in agents, the longest idle first.
     signed_in: BTreeSet<(Timestamp, AgentNo)>,
     /// For each watched pool, since when it has been unserved.
@@ -118,6 +121,11 @@ impl Pools {
     pub(crate) fn prepare_for(&mut self, queue_id: &QueueId, need: Need<'_>) {
         let pool = self.pool(need);
         self.queues.insert(queue_id.clone(), pool);
+    }
+
+    /// The pool of a contact that enters a queue now.
+    pub(crate) fn of_queue(&self, queue_id: &QueueId) -> Option<PoolNo> {
+        self.queues.get(queue_id).copied()
     }
 
     /// How many agents could be offered a contact that enters a queue now.

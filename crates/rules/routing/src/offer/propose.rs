@@ -85,6 +85,8 @@ impl Router {
         });
         #[cfg(test)]
         assert_eq!(met, expected, "a turn is what looking at everybody comes to");
+        // The turn may have taken a lender's last spare agent, so that the next one is news.
+        self.pools.review_lenders(&self.book);
         self.touched.all = met.len() == WISHES_MAX;
         let asked: Vec<PendingReservation> = met.into_iter().filter_map(|met| self.asked(met)).collect();
         if asked.is_empty() {
@@ -242,6 +244,9 @@ pub(crate) fn passed_over(
     let others = others.map(|(nearness, key, agent)| {
         let alike = want.selection.strategy == SelectionStrategy::LongestIdle && group == Some(key.group());
         let reason = match nearness {
+            Availability::Available if !pools.lends(agent, || waiting.borrower()) => {
+                PassedOverReason::NotLent
+            }
             Availability::Available if waiting.wanted.is_some() => PassedOverReason::AnotherWanted,
             Availability::Available if alike => PassedOverReason::IdleLessLong,
             other => other.reason(),

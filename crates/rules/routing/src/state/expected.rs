@@ -28,6 +28,8 @@ const GAPS_MAX: usize = 32;
 const GAPS_MIN: usize = 4;
 /// How many past waits are sampled for the abandon rate.
 const WAITS_MAX: usize = 128;
+/// How many past waits make a queue's recent service level.
+const RECENT_COUNT: usize = 50;
 /// How many places are calculated one by one. A contact further behind gets the estimate of the last of them.
 const PLACE_MAX: u32 = 10_000;
 
@@ -84,6 +86,17 @@ impl Pace {
         if answered || others == 0 {
             self.taken_at = (others > 0).then_some(at);
         }
+    }
+
+    /// Whether the last contacts to leave were answered within `threshold` as often as the target says. A contact that left
+    /// unanswered within the threshold does not count.
+    pub(crate) fn reaches(&self, target_basis_points: u32, threshold: Millis) -> bool {
+        let (mut in_time, mut late) = (0, 0);
+        for (waited, gave_up, _) in self.waits_ms.iter().rev().take(RECENT_COUNT) {
+            late += u32::from(*waited > threshold.0);
+            in_time += u32::from(*waited <= threshold.0 && !gave_up);
+        }
+        in_time * 10_000 >= target_basis_points * (in_time + late)
     }
 
     /// The expected wait at a queue position, from 1; `None` while there are too few samples.

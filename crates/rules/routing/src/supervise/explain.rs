@@ -69,6 +69,8 @@ pub enum WaitReason {
     },
     /// The contact's company has as many agents as it may have.
     HardQuota,
+    /// The agents who are free are dedicated to another company, which cannot lend them now.
+    NotLent,
     /// The contact wants one agent and waits for that agent.
     WaitsForAgent {
         /// The agent, the reason, and until when the contact waits.
@@ -210,6 +212,9 @@ impl Router {
             return WaitReason::WaitsForAgent { wanted: wanted.clone() };
         }
         let until = waiting.missed.keys().filter_map(|agent_id| missed.until(waiting, agent_id)).min();
+        let withheld = |(nearness, _, agent): (Availability, _, _)| {
+            nearness == Availability::Available && !self.pools.lends(agent, || waiting.borrower())
+        };
         let deserted = available + no_device + busy + not_ready == 0;
         match until {
             _ if deserted
@@ -219,6 +224,7 @@ impl Router {
             }
             _ if able == 0 => WaitReason::NobodyCan,
             Some(until) if available > 0 => WaitReason::Missed { until },
+            _ if available > 0 && self.pools.staff(waiting).any(withheld) => WaitReason::NotLent,
             _ if deserted => WaitReason::NobodySignedIn,
             _ if no_device > 0 && busy == 0 => WaitReason::NoDevice,
             _ if busy == 0 => WaitReason::NobodyReady,
@@ -248,6 +254,7 @@ impl WaitReason {
             | Self::Asked
             | Self::KeptBack { .. }
             | Self::HardQuota
+            | Self::NotLent
             | Self::WaitsForAgent { .. }
             | Self::AllBusy
             | Self::Missed { .. } => true,
@@ -272,6 +279,7 @@ impl WaitReason {
             Self::NodeLost => "node_lost",
             Self::KeptBack { .. } => "kept_back",
             Self::HardQuota => "hard_quota",
+            Self::NotLent => "not_lent",
             Self::WaitsForAgent { .. } => "waits_for_agent",
             Self::NotCertified => "not_certified",
             Self::NobodyCan => "nobody_can",
@@ -327,6 +335,7 @@ impl Explanation<'_> {
             WaitReason::NobodyCan => {
                 vec![format!("an agent is defined who has {}", needs(&self.waiting.want.required))]
             }
+            WaitReason::NotLent => vec!["the company of a free agent can lend it".to_owned()],
             WaitReason::HardQuota => {
                 one_of(self.share.at_work, "at work for its company becomes free").into_iter().collect()
             }

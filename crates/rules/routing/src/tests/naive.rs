@@ -103,7 +103,9 @@ fn best_agent(
     taken: &BTreeSet<AgentId>,
 ) -> Option<AgentId> {
     let able = router.agents.all().filter(|(agent_id, view)| {
-        !taken.contains(*agent_id) && could_serve(router, waiting, agent_id, view)
+        !taken.contains(*agent_id)
+            && could_serve(router, waiting, agent_id, view)
+            && lent(router, waiting, agent_id, taken)
     });
     let first = able.min_by_key(|(agent_id, view)| {
         let key = key(router, &waiting.want, agent_id, view);
@@ -112,6 +114,33 @@ fn best_agent(
         (key.group(), passed, key, *agent_id)
     });
     first.map(|(agent_id, _)| agent_id.clone())
+}
+
+/// Rule H of `choose/lending.rs`.
+fn lent(router: &Router, waiting: &Waiting, agent_id: &AgentId, taken: &BTreeSet<AgentId>) -> bool {
+    let (directory, now) = (&router.directory, router.now);
+    let lender =
+        directory.agent(agent_id, now).and_then(|it| directory.company(it.team_company_id.as_ref()?, now));
+    let Some((lender, lending)) = lender.and_then(|it| Some((it, it.lending.as_ref()?))) else { return true };
+    let Some(borrower) = waiting.borrower().filter(|it| **it != lender.company_id) else { return true };
+    let spares = |queue: &trunkline_model::facts::Queue| {
+        let (want, goal) = (Want::of(queue.required_skills.clone(), &queue.plan), lender.service_goal(queue));
+        let free = router.agents.all().filter(|(other, view)| {
+            !taken.contains(*other)
+                && skilled(router, other, &want)
+                && available(router, other, view, want.channel)
+        });
+        let target =
+            Some(lending.service_level_basis_points).filter(|it| *it > 0).unwrap_or(goal.basis_points);
+        let safe = router
+            .book
+            .pace(&queue.queue_id)
+            .is_none_or(|it| it.reaches(target, goal.definition.threshold_ms));
+        let kept = lending.free_agent_count + router.book.waiting_in(&queue.queue_id);
+        !skilled(router, agent_id, &want) || (safe && free.count() > kept as usize)
+    };
+    (lending.borrowers.is_empty() || lending.borrowers.contains(borrower))
+        && directory.queues(now).filter(|it| it.company_id == lender.company_id).all(spares)
 }
 
 /// Why contacts with these requirements are unserved; `None` if an agent serves them.
@@ -234,6 +263,8 @@ fn passed_over(
                 (2, PassedOverReason::NoDevice)
             } else if missed(router, waiting, agent_id) {
                 (0, PassedOverReason::MissedThisContact)
+            } else if !lent(router, waiting, agent_id, taken) {
+                (1, PassedOverReason::NotLent)
             } else if waiting.wanted.is_some() {
                 (1, PassedOverReason::AnotherWanted)
             } else if alike {

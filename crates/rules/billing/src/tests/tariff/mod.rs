@@ -3,6 +3,7 @@
 mod adjustments;
 mod edges;
 mod engines;
+mod overflow;
 mod published;
 mod times;
 

@@ -1,6 +1,7 @@
 //! Which agent gets a contact.
 
 mod certified;
+mod lending;
 pub(super) mod presets;
 pub(super) mod pushed;
 pub(super) mod rings;
