@@ -1,5 +1,7 @@
 //! A table: typed columns, and rows that come one by one.
 
+use std::borrow::Cow;
+
 use jiff::tz::TimeZone;
 
 /// A column's data type. Each file format writes it in its own type.
@@ -25,7 +27,7 @@ pub enum Kind {
 /// One column.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column {
-    name: &'static str,
+    name: Cow<'static, str>,
     kind: Kind,
 }
 
@@ -45,12 +47,17 @@ impl Column {
             place += 1;
         }
         assert!(!matches!(kind, Kind::Decimal { places: 19.. }), "a decimal has at most 18 places");
-        Self { name, kind }
+        Self { name: Cow::Borrowed(name), kind }
+    }
+
+    /// A text column under a user's own heading. Only for CSV and XLSX.
+    pub fn titled(title: &str) -> Self {
+        Self { name: Cow::Owned(title.to_owned()), kind: Kind::Text }
     }
 
     /// Its name.
-    pub fn name(&self) -> &'static str {
-        self.name
+    pub fn name(&self) -> &str {
+        &self.name
     }
 
     /// What it holds.

@@ -41,6 +41,9 @@ impl CsvWriter {
                 Style::Plain => column.name_with_unit(),
                 Style::Spreadsheet => column.name().to_owned(),
             };
+            if text::formula_like(&writer.cell) {
+                writer.cell.insert(0, '\'');
+            }
             writer.end_cell();
         }
         writer.end_line()?;
@@ -73,8 +76,9 @@ impl RowWriter for CsvWriter {
     fn write(&mut self, number: u64, row: &[Value]) -> Result<(), WriteError> {
         for (place, value) in row.iter().enumerate() {
             let column = &self.table.columns[place];
-            text::append(&mut self.cell, value, column.kind(), &self.table.time_zone, self.style)
-                .map_err(|reason| WriteError::Value { row: number, column: column.name(), reason })?;
+            text::append(&mut self.cell, value, column.kind(), &self.table.time_zone, self.style).map_err(
+                |reason| WriteError::Value { row: number, column: column.name().to_owned(), reason },
+            )?;
             self.end_cell();
         }
         self.end_line()

@@ -89,7 +89,7 @@ pub enum WriteError {
         /// Which row.
         row: u64,
         /// Which column.
-        column: &'static str,
+        column: String,
         /// What is wrong.
         reason: String,
     },
@@ -154,7 +154,7 @@ impl TableFile {
         for (column, value) in columns.iter().zip(row) {
             if !value.fits(column.kind()) {
                 let reason = format!("{value:?} is no {:?}", column.kind());
-                return Err(WriteError::Value { row: number, column: column.name(), reason });
+                return Err(WriteError::Value { row: number, column: column.name().to_owned(), reason });
             }
         }
         self.writer.write(number, row)?;

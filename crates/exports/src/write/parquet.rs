@@ -182,7 +182,7 @@ impl RowWriter for ParquetWriter {
     fn write(&mut self, number: u64, row: &[Value]) -> Result<(), WriteError> {
         for (place, value) in row.iter().enumerate() {
             let bytes = self.gathered[place].push(value).map_err(|reason| {
-                let column = self.columns[place].name();
+                let column = self.columns[place].name().to_owned();
                 WriteError::Value { row: number, column, reason }
             })?;
             self.byte_count += bytes;

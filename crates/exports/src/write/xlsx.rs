@@ -110,7 +110,8 @@ impl RowWriter for XlsxWriter {
         let page = self.book.worksheet_from_index(self.page_count - 1)?;
         for ((place, value), look) in (0..).zip(row).zip(&self.looks) {
             let column = &self.table.columns[usize::from(place)];
-            let refused = |reason| WriteError::Value { row: number, column: column.name(), reason };
+            let refused =
+                |reason| WriteError::Value { row: number, column: column.name().to_owned(), reason };
             let at = (self.page_row_count, place);
             match value {
                 Value::Missing | Value::Share { of: 0, .. } => {}
