@@ -1,6 +1,7 @@
 //! The command line of Trunkline.
 
 mod billing;
+mod campaigns;
 mod config;
 mod endpoints;
 mod history;
@@ -114,6 +115,9 @@ enum Command {
     Margin(billing::margin::MarginArgs),
     /// Print everything recorded about one contact: facts, report intervals, invoice items.
     Contact(inspect::contact::ContactArgs),
+    /// Import a campaign's call list, or fetch its rows with their results.
+    #[command(subcommand)]
+    Leads(campaigns::leads::LeadsCommand),
     /// Load a running cluster with the calls of a scenario, check thresholds, and find its capacity.
     Load(load::LoadArgs),
     /// Compute how many lines or agents a load needs, by Erlang B, C or A.
@@ -205,6 +209,7 @@ fn main() -> ExitCode {
             Command::Costs(args) => billing::costs::run(args).await,
             Command::Margin(args) => billing::margin::run(args).await,
             Command::Contact(args) => inspect::contact::run(args).await,
+            Command::Leads(command) => campaigns::leads::run(command).await,
             Command::Load(args) => load::run(args).await,
             Command::Erlang(args) => reports::erlang::run(&args),
             Command::Completions { shell } => {

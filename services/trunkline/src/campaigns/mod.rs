@@ -1,0 +1,3 @@
+//! The commands of campaigns.
+
+pub(crate) mod leads;
