@@ -128,6 +128,7 @@ impl Target {
             Identity::Billing => addresses(&endpoints.billing),
             Identity::Directory => addresses(&endpoints.directory),
             Identity::Reporting => addresses(&endpoints.reporting),
+            Identity::Dialler => Vec::new(),
             _ => endpoints.routing,
         };
         let configured: Vec<String> = own.iter().cloned().chain(configured).collect();

@@ -1,3 +1,4 @@
 //! Campaigns, leads, calling rules and permits.
 
+pub mod compliance;
 pub mod list;
