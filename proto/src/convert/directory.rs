@@ -3,6 +3,7 @@
 mod campaigns;
 pub(super) mod inbox;
 pub(super) mod oversight;
+mod rostering;
 pub(super) mod script;
 mod staffing;
 
@@ -115,6 +116,9 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         // An older reader would drop campaigns and rule sets when it writes the definition again.
         DirectoryFact::CompanyDefined(it) if !it.campaigns.is_empty() => 18,
         DirectoryFact::OperatorDefined(it) if !it.rule_sets.is_empty() => 18,
+        // An older writer would drop work rules and contract hours.
+        DirectoryFact::OperatorDefined(it) if it.rostering.to_wire().is_some() => 18,
+        DirectoryFact::AgentDefined(it) if it.work_rule_id.is_some() || it.week_ms != Millis::ZERO => 18,
         // An older reader would let a test company be given a contract.
         DirectoryFact::CompanyDefined(it) if it.test => 17,
         DirectoryFact::InboxDefined(_)
@@ -215,6 +219,7 @@ message!(Operator {
     callers_shown,
     sellers,
     staff_groups,
+    rostering,
     pay_rules,
     alerts
 });
@@ -396,6 +401,8 @@ message!(Agent {
     staff_number,
     team_company_id,
     channels,
+    work_rule_id,
+    week_ms,
     pay_rule
 });
 message!(ChannelRule { channel, interrupted_by | capacity as contact_count_max });

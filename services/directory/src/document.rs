@@ -18,6 +18,7 @@ mod parties;
 mod people;
 mod plans;
 mod print;
+mod rostering;
 mod scalars;
 mod schema;
 mod secrets;
@@ -51,6 +52,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
     parts
         .chain(schema::CONTRACT_PARTS)
         .chain(schema::TERM_PARTS)
+        .chain(schema::rostering::PARTS)
         .chain(schema::OVERSIGHT_PARTS)
         .chain(schema::staffing::PARTS)
         .chain(schema::campaign::PARTS)

@@ -7,6 +7,7 @@ mod hours;
 mod inbox;
 mod oversight;
 mod prompt;
+mod rostering;
 mod screen_pop;
 mod speech;
 mod staffing;
@@ -17,6 +18,7 @@ pub use hours::{Calendar, OpenDate, OpeningSpan, SpecialDay};
 pub use inbox::*;
 pub use oversight::*;
 pub use prompt::{AudioSamples, Prompt};
+pub use rostering::*;
 pub use screen_pop::{ScreenPop, ScreenPopError, ScreenPopVariable};
 pub use speech::{PhraseRule, SpeechSettings};
 pub use staffing::{ClientCentre, Lending, OverflowDirection, ServiceGoal, StaffGroup};
@@ -30,7 +32,7 @@ use super::{
 use crate::vocabulary::{
     AgentId, AlertKind, Announcement, CalendarId, Cell, ChannelRule, Clause, CompanyId, ContactId,
     ContractId, Destination, FlowId, FlowStep, LogName, Millis, OperatorId, PhoneNumber, ProposalId, QueueId,
-    QueuePlan, RecordingRule, Share, SiteId, SkillId, SkillLevel, TeamId, Term, Timestamp,
+    QueuePlan, RecordingRule, Share, SiteId, SkillId, SkillLevel, TeamId, Term, Timestamp, WorkRuleId,
 };
 
 facts! {
@@ -231,6 +233,8 @@ pub struct Operator {
     pub callers_shown: bool,
     /// The legal entities that issue invoices.
     pub sellers: Vec<Seller>,
+    /// Work rules, shift templates and adherence.
+    pub rostering: Rostering,
     /// What agents are paid. An agent without a rule of its own has the first.
     pub pay_rules: Vec<PayRule>,
     /// The rules for outbound calls.
@@ -526,6 +530,10 @@ pub struct Agent {
     pub channels: Vec<ChannelRule>,
     /// The name of the rule by which it is paid; the operator's first when empty.
     pub pay_rule: String,
+    /// Its work rules; the operator's first when absent.
+    pub work_rule_id: Option<WorkRuleId>,
+    /// The working time of a week by contract; zero for none.
+    pub week_ms: Millis,
 }
 
 impl Agent {
@@ -545,6 +553,8 @@ impl Agent {
             team_company_id: None,
             channels: Vec::new(),
             pay_rule: String::new(),
+            work_rule_id: None,
+            week_ms: Millis::ZERO,
         }
     }
 }

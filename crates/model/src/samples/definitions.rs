@@ -40,6 +40,7 @@ pub fn operator() -> Operator {
         agents_unnamed: false,
         callers_shown: false,
         sellers: Vec::new(),
+        rostering: crate::facts::Rostering::default(),
         pay_rules: Vec::new(),
         staff_groups: Vec::new(),
         alerts: AlertThresholds::default(),

@@ -13,6 +13,7 @@ mod pay;
 mod people;
 mod plan;
 mod prompts;
+mod rostering;
 mod scripts;
 mod service;
 mod share;
@@ -78,6 +79,7 @@ impl<'a> Check<'a> {
         self.contracts();
         self.agents();
         self.pay();
+        self.rostering();
         self.api_keys();
         self.blocklist();
         self.people();

@@ -4,6 +4,7 @@ mod inboxes;
 mod oversight;
 mod parties;
 mod staffing;
+mod rostering;
 mod tariff;
 
 use trunkline_model::facts::{
@@ -88,6 +89,15 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 field("agent_names", if it.agents_unnamed { "hidden" } else { "shown" }),
                 list("sellers", &it.sellers.iter().map(parties::seller_text).collect::<Vec<_>>()),
                 field("callers_for_readers", if it.callers_shown { "shown" } else { "masked" }),
+                list(
+                    "work_rules",
+                    &it.rostering.work_rules.iter().map(rostering::rules_text).collect::<Vec<_>>(),
+                ),
+                list(
+                    "shift_templates",
+                    &it.rostering.shift_templates.iter().map(rostering::template_text).collect::<Vec<_>>(),
+                ),
+                field("adherence", rostering::adherence_text(&it.rostering.adherence)),
                 list("pay", &it.pay_rules.iter().map(tariff::pay_text).collect::<Vec<_>>()),
                 list("staff_groups", &it.staff_groups.iter().map(staffing::group_text).collect::<Vec<_>>()),
                 field("alerts", alerts_text(&it.alerts)),
@@ -204,6 +214,8 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             optional("team_company", it.team_company_id.as_ref()),
             list("channels", &it.channels.iter().map(channel_text).collect::<Vec<_>>()),
             optional("pay", Some(&it.pay_rule).filter(|it| !it.is_empty())),
+            optional("work_rules", it.work_rule_id.as_ref()),
+            optional("weekly_hours", (it.week_ms != Millis::ZERO).then(|| span_text(it.week_ms))),
         ],
         DirectoryFact::ContractDefined(it) => {
             let several = tariff::fields(it);

@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, CannedReply, Company, Flow, Inbox, Number, Operator, Person,
-    Prompt, Queue, Script, Skill, Team,
+    Prompt, Queue, Rostering, Script, Skill, Team,
 };
 use trunkline_model::vocabulary::QueuePlan;
 
@@ -65,6 +65,7 @@ carry! {
         rule_sets(each, |it| it.rule_set_id.clone()),
         call_rules(each, |it| it.prefix.clone()),
         sellers(each, |it| it.seller_id.clone()),
+        rostering(parts),
         pay_rules(each, |it| it.name.clone()),
         staff_groups(each, |it| it.staff_group_id.clone()),
     }
@@ -79,6 +80,7 @@ carry! {
         campaigns(each, |it| it.campaign_id.clone()),
         webhooks(each, |it| it.webhook_id.clone()),
     }
+    Rostering { work_rules(each, |it| it.work_rule_id.clone()), shift_templates, adherence }
     Skill { skill_id, name }
     Team { team_id, name }
     Prompt { name, music, audio }
@@ -135,6 +137,8 @@ impl Rebase for Agent {
             team_company_id,
             channels,
             pay_rule,
+            work_rule_id,
+            week_ms,
         } = self;
         whole(agent_id, &before.agent_id, &after.agent_id);
         whole(name, &before.name, &after.name);
@@ -143,6 +147,8 @@ impl Rebase for Agent {
         whole(team_id, &before.team_id, &after.team_id);
         whole(staff_number, &before.staff_number, &after.staff_number);
         whole(team_company_id, &before.team_company_id, &after.team_company_id);
+        whole(work_rule_id, &before.work_rule_id, &after.work_rule_id);
+        whole(week_ms, &before.week_ms, &after.week_ms);
         whole(pay_rule, &before.pay_rule, &after.pay_rule);
         each(skills, &before.skills, &after.skills, |it| it.skill_id.clone());
         each(channels, &before.channels, &after.channels, |it| it.channel);

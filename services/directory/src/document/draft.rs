@@ -103,6 +103,7 @@ fn around(
             agents_unnamed: false,
             callers_shown: false,
             sellers: Vec::new(),
+            rostering: trunkline_model::facts::Rostering::default(),
             pay_rules: Vec::new(),
             staff_groups: Vec::new(),
             alerts: AlertThresholds::default(),

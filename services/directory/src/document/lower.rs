@@ -267,6 +267,7 @@ impl Lower {
                 .unwrap_or_default(),
             callers_shown: self.callers_shown(at, node),
             sellers: unplaced(self.all(&format!("{at}.sellers"), &node.sellers, Self::seller)),
+            rostering: self.rostering(at, node.rosters.as_ref()),
             pay_rules: unplaced(self.all(&format!("{at}.pay"), &node.pay, Self::pay)),
             staff_groups: self.staff_groups(at, node),
             alerts: self.alerts(at, node.alerts.as_ref()),
@@ -505,6 +506,8 @@ impl Lower {
             team_company_id: node.team_company.as_ref().map(|node| self.id(at, "team_company", node)),
             channels: unplaced(self.all(&format!("{at}.channels"), &node.channels, Self::channel_rule)),
             pay_rule: self.optional_text(at, "pay", node.pay.as_ref()),
+            work_rule_id: node.work_rules.as_ref().map(|node| self.id(at, "work_rules", node)),
+            week_ms: self.span_or(at, "weekly_hours", node.weekly_hours.as_ref(), Millis::ZERO),
         }
     }
 

@@ -6,6 +6,7 @@ mod inbox;
 mod oversight;
 mod parties;
 mod queue;
+mod rostering;
 mod script;
 mod staffing;
 mod tree;
@@ -143,6 +144,7 @@ fn operator(it: &Operator) -> Map {
         .when("agent_names", it.agents_unnamed, "hidden")
         .when("callers_for_readers", it.callers_shown, "shown")
         .parts("sellers", it.sellers.iter().map(parties::seller))
+        .filled("rosters", rostering::rostering(&it.rostering))
         .parts("pay", it.pay_rules.iter().map(contract::pay))
         .parts("staff_groups", it.staff_groups.iter().map(staffing::group))
         .filled("alerts", alerts(&it.alerts))
@@ -317,6 +319,8 @@ fn agent(it: &Agent) -> Map {
         .optional("team_company", it.team_company_id.as_ref())
         .parts("channels", channels)
         .nonempty("pay", &it.pay_rule)
+        .optional("work_rules", it.work_rule_id.as_ref())
+        .span("weekly_hours", it.week_ms, 0)
 }
 
 fn person(it: &Person) -> Map {

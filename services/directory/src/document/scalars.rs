@@ -106,7 +106,7 @@ fn weekdays(text: &str) -> Option<Vec<u8>> {
 }
 
 /// Minutes after midnight of `HH:MM`, up to `24:00`.
-fn clock(text: &str) -> Option<u16> {
+pub(super) fn clock(text: &str) -> Option<u16> {
     let (hours, minutes) = text.split_once(':')?;
     let number = |text: &str| -> Option<u16> {
         (text.len() == 2 && text.bytes().all(|b| b.is_ascii_digit())).then(|| text.parse().ok()).flatten()

@@ -7,6 +7,7 @@ pub(super) mod inbox;
 mod oversight;
 mod parties;
 mod queue;
+pub(super) mod rostering;
 pub(super) mod script;
 pub(super) mod staffing;
 mod terms;
@@ -96,6 +97,8 @@ parts! {
         pay: Vec<Spanned<Pay>> = NOTHING, "list";
         /// Groups of queues that share agents. Staffing and rosters are planned by group.
         staff_groups: Vec<Spanned<staffing::StaffGroup>> = NOTHING, "list";
+        /// Work rules, shift templates and adherence.
+        rosters: Option<Spanned<rostering::Rostering>> = NOTHING, "keys";
         /// When the floor raises alerts.
         alerts: Option<Spanned<Alerts>> = NOTHING, "keys";
     }
@@ -389,6 +392,10 @@ parts! {
         channels: Vec<Spanned<ChannelRule>> = NOTHING, "list";
         /// The name of the rule by which it is paid. Without it, the first of `operator.pay`.
         pay: Option<Text> = NOTHING, "text";
+        /// Its work rules. Without it, the first of `operator.rosters.work_rules`.
+        work_rules: Option<Text> = NOTHING, "`wrk_…`";
+        /// Its working time by contract. The solver aims at it, and no roster exceeds it.
+        weekly_hours: Option<Text> = NOTHING, "span, as `38h30m`";
     }
 
     /// A channel that an agent serves.

@@ -1,0 +1,148 @@
+//! What rosters are made of and judged by: work rules, shift templates, and how adherence is counted.
+
+use crate::vocabulary::{Millis, StaffGroupId, WorkRuleId};
+
+const MINUTE_MS: i64 = 60_000;
+const HOUR_MS: i64 = 60 * MINUTE_MS;
+
+/// The operator's definitions for rosters.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Rostering {
+    /// An agent without rules of its own has the first.
+    pub work_rules: Vec<WorkRules>,
+    /// The shifts from which the solver chooses.
+    pub shift_templates: Vec<ShiftTemplate>,
+    /// How adherence is counted.
+    pub adherence: AdherenceRules,
+}
+
+impl Rostering {
+    /// The rules with an id, or else the first.
+    pub fn rules(&self, work_rule_id: Option<&WorkRuleId>) -> Option<&WorkRules> {
+        self.work_rules.iter().find(|it| work_rule_id.is_none_or(|id| it.work_rule_id == *id))
+    }
+}
+
+/// Limits of labour law or of an agreement. Zero is no limit. Breaks are no working time.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/rostering.proto")]
+pub struct WorkRules {
+    pub work_rule_id: WorkRuleId,
+    pub day_ms_max: Millis,
+    pub week_ms_max: Millis,
+    pub rest_ms_min: Millis,
+    pub work_day_count_max: u32,
+    pub off_day_count_min: u32,
+    pub weekend_count_max: u32,
+    pub breaks: Vec<BreakRule>,
+    pub break_ms_min: Millis,
+    pub stretch_ms_max: Millis,
+}
+
+impl WorkRules {
+    /// Rules without any limit.
+    pub fn unlimited(work_rule_id: WorkRuleId) -> Self {
+        Self {
+            work_rule_id,
+            day_ms_max: Millis::ZERO,
+            week_ms_max: Millis::ZERO,
+            rest_ms_min: Millis::ZERO,
+            work_day_count_max: 0,
+            off_day_count_min: 0,
+            weekend_count_max: 0,
+            breaks: Vec::new(),
+            break_ms_min: Millis::ZERO,
+            stretch_ms_max: Millis::ZERO,
+        }
+    }
+
+    /// The German Arbeitszeitgesetz, §§ 3 to 5. A day may have 10 hours if six working days average 8; the limit of 48 hours
+    /// restores that average within each week.
+    pub fn germany(work_rule_id: WorkRuleId) -> Self {
+        let pause = |hours, minutes| BreakRule {
+            above_ms: Millis(hours * HOUR_MS),
+            length_ms: Millis(minutes * MINUTE_MS),
+        };
+        Self {
+            day_ms_max: Millis(10 * HOUR_MS),
+            week_ms_max: Millis(48 * HOUR_MS),
+            rest_ms_min: Millis(11 * HOUR_MS),
+            work_day_count_max: 6,
+            breaks: vec![pause(6, 30), pause(9, 45)],
+            break_ms_min: Millis(15 * MINUTE_MS),
+            stretch_ms_max: Millis(6 * HOUR_MS),
+            ..Self::unlimited(work_rule_id)
+        }
+    }
+
+    /// The break time that so much work needs.
+    pub fn break_for(&self, work: Millis) -> Millis {
+        self.breaks.iter().filter(|it| work > it.above_ms).map(|it| it.length_ms).max().unwrap_or_default()
+    }
+}
+
+/// The break time that long work needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct BreakRule {
+    /// It applies to more work than this.
+    pub above_ms: Millis,
+    /// The sum of the breaks.
+    pub length_ms: Millis,
+}
+
+/// Shifts of one length that start within a part of the day.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/rostering.proto")]
+pub struct ShiftTemplate {
+    pub first_start_minute: u16,
+    pub last_start_minute: u16,
+    pub step_ms: Millis,
+    pub length_ms: Millis,
+    pub breaks: Vec<TemplateBreak>,
+    pub staff_group_ids: Vec<StaffGroupId>,
+}
+
+impl ShiftTemplate {
+    /// Its starts, in minutes after local midnight.
+    pub fn start_minutes(&self) -> impl Iterator<Item = u16> + use<> {
+        let step = usize::try_from(self.step_ms.0 / MINUTE_MS).unwrap_or(0).max(1);
+        (self.first_start_minute..=self.last_start_minute).step_by(step)
+    }
+
+    /// Its starts as a document writes them: `08:00` or `07:00-13:00`.
+    pub fn starts_text(&self) -> String {
+        let [first, last] = [self.first_start_minute, self.last_start_minute]
+            .map(|it| format!("{:02}:{:02}", it / 60, it % 60));
+        if first == last { first } else { format!("{first}-{last}") }
+    }
+}
+
+/// A break of a shift template. The solver chooses its start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TemplateBreak {
+    /// Its length.
+    pub length_ms: Millis,
+}
+
+/// How adherence is counted.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/rostering.proto")]
+pub struct AdherenceRules {
+    pub tolerance_ms: Millis,
+    pub target_basis_points: u32,
+    pub outside_counted: bool,
+    pub break_reasons: Vec<String>,
+    pub training_reasons: Vec<String>,
+}
+
+impl Default for AdherenceRules {
+    fn default() -> Self {
+        Self {
+            tolerance_ms: Millis(MINUTE_MS),
+            target_basis_points: 9_000,
+            outside_counted: false,
+            break_reasons: Vec::new(),
+            training_reasons: Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,62 @@
+//! Converts work rules, shift templates and the rules of adherence.
+
+use trunkline_model::facts::{AdherenceRules, BreakRule, Rostering, ShiftTemplate, TemplateBreak, WorkRules};
+
+use crate::convert::{DecodeError, Field};
+use crate::directory::v1 as wire;
+
+/// Absent while nothing is defined, so that such an operator keeps its bytes.
+impl Field for Rostering {
+    type Wire = Option<wire::Rostering>;
+
+    fn to_wire(&self) -> Self::Wire {
+        (*self != Self::default()).then(|| wire::Rostering {
+            work_rules: self.work_rules.to_wire(),
+            shift_templates: self.shift_templates.to_wire(),
+            adherence: self.adherence.to_wire(),
+        })
+    }
+
+    fn from_wire(wire: Self::Wire, _: &'static str) -> Result<Self, DecodeError> {
+        let Some(wire) = wire else { return Ok(Self::default()) };
+        Ok(Self {
+            work_rules: Field::from_wire(wire.work_rules, "Rostering.work_rules")?,
+            shift_templates: Field::from_wire(wire.shift_templates, "Rostering.shift_templates")?,
+            adherence: Field::from_wire(wire.adherence, "Rostering.adherence")?,
+        })
+    }
+}
+
+message!(WorkRules {
+    work_rule_id,
+    day_ms_max,
+    week_ms_max,
+    rest_ms_min,
+    work_day_count_max,
+    off_day_count_min,
+    weekend_count_max,
+    breaks,
+    break_ms_min,
+    stretch_ms_max
+});
+repeated!(WorkRules);
+message!(BreakRule { above_ms, length_ms });
+repeated!(BreakRule);
+message!(ShiftTemplate {
+    first_start_minute,
+    last_start_minute,
+    step_ms,
+    length_ms,
+    breaks,
+    staff_group_ids
+});
+repeated!(ShiftTemplate);
+message!(TemplateBreak { length_ms });
+repeated!(TemplateBreak);
+message!(AdherenceRules {
+    tolerance_ms,
+    target_basis_points,
+    outside_counted,
+    break_reasons,
+    training_reasons
+});

@@ -1,0 +1,80 @@
+//! The schema of work rules, shift templates and adherence.
+
+use serde_saphyr::Spanned;
+
+use super::{DocumentSchema, Text};
+use crate::document::keys::{NEEDED, NOTHING, parts};
+
+parts! {
+    /// What [rosters](rosters.md) are made of and judged by.
+    Rostering at "operator.rosters" {
+        /// The limits that rosters keep. An agent without rules of its own has the first.
+        work_rules: Vec<Spanned<WorkRules>> = NOTHING, "list";
+        /// The shifts from which the solver chooses.
+        shift_templates: Vec<Spanned<ShiftTemplate>> = NOTHING, "list, with at most 200 starts in all";
+        /// How adherence is counted.
+        adherence: Option<Spanned<AdherenceRules>> = NOTHING, "keys";
+    }
+
+    /// Limits of labour law or of an agreement. A key that is left out has the preset's value, or else no limit.
+    WorkRules at "operator.rosters.work_rules[]" {
+        /// Its id.
+        id: Text = NEEDED, "`wrk_…`";
+        /// The law that gives the defaults.
+        preset: Option<Text> = NOTHING, "`germany`";
+        /// The most work in a shift, without breaks.
+        day_max: Option<Text> = NOTHING, "span";
+        /// The most work in the shifts that start from Monday to Sunday.
+        week_max: Option<Text> = NOTHING, "span";
+        /// The least rest between two shifts.
+        rest_min: Option<Text> = NOTHING, "span";
+        /// The most working days in a row.
+        work_days_max: Option<DocumentSchema> = NOTHING, "count, at most 14";
+        /// The fewest days off in a row.
+        days_off_min: Option<DocumentSchema> = NOTHING, "count, at most 7";
+        /// The most weekends with work among any four in a row.
+        weekends_max: Option<DocumentSchema> = NOTHING, "count, at most 4";
+        /// The break time that long work needs.
+        breaks: Vec<Spanned<BreakRule>> = NOTHING, "list";
+        /// A shorter break does not count.
+        break_min: Option<Text> = NOTHING, "span";
+        /// The longest work without a break.
+        without_break_max: Option<Text> = NOTHING, "span";
+    }
+
+    /// The break time that long work needs.
+    BreakRule at "operator.rosters.work_rules[].breaks[]" {
+        /// It applies to more work than this.
+        above: Text = NEEDED, "span";
+        /// The sum of the breaks.
+        length: Text = NEEDED, "span";
+    }
+
+    /// Shifts of one length. All times are whole quarter-hours.
+    ShiftTemplate at "operator.rosters.shift_templates[]" {
+        /// The start, or the first and the last one.
+        starts: Text = NEEDED, "`08:00` or `07:00-13:00`";
+        /// The time between two starts.
+        every: Option<Text> = "1h", "span";
+        /// The length with breaks.
+        length: Text = NEEDED, "span, at most 24h";
+        /// The breaks, in order. Without it, those that the agent's work rules need.
+        breaks: Vec<Text> = NOTHING, "list of spans";
+        /// The staff groups that use it. Without it, all.
+        staff_groups: Vec<Text> = NOTHING, "list of `stg_…`";
+    }
+
+    /// How adherence is counted.
+    AdherenceRules at "operator.rosters.adherence" {
+        /// An exception up to this long is ignored; a longer one counts in full.
+        tolerance: Option<Text> = "1m", "span, at most 1h";
+        /// The target that the portal shows.
+        target: Option<Text> = "90 %", "`90 %`";
+        /// Whether time on queue outside a shift is an exception.
+        count_outside_shift: bool = "false", "`true` or `false`";
+        /// The not-ready reasons that match a planned break. Without it, all but those of training.
+        break_reasons: Vec<Text> = NOTHING, "list of text";
+        /// The not-ready reasons that match planned training. Without it, all but those of breaks.
+        training_reasons: Vec<Text> = NOTHING, "list of text";
+    }
+}
