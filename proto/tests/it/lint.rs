@@ -11,6 +11,7 @@ use prost_reflect::{
 const PLAIN_NUMBERS: &[(&str, &str)] = &[
     ("basis_points", "hundredths of a percent"),
     ("cell", "a partition number"),
+    ("count", "of what its message names"),
     ("cseq", "an ordinal of RFC 3261"),
     ("denominator", "of a ratio that is formed when it is shown"),
     ("day", "of a week or month: an ordinal"),
@@ -33,6 +34,7 @@ const PLAIN_NUMBERS: &[(&str, &str)] = &[
     ("recording", "an ordinal"),
     ("revision", "an ordinal"),
     ("round", "an ordinal"),
+    ("offset", "a position in a file, in bytes"),
     ("sequence", "an ordinal"),
     ("session_id", "a name of RFC 8866"),
     ("sip_status", "a code of RFC 3261"),
@@ -65,12 +67,18 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.agent_state.v1.RaftMember.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.RaftMemberView.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.TransferLeadershipResponse.address", "where a process of ours answers"),
+    ("trunkline.dialler.v1.DownloadAttemptsResponse.file_name", "says campaign and period"),
+    ("trunkline.dialler.v1.DownloadListResultsResponse.file_name", "says the title of a list"),
+    ("trunkline.dialler.v1.FunnelStep.name", "a step, not a person"),
+    ("trunkline.dialler.v1.ListColumn.name", "a heading, not a person"),
+    ("trunkline.dialler.v1.NamedCount.name", "of what is counted"),
     ("trunkline.directory.v1.FlowStep.name", "a step, not a person"),
     ("trunkline.directory.v1.Webhook.name", "an endpoint, not a person"),
     ("trunkline.billing.v1.InvoiceLine.name", "a line, not a person"),
     ("trunkline.billing.v1.CostEntry.price_name", "what a contract calls it"),
     ("trunkline.billing.v1.GetRunningInvoiceResponse.company_name", "a company, not a person"),
     ("trunkline.billing.v1.DownloadInvoiceResponse.file_name", "says number and form of a document"),
+    ("trunkline.workforce.v1.DownloadRosterResponse.file_name", "says staff group and week"),
     ("trunkline.billing.v1.Invoice.buyer_name", "a company, not a person"),
     ("trunkline.billing.v1.Invoice.number", "of a document"),
     ("trunkline.billing.v1.Invoice.seller_name", "a company, not a person"),
@@ -295,7 +303,8 @@ fn everything_has_a_comment() {
             format!("{name}: a comment is a sentence")
         });
     };
-    for message in messages(&pool) {
+    // The compiler writes the entries of maps.
+    for message in messages(&pool).into_iter().filter(|it| !it.is_map_entry()) {
         check(message.parent_file(), message.path(), message.full_name());
         for field in message.fields() {
             check(field.parent_file(), field.path(), field.full_name());

@@ -165,6 +165,26 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.quality.v1.TrialService", &[
         (&[Gateway], &["GetTrial", "RaiseDefect", "UpdateDefect", "ReviewDefect", "DecideTrial"]),
     ]),
+    ("trunkline.reporting.v1.ActivitySpanService", &[
+        (&[Workforce], &["ListActivitySpans"]),
+    ]),
+    ("trunkline.workforce.v1.AdherenceService", &[
+        (&[Gateway], &["GetAgentAdherence", "ExcuseExceptions"]),
+        // Adherence is a part of agents' KPIs.
+        (&[Gateway, Quality], &["ListAdherence"]),
+    ]),
+    ("trunkline.workforce.v1.RosterService", &[
+        (&[Gateway], &[
+            "GetWeekRoster", "ChangeShifts", "ImportRoster", "DownloadRoster", "PublishRoster", "DiscardDraft", "StartSolver",
+            "StopSolver", "ListCoverCandidates", "OfferShifts",
+        ]),
+    ]),
+    ("trunkline.workforce.v1.ShiftRequestService", &[
+        (&[Gateway], &[
+            "ListAgentShifts", "ListSwapOptions", "RequestLeave", "RequestSwap", "AnswerShiftRequest", "ChangeCalendarFeed",
+            "GetCalendarFeed", "ListShiftRequests", "DecideShiftRequest", "RecordAbsence",
+        ]),
+    ]),
     ("trunkline.reporting.v1.ExportService", &[
         (&[Gateway], &[
             "CreateExport", "ListExports", "GetExportFile", "DeleteExport", "CreateSchedule", "ListSchedules", "DeleteSchedule",

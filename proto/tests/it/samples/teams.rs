@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::{
     Agent, AlertThresholds, AudioSamples, Company, DirectoryFact, Lending, Operator, Person, Prompt, Role,
-    StaffGroup, Team,
+    Rostering, StaffGroup, Team, WorkRules,
 };
 use trunkline_model::samples;
 
@@ -53,6 +53,17 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
                 ..samples::person("sven", Role::Supervisor)
             }),
             "a person defined as supervisor of cmp_aurora",
+        ),
+        (
+            "rosters",
+            DirectoryFact::OperatorDefined(Operator {
+                rostering: Rostering {
+                    work_rules: vec![WorkRules::germany(id("wrk_germany"))],
+                    ..Rostering::default()
+                },
+                ..samples::operator()
+            }),
+            "operator opr_northwind defined, months in Europe/Berlin",
         ),
         (
             "alerts",
