@@ -1,0 +1,102 @@
+//! The solver's input.
+
+use std::ops::{Range, RangeInclusive};
+
+/// An index into [`Problem::shifts`].
+pub type Choice = u16;
+/// The choice of a day off.
+pub const OFF: Choice = 0;
+/// The most days, with those of [`Person::before`] and [`Person::after`].
+pub const DAY_COUNT_MAX: usize = 240;
+/// The largest limit on a run of days.
+pub const RUN_LENGTH_MAX: u32 = 14;
+
+/// What is to be planned. Day 0 is a Monday.
+#[derive(Debug, Clone)]
+pub struct Problem {
+    /// The number of days.
+    pub day_count: usize,
+    /// The cells of demand.
+    pub demand: Vec<Demand>,
+    /// The choices of a day. The first is [`ShiftType::off`].
+    pub shifts: Vec<ShiftType>,
+    /// Tables that say which successions are forbidden, by day, that day's choice and the next day's choice.
+    pub rest_tables: Vec<Vec<bool>>,
+    /// The people.
+    pub people: Vec<Person>,
+    /// The first and the last temperature: a rise in cost of this size is accepted about once in three times.
+    pub temperatures: (f64, f64),
+}
+
+/// A shift that can be worked on each day.
+#[derive(Debug, Clone)]
+pub struct ShiftType {
+    /// Its working time.
+    pub minutes: i32,
+    /// The cells that it covers, by day.
+    pub cells: Vec<Vec<Range<usize>>>,
+}
+
+impl ShiftType {
+    /// A shift without work or cover.
+    pub fn off(day_count: usize) -> Self {
+        Self { minutes: 0, cells: vec![Vec::new(); day_count] }
+    }
+}
+
+/// The people needed in one cell, and what it costs to miss that number.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Demand {
+    /// The people needed.
+    pub count: i32,
+    /// The cost of the first missing person.
+    pub under: i32,
+    /// How much more each further one costs, which spreads a shortage evenly.
+    pub under_slope: i32,
+    /// The cost of the first person in excess.
+    pub over: i32,
+    /// How much more each further one costs.
+    pub over_slope: i32,
+}
+
+impl Demand {
+    /// The change in cost when one person joins `present` others.
+    #[inline]
+    pub fn marginal(&self, present: i32) -> i64 {
+        let excess = i64::from(present - self.count);
+        if excess < 0 {
+            i64::from(self.under_slope) * (excess + 1) - i64::from(self.under)
+        } else {
+            i64::from(self.over_slope) * excess + i64::from(self.over)
+        }
+    }
+}
+
+/// One person's hard rules and wishes.
+#[derive(Debug, Clone)]
+pub struct Person {
+    /// The cost of each choice, by day and choice; `None` forbids it.
+    pub costs: Vec<Option<i32>>,
+    /// An index into [`Problem::rest_tables`].
+    pub rest_table: usize,
+    /// The most days with each choice.
+    pub choice_count_max: Vec<i32>,
+    /// The working time in all.
+    pub minutes: RangeInclusive<i32>,
+    /// The cost of each minute below the end of `minutes`.
+    pub idle_minute_cost: i32,
+    /// The most working days in a row; zero for no limit.
+    pub work_run_max: u32,
+    /// The fewest working days in a row. A run that touches an unknown day may be shorter.
+    pub work_run_min: u32,
+    /// The fewest days off in a row, likewise.
+    pub off_run_min: u32,
+    /// The most weekends with a shift.
+    pub weekend_count_max: u32,
+    /// Whether the person works on the days just before day 0, as far as is known.
+    pub before: Vec<bool>,
+    /// Likewise for the days after the last.
+    pub after: Vec<bool>,
+    /// The choices from which the search starts; may be empty.
+    pub start: Vec<Choice>,
+}

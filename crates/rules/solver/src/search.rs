@@ -1,0 +1,275 @@
+//! The annealing. A broken rule costs a weight that rises for a person while the row is illegal, and falls while it is legal.
+
+use crate::moves::{Change, Move, Random};
+use crate::problem::{Choice, OFF, Problem};
+use crate::row::{BROKEN, Row, Tally};
+
+/// The size of the table from which thresholds of acceptance are drawn.
+const THRESHOLD_COUNT: usize = 4_096;
+/// The moves between two reviews of a weight. The people take turns.
+const REVIEW_MOVE_COUNT: u64 = 64;
+/// A weight at which no move that breaks a rule is accepted.
+const WEIGHT_MAX: f32 = 1e9;
+
+fn knob(name: &str, default: f64) -> f64 {
+    std::env::var_os(name).and_then(|it| it.to_str()?.parse().ok()).unwrap_or(default)
+}
+
+/// A legal roster.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Solution {
+    /// The choices, by person and day.
+    pub rows: Vec<Vec<Choice>>,
+    /// Its cost.
+    pub cost: i64,
+    /// The moves that were tried.
+    pub move_count: u64,
+}
+
+/// No choice of shifts was found that keeps one person's hard rules.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("found no legal shifts for person {person}")]
+pub struct Unsolvable {
+    /// An index into [`Problem::people`].
+    pub person: usize,
+}
+
+/// A search in progress.
+pub struct Search<'a> {
+    problem: &'a Problem,
+    random: Random,
+    rows: Vec<Row<'a>>,
+    /// The people present in each cell.
+    present: Vec<i32>,
+    cost: i64,
+    illegal_count: usize,
+    /// The cost of a unit of violation, by person.
+    weights: Vec<f32>,
+    /// A recent legal row of each person.
+    legal_rows: Vec<Vec<Choice>>,
+    best: Solution,
+    /// The most that a changed day can save in cover.
+    gain_max: f32,
+    /// Quantiles of the exponential distribution.
+    thresholds: Vec<f32>,
+    step: Move,
+    knobs: [f64; 5],
+}
+
+impl<'a> Search<'a> {
+    /// Begins with a legal row for each person.
+    ///
+    /// # Errors
+    /// When none is found for a person.
+    ///
+    /// # Panics
+    /// When the problem's tables do not fit its days and shifts, or it has too many days.
+    pub fn new(problem: &'a Problem, seed: u64) -> Result<Self, Unsolvable> {
+        let rows = problem
+            .people
+            .iter()
+            .enumerate()
+            .map(|(person, it)| Row::new(problem, it).ok_or(Unsolvable { person }));
+        let rows = rows.collect::<Result<Vec<_>, _>>()?;
+        let gain = |cells: &Vec<std::ops::Range<usize>>| -> i64 {
+            let demand = cells.iter().flat_map(|it| &problem.demand[it.clone()]);
+            demand.map(|it| it.marginal(0).abs() + it.marginal(rows.len() as i32).abs()).sum()
+        };
+        let empty = problem.demand.iter().flat_map(|it| (0..it.count).map(|present| -it.marginal(present)));
+        let mut search = Self {
+            problem,
+            random: Random(seed),
+            present: vec![0; problem.demand.len()],
+            cost: empty.sum::<i64>() + rows.iter().map(|it| it.tally.cost).sum::<i64>(),
+            illegal_count: rows.iter().filter(|it| it.tally.violation > 0).count(),
+            weights: vec![problem.temperatures.0 as f32 * 4.0 / BROKEN as f32; rows.len()],
+            legal_rows: Vec::new(),
+            best: Solution { rows: Vec::new(), cost: i64::MAX, move_count: 0 },
+            gain_max: problem.shifts.iter().flat_map(|it| &it.cells).map(gain).max().unwrap_or(0) as f32,
+            thresholds: (0..THRESHOLD_COUNT)
+                .map(|nth| -((nth as f32 + 0.5) / THRESHOLD_COUNT as f32).ln())
+                .collect(),
+            step: Move::default(),
+            knobs: [
+                knob("K_UP", 1.002),
+                knob("K_DOWN", 0.9995),
+                knob("K_EX", 50.0),
+                knob("K_FLOOR", 1.0),
+                knob("K_LATE", 0.9),
+            ],
+            rows,
+        };
+        for person in 0..search.rows.len() {
+            for day in 0..problem.day_count {
+                search.cost += search.cover(day, OFF, search.rows[person].days[day]);
+            }
+            search.repair(person)?;
+        }
+        search.legal_rows = search.rows.iter().map(|it| it.days.clone()).collect();
+        search.best = Solution { rows: search.legal_rows.clone(), cost: search.cost, move_count: 0 };
+        Ok(search)
+    }
+
+    /// The moves tried so far.
+    pub fn move_count(&self) -> u64 {
+        self.best.move_count
+    }
+
+    /// Tries moves at the temperature that belongs to `progress`, which runs from 0 to 1.
+    pub fn advance(&mut self, move_count: u64, progress: f64) {
+        let (first, last) = self.problem.temperatures;
+        let temperature = (first * (last / first).powf(progress)) as f32;
+        // Near the end no weight falls, so that all rows become legal.
+        let fall = if progress < self.knobs[4] { self.knobs[1] as f32 } else { 1.0 };
+        let (rise, floor) = (self.knobs[0] as f32, temperature * self.knobs[3] as f32 / BROKEN as f32);
+        let done = self.best.move_count;
+        self.best.move_count += move_count;
+        for number in (done..done + move_count).take_while(|_| !self.problem.people.is_empty()) {
+            self.try_any(temperature);
+            if number.is_multiple_of(REVIEW_MOVE_COUNT) {
+                let person = (number / REVIEW_MOVE_COUNT) as usize % self.rows.len();
+                let legal = self.rows[person].tally.violation == 0;
+                self.weights[person] =
+                    (self.weights[person] * if legal { fall } else { rise }).clamp(floor, WEIGHT_MAX);
+                if legal {
+                    self.legal_rows[person].copy_from_slice(&self.rows[person].days);
+                }
+            }
+        }
+    }
+
+    /// Puts illegal rows back, descends from there, and returns the best legal roster of the whole search.
+    pub fn finish(mut self) -> Solution {
+        self.weights.fill(WEIGHT_MAX);
+        for person in 0..self.rows.len() {
+            if self.rows[person].tally.violation > 0 {
+                let days = self.rows[person].days.iter().zip(&self.legal_rows[person]).enumerate();
+                let changes =
+                    days.map(|(day, (old, new))| Change { side: 0, day, old: *old, new: *new }).collect();
+                self.step = Move { people: [person; 2], changes };
+                self.try_step(f32::INFINITY, 1.0);
+            }
+        }
+        for _ in 0..self.rows.len() * self.problem.day_count * 100 {
+            self.try_any(0.0);
+        }
+        self.keep_if_best();
+        self.best
+    }
+
+    /// Anneals one row on the hard rules alone, until it is legal.
+    fn repair(&mut self, person: usize) -> Result<(), Unsolvable> {
+        let weight = std::mem::replace(&mut self.weights[person], 1.0);
+        let round = self.problem.day_count.pow(2) * 100;
+        for number in 0..round * 20 {
+            if self.rows[person].tally.violation == 0 {
+                self.weights[person] = weight;
+                return Ok(());
+            }
+            let temperature = BROKEN as f32 * (0.25 - 0.2 * (number % round) as f32 / round as f32);
+            if self.step.draw_own(&mut self.random, person, &self.rows[person]).is_some() {
+                let threshold = self.threshold(temperature);
+                self.try_step(threshold, 0.0);
+            }
+        }
+        Err(Unsolvable { person })
+    }
+
+    #[inline]
+    fn threshold(&mut self, temperature: f32) -> f32 {
+        temperature * self.thresholds[self.random.below(THRESHOLD_COUNT)]
+    }
+
+    #[inline]
+    fn try_any(&mut self, temperature: f32) {
+        let (person, other) = (self.random.below(self.rows.len()), self.random.below(self.rows.len()));
+        let drawn = if person != other && self.random.below(100) < self.knobs[2] as usize {
+            self.step.draw_exchange(&mut self.random, [person, other], &self.rows)
+        } else {
+            self.step.draw_own(&mut self.random, person, &self.rows[person])
+        };
+        if drawn.is_some() {
+            let threshold = self.threshold(temperature);
+            if self.try_step(threshold, 1.0) {
+                self.keep_if_best();
+            }
+        }
+    }
+
+    fn keep_if_best(&mut self) {
+        if self.illegal_count == 0 && self.cost < self.best.cost {
+            self.best.cost = self.cost;
+            self.best.rows.iter_mut().zip(&self.rows).for_each(|(best, row)| best.copy_from_slice(&row.days));
+        }
+    }
+
+    /// Makes the drawn move unless it costs more than `threshold`. The cost counts by `cost_share`; violations count in full.
+    #[inline]
+    fn try_step(&mut self, threshold: f32, cost_share: f32) -> bool {
+        let (people, person_count) = (self.step.people, self.step.person_count());
+        let mut tallies: [Tally; 2] = people.map(|it| self.rows[it].tally);
+        for it in &self.step.changes {
+            self.rows[people[it.side]].count(&mut tallies[it.side], it.day, it.old, it.new);
+        }
+        let (mut cost, mut penalty) = (0, 0.0);
+        for (tally, person) in tallies.iter_mut().zip(people).take(person_count) {
+            let row = &self.rows[person];
+            tally.violation = row.pattern_violation(tally);
+            cost += tally.cost - row.tally.cost;
+            penalty += self.weights[person] * (tally.violation - row.tally.violation) as f32;
+        }
+        // Most moves fail here, before anything has changed.
+        let covering_count = if person_count == 1 { self.step.changes.len() } else { 0 };
+        if penalty + cost_share * (cost as f32 - self.gain_max * covering_count as f32) > threshold {
+            return false;
+        }
+        for it in &self.step.changes {
+            tallies[it.side].broken_count += self.rows[people[it.side]].set(it.day, it.new);
+        }
+        for (tally, person) in tallies.iter_mut().zip(people).take(person_count) {
+            tally.violation += BROKEN * tally.broken_count;
+            penalty += self.weights[person] * (BROKEN * tally.broken_count) as f32;
+        }
+        for nth in 0..covering_count {
+            let it = self.step.changes[nth];
+            cost += self.cover(it.day, it.old, it.new);
+        }
+        if penalty + cost_share * cost as f32 > threshold {
+            for nth in 0..self.step.changes.len() {
+                let it = self.step.changes[nth];
+                self.rows[people[it.side]].set(it.day, it.old);
+                if covering_count > 0 {
+                    self.cover(it.day, it.new, it.old);
+                }
+            }
+            return false;
+        }
+        self.cost += cost;
+        for (tally, person) in tallies.into_iter().zip(people).take(person_count) {
+            self.illegal_count += usize::from(tally.violation > 0);
+            self.illegal_count -= usize::from(self.rows[person].tally.violation > 0);
+            self.rows[person].tally = tally;
+        }
+        true
+    }
+
+    /// Moves one person from the cells of one shift to those of another, and returns the change in cost.
+    #[inline]
+    fn cover(&mut self, day: usize, old: Choice, new: Choice) -> i64 {
+        let Problem { demand, shifts, .. } = self.problem;
+        let mut change = 0;
+        for cells in &shifts[usize::from(old)].cells[day] {
+            for (present, demand) in self.present[cells.clone()].iter_mut().zip(&demand[cells.clone()]) {
+                *present -= 1;
+                change -= demand.marginal(*present);
+            }
+        }
+        for cells in &shifts[usize::from(new)].cells[day] {
+            for (present, demand) in self.present[cells.clone()].iter_mut().zip(&demand[cells.clone()]) {
+                change += demand.marginal(*present);
+                *present += 1;
+            }
+        }
+        change
+    }
+}
