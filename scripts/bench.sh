@@ -84,6 +84,8 @@ bench() {
         say "building for release"
         cargo build --locked --release -p trunkline
         exec services/gateway/web/check --bench "$(target)/release/trunkline" ;;
+    roster)
+        exec cargo run --locked --release -p trunkline-bench-roster -- --data "${TRUNKLINE_DATA:-../shared/data}/shift-scheduling" "${@:2}" ;;
     pacing)
         local calls=${TRUNKLINE_DATA:-../shared/data}/outbound-calls/bank_marketing_calls.csv
         [[ ! -f $calls ]] || set -- "$@" --talk-times "$calls"

@@ -176,6 +176,7 @@ const TOP: &[&str] = &[
     "chaos/sim",
     "loadtest",
     "loadtest/pacing",
+    "loadtest/roster",
     "loadtest/rating",
     "loadtest/reports",
     "loadtest/routing",
