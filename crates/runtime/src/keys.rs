@@ -46,7 +46,7 @@ impl Caller {
             Caller::Operator => true,
             Caller::Company(own) => own.as_str() == company_id,
             Caller::Person(person) => match person.role {
-                Role::Administrator | Role::Supervisor => true,
+                Role::Administrator | Role::Supervisor | Role::Evaluator => true,
                 Role::Agent => false,
                 Role::Manager | Role::Reader => person.companies.iter().any(|own| own.as_str() == company_id),
             },

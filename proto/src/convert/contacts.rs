@@ -46,6 +46,7 @@ facts! {
     ContactTransferred { contact_id, company_id, queue_id, agent_id, to_queue_id, to_agent_id, to_number }
     KeyPressed { contact_id, queue_id, visit, key }
     FlowEntered { contact_id, company_id, flow_id }
+    ContactRated { contact_id, company_id, scale | rating as rating_number }
     FlowStepTaken { contact_id, company_id, flow_id, step, outcome, digits, language, failure }
     OutsideCalled { contact_id, company_id, leg_id, number }
     OutsideConnected { contact_id, company_id, queue_id, visit, leg_id, rang_ms, dialog }
@@ -94,6 +95,7 @@ fn version_of(fact: &ContactFact) -> u32 {
         | ContactFact::AttemptAbandoned { .. }
         | ContactFact::OptOutHeard { .. } => 11,
         ContactFact::ContactFlowedOut { reason: FlowOutReason::ClientCentre, .. } => 11,
+        ContactFact::ContactRated { .. } => 11,
         _ if fact.has_sealed_value() => 10,
         ContactFact::ContactMessageAdded { .. } => 10,
         ContactFact::LegMeasured { .. } => 9,

@@ -113,6 +113,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         DirectoryFact::ScriptDefined(it) if !it.pages.is_empty() => 18,
         DirectoryFact::CompanyDefined(it) if it.speech != Default::default() => 18,
         _ if staffing::shares_load(fact) => 18,
+        _ if crate::convert::quality::defines_quality(fact) => 18,
         // An older reader would drop campaigns and rule sets when it writes the definition again.
         DirectoryFact::CompanyDefined(it) if !it.campaigns.is_empty() => 18,
         DirectoryFact::OperatorDefined(it) if !it.rule_sets.is_empty() => 18,
@@ -219,6 +220,7 @@ message!(Operator {
     callers_shown,
     sellers,
     staff_groups,
+    scorecards,
     rostering,
     pay_rules,
     alerts
@@ -268,6 +270,8 @@ message!(Company {
     service_level_threshold_ms,
     share,
     lending,
+    evaluation_forms,
+    contact_reasons,
     terms,
     personal_day_count,
     contact_day_count,
@@ -320,7 +324,8 @@ message!(ServiceLevel { threshold_ms, short_ms, abandons, flow_outs, callbacks }
 values!(TermMetric as wire::TermMetric [
     ServiceLevel, IntervalsKept, Abandonment, AverageSpeedOfAnswer, AverageHandlingTime, LongestWait,
     FirstResponseInTime, NextResponseInTime, ResolutionInTime, AverageFirstResponseTime, AverageNextResponseTime,
-    AverageResolutionTime, DigitalShare
+    AverageResolutionTime, DigitalShare, QualityScore, CustomerAccuracy, BusinessAccuracy, ComplianceAccuracy, Csat, Nps,
+    FirstContactResolution
 ]);
 values!(TermPeriod as wire::TermPeriod [Day, Week, Month, Quarter]);
 values!(CountedWhen as wire::CountedWhen [Entered, Left, Ended]);
@@ -429,7 +434,7 @@ message!(Person {
     kept,
     password_chosen
 });
-values!(Role as wire::Role [Administrator, Supervisor, Agent, Manager, Reader]);
+values!(Role as wire::Role [Administrator, Supervisor, Agent, Manager, Reader, Evaluator]);
 
 values!(DefinitionKind as wire::DefinitionKind [
     Operator, Company, Skill, Calendar, Queue, Flow, Number, Agent, Contract, ApiKey, BlocklistEntry,

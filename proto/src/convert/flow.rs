@@ -1,6 +1,6 @@
 //! Converts the steps of flows.
 
-use trunkline_model::vocabulary::{Asking, FlowStep, NumberOf, StepAction, StepTarget, StepWay};
+use trunkline_model::vocabulary::{Asking, FlowStep, NumberOf, RatingScale, StepAction, StepTarget, StepWay};
 
 use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
@@ -8,6 +8,7 @@ use crate::directory::v1::flow_step::Act as WireAct;
 use crate::directory::v1::flow_target::Target;
 
 values!(NumberOf as wire::FlowNumber [Caller, Dialled, Digits]);
+values!(RatingScale as crate::common::v1::RatingScale [Csat, Nps]);
 
 impl Field for Vec<FlowStep> {
     type Wire = Vec<wire::FlowStep>;
@@ -72,6 +73,9 @@ fn act(act: &StepAction) -> WireAct {
             digit_count_max: *count_max,
             secret: *secret,
         }),
+        StepAction::Rating { asking, scale } => {
+            WireAct::Rating(wire::FlowRating { asking: Some(asked(asking)), scale: scale.to_wire() })
+        }
         StepAction::Hours { calendar_id } => WireAct::HoursCalendarId(calendar_id.to_wire()),
         StepAction::Language { language } => WireAct::Language(language.clone()),
         StepAction::Priority { by } => WireAct::Priority(*by),
@@ -91,6 +95,10 @@ fn read_act(act: WireAct) -> Result<StepAction, DecodeError> {
             count_min: it.digit_count_min,
             count_max: it.digit_count_max,
             secret: it.secret,
+        },
+        WireAct::Rating(it) => StepAction::Rating {
+            asking: read_asked(it.asking.ok_or(DecodeError::Missing { field: "FlowRating.asking" })?)?,
+            scale: Field::from_wire(it.scale, "FlowRating.scale")?,
         },
         WireAct::HoursCalendarId(id) => {
             StepAction::Hours { calendar_id: Field::from_wire(id, "FlowStep.hours_calendar_id")? }

@@ -83,6 +83,7 @@ pub(super) fn contact(fact: &Fact) -> String {
             format!("pressed {key} in {}, visit {visit}", short(queue_id))
         }
         Fact::FlowEntered { flow_id, .. } => format!("goes through {}", short(flow_id)),
+        Fact::ContactRated { scale, rating, .. } => format!("rated {rating} for {}", scale.as_str()),
         Fact::FlowStepTaken { flow_id, step, outcome, digits, language, failure, .. } => {
             let outcome =
                 if outcome.is_empty() || is_sealed(outcome) { String::new() } else { format!(": {outcome}") };

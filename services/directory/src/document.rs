@@ -55,6 +55,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
         .chain(schema::rostering::PARTS)
         .chain(schema::OVERSIGHT_PARTS)
         .chain(schema::staffing::PARTS)
+        .chain(schema::quality::PARTS)
         .chain(schema::campaign::PARTS)
         .chain(schema::WEBHOOK_PARTS)
         .chain(schema::script::PARTS)

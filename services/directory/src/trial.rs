@@ -220,6 +220,9 @@ fn leg(serial: u32) -> LegId {
 fn question(asking: &FlowStep) -> TrialStep {
     let name = &asking.name;
     match &asking.act {
+        StepAction::Rating { scale, .. } => {
+            step("digits", name, format!("{name}: gives a rating for {}", scale.as_str()))
+        }
         StepAction::Digits { count_min, count_max, .. } => {
             step("digits", name, format!("{name}: types {count_min} to {count_max} digits"))
         }

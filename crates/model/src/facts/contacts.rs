@@ -194,6 +194,8 @@ facts! {
         KeyPressed { contact_id: ContactId, queue_id: QueueId, visit: u32, key: Key },
         /// The contact moves to the start of another flow.
         FlowEntered { contact_id: ContactId, company_id: CompanyId, flow_id: FlowId },
+        /// The customer rated the contact in an IVR step.
+        ContactRated { contact_id: ContactId, company_id: CompanyId, scale: crate::vocabulary::RatingScale, rating: u8 },
         /// The contact leaves an IVR step.
         FlowStepTaken {
             contact_id: ContactId,
@@ -458,6 +460,7 @@ impl ContactFact {
                 | Self::PromptFinished { .. }
                 | Self::KeyPressed { .. }
                 | Self::FlowStepTaken { .. }
+                | Self::ContactRated { .. }
                 | Self::OfferAlerting { .. }
                 | Self::LegAnswered { .. }
                 | Self::AttemptAnswered { .. }

@@ -239,6 +239,8 @@ pub struct Operator {
     pub pay_rules: Vec<PayRule>,
     /// The rules for outbound calls.
     pub rule_sets: Vec<super::campaigns::RuleSet>,
+    /// How agents' KPIs and bonuses are computed.
+    pub scorecards: Vec<crate::facts::quality::Scorecard>,
     /// The groups of queues that are staffed together.
     pub staff_groups: Vec<StaffGroup>,
     /// When the floor raises alerts.
@@ -269,6 +271,10 @@ pub struct Company {
     pub share: Share,
     /// When its dedicated agents may serve other companies; at any time when absent.
     pub lending: Option<Lending>,
+    /// The forms by which its contacts are scored.
+    pub evaluation_forms: Vec<crate::facts::quality::EvaluationForm>,
+    /// The reasons for contact that agents choose from.
+    pub contact_reasons: Vec<crate::facts::quality::ReasonGroup>,
     /// Its SLA terms.
     pub terms: Vec<Term>,
     /// Days after a contact ends until reports erase its personal data; zero for never.

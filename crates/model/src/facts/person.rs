@@ -70,12 +70,14 @@ pub enum Role {
     Manager,
     /// A client company's user with read-only access.
     Reader,
+    /// Scores contacts, of all companies or of some teams or companies.
+    Evaluator,
 }
 
 impl Role {
     /// Every role, in declaration order.
-    pub const ALL: [Role; 5] =
-        [Self::Administrator, Self::Supervisor, Self::Agent, Self::Manager, Self::Reader];
+    pub const ALL: [Role; 6] =
+        [Self::Administrator, Self::Supervisor, Self::Agent, Self::Manager, Self::Reader, Self::Evaluator];
 
     /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
@@ -85,7 +87,13 @@ impl Role {
             Self::Agent => "agent",
             Self::Manager => "manager",
             Self::Reader => "reader",
+            Self::Evaluator => "evaluator",
         }
+    }
+
+    /// Whether it belongs to the operator, and can be limited to teams or companies.
+    pub const fn limitable(self) -> bool {
+        matches!(self, Self::Supervisor | Self::Evaluator)
     }
 
     /// Whether it belongs to a client company, not to the operator.

@@ -43,6 +43,7 @@ pub fn operator() -> Operator {
         rostering: crate::facts::Rostering::default(),
         pay_rules: Vec::new(),
         staff_groups: Vec::new(),
+        scorecards: Vec::new(),
         alerts: AlertThresholds::default(),
     }
 }
@@ -88,6 +89,8 @@ pub fn company(name: &str) -> Company {
         service_level_threshold_ms: Millis::from_secs(20),
         share: Share::default(),
         lending: None,
+        evaluation_forms: Vec::new(),
+        contact_reasons: Vec::new(),
         terms: Vec::new(),
         personal_day_count: 0,
         contact_day_count: 0,

@@ -43,6 +43,13 @@ pub enum StepAction {
         /// Whether the digits are secret, and never stored or logged.
         secret: bool,
     },
+    /// Asks for a rating, which is the outcome; [`StepAction::NOTHING`] when the caller gives none.
+    Rating {
+        /// The prompt, timeout and number of tries.
+        asking: Asking,
+        /// The scale.
+        scale: RatingScale,
+    },
     /// Checks a calendar. The outcome is [`StepAction::OPEN`] or [`StepAction::CLOSED`].
     Hours {
         /// The calendar.
@@ -81,6 +88,35 @@ pub struct Asking {
     pub wait_ms: Millis,
     /// How often the caller is asked.
     pub tries: u32,
+}
+
+/// The scale on which a customer rates a contact.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub enum RatingScale {
+    /// Satisfaction, from 1 to 5.
+    #[default]
+    Csat,
+    /// The likelihood to recommend, from 0 to 10.
+    Nps,
+}
+
+impl RatingScale {
+    /// Every scale, in declaration order.
+    pub const ALL: [Self; 2] = [Self::Csat, Self::Nps];
+
+    /// The word used in documents.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Csat => "csat",
+            Self::Nps => "nps",
+        }
+    }
+
+    /// The rating that DTMF digits stand for, if it is on the scale.
+    pub fn rating(self, digits: &str) -> Option<u8> {
+        let mut ratings = if self == Self::Csat { 1..=5_u8 } else { 0..=10 };
+        ratings.find(|rating| rating.to_string() == digits)
+    }
 }
 
 /// The source of the digits that select a branch.
@@ -140,7 +176,7 @@ impl StepAction {
     /// How the caller is prompted for digits; `None` for a step without input.
     pub fn asking(&self) -> Option<&Asking> {
         match self {
-            Self::Menu(asking) | Self::Digits { asking, .. } => Some(asking),
+            Self::Menu(asking) | Self::Digits { asking, .. } | Self::Rating { asking, .. } => Some(asking),
             _ => None,
         }
     }
@@ -174,7 +210,8 @@ impl FlowStep {
     /// The branches that a contact can take without a key press.
     pub fn ways_by_itself(&self) -> impl Iterator<Item = &StepTarget> {
         let asks = self.act.asking().is_some();
-        let silent = matches!(self.act, StepAction::Digits { .. }).then(|| self.way(StepAction::NOTHING));
+        let silent = matches!(self.act, StepAction::Digits { .. } | StepAction::Rating { .. })
+            .then(|| self.way(StepAction::NOTHING));
         let decided = self.ways.iter().filter(move |_| !asks).map(|it| &it.way);
         decided.chain([silent.unwrap_or(&self.otherwise)])
     }
@@ -199,6 +236,7 @@ impl fmt::Display for FlowStep {
             StepAction::Digits { asking, count_min, count_max, .. } => {
                 write!(f, "{count_min} to {count_max} digits {}", asking.prompt)?;
             }
+            StepAction::Rating { asking, scale } => write!(f, "rating {} {}", scale.as_str(), asking.prompt)?,
             StepAction::Hours { calendar_id } => write!(f, "hours {calendar_id}")?,
             StepAction::Language { language } => write!(f, "language {language}")?,
             StepAction::Priority { by } => write!(f, "priority {by:+}")?,

@@ -25,7 +25,7 @@ pub use channel::{CAPACITY_MAX, Channel, ChannelRule, Channels, ChannelsError};
 pub use country::{country, iban_holds, vat_id_fault};
 pub use dtmf::{Key, KeyError};
 pub use flow_step::{
-    Asking, DIGITS_MAX, FLOW_STEPS_MAX, FlowStep, NumberOf, StepAction, StepTarget, StepWay,
+    Asking, DIGITS_MAX, FLOW_STEPS_MAX, FlowStep, NumberOf, RatingScale, StepAction, StepTarget, StepWay,
 };
 pub use ids::*;
 pub use log::{Cell, Epoch, InputPosition, LogName, Position};

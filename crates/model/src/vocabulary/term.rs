@@ -74,11 +74,25 @@ pub enum TermMetric {
     AverageResolutionTime,
     /// The share of chats and e-mails among calls, chats and e-mails.
     DigitalShare,
+    /// The mean score of sampled evaluations.
+    QualityScore,
+    /// The share of sampled contacts without a customer-critical error.
+    CustomerAccuracy,
+    /// The share of sampled contacts without a business-critical error.
+    BusinessAccuracy,
+    /// The share of sampled contacts without a compliance-critical error.
+    ComplianceAccuracy,
+    /// The share of ratings of 4 and 5, on a scale of 1 to 5.
+    Csat,
+    /// The share of ratings of 9 and 10 less that of 0 to 6. As a term, a negative one counts as zero.
+    Nps,
+    /// The share of served contacts after which the customer did not come back within 7 days.
+    FirstContactResolution,
 }
 
 impl TermMetric {
     /// Every metric, in declaration order.
-    pub const ALL: [TermMetric; 13] = [
+    pub const ALL: [TermMetric; 20] = [
         Self::ServiceLevel,
         Self::IntervalsKept,
         Self::Abandonment,
@@ -92,6 +106,13 @@ impl TermMetric {
         Self::AverageNextResponseTime,
         Self::AverageResolutionTime,
         Self::DigitalShare,
+        Self::QualityScore,
+        Self::CustomerAccuracy,
+        Self::BusinessAccuracy,
+        Self::ComplianceAccuracy,
+        Self::Csat,
+        Self::Nps,
+        Self::FirstContactResolution,
     ];
 
     /// The word used in documents and reports.
@@ -110,6 +131,13 @@ impl TermMetric {
             Self::AverageNextResponseTime => "average_next_response_time",
             Self::AverageResolutionTime => "average_resolution_time",
             Self::DigitalShare => "digital_share",
+            Self::QualityScore => "quality_score",
+            Self::CustomerAccuracy => "customer_accuracy",
+            Self::BusinessAccuracy => "business_accuracy",
+            Self::ComplianceAccuracy => "compliance_accuracy",
+            Self::Csat => "csat",
+            Self::Nps => "nps",
+            Self::FirstContactResolution => "first_contact_resolution",
         }
     }
 
@@ -120,7 +148,20 @@ impl TermMetric {
 
     /// Whether more is better: the target is then a minimum, else a maximum.
     pub const fn more_is_better(self) -> bool {
-        self.has_threshold() || matches!(self, Self::DigitalShare)
+        self.has_threshold() || self.of_quality() || matches!(self, Self::DigitalShare)
+    }
+
+    /// Whether the service quality measures it, and not reporting.
+    pub const fn of_quality(self) -> bool {
+        self.of_evaluations() || matches!(self, Self::Csat | Self::Nps | Self::FirstContactResolution)
+    }
+
+    /// Whether it is computed from evaluations.
+    pub const fn of_evaluations(self) -> bool {
+        matches!(
+            self,
+            Self::QualityScore | Self::CustomerAccuracy | Self::BusinessAccuracy | Self::ComplianceAccuracy
+        )
     }
 
     /// Whether it is the share of something that happened within a threshold.

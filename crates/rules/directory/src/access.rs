@@ -182,7 +182,7 @@ impl Directory {
                 if it.role != Role::Administrator {
                     self.another_administrator(known, now)?;
                 }
-                let limited = it.role == Role::Supervisor && known.role == it.role && it.companies.is_empty();
+                let limited = it.role.limitable() && known.role == it.role && it.companies.is_empty();
                 Person {
                     login: known.login.clone(),
                     language: known.language.clone(),

@@ -13,6 +13,7 @@ mod pay;
 mod people;
 mod plan;
 mod prompts;
+mod quality;
 mod rostering;
 mod scripts;
 mod service;
@@ -79,6 +80,7 @@ impl<'a> Check<'a> {
         self.contracts();
         self.agents();
         self.pay();
+        self.quality();
         self.rostering();
         self.api_keys();
         self.blocklist();

@@ -3,8 +3,9 @@
 mod inboxes;
 mod oversight;
 mod parties;
-mod staffing;
+mod quality;
 mod rostering;
+mod staffing;
 mod tariff;
 
 use trunkline_model::facts::{
@@ -99,6 +100,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 ),
                 field("adherence", rostering::adherence_text(&it.rostering.adherence)),
                 list("pay", &it.pay_rules.iter().map(tariff::pay_text).collect::<Vec<_>>()),
+                list("scorecards", &it.scorecards.iter().map(quality::scorecard_text).collect::<Vec<_>>()),
                 list("staff_groups", &it.staff_groups.iter().map(staffing::group_text).collect::<Vec<_>>()),
                 field("alerts", alerts_text(&it.alerts)),
             ]
@@ -113,6 +115,15 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("agents_max", it.share.agent_count_max),
             optional("lending", it.lending.as_ref().map(staffing::lending_text)),
             field("waiting_count_max", it.share.waiting_count_max),
+            list("evaluation_forms", &it.evaluation_forms.iter().map(quality::form_text).collect::<Vec<_>>()),
+            secret(
+                "form questions",
+                &it.evaluation_forms.iter().map(|it| format!("{:?}", it.groups)).collect::<String>(),
+            ),
+            list(
+                "contact_reasons",
+                &trunkline_model::facts::quality::ReasonGroup::choices(&it.contact_reasons),
+            ),
             list("terms", &it.terms.iter().map(term_text).collect::<Vec<_>>()),
             field("retention", retention_text(it)),
             list("approvals", &it.approvals.iter().map(|it| it.as_str()).collect::<Vec<_>>()),

@@ -110,6 +110,18 @@ permissions! {
     DisputesAnswer = "disputes.answer",
     /// Record costs and release suspended work.
     BillingWrite = "billing.write",
+    /// Read a company's quality figures and released evaluations.
+    QualityRead = "quality.read",
+    /// Score contacts, decide appeals, coach agents and run calibrations.
+    EvaluationsWrite = "evaluations.write",
+    /// Take part in calibrations.
+    CalibrationsScore = "calibrations.score",
+    /// Read an agent's own evaluations and KPI, appeal, and enter contests.
+    QualityOwn = "quality.own",
+    /// Read the KPIs of agents, and contests.
+    KpisRead = "kpis.read",
+    /// Open contests.
+    ContestsWrite = "contests.write",
     /// Read margins.
     MarginsRead = "margins.read",
     /// Read the configuration and its history, and plan changes.
@@ -169,6 +181,7 @@ impl Grant {
             permissions: &[
                 NamesRead,
                 ReportsRead,
+                QualityRead,
                 ContactsRead,
                 ThreadsRead,
                 RecordingsListen,
@@ -233,11 +246,29 @@ impl Grant {
                     ForecastsRead,
                     ForecastsAnnounce,
                     StatusRead,
+                    QualityRead,
+                    EvaluationsWrite,
+                    CalibrationsScore,
+                    KpisRead,
+                    ContestsWrite,
+                ],
+                scope: GrantScope::Everything,
+            },
+            Role::Evaluator => Self {
+                permissions: &[
+                    NamesRead,
+                    ReportsRead,
+                    ContactsRead,
+                    ThreadsRead,
+                    RecordingsListen,
+                    QualityRead,
+                    EvaluationsWrite,
+                    CalibrationsScore,
                 ],
                 scope: GrantScope::Everything,
             },
             Role::Agent => Self {
-                permissions: &[NamesRead, ExamsTake, ContactsHandle, AgentsWatch, ShiftsRequest],
+                permissions: &[NamesRead, ExamsTake, ContactsHandle, AgentsWatch, QualityOwn, ShiftsRequest],
                 scope: GrantScope::OwnAgent,
             },
             Role::Manager => Self {
@@ -249,6 +280,8 @@ impl Grant {
                     TrialsDecide,
                     DefectsRaise,
                     ReportsRead,
+                    QualityRead,
+                    CalibrationsScore,
                     ContactsRead,
                     ThreadsRead,
                     RecordingsListen,
@@ -272,6 +305,7 @@ impl Grant {
                     ApprovalsRead,
                     TrialsRead,
                     ReportsRead,
+                    QualityRead,
                     CampaignsRead,
                     ContactsRead,
                     ExportsRead,

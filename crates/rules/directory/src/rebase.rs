@@ -67,6 +67,7 @@ carry! {
         sellers(each, |it| it.seller_id.clone()),
         rostering(parts),
         pay_rules(each, |it| it.name.clone()),
+        scorecards(each, |it| it.scorecard_id.clone()),
         staff_groups(each, |it| it.staff_group_id.clone()),
     }
     Company {
@@ -75,6 +76,8 @@ carry! {
         invoicing,
         approvals, exam, trial,
         lending,
+        evaluation_forms(each, |it| it.form_id.clone()),
+        contact_reasons(each, |it| it.topic.clone()),
         terms(each, |it| it.name.clone()),
         wrap_up_codes(each, |it| it.code.clone()),
         campaigns(each, |it| it.campaign_id.clone()),

@@ -8,7 +8,7 @@ use trunkline_model::facts::{AgentFact, ContactFact, Recorded, ReleaseOutcome};
 use trunkline_model::kernel::Saved;
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut, between, read, write};
 use trunkline_model::vocabulary::{
-    AgentId, Channel, CompanyId, ContactId, Millis, QueueId, ThreadId, Timestamp,
+    AgentId, Channel, CompanyId, ContactId, Millis, QueueId, RatingScale, ThreadId, Timestamp,
 };
 
 /// A day of 24 hours.
@@ -158,6 +158,8 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Co
                 caller.or_else(|| summary.thread_id.as_ref().map(ToString::to_string)).unwrap_or_default();
             note_return(rows, &summary);
         }
+        ContactFact::ContactRated { scale: RatingScale::Csat, rating, .. } => summary.csat = Some(*rating),
+        ContactFact::ContactRated { scale: RatingScale::Nps, rating, .. } => summary.nps = Some(*rating),
         ContactFact::ContactConnected { .. } => summary.surveyed = false,
         ContactFact::FlowEntered { .. } => summary.surveyed = summary.history.served(),
         ContactFact::ContactEnded { .. } if !summary.history.served() => {

@@ -9,6 +9,7 @@ use trunkline_model::facts::quality::{
     TermFigure,
 };
 
+pub(super) use self::definitions::defines_quality;
 pub use self::definitions::{evaluation_form, kpi_metric};
 pub use self::speech::{read_phrase_results, read_speech_parts, speech_parts};
 use super::{DecodeError, Field};
@@ -37,7 +38,7 @@ facts! {
     AppealDecided { company_id, evaluation_id, contact_id, author, answers, comment }
     CoachingNoteAdded { company_id, evaluation_id, contact_id, author, comment }
     CalibrationOpened {
-        company_id, calibration_id, contact_id, agent_id, form_id, form_version, author, participants
+        company_id, calibration_id, contact_id, agent_id, form_id, form_version, author
     }
     CalibrationScored { company_id, calibration_id, contact_id, author, assessment }
     CalibrationClosed { company_id, calibration_id, author }

@@ -1,5 +1,7 @@
 use trunkline_model::facts::quality::*;
-use trunkline_model::vocabulary::Millis;
+use trunkline_model::facts::{Company, ContactFact, DirectoryFact, Operator};
+use trunkline_model::samples;
+use trunkline_model::vocabulary::{Millis, RatingScale, Term, TermMetric, TermPeriod};
 
 use super::{NOON, Sample, euros, id};
 
@@ -11,7 +13,41 @@ pub fn quality() -> Vec<Sample<QualityFact>> {
     samples
 }
 
-pub fn form() -> EvaluationForm {
+pub fn ratings() -> Vec<Sample<ContactFact>> {
+    let (contact_id, company_id) = (id("ctc_one"), id("cmp_aurora"));
+    vec![(
+        "",
+        ContactFact::ContactRated { contact_id, company_id, scale: RatingScale::Nps, rating: 10 },
+        "rated 10 for nps",
+    )]
+}
+
+pub fn definitions() -> Vec<Sample<DirectoryFact>> {
+    let company = Company {
+        evaluation_forms: vec![form()],
+        contact_reasons: vec![ReasonGroup {
+            topic: "Booking".to_owned(),
+            reasons: vec!["Change".to_owned()],
+        }],
+        terms: vec![Term::new("Satisfaction", TermMetric::Csat, TermPeriod::Month)],
+        ..samples::company("aurora")
+    };
+    let operator = Operator { scorecards: vec![scorecard()], ..samples::operator() };
+    vec![
+        (
+            "quality",
+            DirectoryFact::CompanyDefined(company),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
+            "scorecards",
+            DirectoryFact::OperatorDefined(operator),
+            "operator opr_northwind defined, months in Europe/Berlin",
+        ),
+    ]
+}
+
+fn form() -> EvaluationForm {
     let question = EvaluationQuestion {
         answer: AnswerKind::No,
         optional: true,
@@ -33,7 +69,7 @@ pub fn form() -> EvaluationForm {
     }
 }
 
-pub fn scorecard() -> Scorecard {
+fn scorecard() -> Scorecard {
     Scorecard {
         scorecard_id: id("scd_sales"),
         title: "Sales".to_owned(),
@@ -166,7 +202,6 @@ fn evaluations() -> Vec<Sample<QualityFact>> {
                 form_id: id("frm_voice"),
                 form_version: 4,
                 author: author(),
-                participants: vec!["ines".to_owned()],
             },
             "clb_one opened",
         ),

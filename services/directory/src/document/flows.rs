@@ -2,7 +2,7 @@
 
 use serde_saphyr::Spanned;
 use trunkline_model::vocabulary::{
-    Asking, Destination, FlowStep, Millis, NumberOf, QueueId, StepAction, StepTarget, StepWay,
+    Asking, Destination, FlowStep, Millis, NumberOf, QueueId, RatingScale, StepAction, StepTarget, StepWay,
 };
 
 use super::lower::{Lower, unplaced};
@@ -41,6 +41,7 @@ impl Lower {
             say,
             menu,
             digits,
+            rating,
             hours,
             language,
             priority,
@@ -54,6 +55,7 @@ impl Lower {
         acts.extend(say.as_ref().map(|it| StepAction::Say { prompt: self.text(at, "say", it) }));
         acts.extend(menu.as_ref().map(|it| self.one(format!("{at}.menu"), it, Self::menu).wanted));
         acts.extend(digits.as_ref().map(|it| self.one(format!("{at}.digits"), it, Self::digits).wanted));
+        acts.extend(rating.as_ref().map(|it| self.one(format!("{at}.rating"), it, Self::rating).wanted));
         acts.extend(hours.as_ref().map(|it| StepAction::Hours { calendar_id: self.id(at, "hours", it) }));
         acts.extend(
             language.as_ref().map(|it| StepAction::Language { language: self.text(at, "language", it) }),
@@ -68,7 +70,8 @@ impl Lower {
         }));
         acts.extend(lookup.as_ref().map(|it| self.one(format!("{at}.lookup"), it, Self::lookup).wanted));
         if acts.len() != 1 {
-            let why = "a step has one of say, menu, digits, hours, language, priority, number, lookup";
+            let why =
+                "a step has one of say, menu, digits, rating, hours, language, priority, number, lookup";
             self.problem(at.to_owned(), why);
         }
         let ways = self.all(&format!("{at}.on"), on, |it, at, node| StepWay {
@@ -125,6 +128,15 @@ impl Lower {
             count_min: node.least.as_ref().map_or(1, |it| self.whole(at, "least", Some(it), count)),
             count_max: self.whole(at, "most", Some(&node.most), count),
             secret: node.secret,
+        }
+    }
+
+    fn rating(&mut self, at: &str, node: &schema::Rating) -> StepAction {
+        StepAction::Rating {
+            asking: self.asking(at, node.prompt.as_ref(), node.wait.as_ref(), node.tries.as_ref()),
+            scale: self
+                .one_of(at, "scale", Some(&node.scale), &RatingScale::ALL, RatingScale::as_str)
+                .unwrap_or_default(),
         }
     }
 

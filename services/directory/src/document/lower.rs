@@ -3,6 +3,8 @@
 //! An invalid value is replaced by a placeholder, so that all problems are found in one pass; a document with a problem never
 //! leaves this module.
 
+mod rostering;
+mod quality;
 mod staffing;
 
 use std::fmt::Display;
@@ -270,6 +272,7 @@ impl Lower {
             rostering: self.rostering(at, node.rosters.as_ref()),
             pay_rules: unplaced(self.all(&format!("{at}.pay"), &node.pay, Self::pay)),
             staff_groups: self.staff_groups(at, node),
+            scorecards: self.scorecards(at, node),
             alerts: self.alerts(at, node.alerts.as_ref()),
         }
     }
@@ -379,6 +382,8 @@ impl Lower {
             exam: node.exam.as_ref().map(|it| self.one(format!("{at}.exam"), it, Self::exam).wanted),
             trial: node.trial.as_ref().map(|it| self.one(format!("{at}.trial"), it, Self::trial).wanted),
             lending: self.lending(at, node),
+            evaluation_forms: self.evaluation_forms(at, node),
+            contact_reasons: self.contact_reasons(at, node),
             invoicing,
             campaigns: unplaced(self.all(&format!("{at}.campaigns"), &node.campaigns, Self::campaign)),
             webhooks: unplaced(self.all(&format!("{at}.webhooks"), &node.webhooks, Self::webhook)),

@@ -5,6 +5,7 @@ mod contract;
 mod inbox;
 mod oversight;
 mod parties;
+mod quality;
 mod queue;
 mod rostering;
 mod script;
@@ -146,6 +147,7 @@ fn operator(it: &Operator) -> Map {
         .parts("sellers", it.sellers.iter().map(parties::seller))
         .filled("rosters", rostering::rostering(&it.rostering))
         .parts("pay", it.pay_rules.iter().map(contract::pay))
+        .parts("scorecards", it.scorecards.iter().map(quality::scorecard))
         .parts("staff_groups", it.staff_groups.iter().map(staffing::group))
         .filled("alerts", alerts(&it.alerts))
 }
@@ -241,6 +243,8 @@ fn company(it: &Company) -> Map {
         .part("lending", it.lending.as_ref().map(staffing::lending))
         .count("waiting_count_max", it.share.waiting_count_max, 0)
         .parts("terms", it.terms.iter().map(term))
+        .parts("evaluation_forms", it.evaluation_forms.iter().map(quality::form))
+        .parts("contact_reasons", it.contact_reasons.iter().map(quality::reasons))
         .filled("retention", retention)
         .texts("approvals", it.approvals.iter().map(|it| it.as_str()))
         .part("exam", it.exam.as_deref().map(oversight::exam))

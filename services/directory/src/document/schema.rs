@@ -6,6 +6,7 @@ mod flow;
 pub(super) mod inbox;
 mod oversight;
 mod parties;
+pub(super) mod quality;
 mod queue;
 pub(super) mod rostering;
 pub(super) mod script;
@@ -20,7 +21,7 @@ use super::keys::{NEEDED, NOTHING, parts};
 pub(super) use contract::{
     Band, Contract, Credit, Fee, Minimum, PARTS as CONTRACT_PARTS, Pay, Price, Surcharge,
 };
-pub(super) use flow::{Digits, FlowStep, Lookup, Menu, PARTS as FLOW_PARTS};
+pub(super) use flow::{Digits, FlowStep, Lookup, Menu, PARTS as FLOW_PARTS, Rating};
 pub(super) use oversight::{Exam, ExamQuestion, PARTS as OVERSIGHT_PARTS, Trial};
 pub(super) use parties::{Account, Address, Contact, Invoicing, PARTS as PARTY_PARTS, Seller};
 pub(super) use queue::{
@@ -95,6 +96,8 @@ parts! {
         /// What agents are paid, so that `trunkline margin` can compare it with the revenue from their work. An agent without a
         /// rule of its own has the first. Clients see nothing of it.
         pay: Vec<Spanned<Pay>> = NOTHING, "list";
+        /// How agents' KPIs and bonuses are computed.
+        scorecards: Vec<Spanned<quality::Scorecard>> = NOTHING, "list";
         /// Groups of queues that share agents. Staffing and rosters are planned by group.
         staff_groups: Vec<Spanned<staffing::StaffGroup>> = NOTHING, "list";
         /// Work rules, shift templates and adherence.
@@ -258,6 +261,10 @@ parts! {
         lending: Option<Spanned<staffing::Lending>> = NOTHING, "keys";
         /// How many contacts may wait in all its queues. More are turned away; 0 for no limit.
         waiting_count_max: Option<DocumentSchema> = "0", "count";
+        /// The forms by which its contacts are scored.
+        evaluation_forms: Vec<Spanned<quality::EvaluationForm>> = NOTHING, "list, at most 50";
+        /// The reasons for contact that agents choose from, on two levels.
+        contact_reasons: Vec<Spanned<quality::ReasonGroup>> = NOTHING, "list";
         /// Its SLA terms, at most 100.
         terms: Vec<Spanned<Term>> = NOTHING, "list";
         /// How long reports keep its contacts. Without it, for ever.
@@ -437,10 +444,10 @@ parts! {
         /// The name that is shown.
         name: Text = NEEDED, "text";
         /// What the person may do.
-        role: Text = NEEDED, "`administrator`, `supervisor`, `agent`, `manager` or `reader`";
-        /// What a manager or a reader sees. Needed for these. It limits a supervisor to these companies.
+        role: Text = NEEDED, "`administrator`, `supervisor`, `evaluator`, `agent`, `manager` or `reader`";
+        /// What a manager or a reader sees. Needed for these. It limits a supervisor or an evaluator to these companies.
         companies: Vec<Text> = NOTHING, "list of `cmp_…`";
-        /// It limits a supervisor to the agents of these teams.
+        /// It limits a supervisor or an evaluator to the agents of these teams.
         teams: Vec<Text> = NOTHING, "list of `tem_…`";
         /// The agent that the person is. Needed for role agent.
         agent: Option<Text> = NOTHING, "`agt_…`";

@@ -98,7 +98,7 @@ fn a_target_is_told_in_the_unit_of_its_metric() {
             21:51 service_level is a share: `80` is not a percentage: expected as 80 % or 99.25 %
             22:51 service_level is a share: `20s` is not a percentage: expected as 80 % or 99.25 %
             23:61 average_speed_of_answer is a time: `80 %` is not a span: expected as 250ms, 4s, 2m or 1m30s
-            24:28 `speed` is not one of service_level, intervals_kept, abandonment, average_speed_of_answer, average_handling_time, longest_wait, first_response_in_time, next_response_in_time, resolution_in_time, average_first_response_time, average_next_response_time, average_resolution_time, digital_share
+            24:28 `speed` is not one of service_level, intervals_kept, abandonment, average_speed_of_answer, average_handling_time, longest_wait, first_response_in_time, next_response_in_time, resolution_in_time, average_first_response_time, average_next_response_time, average_resolution_time, digital_share, quality_score, customer_accuracy, business_accuracy, compliance_accuracy, csat, nps, first_contact_resolution
             24:61 `fortnight` is not one of day, week, month, quarter
             25:9 key `interval_target` is missing
             26:9 key `name` is missing

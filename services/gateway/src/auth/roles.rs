@@ -2,7 +2,7 @@
 
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_directory_rules::GrantScope;
-use trunkline_model::facts::{Person, Role};
+use trunkline_model::facts::Person;
 use trunkline_runtime::keys::Caller;
 
 use crate::surface::Route;
@@ -51,7 +51,7 @@ pub(crate) fn access(caller: &Caller, route: &Route, company_id: Option<&str>) -
     match (reach(caller, route), caller) {
         (All | Itself, _) => Access::Granted,
         (Own, _) if sees => Access::Granted,
-        (No, Caller::Person(person)) if sees || person.role == Role::Supervisor => Access::Forbidden,
+        (No, Caller::Person(person)) if sees || person.role.limitable() => Access::Forbidden,
         (Own | No, _) => Access::Hidden,
     }
 }
@@ -79,6 +79,7 @@ mod tests {
     use std::sync::Arc;
 
     use http::Method;
+    use trunkline_model::facts::Role;
     use trunkline_model::samples;
 
     use super::*;

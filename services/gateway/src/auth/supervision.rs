@@ -39,7 +39,7 @@ impl SupervisorScopes {
         person: &Person,
         now: Timestamp,
     ) -> Option<Arc<SupervisorScope>> {
-        if person.role != Role::Supervisor || (person.teams.is_empty() && person.companies.is_empty()) {
+        if !person.role.limitable() || (person.teams.is_empty() && person.companies.is_empty()) {
             return None;
         }
         let cached =
@@ -94,6 +94,8 @@ pub(crate) async fn admit(
     let parties = upstreams.contact_parties(&contact_id).await?.ok_or_else(outside)?;
     let usage = match route.permission {
         Permission::CallsMonitor => ContactUse::Monitor,
+        // Scoring changes nothing in the contact, which has ended.
+        Permission::EvaluationsWrite | Permission::CalibrationsScore => ContactUse::Read,
         _ if route.company_scoped() && route.method == http::Method::GET => ContactUse::Read,
         _ => ContactUse::Control,
     };

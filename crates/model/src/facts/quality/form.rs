@@ -22,6 +22,16 @@ impl EvaluationForm {
     pub fn questions(&self) -> impl Iterator<Item = &EvaluationQuestion> {
         self.groups.iter().flat_map(|group| &group.questions)
     }
+
+    /// Each group's share of the score when every question is answered, in hundredths of a percent.
+    pub fn group_shares(&self) -> Vec<u32> {
+        let size = |group: &EvaluationGroup| {
+            let point_count: u128 = group.questions.iter().map(|it| u128::from(it.point_count_max)).sum();
+            u128::from(group.weight) * if self.shares { 1 } else { point_count }
+        };
+        let whole = self.groups.iter().map(size).sum::<u128>().max(1);
+        self.groups.iter().map(|group| ((size(group) * 10_000 + whole / 2) / whole) as u32).collect()
+    }
 }
 
 /// Questions that share a weight.
@@ -74,6 +84,20 @@ pub enum AnswerKind {
     Scale,
 }
 
+impl AnswerKind {
+    /// Every kind, in declaration order.
+    pub const ALL: [Self; 3] = [Self::Yes, Self::No, Self::Scale];
+
+    /// The word used in documents.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Yes => "yes",
+            Self::No => "no",
+            Self::Scale => "scale",
+        }
+    }
+}
+
 /// The classes of critical errors of the COPC standard.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ErrorClass {
@@ -96,32 +120,25 @@ impl ErrorClass {
     }
 }
 
-/// The reasons for which the customers of a company get in touch, on two levels.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ContactReasons {
-    pub company_id: CompanyId,
-    pub groups: Vec<ReasonGroup>,
-}
-
-impl ContactReasons {
-    /// The reason that every list ends with.
-    pub const OTHER: &'static str = "other";
-
-    /// What an agent can choose: `Booking/Change`, a topic without reasons, and `other`.
-    pub fn choices(&self) -> Vec<String> {
-        let of_group = |group: &ReasonGroup| match group.reasons.as_slice() {
-            [] => vec![group.topic.clone()],
-            reasons => reasons.iter().map(|reason| format!("{}/{reason}", group.topic)).collect(),
-        };
-        self.groups.iter().flat_map(of_group).chain([Self::OTHER.to_owned()]).collect()
-    }
-}
-
-/// A topic and its reasons.
+/// A topic of the reasons for which customers get in touch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReasonGroup {
     pub topic: String,
     pub reasons: Vec<String>,
+}
+
+impl ReasonGroup {
+    /// The reason that every list ends with.
+    pub const OTHER: &'static str = "other";
+
+    /// What an agent can choose: `Booking/Change`, a topic without reasons, and `other`. Nothing without a list.
+    pub fn choices(groups: &[Self]) -> Vec<String> {
+        let of_group = |group: &Self| match group.reasons.as_slice() {
+            [] => vec![group.topic.clone()],
+            reasons => reasons.iter().map(|reason| format!("{}/{reason}", group.topic)).collect(),
+        };
+        groups.iter().flat_map(of_group).chain(groups.first().map(|_| Self::OTHER.to_owned())).collect()
+    }
 }
 
 crate::saved_records! {

@@ -148,7 +148,6 @@ facts! {
             form_id: FormId,
             form_version: u32,
             author: String,
-            participants: Vec<String>,
         },
         /// A participant scored the contact of a calibration.
         CalibrationScored {

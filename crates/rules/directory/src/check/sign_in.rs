@@ -60,7 +60,7 @@ impl Check<'_> {
             (true, true) => {
                 self.problem(format!("{path}.companies"), format!("a {role} needs the companies to see"));
             }
-            (false, false) if person.role != Role::Supervisor => {
+            (false, false) if !person.role.limitable() => {
                 let reason = format!(
                     "`companies` is for managers, readers and supervisors: leave it out for role {role}"
                 );

@@ -65,6 +65,7 @@ impl Check<'_> {
             }
             StepAction::Say { prompt } => self.prompt(format!("{at}.say"), prompt),
             StepAction::Menu(asking) => self.asking(&format!("{at}.menu"), asking),
+            StepAction::Rating { asking, .. } => self.asking(&format!("{at}.rating"), asking),
             StepAction::Digits { asking, count_min, count_max, .. } => {
                 self.asking(&format!("{at}.digits"), asking);
                 if !(1..=*count_max).contains(count_min) || *count_max > DIGITS_MAX {
@@ -130,6 +131,10 @@ impl Check<'_> {
                 StepAction::Digits { .. } => {
                     (when == StepAction::NOTHING, "`nothing`: the caller typed no digits")
                 }
+                StepAction::Rating { scale, .. } => (
+                    when == StepAction::NOTHING || scale.rating(when).is_some(),
+                    "a rating of the scale, or `nothing`",
+                ),
                 StepAction::Hours { .. } => {
                     ([StepAction::OPEN, StepAction::CLOSED].contains(&when), "`open` or `closed`")
                 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{Check, NAME_LEN_MAX};
-use trunkline_model::facts::{AlertThresholds, Role};
+use trunkline_model::facts::AlertThresholds;
 use trunkline_model::vocabulary::Millis;
 
 const WEEK: Millis = Millis(7 * 86_400_000);
@@ -37,7 +37,7 @@ impl Check<'_> {
         }
         for placed in &wanted.people {
             let (path, person) = (&placed.path, &placed.wanted);
-            if person.role != Role::Supervisor && !person.teams.is_empty() {
+            if !person.role.limitable() && !person.teams.is_empty() {
                 self.problem(
                     format!("{path}.teams"),
                     "`teams` limits supervisors: leave it out for other roles",

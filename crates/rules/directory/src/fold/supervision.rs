@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Directory;
 use super::names::qualifies;
-use trunkline_model::facts::{Agent, AlertThresholds, Person, Queue, Role, Team};
+use trunkline_model::facts::{Agent, AlertThresholds, Person, Queue, Team};
 use trunkline_model::vocabulary::{AgentId, CompanyId, QueueId, TeamId, Timestamp};
 
 /// The part of the floor that a limited supervisor sees and controls.
@@ -36,7 +36,7 @@ impl Directory {
 
     /// What a supervisor is limited to; `None` for a supervisor without limits, and for every other role.
     pub fn supervision(&self, person: &Person, at: Timestamp) -> Option<Supervision> {
-        if person.role != Role::Supervisor || (person.teams.is_empty() && person.companies.is_empty()) {
+        if !person.role.limitable() || (person.teams.is_empty() && person.companies.is_empty()) {
             return None;
         }
         let mut companies: BTreeSet<CompanyId> = person.companies.iter().cloned().collect();
@@ -66,7 +66,7 @@ impl Directory {
 mod tests {
     use super::*;
     use crate::fixture::{agent, queue};
-    use trunkline_model::facts::{DirectoryFact, Operator};
+    use trunkline_model::facts::{DirectoryFact, Operator, Role};
     use trunkline_model::kernel::replay;
     use trunkline_model::samples::{self, id, person, revision};
     use trunkline_model::vocabulary::{Clause, Millis, SkillLevel};

@@ -12,7 +12,7 @@ use crate::question::{Answer, Customer, Question};
 use trunkline_model::facts::{About, ContactFact};
 use trunkline_model::vocabulary::{
     Channel, ContactEndCause, ContactId, Destination, FlowStep, Key, Millis, NumberOf, PRIORITIES, Party,
-    PhoneNumber, RecordingEnd, StepAction, StepTarget, Timestamp,
+    PhoneNumber, RatingScale, RecordingEnd, StepAction, StepTarget, Timestamp,
 };
 
 /// The music of a caller who is expected to press keys: silence.
@@ -173,7 +173,9 @@ impl Contact {
         let digits = call.ivr.digits.clone();
         match step.act {
             StepAction::Say { prompt } => self.play_step(now, session, prompt, 0, facts),
-            StepAction::Menu(collect) | StepAction::Digits { asking: collect, .. } => {
+            StepAction::Menu(collect)
+            | StepAction::Digits { asking: collect, .. }
+            | StepAction::Rating { asking: collect, .. } => {
                 // A caller who has typed the answer ahead does not hear the question. A stray key costs no try.
                 let menu = session.step().is_some_and(|it| matches!(it.act, StepAction::Menu(_)));
                 let leads = |key: &Key| step.ways.iter().any(|way| way.when == key.as_str());
@@ -307,6 +309,10 @@ impl Contact {
                 let keys = keys.clone();
                 self.typed(now, session, &keys, Vec::new());
             }
+            (IvrActivity::Listening { keys, tries }, Some(StepAction::Rating { scale, .. })) => {
+                let (keys, scale, tries) = (keys.clone(), *scale, *tries);
+                self.rated(now, session, (scale, &keys), tries, Vec::new());
+            }
             (IvrActivity::Listening { tries, .. }, _) => {
                 let tries = *tries;
                 self.reprompt(now, session, tries, Vec::new());
@@ -390,6 +396,15 @@ impl Contact {
                     self.typed(now, session, &keys, cut);
                 }
             }
+            // A 1 may be the beginning of a 10.
+            (StepAction::Rating { scale: RatingScale::Nps, .. }, "1") if keys.is_empty() => {
+                self.listen(now, session, "1".to_owned(), tries, cut);
+                self.timers.set(Timer::Step, now + INTER_DIGIT_TIME);
+            }
+            (StepAction::Rating { scale, .. }, pressed) => {
+                keys.push_str(pressed.trim_end_matches('#'));
+                self.rated(now, session, (scale, &keys), tries, cut);
+            }
             (_, pressed) => {
                 let leads = session.step().is_some_and(|it| it.ways.iter().any(|way| way.when == pressed));
                 match leads {
@@ -409,6 +424,23 @@ impl Contact {
             0 | 1 => self.step_taken(now, session, StepAction::NOTHING, "", facts),
             tries => self.play_step(now, session, prompt, tries - 1, facts),
         }
+    }
+
+    /// Records a rating, or asks again when the digits are none.
+    fn rated(
+        &mut self,
+        now: Timestamp,
+        session: IvrSession,
+        (scale, digits): (RatingScale, &str),
+        tries: u32,
+        mut facts: Vec<ContactFact>,
+    ) {
+        let (Some(rating), Some(call)) = (scale.rating(digits), &self.call) else {
+            return self.reprompt(now, session, tries, facts);
+        };
+        let (contact_id, company_id) = (call.contact_id.clone(), session.service.company_id.clone());
+        facts.push(ContactFact::ContactRated { contact_id, company_id, scale, rating });
+        self.step_taken(now, session, digits, "", facts);
     }
 
     fn typed(&mut self, now: Timestamp, session: IvrSession, digits: &str, facts: Vec<ContactFact>) {

@@ -28,6 +28,14 @@ pub(super) fn contribution(
         TermMetric::DigitalShare => {
             (visit.channel != Channel::Task).then_some(u64::from(visit.channel != Channel::Voice))
         }
+        // Quality measures these: see `TermMeter::add_quality`.
+        TermMetric::QualityScore
+        | TermMetric::CustomerAccuracy
+        | TermMetric::BusinessAccuracy
+        | TermMetric::ComplianceAccuracy
+        | TermMetric::Csat
+        | TermMetric::Nps
+        | TermMetric::FirstContactResolution => None,
         TermMetric::FirstResponseInTime
         | TermMetric::NextResponseInTime
         | TermMetric::ResolutionInTime

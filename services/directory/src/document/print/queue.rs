@@ -175,6 +175,9 @@ fn action(step: &FlowStep) -> Map {
             let digits = question(asking).count("least", *count_min, 1).number("most", *count_max);
             map.part("digits", Some(digits.flag("secret", *secret)))
         }
+        StepAction::Rating { asking, scale } => {
+            map.part("rating", Some(question(asking).text("scale", scale.as_str())))
+        }
         StepAction::Hours { calendar_id } => map.text("hours", calendar_id),
         StepAction::Language { language } => map.text("language", language),
         StepAction::Priority { by } => map.number("priority", *by),

@@ -16,6 +16,8 @@ parts! {
         menu: Option<Spanned<Menu>> = NOTHING, "keys";
         /// The caller types digits. Agents see them.
         digits: Option<Spanned<Digits>> = NOTHING, "keys";
+        /// The caller rates the contact. `on` may say which rating leads where.
+        rating: Option<Spanned<Rating>> = NOTHING, "keys";
         /// Business hours decide: `on` has `open` or `closed`.
         hours: Option<Text> = NOTHING, "`cal_…`";
         /// From now on the caller hears prompts from the folder of this language.
@@ -70,6 +72,18 @@ parts! {
         tries: Option<DocumentSchema> = "3", "1 to 10";
         /// Whether the digits are never stored or shown to an agent, as for a card number.
         secret: bool = "false", "`true` or `false`";
+    }
+
+    /// A question for a rating, which counts for CSAT or NPS.
+    Rating at "companies[].flows[].steps[].rating" {
+        /// `csat` takes 1 to 5, and `nps` 0 to 10.
+        scale: Text = NEEDED, "`csat` or `nps`";
+        /// What the caller hears. A key cuts it short.
+        prompt: Option<Text> = NOTHING, "prompt";
+        /// How long the caller has for a key after the prompt.
+        wait: Option<Text> = "5s", "span, 1s to 1m";
+        /// How often the caller is asked.
+        tries: Option<DocumentSchema> = "3", "1 to 10";
     }
 
     /// A CRM lookup over HTTP.

@@ -13,8 +13,9 @@ parts! {
         /// `average_speed_of_answer`: the mean wait of answered contacts; `average_handling_time`: the mean of their talk, hold and
         /// wrap-up; `longest_wait`: of all contacts. Of digital contacts, `first_response_in_time`, `next_response_in_time` and
         /// `resolution_in_time`: the share within `threshold`; `average_first_response_time`, `average_next_response_time` and
-        /// `average_resolution_time`: the mean. `digital_share`: the share of chats and e-mails.
-        metric: Text = NEEDED, "`service_level`, `intervals_kept`, `abandonment`, `average_speed_of_answer`, `average_handling_time`, `longest_wait`, `first_response_in_time`, `next_response_in_time`, `resolution_in_time`, `average_first_response_time`, `average_next_response_time`, `average_resolution_time` or `digital_share`";
+        /// `average_resolution_time`: the mean. `digital_share`: the share of chats and e-mails. The others are the figures of
+        /// quality management.
+        metric: Text = NEEDED, "`service_level`, `intervals_kept`, `abandonment`, `average_speed_of_answer`, `average_handling_time`, `longest_wait`, `first_response_in_time`, `next_response_in_time`, `resolution_in_time`, `average_first_response_time`, `average_next_response_time`, `average_resolution_time`, `digital_share`, `quality_score`, `customer_accuracy`, `business_accuracy`, `compliance_accuracy`, `csat`, `nps` or `first_contact_resolution`";
         /// The least that keeps the term for a share other than `abandonment`, else the most.
         target: Text = NEEDED, "`80 %`; of a time a span";
         /// Over what it is measured, by the operator's clock.
