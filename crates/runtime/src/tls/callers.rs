@@ -159,6 +159,24 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.quality.v1.SpeechService", &[
         (&[Gateway], &["GetCallTranscript", "SearchTranscripts", "GetSpeechReport"]),
     ]),
+    ("trunkline.quality.v1.EvaluationService", &[
+        (&[Gateway], &[
+            "ListEvaluations", "GetEvaluation", "ListAssignments", "GetAssignment", "AssignEvaluation", "DrawSample",
+            "PreviewScore", "SubmitEvaluation", "CancelEvaluation", "DecideAppeal", "AddCoachingNote", "RaiseAppeal",
+        ]),
+    ]),
+    ("trunkline.quality.v1.CalibrationService", &[
+        (&[Gateway], &["OpenCalibration", "ListCalibrations", "GetCalibration", "ScoreCalibration", "CloseCalibration"]),
+    ]),
+    ("trunkline.quality.v1.FigureService", &[
+        (&[Gateway], &["GetQualityFigures", "ListFigureContacts", "ListContactReasons", "ChooseContactReason"]),
+        (&[Reporting], &["GetQualityTallies"]),
+    ]),
+    ("trunkline.quality.v1.KpiService", &[
+        (&[Gateway], &["ListKpis", "GetOwnQuality", "OpenContest", "ListContests", "EnterContest"]),
+        // A margin includes the bonuses.
+        (&[Gateway, Billing], &["ListBonuses"]),
+    ]),
     ("trunkline.quality.v1.ExamService", &[
         (&[Gateway], &["ListExams", "BeginExam", "SubmitExam"]),
     ]),
