@@ -15,7 +15,7 @@ use trunkline_proto::convert::{destination, flow_out_reason};
 use trunkline_proto::media::v1 as media;
 use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
 use trunkline_routing_rules::{
-    Input, OfferCommand, OfferRefusal, ReleaseCommand, ReservationRequest, TurnAwayCommand,
+    Input, OfferCommand, OfferRefusal, ReleaseCommand, ReservationRequest, StandByPlan, TurnAwayCommand,
 };
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
@@ -104,6 +104,26 @@ impl Effects {
             // The owner may have ended: then the next one asks again.
             let _ = answers.send(Input::ReservationsAnswered { answers: answered }).await;
         });
+    }
+
+    /// Asks agent-state for stand-bys, once: the router asks again for those that the agents log does not show.
+    pub(crate) fn blend(&mut self, StandByPlan { requests, recalls }: StandByPlan) {
+        recalls.into_iter().for_each(|recall| self.release(recall, String::new()));
+        for (campaign_id, wishes) in requests {
+            let request = agent_state::ReserveAgentsRequest {
+                campaign_id: campaign_id.to_string(),
+                command_id: self.mint.command().to_string(),
+                cell: self.cell.0,
+                routing_epoch: self.epoch.0,
+                wishes: wishes.iter().map(wish).collect(),
+            };
+            let client = self.client.clone();
+            self.spawn(async move {
+                if let Err(status) = client.reserve_agents(request).await {
+                    tracing::debug!(%campaign_id, %status, "agent-state granted no stand-bys");
+                }
+            });
+        }
     }
 
     /// Tells the media node to call the agent, until it answers or the offer's deadline has passed.

@@ -10,6 +10,7 @@ mod owner;
 mod readiness;
 mod recovered;
 mod service;
+mod stand_by_service;
 mod standby;
 #[cfg(test)]
 mod standby_tests;
@@ -21,6 +22,7 @@ use std::net::TcpListener;
 
 use tonic::service::Routes;
 use trunkline_proto::routing::v1::routing_service_server::RoutingServiceServer;
+use trunkline_proto::routing::v1::stand_by_service_server::StandByServiceServer;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::cells::each_cell;
 use trunkline_runtime::host::placement::Placement;
@@ -31,6 +33,7 @@ pub use crate::config::RoutingConfig;
 use crate::readiness::Readiness;
 pub use crate::recovered::RecoveredRouter;
 use crate::service::{OwnerHandles, RoutingApi};
+use crate::stand_by_service::StandByApi;
 use crate::standby::{LastTakeOver, WarmStandby};
 
 /// Why routing ended without being asked to.
@@ -76,7 +79,9 @@ pub async fn run(
             });
         }
     });
-    let routes = Routes::new(RoutingServiceServer::new(RoutingApi::new(handles, platform.log.clone())));
+    let stand_bys = StandByApi { handles: handles.clone(), log: platform.log.clone() };
+    let routes = Routes::new(RoutingServiceServer::new(RoutingApi::new(handles, platform.log.clone())))
+        .add_service(StandByServiceServer::new(stand_bys));
     platform.serve(listener, routes, &shutdown).await?;
     Ok(())
 }

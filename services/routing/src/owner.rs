@@ -29,6 +29,8 @@ const ANSWERS_MAX: usize = 1024;
 const LINE_MAX: usize = 2048;
 /// How often the contacts that wait beside available agents are counted. The count visits every queue with waiting contacts.
 const RECOUNT_EVERY: Duration = Duration::from_secs(10);
+/// How often stand-bys are requested and recalled while a campaign wants or has any.
+const BLEND_EVERY: Duration = Duration::from_millis(50);
 
 /// The lease and the lane of a cell's one writer.
 pub(crate) fn lane_of(cell: Cell) -> String {
@@ -83,6 +85,8 @@ pub(crate) async fn own(
     let mut unoffered = Waiting { gauge: platform.telemetry.gauge(names::CONTACTS_UNOFFERED, &[]), shown: 0 };
     let mut recount = tokio::time::interval(RECOUNT_EVERY);
     recount.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    let mut blend = tokio::time::interval(BLEND_EVERY);
+    blend.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     readiness.owned(cell);
     let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
     tracing::info!(%cell, %epoch, took_ms, "routing is owned");
@@ -112,6 +116,11 @@ pub(crate) async fn own(
                 unoffered.are(owner.router.unoffered_count());
                 continue;
             }
+            _ = blend.tick(), if room && owner.router.blends() => {
+                owner.give(Input::Tick).await?;
+                owner.effects.blend(owner.router.plan_stand_bys());
+                continue;
+            }
             Some(ask) = asks.recv() => {
                 match ask.answer(&owner.router) {
                     Some(QueueCommand::Order(order, reply)) => {
@@ -123,6 +132,10 @@ pub(crate) async fn own(
                         owner.line.put(move |_| drop(reply.send(answer)));
                     }
                     Some(QueueCommand::Watch(reply)) => drop(reply.send(owner.teller.join(&mut owner.router))),
+                    Some(QueueCommand::StandBys(demands, reply)) => {
+                        owner.router.demand_stand_bys(clock.now(), demands);
+                        let _ = reply.send(());
+                    }
                     None => {}
                 }
                 continue;

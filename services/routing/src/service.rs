@@ -16,7 +16,7 @@ use trunkline_model::facts::QueueMode;
 use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Millis};
 use trunkline_proto::routing::v1 as pb;
 use trunkline_proto::routing::v1::routing_service_server::RoutingService;
-use trunkline_routing_rules::{OrderRefused, Router, SupervisorAction, SupervisorCommand};
+use trunkline_routing_rules::{OrderRefused, Router, StandByDemand, SupervisorAction, SupervisorCommand};
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::host::cells;
@@ -40,6 +40,8 @@ pub(crate) enum QueueQuery {
     Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
     /// A client starts watching the queues.
     Watch(oneshot::Sender<Watched>),
+    /// The dialler's demand for agents.
+    StandBys(Vec<StandByDemand>, oneshot::Sender<()>),
 }
 
 /// A request that the owner must run itself, because it changes state.
@@ -48,6 +50,8 @@ pub(crate) enum QueueCommand {
     Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
     /// Subscribes to changes.
     Watch(oneshot::Sender<Watched>),
+    /// The dialler's demand for agents.
+    StandBys(Vec<StandByDemand>, oneshot::Sender<()>),
 }
 
 impl QueueQuery {
@@ -56,6 +60,7 @@ impl QueueQuery {
         match self {
             Self::Order(order, reply) => return Some(QueueCommand::Order(order, reply)),
             Self::Watch(reply) => return Some(QueueCommand::Watch(reply)),
+            Self::StandBys(demands, reply) => return Some(QueueCommand::StandBys(demands, reply)),
             Self::Queues(company_id, reply) => drop(reply.send(views::queues(router, company_id.as_ref()))),
             Self::Explain(contact_id, reply) => drop(reply.send(views::explained(router, &contact_id))),
         }
@@ -76,7 +81,10 @@ impl OwnerHandle {
         receiver
     }
 
-    async fn ask<T>(&self, ask: impl FnOnce(oneshot::Sender<T>) -> QueueQuery) -> Result<T, Status> {
+    pub(crate) async fn ask<T>(
+        &self,
+        ask: impl FnOnce(oneshot::Sender<T>) -> QueueQuery,
+    ) -> Result<T, Status> {
         let sender = self.0.lock().clone().ok_or_else(not_owned)?;
         let (reply, answer) = oneshot::channel();
         sender.try_send(ask(reply)).map_err(|refused| match refused {
@@ -107,7 +115,7 @@ impl OwnerHandles {
     }
 }
 
-fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
+pub(crate) fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
     let malformed =
         |error: T::Err| status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", error.to_string());
     text.parse().map_err(malformed)

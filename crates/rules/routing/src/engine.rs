@@ -8,8 +8,9 @@ use super::choose::shares::Shares;
 use super::input::{Input, Output};
 use super::offer::live::LAPSE_AFTER;
 use super::offer::pending::Pending;
+use super::offer::stand_by::StandBys;
 use super::queue::moving::PendingMoves;
-use super::state::agents::Agents;
+use super::state::agents::{Agents, is_stand_by};
 use super::state::book::RoutingState;
 use super::state::nodes::Nodes;
 use super::supervise::boards::Marked;
@@ -51,6 +52,8 @@ pub struct Router {
     pub(crate) offer_count: u64,
     /// Reservation requests that agent-state has not answered.
     pub(crate) pending: Pending,
+    /// The agents that campaigns want and have.
+    pub(crate) stand_bys: StandBys,
     /// Queue places reserved for contacts on their way to another queue.
     pub(crate) underway: PendingMoves,
     /// The contacts that seek an agent and the agents who are available, as of the last turn.
@@ -141,6 +144,7 @@ impl Router {
             fact_count: 0,
             offer_count: 0,
             pending: Pending::default(),
+            stand_bys: StandBys::default(),
             underway: PendingMoves::default(),
             pools: Pools::default(),
             touched: DirtySet::default(),
@@ -248,6 +252,7 @@ impl Router {
                 continue;
             }
             self.agents.fold(fact);
+            self.stand_bys.fold(&fact.fact);
             self.touch_ringing(&fact.fact);
             if let Some(agent_id) = fact.fact.agent_id() {
                 self.touch_agent(agent_id);
@@ -347,7 +352,15 @@ impl Router {
             ContactFact::ContactTransferred { contact_id, .. } => Some(contact_id),
             _ => None,
         });
-        for fact in &outcome.facts {
+        for (place, fact) in outcome.facts.iter().enumerate() {
+            // A lead that is connected to an agent who stood by never waits in its queue.
+            if let (ContactFact::ContactQueueRequested { contact_id, .. }, Some(next)) =
+                (&fact.fact, outcome.facts.get(place + 1))
+                && matches!(&next.fact, ContactFact::ContactConnected { contact_id: connected, offer_id, .. }
+                    if connected == contact_id && is_stand_by(offer_id))
+            {
+                continue;
+            }
             self.contact_fact(fact, transferred == Some(fact.fact.contact_id()));
         }
     }

@@ -43,6 +43,7 @@ pub use input::{
 };
 pub use offer::live::LAPSE_AFTER;
 pub use offer::propose::PASSED_OVER_MAX;
+pub use offer::stand_by::{DEMAND_LASTS, StandByDemand, StandByPlan};
 pub use outgoing::{HELD_MAX, Outgoing};
 pub use queue::turned_away::TELL_AGAIN_AFTER;
 pub use state::agents::{AgentView, Agents, HeldFor};

@@ -12,10 +12,12 @@
 //! - `lending.rs`: when a company's dedicated agents may serve other companies.
 //! - `wanted.rs`: contacts that want one agent before all others.
 //! - `rings.rs`: how many phones ring for a contact.
+//! - `blending.rs`: which agents may stand by for campaigns, and which of them callers need.
 //! - `pools.rs`, `pool.rs`: contacts and agents, kept sorted for the next turn.
 //! - `watches.rs`: pools that no agent serves.
 
 pub(super) mod availability;
+mod blending;
 pub(super) mod certified;
 pub(super) mod dirty;
 pub(super) mod lending;

@@ -126,7 +126,7 @@ impl Router {
                 || self.book.waiting(&held.contact_id).is_some_and(|waiting| {
                     waiting.missed.get(agent_id).is_some_and(|(offer_id, _)| *offer_id == held.offer_id)
                 });
-            if !made && !held.accepted() && held.routing_epoch < self.epoch {
+            if !made && !held.stands_by() && !held.accepted() && held.routing_epoch < self.epoch {
                 let (agent_id, offer_id, token) = (agent_id.clone(), held.offer_id.clone(), held.token);
                 self.commands.extend(self.orphan(agent_id.clone(), held).map(Output::Cancel));
                 self.commands.push(Output::Release(ReleaseCommand { agent_id, offer_id, token }));

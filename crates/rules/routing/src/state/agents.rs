@@ -8,6 +8,14 @@ use trunkline_model::vocabulary::{
     AgentId, AgentPhones, Channel, CompanyId, ContactId, Epoch, Millis, OfferId, Phone, Timestamp,
 };
 
+/// How the name of a stand-by's offer begins. It marks the stand-by in a state whose stored form is older than campaigns.
+pub(crate) const STAND_BY_PREFIX: &str = "stand-by-";
+
+/// Whether an offer began as a stand-by.
+pub(crate) fn is_stand_by(offer_id: &OfferId) -> bool {
+    offer_id.as_str()[OfferId::PREFIX.len() + 1..].starts_with(STAND_BY_PREFIX)
+}
+
 /// The agents of one cell, folded from their log.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Agents {
@@ -61,6 +69,11 @@ pub struct HeldFor {
 }
 
 impl HeldFor {
+    /// Whether the agent stands by for a campaign, or is about to be connected to its call.
+    pub(crate) fn stands_by(&self) -> bool {
+        !self.accepted() && is_stand_by(&self.offer_id)
+    }
+
     /// Whether the agent has answered.
     pub fn accepted(&self) -> bool {
         self.accepted_at.is_some()
@@ -161,6 +174,23 @@ impl Projection for Agents {
                     accepted_at: None,
                     channel: *channel,
                 });
+            }
+            AgentFact::AgentStoodBy { offer_id, company_id, token, .. } => {
+                agent.work.push((offer_id.clone(), company_id.clone()));
+                let placeholder = ContactId::from_name(&offer_id.as_str()[OfferId::PREFIX.len() + 1..]).ok();
+                agent.held.extend(placeholder.map(|contact_id| HeldFor {
+                    offer_id: offer_id.clone(),
+                    contact_id,
+                    token: *token,
+                    routing_epoch: Epoch(0),
+                    accepted_at: None,
+                    channel: Channel::Voice,
+                }));
+            }
+            AgentFact::StandByEnded { offer_id, outcome, .. } => {
+                agent.work.retain(|(it, _)| it != offer_id);
+                agent.held.retain(|held| held.offer_id != *offer_id);
+                keeps_its_turn = !its_doing(*outcome);
             }
             AgentFact::ReservationAccepted { token, .. } => {
                 if let Some(held) = agent.held.iter_mut().find(|held| held.token == *token) {

@@ -3,6 +3,7 @@
 use super::*;
 
 pub(super) mod bench;
+mod blending;
 mod boards;
 mod channels;
 mod choose;
