@@ -13,6 +13,7 @@ use tonic::service::Routes;
 use tracing::{info, warn};
 use trunkline_model::vocabulary::Millis;
 use trunkline_proto::media::v1::call_service_server::CallServiceServer;
+use trunkline_proto::media::v1::campaign_call_service_server::CampaignCallServiceServer;
 use trunkline_proto::media::v1::contact_service_server::ContactServiceServer;
 use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
 use trunkline_proto::media::v1::phone_service_server::PhoneServiceServer;
@@ -28,9 +29,11 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::api::call_control::CallApi;
+use crate::api::campaigns::CampaignApi;
 use crate::api::contacts::ContactApi;
 use crate::api::offers::MediaApi;
 use crate::call;
+use crate::call::open_lines::OpenLines;
 use crate::config::MediaConfig;
 use crate::error::MediaError;
 use crate::failover::recovery;
@@ -270,9 +273,11 @@ impl Media {
                 }
             }
         });
+        let campaigns = CampaignApi { node: Arc::clone(&node), lines: OpenLines::start(&node, &followers) };
         let routes = Routes::new(MediaServiceServer::new(MediaApi(Arc::clone(&node))))
             .add_service(ContactServiceServer::new(ContactApi(Arc::clone(&node))))
             .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
+            .add_service(CampaignCallServiceServer::new(campaigns))
             .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
             .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
             .add_service(VoicemailServiceServer::new(RecordingApi(

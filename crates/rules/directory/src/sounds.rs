@@ -17,7 +17,7 @@ pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
     let mut sounds = Vec::new();
     let mut prompt = |path: String, name: &str| {
         // Announcements that media assembles itself have no file of that name.
-        if !name.is_empty() && spoken(name).is_none() {
+        if !name.is_empty() && spoken(name).is_none() && !name.starts_with("lead/") {
             sounds.push((path, Sound::Prompt(name.to_owned())));
         }
     };

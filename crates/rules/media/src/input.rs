@@ -1,13 +1,14 @@
 //! Everything that can happen to a contact, as the media service reports it.
 
+use crate::campaign::TrunkRefusal;
 use crate::failover::lost_call::LostCall;
 use crate::output::LegRef;
 use crate::question::Answer;
-use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason};
+use trunkline_model::facts::{About, AttemptMode, CallFailure, ContactFact, FlowOutReason};
 use trunkline_model::vocabulary::{
-    AgentId, Announcement, CalendarId, Clause, CompanyId, ContactEndCause, ContactId, Destination, Exit,
-    ExitCause, FlowId, FlowStep, Key, LegId, Millis, MonitorMode, NodeId, OfferId, Owner, Party, PhoneNumber,
-    Promise, QueueId, RecordingRule, Timestamp, TrunkId, VoicemailTerms,
+    AgentId, Announcement, AttemptId, CalendarId, CampaignId, Clause, CompanyId, ContactEndCause, ContactId,
+    Destination, Exit, ExitCause, FlowId, FlowStep, Key, LeadId, LegId, Millis, MonitorMode, NodeId, OfferId,
+    Owner, Party, PhoneNumber, Promise, QueueId, RecordingRule, Timestamp, TrunkId, VoicemailTerms,
 };
 
 /// One thing that happened.
@@ -174,6 +175,12 @@ pub enum Input {
     /// An agent calls a customer: a callback that is due now, with the agent as its owner. Always the first input of
     /// such a contact.
     Placed(Box<OpenedContact>),
+    /// The node has admitted a campaign's permit. Always the first input of such a contact.
+    CallLead(Box<LeadCall>),
+    /// What the trunk says about the call to a lead, before [`Input::Called`] ends the ringing.
+    Lead(LeadSignal),
+    /// An agent that stood by is on the line, for a contact that [needs one](crate::Contact::needs_agent).
+    StandBy(Box<Offer>),
     /// The log has a contact of this node whose caller waits for a callback. Always the first input when the node
     /// goes on with it.
     Resumed(Box<ResumedCallback>),
@@ -387,6 +394,38 @@ pub struct OpenedContact {
     pub directory_revision: u64,
     /// The callback that was arranged.
     pub callback: Box<Promise>,
+}
+
+/// A campaign's call to a lead.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "as in proto/trunkline/media/v1, DialLeadRequest")]
+pub struct LeadCall {
+    pub attempt_id: AttemptId,
+    pub campaign_id: CampaignId,
+    pub lead_id: LeadId,
+    pub mode: AttemptMode,
+    pub node_id: NodeId,
+    /// The campaign's queue, or the flow of an agentless call.
+    pub service: Box<Service>,
+    pub directory_revision: u64,
+    pub number: PhoneNumber,
+    pub caller_id: Option<PhoneNumber>,
+    pub trunk_id: Option<TrunkId>,
+    pub ring_ms: Millis,
+    pub agent_id: Option<AgentId>,
+    pub abandon_prompt: String,
+    pub opt_out_key: Option<Key>,
+    pub opt_out_prompt: String,
+    pub subject: String,
+}
+
+/// A trunk's response to the call to a lead.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LeadSignal {
+    /// Ringing or early media: the lead may have noticed the call.
+    Ringing,
+    /// The final refusal.
+    Refused(TrunkRefusal),
 }
 
 /// A contact whose caller was promised a callback, as the log has it.

@@ -14,6 +14,7 @@
 //! | recording; monitoring, whisper, barge | `recording.rs`; `monitoring.rs` |
 //! | queue exits | `exits.rs`, `external.rs`, `callback.rs`, `voicemail.rs` |
 //! | scheduled callbacks; agents' outbound calls | `scheduled.rs`; `outbound.rs` |
+//! | a campaign's call to a lead | `attempt.rs`; permits and agents' open lines are in `campaign/` |
 //! | continuing the call of a failed node | `failover.rs` |
 //!
 //! Decisions before a contact exists are [`admit`], [`Sites`], [`number_plan`] and [`DialParty`]. [`InternalCall`] is a call between
@@ -25,6 +26,7 @@
 
 mod admission;
 pub mod browser;
+mod campaign;
 mod contact;
 mod destinations;
 mod dialling;
@@ -47,9 +49,13 @@ mod speech;
 mod tests;
 
 pub use admission::{Admission, CallLoad, CallerIdentity, RefusalBudget, admit};
+pub use campaign::{
+    CampaignCalls, PermitRefusal, PermitTerms, PoolAction, PoolState, RING_MAX, StandBy, TrunkRefusal,
+    TrunkShare, spoken_value,
+};
 pub use contact::{
-    AgentCall, CallControl, CallPhase, CallRole, ConsultationPhase, ConsultationView, Contact,
-    ControlContext, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, TONE_MS, TRANSFER_WAIT_MAX,
+    AGENT_WAIT_MAX, AgentCall, CallControl, CallPhase, CallRole, ConsultationPhase, ConsultationView,
+    Contact, ControlContext, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, TONE_MS, TRANSFER_WAIT_MAX,
     VOICEMAIL_MS_MIN,
 };
 pub use destinations::{DestinationResolver, shown, shown_as};
@@ -63,8 +69,9 @@ pub use failover::neighbours::Neighbours;
 pub use feature_codes::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 pub use home_devices::{FLOW_LOST, HomeDevice, HomeDevices};
 pub use input::{
-    CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, NextDestination, Offer, OpenedContact,
-    Plan, QueueTerms, RecordingAction, ResumedCallback, Service, TakenOver, Target, Transfer, Voicemail,
+    CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, LeadCall, LeadSignal, NextDestination,
+    Offer, OpenedContact, Plan, QueueTerms, RecordingAction, ResumedCallback, Service, TakenOver, Target,
+    Transfer, Voicemail,
 };
 pub use internal_call::{InternalCall, InternalInput, InternalOutput, InternalParty};
 pub use output::{Endpoint, HangUpCause, LegRef, Output, with_rtp_counts};

@@ -252,7 +252,7 @@ impl Router {
                 continue;
             }
             self.agents.fold(fact);
-            self.stand_bys.fold(&fact.fact);
+            self.stand_bys.fold(fact.meta.occurred_at, &fact.fact);
             self.touch_ringing(&fact.fact);
             if let Some(agent_id) = fact.fact.agent_id() {
                 self.touch_agent(agent_id);

@@ -133,6 +133,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.media.v1.CampaignCallService", &[
         (&[Dialler], &["DialLead", "DescribePools"]),
+        (&[Media], &["CloseOpenLine"]),
     ]),
     ("trunkline.media.v1.ContactService", &[
         (&[Gateway], &["OpenContact", "ScheduleCallback", "PromiseCallback", "CloseContact", "TakeContact", "DeclineContact", "CompleteContact"]),

@@ -117,6 +117,7 @@ impl MediaService for MediaApi {
             (id(&offer_id)?, id(&contact_id)?, id(&agent_id)?);
         self.check_epoch(cell, routing_epoch)?;
         let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
+        self.0.close_open_line(&agent_id).await;
         // Routing's URI takes precedence, because routing reads the agents log sooner than this node does.
         let device_uri = Some(device_uri).filter(|uri| !uri.is_empty()).or_else(|| {
             let phones = self.0.phones.read();

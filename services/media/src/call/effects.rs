@@ -42,6 +42,7 @@ impl ContactTask {
             }
             Output::DetachCaller => {
                 self.node.detach_contact(&self.stream.contact_id);
+                self.campaign = None;
                 self.hang_up(&CALLER, HangUpCause::Normal).await;
                 self.play_count = 0;
             }
@@ -66,7 +67,8 @@ impl ContactTask {
             Output::RequestAccept { offer_id, agent_id, token } => {
                 self.accepts_pending += 1;
                 let traceparent = self.trace.accepting(&offer_id);
-                self.reservations.accept((offer_id, agent_id, token), &traceparent, self.outbox.clone());
+                let lead = self.engine.connects_stand_by(&offer_id).then_some(&self.stream.contact_id);
+                self.reservations.accept((offer_id, agent_id, token), lead, &traceparent, self.outbox.clone());
             }
             Output::Hold { offer_id, agent_id, token, on_hold } => {
                 let state = if on_hold { ReservationState::OnHold } else { ReservationState::Connected };
@@ -122,6 +124,12 @@ impl ContactTask {
         if let Endpoint::Reconnect(agent_id) = to {
             self.redial.uris = self.reconnect_uris(agent_id);
         }
+        let lead = self.campaign.as_mut().filter(|_| leg == LegRef::Caller).and_then(|it| it.route.take());
+        if lead.is_some() && !self.may_call_lead() {
+            warn!(contact_id = %self.stream.contact_id, "did not call a lead: the log does not have its attempt");
+            let failed = self.input_of(leg, leg_id, &LegEvent::Failed(None));
+            return self.again.extend(failed);
+        }
         let (caller_id, contact_id) = (&self.caller_id, &self.stream.contact_id);
         let offer_id = if let LegRef::Agent(offer_id) = &leg { Some(offer_id) } else { None };
         let caller = caller_id.number.as_ref().map_or("anonymous", PhoneNumber::reveal);
@@ -129,7 +137,16 @@ impl ContactTask {
             if offer_id.is_some() { (caller, caller_id.note.as_str()) } else { ("listen", "") };
         let phones = |uris, auto_answer| {
             let (name, contact_id) = (caller_id.name.as_str(), Some(contact_id));
-            DialTarget::Phones(PhoneCall { uris, name, user, contact_id, offer_id, note, auto_answer })
+            DialTarget::Phones(PhoneCall {
+                uris,
+                name,
+                user,
+                contact_id,
+                offer_id,
+                note,
+                auto_answer,
+                pooled: false,
+            })
         };
         let target = match to {
             Endpoint::Agent { agent_id, device_uri, auto_answer } => {
@@ -148,6 +165,7 @@ impl ContactTask {
                     trunk_id: trunk_id.as_ref(),
                     caller_id,
                     diverted_from,
+                    lead: lead.as_ref(),
                 })
             }
         };
@@ -174,7 +192,9 @@ impl ContactTask {
         let Some(leg) = self.legs.get(role) else { return };
         self.redial.browser = leg.is_browser().unwrap_or(self.redial.browser);
         leg.handle().inspect(|handle| self.audio.remove(*handle));
-        self.legs.hang_up(role, cause).await;
+        if !self.return_line(role) {
+            self.legs.hang_up(role, cause).await;
+        }
     }
 
     /// A browser whose home node has failed too is not invited: its dialog ended with that node.

@@ -10,10 +10,17 @@ use crate::node::inbox::LegSignal;
 
 impl ContactTask {
     pub(super) async fn leg_signal(&mut self, signal: LegSignal) -> Result<(), Fenced> {
+        if let Some(link) = self.campaign.as_ref().filter(|_| self.legs.is_foreign(&signal)) {
+            link.forward(signal);
+            return Ok(());
+        }
         let Some(LegUpdate { role, leg_id, at, event, pending }) = self.legs.signal(signal).await else {
             return Ok(());
         };
         let ended = self.legs.handle(&role).filter(|_| matches!(event, LegEvent::Ended(_)));
+        if let (Some(link), LegEvent::Ended(_)) = (&mut self.campaign, &event) {
+            link.end_loan(&role, false);
+        }
         let handled = self.leg_event(role, leg_id, at, event).await;
         ended.inspect(|leg| self.audio.remove(*leg));
         self.legs.settle(pending).await;
@@ -58,7 +65,8 @@ impl ContactTask {
                 let durable = !(progress && matches!(leg, LegRef::Agent(_)));
                 let Some(input) = self.input_of(leg, leg_id, &event) else { return Ok(()) };
                 self.feed(at, input);
-                self.drain(durable).await
+                // Nor does a lead's way to its agent.
+                self.drain(durable && !self.engine.needs_agent()).await
             }
         }
     }

@@ -1,9 +1,10 @@
 //! The lookups that a contact makes during the IVR steps of a flow, and the prompts in the caller's language.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use tracing::warn;
-use trunkline_media_rules::{Answer, Input, Question, place, wait};
+use trunkline_media_rules::{Answer, Input, Question, place, spoken_value, wait};
 use trunkline_model::vocabulary::{Millis, Spoken, spoken};
 
 use super::ContactTask;
@@ -55,8 +56,10 @@ impl ContactTask {
     /// Plays a prompt in the caller's language, or tells the caller its place or its wait.
     pub(super) async fn play(&mut self, prompt: &str) {
         let Some(handle) = self.caller() else { return };
+        let values = self.campaign.as_ref().map(|it| &it.values);
         let names = match spoken(prompt) {
-            None => vec![prompt.to_owned()],
+            None => spoken_value(prompt, values.unwrap_or(&BTreeMap::new()), &self.language)
+                .unwrap_or_else(|| vec![prompt.to_owned()]),
             Some(what) => self.sentence(what).await,
         };
         if names.is_empty() {

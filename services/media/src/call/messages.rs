@@ -38,6 +38,8 @@ impl ContactTask {
             CallMessage::Answered { number, answer } => {
                 self.turn(now, Input::Answered { number, answer }).await?
             }
+            CallMessage::Lead(signal) => self.turn(now, Input::Lead(signal)).await?,
+            CallMessage::PoolsChanged => self.turn(now, Input::Tick).await?,
             CallMessage::VoicemailOver => self.turn(now, Input::VoicemailOver).await?,
             // The next recording may have begun meanwhile.
             CallMessage::RecordingCut(number) if !self.audio.records(number) => {}

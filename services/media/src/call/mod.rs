@@ -3,9 +3,10 @@
 //! The task reads its inbox one message at a time (`messages.rs`). It turns each into an input of [`Contact`], the pure state
 //! machine, and performs the outputs in order (`effects.rs`). It records facts before it does what depends on them. `events.rs`
 //! says what a leg's events mean for its role, and `control.rs` carries out agents' commands. `internal.rs` is the smaller task of a
-//! call between colleagues.
+//! call between colleagues, and `open_lines.rs` holds the lines of agents that stand by for campaigns.
 
 mod audio;
+pub(crate) mod campaign;
 mod control;
 mod dtmf;
 mod effects;
@@ -14,6 +15,7 @@ pub(crate) mod fact_stream;
 pub(crate) mod internal;
 mod ivr;
 mod messages;
+pub(crate) mod open_lines;
 pub(crate) mod reservation;
 pub(crate) mod trace;
 mod voicemail;
@@ -31,13 +33,14 @@ use trunkline_model::vocabulary::{
 };
 
 use self::audio::Audio;
+use self::campaign::CampaignLink;
 use self::dtmf::DtmfInput;
 use self::fact_stream::FactStream;
 use self::reservation::{InheritedReservation, Reservations};
 use self::trace::Trace;
 use crate::leg::{Leg, LegMeasurement, Legs};
 use crate::node::agent_calls::{CallPublisher, CallSnapshot};
-use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox};
+use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox, LegSignal};
 use crate::node::writer::LeasedWriter;
 use crate::node::{Node, watch_audio};
 use crate::plane::LegHandle;
@@ -76,6 +79,8 @@ pub(crate) struct CallStart {
     pub begun: Option<oneshot::Sender<()>>,
     /// A permit of [`Node::arrivals`].
     pub arrival: Option<OwnedSemaphorePermit>,
+    /// Set for a campaign's call.
+    pub campaign: Option<CampaignLink>,
 }
 
 impl CallStart {
@@ -92,6 +97,7 @@ impl CallStart {
             reservation: None,
             begun: None,
             arrival: None,
+            campaign: None,
         }
     }
 }
@@ -111,8 +117,19 @@ pub(crate) struct CallerId {
 
 /// Starts the task of a contact, which the node can reach from now on.
 pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallStart) {
-    let CallStart { stream, first, at, trace, caller_id, company_id, legs, reservation, begun, arrival } =
-        start;
+    let CallStart {
+        stream,
+        first,
+        at,
+        trace,
+        caller_id,
+        company_id,
+        legs,
+        reservation,
+        begun,
+        arrival,
+        campaign,
+    } = start;
     let (outbox, inbox) = mpsc::channel(INBOX_LEN_MAX);
     let contact_id = stream.contact_id.clone();
     node.insert_contact(contact_id.clone(), company_id, outbox.clone());
@@ -138,11 +155,12 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         closed: false,
         accepts_pending: 0,
         begun,
+        campaign,
         inbox,
         outbox,
     };
     legs.into_iter().for_each(|(role, leg)| task.legs.insert(role, leg));
-    if task.legs.get(&CALLER).is_none() {
+    if task.legs.get(&CALLER).is_none() && task.campaign.is_none() {
         node.detach_contact(&contact_id);
     }
     task.watch_caller();
@@ -192,6 +210,7 @@ struct ContactTask {
     /// How many requests to accept a reservation agent-state has not answered.
     accepts_pending: u32,
     begun: Option<oneshot::Sender<()>>,
+    campaign: Option<CampaignLink>,
 }
 
 /// The search for an agent's lost device.
@@ -215,6 +234,18 @@ impl ContactTask {
             self.keep_voicemail().await;
             self.legs.hang_up_all(HangUpCause::Ended(ContactEndCause::MediaLost)).await;
             self.node.remove_contact(&self.stream.contact_id);
+        }
+        if let Some(link) = self.campaign.take() {
+            self.inbox.close();
+            while let Some(message) = self.inbox.recv().await {
+                match message {
+                    CallMessage::Leg(signal) => link.forward(signal),
+                    CallMessage::Phone { called, signal, at } => {
+                        link.forward(LegSignal::Progress(called.key(), signal, at))
+                    }
+                    _ => {}
+                }
+            }
         }
         self.legs.close(&mut self.inbox).await;
         info!(contact_id = %self.stream.contact_id, "contact over");
@@ -274,7 +305,11 @@ impl ContactTask {
                     output => self.perform(output).await?,
                 }
             }
-            let Some(input) = self.again.pop_front() else { break };
+            let next = match self.again.pop_front() {
+                None => self.claim_agent().await,
+                again => again,
+            };
+            let Some(input) = next else { break };
             self.feed(self.node.now(), input);
         }
         if let Some(second_line) = self.second_line().filter(|_| !self.engine.uses_second_line()) {
@@ -332,6 +367,9 @@ impl ContactTask {
     /// Records facts, and returns when they are durable. The fact that ends the contact carries the caller's RTP
     /// counts.
     async fn record(&mut self, at: Timestamp, mut facts: Vec<ContactFact>) -> Result<(), Fenced> {
+        if facts.iter().any(|fact| matches!(fact, ContactFact::AttemptAbandoned { .. })) {
+            self.node.campaigns.lock().abandoned(&self.stream.contact_id);
+        }
         let ends = facts.iter().any(|fact| matches!(fact, ContactFact::ContactEnded { .. }));
         if let Some(caller) = self.caller().filter(|_| ends) {
             match self.node.plane.stats(caller).await {

@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use tonic::Status;
 use tracing::info;
 use trunkline_model::facts::ReleaseOutcome;
-use trunkline_model::vocabulary::{AgentId, Epoch, NodeId, OfferId};
+use trunkline_model::vocabulary::{AgentId, ContactId, Epoch, NodeId, OfferId};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
@@ -70,11 +70,17 @@ impl Reservations {
     }
 
     /// Asks agent-state to accept the reservation, and tells the contact the answer. An error counts as a refusal,
-    /// after which the contact releases the reservation.
-    pub fn accept(&self, (offer_id, agent_id, token): Reservation, traceparent: &str, contact: Inbox) {
+    /// after which the contact releases the reservation. `lead` is the contact, if the reservation is a stand-by.
+    pub fn accept(
+        &self,
+        (offer_id, agent_id, token): Reservation,
+        lead: Option<&ContactId>,
+        traceparent: &str,
+        contact: Inbox,
+    ) {
         let client = self.client.with_traceparent(traceparent);
         let request = api::AcceptReservationRequest {
-            contact_id: String::new(),
+            contact_id: lead.map(ToString::to_string).unwrap_or_default(),
             command_id: String::new(),
             agent_id: agent_id.to_string(),
             offer_id: offer_id.to_string(),

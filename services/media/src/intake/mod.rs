@@ -2,6 +2,7 @@
 
 pub(crate) mod arrival;
 pub(crate) mod dispatch;
+pub(crate) mod lead;
 pub(crate) mod opening;
 pub(crate) mod outbound;
 pub(crate) mod phone_calls;

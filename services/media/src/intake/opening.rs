@@ -66,7 +66,12 @@ pub(crate) enum NotOpened {
 }
 
 /// The number that a called person sees: the company's first number that leads to the queue, else its first number.
-fn number_of(directory: &Directory, company: &Company, queue: &Queue, at: Timestamp) -> Option<PhoneNumber> {
+pub(super) fn number_of(
+    directory: &Directory,
+    company: &Company,
+    queue: &Queue,
+    at: Timestamp,
+) -> Option<PhoneNumber> {
     let mut ours: Vec<_> = directory.numbers(at).filter(|it| it.company_id == company.company_id).collect();
     ours.sort_by_key(|it| directory.flow(&it.flow_id, at).is_none_or(|flow| flow.queue_id != queue.queue_id));
     ours.first().map(|it| it.number.clone())

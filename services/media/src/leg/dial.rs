@@ -17,6 +17,7 @@ use crate::node::inbox::{CalledPhone, Inbox, PhoneSignal};
 use crate::plane::PlaneError;
 use crate::sip::message::Method;
 use crate::sip::session_timer::SessionTimer;
+use crate::sip::stack::Peer;
 use crate::sip::trunks::uri_at;
 
 /// Sequence numbers left to the PRACKs of an early dialog, below that of a NOTIFY.
@@ -41,6 +42,8 @@ pub(crate) struct PhoneCall<'a> {
     /// What is known about the caller. Has no control characters.
     pub note: &'a str,
     pub auto_answer: AutoAnswer,
+    /// The call is an agent's open line.
+    pub pooled: bool,
 }
 
 /// Whether a device is asked to answer by itself. Of several SIP phones none is: the agent may sit at another one.
@@ -62,6 +65,19 @@ pub(crate) struct NumberCall<'a> {
     pub caller_id: Option<&'a PhoneNumber>,
     /// Our number through which a forwarded call came. A carrier may take a foreign caller id only with it (RFC 5806).
     pub diverted_from: Option<&'a PhoneNumber>,
+    /// Set for a campaign's call.
+    pub lead: Option<&'a LeadRoute>,
+}
+
+/// How a campaign's call leaves the node.
+pub(crate) struct LeadRoute {
+    pub contact_id: ContactId,
+    /// The trunk on which the permit has a line.
+    pub trunk_id: TrunkId,
+    /// The campaign's own caller id, which goes before the trunk's.
+    pub caller_id: Option<PhoneNumber>,
+    /// The call will be bridged to an open line.
+    pub pooled: bool,
 }
 
 /// Why no INVITE was sent.
@@ -83,6 +99,13 @@ pub(crate) fn is_browser(uri: &str) -> bool {
 }
 
 impl Leg {
+    fn session(node: &Node, beside: Option<&Self>, near: &Peer, pooled: bool) -> Result<Session, PlaneError> {
+        match pooled {
+            true => Session::pooled(node, near),
+            false => Session::towards(node, beside.and_then(|it| it.session.as_ref()), Some(near)),
+        }
+    }
+
     pub(super) fn dial_phones(
         node: &Arc<Node>,
         inbox: &Inbox,
@@ -92,7 +115,7 @@ impl Leg {
     ) -> Result<Self, DialError> {
         // All devices are offered the same ports, which are near the first one.
         let near = node.stack.peer_hint(call.uris.first().ok_or(DialError::NoDevice)?);
-        let mut session = Session::towards(node, beside.and_then(|it| it.session.as_ref()), Some(&near))?;
+        let mut session = Self::session(node, beside, &near, call.pooled)?;
         let from = format!("\"{}\" <sip:{}@{}>", call.name, call.user, node.stack.advertised());
         let (mut invites, mut dialog_ids) = (Vec::new(), Vec::new());
         for uri in &call.uris {
@@ -145,12 +168,17 @@ impl Leg {
             // The trunk that the contact's plan names may be retired since: another one reaches the number too.
             let all =
                 directory.operator(node.now()).map(|operator| operator.trunks.as_slice()).unwrap_or_default();
-            node.trunks.lock().order(all, call.trunk_id, node.platform.mint.random())
+            node.trunks.lock().order(
+                all,
+                call.lead.map(|it| &it.trunk_id).or(call.trunk_id),
+                node.platform.mint.random(),
+            )
         };
         let first = trunks.first().ok_or(DialError::NoTrunk)?;
         let near = node.trunks.lock().peer(&first.trunk_id).cloned();
         let near = near.unwrap_or_else(|| node.stack.peer_hint(&uri_at("", &first.address)));
-        let mut session = Session::towards(node, beside.and_then(|it| it.session.as_ref()), Some(&near))?;
+        let mut session = Self::session(node, beside, &near, call.lead.is_some_and(|it| it.pooled))?;
+        let own = call.lead.and_then(|it| it.caller_id.as_ref());
         let address = |trunk: &Trunk, number: Option<&PhoneNumber>| {
             let user = number.map(|number| number_plan::for_trunk(trunk.number_plan.as_ref(), number));
             format!("<sip:{}@{}>", user.as_deref().unwrap_or("anonymous"), node.stack.advertised())
@@ -158,12 +186,12 @@ impl Leg {
         let uri = |trunk: &Trunk| {
             uri_at(&number_plan::for_trunk(trunk.number_plan.as_ref(), call.number), &trunk.address)
         };
-        let from = address(first, first.caller_id.as_ref().or(call.caller_id));
+        let from = address(first, own.or(first.caller_id.as_ref()).or(call.caller_id));
         let (mut invite, local_tag, call_id) = invitation(node, &uri(first), &from, &mut session);
         invite.set("Max-Forwards", hops.to_string());
         debug!(%leg_id, trunk_id = %first.trunk_id, "calling an external number");
         let route = |trunk: Trunk| {
-            let caller_id = trunk.caller_id.as_ref().or(call.caller_id);
+            let caller_id = own.or(trunk.caller_id.as_ref()).or(call.caller_id);
             let (uri, from) = (uri(&trunk), address(&trunk, caller_id));
             let asserted = caller_id.map(|_| ("P-Asserted-Identity", from.clone()));
             let diverted = call.diverted_from.filter(|_| trunk.caller_id.is_none());
@@ -181,9 +209,11 @@ impl Leg {
             LegState::Dialling(Dialling { cancel: cancel.clone(), external: true, ..Dialling::default() });
         let mut leg = Self::new(node, leg_id, state, Some(session), None);
         leg.dialog_ids = vec![(call_id, local_tag)];
+        let lead = call.lead.map(|it| it.contact_id.clone());
         let called = CalledPhone::External(leg.key);
         tokio::spawn(
-            TrunkCall { node: Arc::clone(node), called, cancel, contact: inbox.clone() }.run(invite, routes),
+            TrunkCall { node: Arc::clone(node), called, cancel, contact: inbox.clone(), lead }
+                .run(invite, routes),
         );
         Ok(leg)
     }
@@ -193,7 +223,7 @@ impl Leg {
         let LegState::Dialling(dialling) = &mut self.state else { return None };
         let (external, browser) = (dialling.external, dialling.browser);
         let status = match signal {
-            PhoneSignal::Trying => return None,
+            PhoneSignal::Trying | PhoneSignal::Cause { .. } => return None,
             PhoneSignal::Alerting => return Some(LegEvent::Alerting),
             PhoneSignal::Answerable(mut dialog) => {
                 dialog.skip(PRACK_COUNT_MAX);

@@ -24,7 +24,7 @@ use trunkline_media_rules::HangUpCause;
 use trunkline_model::facts::{CallFailure, SipDialog};
 use trunkline_model::vocabulary::{AgentId, ContactEndCause, Key, LegId};
 
-pub(crate) use self::dial::{AutoAnswer, DialTarget, NumberCall, PhoneCall, is_browser};
+pub(crate) use self::dial::{AutoAnswer, DialTarget, LeadRoute, NumberCall, PhoneCall, is_browser};
 use self::incoming::Incoming;
 pub(crate) use self::incoming::refuse;
 pub(crate) use self::measurement::LegMeasurement;
@@ -181,6 +181,10 @@ impl Leg {
 
     pub fn is_dialling(&self) -> bool {
         matches!(self.state, LegState::Dialling(_))
+    }
+
+    pub fn is_established(&self) -> bool {
+        matches!(self.state, LegState::Established)
     }
 
     /// Whether the party's own call has no answer yet.

@@ -12,7 +12,7 @@ use crate::node::{Node, numbers};
 pub(crate) use crate::registrar::next_hop;
 use crate::registrar::{follow_device, locate, try_next_hop};
 use crate::sip::dialog::Dialog;
-use crate::sip::fields::{NameAddr, Uri};
+use crate::sip::fields::{NameAddr, Uri, param};
 use crate::sip::message::{Message, Method, Start};
 use crate::sip::outbound::{Binding, contact_of};
 use crate::sip::prack::{self, EarlyDialog};
@@ -209,6 +209,9 @@ pub(crate) async fn call_phone(
                 call = node.stack.request(invite.clone(), target.clone()).await;
             }
             status => {
+                if to_trunk {
+                    tell(cause_of(&response), now).await;
+                }
                 let signal = match status {
                     _ if cancelled => PhoneSignal::Gone,
                     _ if response.is_local_failure() => PhoneSignal::Unreachable,
@@ -219,6 +222,15 @@ pub(crate) async fn call_phone(
             }
         }
     }
+}
+
+/// The Q.850 cause of a refusal (RFC 3326), and whether a US carrier marks it as its own.
+fn cause_of(response: &Message) -> PhoneSignal {
+    let reasons = response.list("reason");
+    let reason = reasons.iter().find(|it| it.trim_start().to_ascii_uppercase().starts_with("Q.850"));
+    let q850 = reason.and_then(|it| param(it, "cause")?.trim().parse().ok()).unwrap_or(0);
+    let network_blocked = matches!(&response.start, Start::Response { reason, .. } if reason.eq_ignore_ascii_case("Network Blocked"));
+    PhoneSignal::Cause { q850, network_blocked }
 }
 
 /// Makes an INVITE a new request of the same call (RFC 3261 §8.1.3.4, §22.2).

@@ -59,6 +59,17 @@ impl Session {
         Ok(Self::new(media, home.advertised, &node.platform.mint, codecs))
     }
 
+    /// Opens ports for a lead or an open line. Any lead may be bridged to any line, so they share one audio thread.
+    pub fn pooled(node: &Node, near: &Peer) -> Result<Self, PlaneError> {
+        let home = node.audio_near(near.address.ip());
+        Ok(Self::new(
+            node.plane.allocate_first(home.ip)?,
+            home.advertised,
+            &node.platform.mint,
+            CODECS.to_vec(),
+        ))
+    }
+
     /// Opens ports for a call to a peer.
     pub fn towards(node: &Node, other: Option<&Self>, near: Option<&Peer>) -> Result<Self, PlaneError> {
         Self::open(node, other, near.map_or(node.audio, |peer| node.audio_near(peer.address.ip())))

@@ -56,6 +56,21 @@ impl<R: Clone + PartialEq> Legs<R> {
         self.legs.push((role, leg));
     }
 
+    /// Takes a leg out for the call with the inbox `to`, which gets its requests from now on and has to insert it.
+    pub fn hand_over(&mut self, role: &R, to: &Inbox) -> Option<Leg> {
+        let (_, leg) = self.legs.remove(self.legs.iter().position(|(it, _)| it == role)?);
+        leg.dialog_ids
+            .iter()
+            .for_each(|(call_id, local_tag)| self.node.route_dialog(call_id, local_tag, to.clone()));
+        Some(leg)
+    }
+
+    /// Whether a signal is a request in the dialog of none of these legs.
+    pub fn is_foreign(&self, signal: &LegSignal) -> bool {
+        let LegSignal::Request(it) = signal else { return false };
+        !self.iter().any(|(_, leg)| leg.dialog.as_ref().is_some_and(|dialog| dialog.matches(&it.request)))
+    }
+
     pub fn iter(&self) -> impl Iterator<Item = (&R, &Leg)> {
         self.legs.iter().map(|(role, leg)| (role, leg))
     }

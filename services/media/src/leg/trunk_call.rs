@@ -1,11 +1,14 @@
 //! Dials a number through each trunk in turn, until one of them takes the call.
+//!
+//! A silent trunk may have passed the call on all the same. So a campaign's call goes to the next trunk only after a refusal.
 
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
 use tracing::info;
+use trunkline_media_rules::{LeadSignal, TrunkRefusal};
 use trunkline_model::facts::Trunk;
-use trunkline_model::vocabulary::Millis;
+use trunkline_model::vocabulary::{ContactId, Millis};
 
 use crate::leg::ringing::{Callee, REDIRECT_COUNT_MAX, call_phone, hang_up_late};
 use crate::leg::session::Cancel;
@@ -49,6 +52,8 @@ pub(crate) struct TrunkCall {
     pub called: CalledPhone,
     pub cancel: Cancel,
     pub contact: mpsc::Sender<CallMessage>,
+    /// The contact, if the call is a campaign's.
+    pub lead: Option<ContactId>,
 }
 
 impl TrunkCall {
@@ -58,6 +63,9 @@ impl TrunkCall {
         let mut number = 1;
         let mut routes = routes.into_iter().peekable();
         while let Some(route) = routes.next() {
+            if !self.has_line(&route.trunk) {
+                continue;
+            }
             // A trunk that is not found is tried all the same, so that the log says why.
             let servers = self.servers(&route).await;
             let mut servers = servers.into_iter().peekable();
@@ -76,6 +84,17 @@ impl TrunkCall {
                 }
             }
         }
+        // The trunks that were left are at their limits.
+        let (signal, at) = (PhoneSignal::Refused(503), self.node.now());
+        let _ = self.contact.send(CallMessage::Phone { called: self.called.clone(), signal, at }).await;
+    }
+
+    /// Takes a line of a trunk for a campaign's call. Other calls have no limit.
+    fn has_line(&self, trunk: &Trunk) -> bool {
+        self.lead.as_ref().is_none_or(|contact_id| {
+            let share = self.node.trunk_share(trunk);
+            self.node.campaigns.lock().take_line(self.node.now(), contact_id, &share)
+        })
     }
 
     /// The servers of a trunk, starting with the one that answered last.
@@ -94,7 +113,8 @@ impl TrunkCall {
         peer: Option<Peer>,
         (last, other_server): (bool, bool),
     ) -> Attempt {
-        let Self { node, called, cancel, contact } = self;
+        let Self { node, called, cancel, contact, lead } = self;
+        let (campaign, mut cause) = (lead.is_some(), (0, false));
         let (outbox, mut signals) = mpsc::channel(16);
         let (own, account) = (Cancel::default(), node.account(&route.trunk));
         let callee = Callee { uri: route.uri.clone(), peer, account };
@@ -121,7 +141,7 @@ impl TrunkCall {
                 }
             };
             let Some(CallMessage::Phone { signal, at, .. }) = message else {
-                if !last && !cancelled && !rang {
+                if !last && !cancelled && !rang && !campaign {
                     return Attempt::Next;
                 }
                 let signal = if cancelled { PhoneSignal::Gone } else { PhoneSignal::Unreachable };
@@ -129,17 +149,33 @@ impl TrunkCall {
                     contact.send(CallMessage::Phone { called: called.clone(), signal, at: node.now() }).await;
                 return Attempt::Over;
             };
+            let mut lead_signal = None;
             let (passes, over) = match &signal {
+                PhoneSignal::Cause { q850, network_blocked } => {
+                    cause = (*q850, *network_blocked);
+                    continue;
+                }
                 PhoneSignal::Trying => {
                     responded = true;
-                    deadline = (!last && !rang).then(|| at + POST_DIAL_DELAY_MAX);
+                    deadline = (!last && !rang && !campaign).then(|| at + POST_DIAL_DELAY_MAX);
                     node.trunks.lock().set_responding(trunk_id, true);
                     continue;
                 }
                 // Early media may be the ringing of the number too.
                 PhoneSignal::Alerting | PhoneSignal::Answerable(_) | PhoneSignal::Early(_) => {
-                    (rang, deadline) = (true, None);
+                    (rang, deadline, lead_signal) = (true, None, Some(LeadSignal::Ringing));
                     (false, false)
+                }
+                PhoneSignal::Unreachable if campaign => {
+                    if !responded {
+                        node.trunks.lock().set_responding(trunk_id, false);
+                    }
+                    (false, true)
+                }
+                PhoneSignal::Refused(status) if campaign => {
+                    let refusal = TrunkRefusal { status: *status, cause: cause.0, network_blocked: cause.1 };
+                    lead_signal = Some(LeadSignal::Refused(refusal));
+                    (refusal.allows_next_trunk(rang), true)
                 }
                 PhoneSignal::Unreachable => (true, true),
                 PhoneSignal::Refused(status) => (is_trunk_failure(*status), true),
@@ -148,6 +184,9 @@ impl TrunkCall {
             // Once the number has rung, another trunk would ring it a second time.
             if passes && !last && !cancelled && !rang {
                 return Attempt::Next;
+            }
+            if let Some(signal) = lead_signal.filter(|_| campaign) {
+                let _ = contact.send(CallMessage::Lead(signal)).await;
             }
             // When the contact is over, `call_phone` hangs up: the closed channel has no receiver for the signal.
             if let Err(unsent) = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await

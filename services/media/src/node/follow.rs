@@ -108,6 +108,7 @@ fn fold_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
         node.home_devices.lock().fold(&node.platform.node_id, fact);
         node.browsers.fold(&fact.fact, node.now());
         owners.fold(&fact.fact);
+        node.fold_stand_bys(fact);
         // A home node that gives a browser up ends its call with a BYE, which this fact must not overtake.
         if let AgentFact::DeviceRegistered { agent_id, .. } | AgentFact::DeviceUnregistered { agent_id, .. } =
             &fact.fact

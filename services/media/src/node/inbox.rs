@@ -5,7 +5,9 @@
 use std::fmt;
 
 use tokio::sync::{mpsc, oneshot};
-use trunkline_media_rules::{Answer, CallControl, CallRefusal, KeyCommand, NextDestination, Offer, Target};
+use trunkline_media_rules::{
+    Answer, CallControl, CallRefusal, KeyCommand, LeadSignal, NextDestination, Offer, Target,
+};
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Key, Millis, OfferId, Timestamp};
 
@@ -57,6 +59,10 @@ pub(crate) enum CallMessage {
     DevicesChanged(AgentId),
     /// Agent-state granted or refused an agent's answer.
     Accept { offer_id: OfferId, granted: bool },
+    /// The trunk's response to a campaign's call.
+    Lead(LeadSignal),
+    /// An agent of a campaign may be free, or may have to leave.
+    PoolsChanged,
     /// Another node has taken the contact over.
     TakenOver,
     /// The result of the IVR lookup with this number.
@@ -135,6 +141,11 @@ pub(crate) enum PhoneSignal {
     Answered {
         dialog: Box<Dialog>,
         body: Vec<u8>,
+    },
+    /// What a trunk's refusal says beyond its status, which follows.
+    Cause {
+        q850: u32,
+        network_blocked: bool,
     },
     Refused(u16),
     Unreachable,

@@ -4,6 +4,7 @@
 pub(crate) mod agent_calls;
 pub(crate) mod availability;
 pub(crate) mod browsers;
+mod campaigns;
 pub(crate) mod crm_lookup;
 pub(crate) mod directory;
 pub(crate) mod follow;
@@ -20,15 +21,17 @@ pub(crate) mod writer;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{Semaphore, mpsc};
 use tracing::warn;
 use trunkline_directory_rules::Directory;
-use trunkline_media_rules::{HomeDevices, Neighbours, Phones, RefusalBudget, RoutingOwners, Sites};
+use trunkline_media_rules::{
+    CampaignCalls, HomeDevices, Neighbours, Phones, RefusalBudget, RoutingOwners, Sites,
+};
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::agent_state_client::AgentStateClient;
@@ -79,6 +82,10 @@ pub(crate) struct Node {
     /// The devices whose home node this is.
     pub home_devices: Mutex<HomeDevices>,
     pub agent_calls: AgentCalls,
+    /// The permits, calls and agents of campaigns.
+    pub campaigns: Mutex<CampaignCalls>,
+    /// The inbox of the task that holds agents' open lines.
+    pub open_lines: OnceLock<mpsc::Sender<CallMessage>>,
     /// Checks the passwords of agents' phones, and knows the nonces in use.
     pub passwords: Mutex<DigestAuthenticator>,
     /// The newest owner of each routing partition. Media refuses commands of older ones.
@@ -148,6 +155,8 @@ impl Node {
             phones: RwLock::default(),
             home_devices: Mutex::default(),
             agent_calls: AgentCalls::default(),
+            campaigns: Mutex::default(),
+            open_lines: OnceLock::new(),
             passwords: Mutex::new(passwords),
             routing_owners: Mutex::default(),
             neighbours: Mutex::default(),

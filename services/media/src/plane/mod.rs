@@ -258,6 +258,14 @@ impl MediaPlane {
         self.allocate_on(usize::from(other.shard), number, ip)
     }
 
+    /// Opens a leg on the first thread, so that it can be bridged to a leg that is opened this way later.
+    ///
+    /// # Errors
+    /// When no pair of ports is free, or the thread is busy.
+    pub fn allocate_first(&self, ip: IpAddr) -> Result<LegMedia, PlaneError> {
+        self.allocate_on(0, self.0.next_leg.fetch_add(1, Ordering::Relaxed), ip)
+    }
+
     fn allocate_on(&self, shard: usize, number: u64, ip: IpAddr) -> Result<LegMedia, PlaneError> {
         let sockets = self.0.ports.bind(ip)?;
         let local = sockets.local;

@@ -58,7 +58,7 @@ impl Contact {
             Phase::Prompting { then: AfterPrompt::Voicemail { .. }, .. } | Phase::Voicemail { .. } => {
                 ContactEndCause::FlowedOut
             }
-            Phase::Queued { .. } => ContactEndCause::Abandoned,
+            Phase::Queued { .. } | Phase::AwaitingAgent { .. } => ContactEndCause::Abandoned,
             Phase::Talking { .. } => ContactEndCause::Completed,
             Phase::External { stage: Stage::Talking(_), .. } => ContactEndCause::FlowedOut,
             Phase::New
@@ -67,6 +67,7 @@ impl Contact {
             | Phase::Ivr(_)
             | Phase::Promised(_)
             | Phase::CallingBack { .. }
+            | Phase::CallingLead(_)
             | Phase::External { .. }
             | Phase::Over => ContactEndCause::LeftInFlow,
         }
@@ -77,6 +78,7 @@ impl Contact {
             return;
         }
         let Some(end) = self.defer_end_for_voicemail(end) else { return };
+        self.drop_stand_by(ReleaseOutcome::CallerGone);
         let mut facts = self.stop_announcements(now);
         facts.extend(self.end_recording(now, RecordingEnd::Over));
         let Some(call) = &self.call else { return };
@@ -91,6 +93,8 @@ impl Contact {
             | Phase::Promised(_)
             | Phase::CallingBack { .. }
             | Phase::Voicemail { .. } => {}
+            // The attempt adds its own fact to the record.
+            Phase::CallingLead(_) | Phase::AwaitingAgent { .. } => {}
             Phase::Ringing(_) => {
                 let status = end.cause.sip_status();
                 sip_status = Some(status);
@@ -162,6 +166,10 @@ impl Contact {
 
     pub(super) fn record(&mut self, at: Timestamp, facts: Vec<ContactFact>) {
         if !facts.is_empty() {
+            let facts = match &mut self.attempt {
+                Some(attempt) => attempt.complete(at, facts),
+                None => facts,
+            };
             self.outputs.push_back(Output::Record { at, facts });
         }
     }

@@ -24,7 +24,7 @@ impl Contact {
 
     /// A key may lead out of the queue, except while agent-state decides about an agent's answer.
     pub(super) fn key_pressed(&mut self, now: Timestamp, key: Key) {
-        if self.voicemail_key(now, key) || self.step_key(now, key) {
+        if self.opt_out(now, key) || self.voicemail_key(now, key) || self.step_key(now, key) {
             return;
         }
         let (Phase::Queued { service, visit, round, .. }, Some(call)) = (&self.phase, &self.call) else {
@@ -174,7 +174,7 @@ impl Contact {
     }
 
     /// Plays a prompt, when one is named, and goes on with `then`.
-    fn tell(
+    pub(super) fn tell(
         &mut self,
         now: Timestamp,
         service: Box<Service>,

@@ -3,6 +3,7 @@
 mod agent_call;
 mod agent_line;
 mod announcements;
+mod attempt;
 mod callback;
 mod consultation;
 mod control;
@@ -24,6 +25,8 @@ use std::collections::VecDeque;
 pub use self::agent_call::{AgentCall, CallPhase, CallRole, ConsultationPhase, ConsultationView};
 use self::agent_line::AgentLine;
 use self::announcements::AnnouncementSchedule;
+pub use self::attempt::AGENT_WAIT_MAX;
+use self::attempt::Attempt;
 use self::callback::{Callback, QueuePlace, WaitingAgent};
 use self::consultation::Consultation;
 pub use self::consultation::TRANSFER_WAIT_MAX;
@@ -40,7 +43,7 @@ use crate::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
 use crate::offer_leg::PastOffers;
 use crate::output::{LegRef, Output};
 use crate::ring_group::RingGroup;
-use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure};
+use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure, ReleaseOutcome};
 use trunkline_model::kernel::{Engine, Timers};
 use trunkline_model::vocabulary::{
     AgentId, CallerDigest, CompanyId, ContactEndCause, ContactId, LegId, Millis, NodeId, OfferId, Owner,
@@ -61,6 +64,8 @@ pub struct Contact {
     past: PastOffers,
     recordings: Recordings,
     supervisors: Vec<Supervisor>,
+    /// Set for a campaign's call.
+    attempt: Option<Box<Attempt>>,
 }
 
 /// The state that a contact has in every phase.
@@ -109,6 +114,10 @@ enum Phase {
     Promised(QueuePlace),
     /// Media calls the caller back. `waits` is the agent that already waits on the line.
     CallingBack { place: QueuePlace, leg_id: LegId, since: Timestamp, waits: Option<WaitingAgent> },
+    /// A campaign calls a lead, without an agent on the line.
+    CallingLead(Box<Service>),
+    /// The lead has answered. `offer` is the stand-by that agent-state is asked to connect.
+    AwaitingAgent { service: Box<Service>, since: Timestamp, offer: Option<Offer> },
     /// An external number rings, or talks to the caller.
     External { place: QueuePlace, external: Box<ExternalNumber>, stage: Stage },
     /// The caller leaves a message. `end` is set once the message is being written to disk; the contact ends when
@@ -155,6 +164,7 @@ enum Timer {
     Reconnect,
     KeptRinging(AgentId),
     Step,
+    AgentWait,
 }
 
 /// How a contact ends.
@@ -183,7 +193,9 @@ impl Engine for Contact {
                 Timer::Reconnect => self.requeue_caller(now),
                 Timer::KeptRinging(agent_id) => self.outputs.push_back(Output::StopRinging(agent_id)),
                 Timer::Step => self.step_timed_out(now),
+                Timer::AgentWait => self.abandon(now),
                 Timer::RingLimit => {
+                    self.lead_not_reached(now, CallFailure::Unanswered);
                     self.not_reached(now, CallFailure::Unanswered);
                     self.external_failed(now, CallFailure::Unanswered);
                 }
@@ -192,6 +204,19 @@ impl Engine for Contact {
         match input {
             Input::Invited(invited) => self.invited(now, *invited),
             Input::CallerAcked | Input::Tick => {}
+            Input::CallLead(call) => self.call_lead(now, *call),
+            Input::Lead(signal) => self.lead_signal(signal),
+            Input::StandBy(offer) => self.stand_by_taken(*offer),
+            Input::AcceptGranted { offer_id } if self.connects_stand_by(&offer_id) => {
+                self.stand_by_granted(now)
+            }
+            Input::AcceptRefused { offer_id }
+            | Input::AgentBye { offer_id }
+            | Input::DeviceLost { offer_id, .. }
+                if self.connects_stand_by(&offer_id) =>
+            {
+                self.drop_stand_by(ReleaseOutcome::Failed)
+            }
             Input::CallerBye if self.is_promised() => self.hung_up_with_callback(now, None),
             Input::CallerFailed | Input::MediaTimeout if self.is_promised() => {
                 self.hung_up_with_callback(now, Some(ContactEndCause::SignallingFailed));
@@ -238,6 +263,7 @@ impl Engine for Contact {
             }
             Input::AgentBye { offer_id } => self.agent_bye(now, &offer_id),
             Input::Called { leg_id, signal } => {
+                self.lead_called(now, &leg_id, signal);
                 self.callback(now, &leg_id, signal);
                 self.external_signal(now, &leg_id, signal);
                 self.consulted_number(now, &leg_id, signal);

@@ -289,6 +289,8 @@ impl Contact {
             | Phase::Prompting { .. }
             | Phase::Ivr(_)
             | Phase::Promised(_)
+            | Phase::CallingLead(_)
+            | Phase::AwaitingAgent { .. }
             | Phase::External { .. }
             | Phase::Voicemail { .. }
             | Phase::Over => false,

@@ -17,7 +17,7 @@ impl Pools {
             .is_some_and(|(agent, pool)| self.in_pool(agent, pool))
     }
 
-    /// Takes the available agent that a queue's selection puts first, unless the company has all the agents that it may have.
+    /// Takes the available agent that a queue's selection puts first, under the rules of shares and lending.
     pub(crate) fn take_for_queue(
         &mut self,
         queue_id: &QueueId,
@@ -27,7 +27,10 @@ impl Pools {
         let at_work_for = self.shares.group(company_id);
         self.shares.precedence(at_work_for)?;
         let pool = &self.pools[self.of_queue(queue_id)? as usize];
-        let agent = pool.available().map(|(_, agent)| agent).find(|agent| fits(self.agent_id(*agent)))?;
+        let agent = pool
+            .available()
+            .map(|(_, agent)| agent)
+            .find(|agent| fits(self.agent_id(*agent)) && self.lends(*agent, || Some(company_id)))?;
         let nearness = [Availability::Busy; Channel::ALL.len()];
         let taken =
             self.standing(agent).map(|standing| AgentAvailability { nearness, at_work_for, ..standing });
@@ -56,7 +59,10 @@ impl Pools {
                         || self.standing(agent).is_some_and(|it| it.at_work_for == group)
                 };
                 let fits = |agent: &AgentNo| {
-                    serves(*agent) && may_have(*agent) && !misses.missed(rank, self.agent_id(*agent))
+                    serves(*agent)
+                        && may_have(*agent)
+                        && self.lends(*agent, || misses.borrower(rank))
+                        && !misses.missed(rank, self.agent_id(*agent))
                 };
                 if let Some(place) = agents.iter().position(fits) {
                     needed.push(agents.remove(place));

@@ -10,7 +10,7 @@ use crate::choose::pools::AgentNo;
 use crate::engine::{Router, Timer};
 use crate::input::{ReleaseCommand, ReservationRequest};
 use crate::state::agents::STAND_BY_PREFIX;
-use trunkline_model::facts::{AgentFact, QueueMode};
+use trunkline_model::facts::{AgentFact, QueueMode, ReleaseOutcome};
 use trunkline_model::vocabulary::{
     AgentId, CampaignId, Channel, ContactId, Millis, NodeId, OfferId, QueueId, Timestamp,
 };
@@ -21,6 +21,8 @@ pub const DEMAND_LASTS: Millis = Millis(10_000);
 const STAND_BY_LEN: Millis = Millis(540_000);
 /// How long a requested stand-by counts without its fact in the agents log.
 const REQUEST_LASTS: Millis = Millis(1_000);
+/// How long an agent whose phone refused or dropped its open line gets no other stand-by.
+const MISS_PAUSE: Millis = Millis(10_000);
 /// The most stand-bys that one plan requests.
 const REQUEST_COUNT_MAX: usize = 256;
 
@@ -52,6 +54,8 @@ pub(crate) struct StandBys {
     demanded_at: Option<Timestamp>,
     received: bool,
     by_agent: BTreeMap<AgentId, AgentStandBy>,
+    /// When each agent's phone last refused or dropped its open line.
+    missed_at: BTreeMap<AgentId, Timestamp>,
 }
 
 #[derive(Debug)]
@@ -69,7 +73,7 @@ enum StandByState {
 }
 
 impl StandBys {
-    pub(crate) fn fold(&mut self, fact: &AgentFact) {
+    pub(crate) fn fold(&mut self, at: Timestamp, fact: &AgentFact) {
         match fact {
             AgentFact::AgentStoodBy { agent_id, offer_id, campaign_id, token, node_id, .. } => {
                 let (pool, state) = (
@@ -82,7 +86,15 @@ impl StandBys {
                 self.by_agent
                     .insert(agent_id.clone(), AgentStandBy { pool: None, state: StandByState::Recalled });
             }
-            AgentFact::StandByEnded { agent_id, .. } => drop(self.by_agent.remove(agent_id)),
+            AgentFact::StandByEnded { agent_id, outcome, .. } => {
+                self.by_agent.remove(agent_id);
+                if matches!(
+                    outcome,
+                    ReleaseOutcome::Declined | ReleaseOutcome::Unanswered | ReleaseOutcome::Failed
+                ) {
+                    self.missed_at.insert(agent_id.clone(), at);
+                }
+            }
             _ => {}
         }
     }
@@ -226,7 +238,10 @@ impl Router {
             .filter(|it| it.plan.channel == Channel::Voice)?;
         let company_id = queue.company_id.clone();
         // An agent that works on a digital contact is not interrupted for a call that may never come.
-        let idle = |agent_id: &AgentId| self.agents.get(agent_id).is_some_and(|view| !view.busy());
+        let idle = |agent_id: &AgentId| {
+            self.agents.get(agent_id).is_some_and(|view| !view.busy())
+                && self.stand_bys.missed_at.get(agent_id).is_none_or(|at| self.now.since(*at) > MISS_PAUSE)
+        };
         let agent_id = self.pools.take_for_queue(&demand.queue_id, &company_id, idle)?;
         self.timers.set(Timer::AgentKeptBack(agent_id.clone()), self.now + REQUEST_LASTS);
         let pool = Some((demand.campaign_id.clone(), demand.node_id.clone()));

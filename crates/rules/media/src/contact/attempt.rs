@@ -1,0 +1,378 @@
+//! A campaign calls a lead.
+//!
+//! An agentless call enters a flow on the answer, and a preview call is a placed call. A progressive or predictive call takes an
+//! agent that stands by, or is abandoned. The facts about the attempt are added to whichever record settles it, so no path that
+//! ends a contact can leave them out.
+
+use super::callback::{QueuePlace, leg_of};
+use super::{AfterPrompt, Call, Contact, IvrResult, Phase, Timer};
+use crate::campaign::TrunkRefusal;
+use crate::dialling::placed_terms;
+use crate::input::{CallSignal, LeadCall, LeadSignal, Offer, OpenedContact};
+use crate::offer_leg::release;
+use crate::output::{Endpoint, LegRef, Output};
+use trunkline_model::facts::{
+    AbandonCause, About, AttemptMode, AttemptOutcome, CallFailure, ContactFact, ReleaseOutcome,
+};
+use trunkline_model::vocabulary::{
+    CallbackTerms, CallerDigest, ContactEndCause, Key, LegId, Millis, OfferId, Party, Promise, StepAction,
+    Timestamp,
+};
+
+/// How long a lead that has answered waits for an agent (16 CFR 310.4(b)(4), Ofcom).
+pub const AGENT_WAIT_MAX: Millis = Millis(2_000);
+/// How long a preview call waits for its agent. The permit's rules were checked before that.
+const PREVIEW_WAIT_MAX: Millis = Millis(30_000);
+
+/// A contact's attempt.
+#[derive(Debug)]
+pub(super) struct Attempt {
+    call: LeadCall,
+    stage: AttemptStage,
+    /// When the INVITE was sent.
+    dialled_at: Option<Timestamp>,
+    rang: bool,
+    refusal: Option<TrunkRefusal>,
+    failure: Option<CallFailure>,
+    /// Whether an agent stood by and could not be connected.
+    agent_lost: bool,
+    opted_out: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum AttemptStage {
+    Unanswered,
+    NeedsAgent,
+    Settled,
+}
+
+impl Attempt {
+    /// The fact that goes before `fact`, if that one begins or settles the attempt.
+    fn fact_before(&mut self, at: Timestamp, fact: &ContactFact) -> Option<ContactFact> {
+        let (contact_id, attempt_id) = (fact.contact_id().clone(), self.call.attempt_id.clone());
+        let rang_ms = self.dialled_at.map_or(Millis::ZERO, |since| at.since(since));
+        match (self.stage, fact) {
+            (AttemptStage::Unanswered, ContactFact::CallPlaced { .. }) => return Some(self.begun()),
+            (AttemptStage::Unanswered, ContactFact::CallbackBegun { .. }) => self.dialled_at = Some(at),
+            (AttemptStage::Unanswered, ContactFact::CallbackFailed { reason, .. }) => {
+                self.failure = Some(*reason)
+            }
+            (AttemptStage::Unanswered, ContactFact::LegAnswered { party: Party::Caller, .. }) => {
+                self.stage =
+                    if self.call.mode.has_pool() { AttemptStage::NeedsAgent } else { AttemptStage::Settled };
+                return Some(ContactFact::AttemptAnswered { contact_id, attempt_id, rang_ms });
+            }
+            (AttemptStage::Unanswered, ContactFact::ContactEnded { .. }) => {
+                let outcome = match (self.refusal, self.failure) {
+                    (Some(refusal), _) => refusal.outcome(),
+                    (None, Some(CallFailure::Unanswered)) => AttemptOutcome::Unanswered,
+                    (None, Some(CallFailure::TakenBack) | None) => AttemptOutcome::Cancelled,
+                    (None, Some(_)) => AttemptOutcome::Failed,
+                };
+                let (sip_status, q850_cause) =
+                    (self.refusal.map(|it| it.status), self.refusal.map_or(0, |it| it.cause));
+                let rang = self.rang;
+                return Some(ContactFact::AttemptFailed {
+                    contact_id,
+                    attempt_id,
+                    outcome,
+                    sip_status,
+                    q850_cause,
+                    rang,
+                    rang_ms,
+                });
+            }
+            (AttemptStage::NeedsAgent, ContactFact::ContactConnected { .. }) => {
+                self.stage = AttemptStage::Settled
+            }
+            (AttemptStage::NeedsAgent, ContactFact::ContactEnded { cause, .. }) => {
+                let stopped = *cause == ContactEndCause::Drained;
+                return Some(self.abandoned(if stopped {
+                    AbandonCause::NodeStopped
+                } else {
+                    AbandonCause::HungUp
+                }));
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn begun(&self) -> ContactFact {
+        let LeadCall { attempt_id, campaign_id, lead_id, mode, service, .. } = &self.call;
+        ContactFact::AttemptBegun {
+            contact_id: attempt_id.contact_id(),
+            company_id: service.company_id.clone(),
+            queue_id: service.queue.queue_id.clone(),
+            campaign_id: campaign_id.clone(),
+            lead_id: lead_id.clone(),
+            attempt_id: attempt_id.clone(),
+            mode: *mode,
+        }
+    }
+
+    fn abandoned(&mut self, cause: AbandonCause) -> ContactFact {
+        self.stage = AttemptStage::Settled;
+        let attempt_id = self.call.attempt_id.clone();
+        ContactFact::AttemptAbandoned { contact_id: attempt_id.contact_id(), attempt_id, cause }
+    }
+
+    /// Adds the attempt's own facts to a record.
+    pub(super) fn complete(&mut self, at: Timestamp, facts: Vec<ContactFact>) -> Vec<ContactFact> {
+        let mut all = Vec::with_capacity(facts.len() + 1);
+        for mut fact in facts {
+            if let ContactFact::ContactArrived { dialled, .. } = &mut fact {
+                dialled.clone_from(&self.call.caller_id);
+            }
+            all.extend(self.fact_before(at, &fact));
+            all.push(fact);
+        }
+        all
+    }
+}
+
+impl Contact {
+    /// Whether the lead has answered and needs an agent that stands by: see [`Input::StandBy`](crate::Input::StandBy).
+    pub fn needs_agent(&self) -> bool {
+        matches!(self.phase, Phase::AwaitingAgent { offer: None, .. })
+    }
+
+    /// Whether agent-state is asked to turn this stand-by into the contact's reservation.
+    pub fn connects_stand_by(&self, offer_id: &OfferId) -> bool {
+        matches!(&self.phase, Phase::AwaitingAgent { offer: Some(offer), .. } if offer.offer_id == *offer_id)
+    }
+
+    pub(super) fn call_lead(&mut self, now: Timestamp, call: LeadCall) {
+        let contact_id = call.attempt_id.contact_id();
+        let (Phase::New, Some(leg_id)) = (&self.phase, leg_of(&contact_id, 1)) else { return };
+        let LeadCall { node_id, service, number, trunk_id, ring_ms, directory_revision, subject, .. } =
+            call.clone();
+        let about = About { subject, author: call.campaign_id.to_string(), ..About::default() };
+        let agent_id = call.agent_id.clone().filter(|_| call.mode == AttemptMode::Preview);
+        let attempt = self.attempt.insert(Box::new(Attempt {
+            call,
+            stage: AttemptStage::Unanswered,
+            dialled_at: None,
+            rang: false,
+            refusal: None,
+            failure: None,
+            agent_lost: false,
+            opted_out: false,
+        }));
+        if let Some(agent_id) = agent_id {
+            let (terms, owner) = placed_terms(agent_id, now);
+            let terms = CallbackTerms { ring_ms, trunk_id, within_ms: PREVIEW_WAIT_MAX, ..terms };
+            let callback = Box::new(Promise {
+                number,
+                time_zone: "UTC".to_owned(),
+                terms,
+                due_at: None,
+                owner: Some(owner),
+            });
+            return self.placed(
+                now,
+                OpenedContact { contact_id, node_id, service, about, directory_revision, callback },
+            );
+        }
+        attempt.dialled_at = Some(now);
+        let company_id = service.company_id.clone();
+        let facts = vec![
+            ContactFact::ContactArrived {
+                contact_id: contact_id.clone(),
+                company_id: Some(company_id.clone()),
+                caller: Some(number.clone()),
+                dialled: None,
+                node_id: node_id.clone(),
+                sip_call_id: String::new(),
+                flow_id: service.flow_id.clone(),
+                directory_revision,
+                forwarded_by: None,
+            },
+            ContactFact::ContactDescribed { contact_id: contact_id.clone(), about },
+            attempt.begun(),
+        ];
+        self.call = Some(Call {
+            contact_id,
+            node_id,
+            leg_id: leg_id.clone(),
+            caller_digest: Some(CallerDigest::of(&company_id, &number)),
+            company_id: Some(company_id),
+            callback: None,
+            owner: None,
+            transferred: false,
+            ivr: IvrResult::between(Some(number.clone()), attempt.call.caller_id.clone()),
+        });
+        self.record(now, facts);
+        self.timers.set(Timer::RingLimit, now + ring_ms);
+        let to = Endpoint::Number { number, trunk_id, forwarded: false };
+        self.outputs.push_back(Output::Dial { leg: LegRef::Caller, leg_id, to });
+        self.phase = Phase::CallingLead(service);
+    }
+
+    pub(super) fn lead_signal(&mut self, signal: LeadSignal) {
+        let Some(attempt) = &mut self.attempt else { return };
+        match signal {
+            LeadSignal::Ringing => attempt.rang = true,
+            LeadSignal::Refused(refusal) => attempt.refusal = Some(refusal),
+        }
+    }
+
+    pub(super) fn lead_called(&mut self, now: Timestamp, leg_id: &LegId, signal: CallSignal) {
+        match signal {
+            _ if self.call.as_ref().is_none_or(|call| call.leg_id != *leg_id) => {}
+            CallSignal::Answered => self.lead_answered(now),
+            CallSignal::Failed(reason) => self.lead_not_reached(now, reason),
+            CallSignal::HungUp => {}
+        }
+    }
+
+    pub(super) fn lead_not_reached(&mut self, now: Timestamp, reason: CallFailure) {
+        let (Phase::CallingLead(_), Some(attempt), Some(call)) = (&self.phase, &mut self.attempt, &self.call)
+        else {
+            return;
+        };
+        attempt.failure = Some(reason);
+        let ended = call.ended(ContactEndCause::NotReached, Party::System, None);
+        // The CANCEL does not wait for the fact: the lead must not answer a call that the log calls unanswered.
+        self.outputs.push_back(Output::hang_up(LegRef::Caller));
+        self.close(now, vec![ended]);
+    }
+
+    fn lead_answered(&mut self, now: Timestamp) {
+        let (Phase::CallingLead(service), Some(attempt), Some(call)) =
+            (&self.phase, &self.attempt, &self.call)
+        else {
+            return;
+        };
+        let (service, has_pool, contact_id) =
+            (service.clone(), attempt.call.mode.has_pool(), call.contact_id.clone());
+        let leg_id = call.leg_id.clone();
+        let mut facts = vec![ContactFact::LegAnswered {
+            contact_id: contact_id.clone(),
+            leg_id,
+            party: Party::Caller,
+            agent_id: None,
+            dialog: None,
+        }];
+        self.timers.cancel(&Timer::RingLimit);
+        if has_pool {
+            self.record(now, facts);
+            self.timers.set(Timer::AgentWait, now + AGENT_WAIT_MAX);
+            self.phase = Phase::AwaitingAgent { service, since: now, offer: None };
+        } else {
+            facts.extend(service.hours.clone().map(|(calendar_id, open)| {
+                ContactFact::BusinessHoursChecked { contact_id, calendar_id, open }
+            }));
+            self.begin_flow(now, service, facts, None, AfterPrompt::Queue { visit: 1, enqueued_at: None });
+        }
+    }
+
+    /// An agent that stood by is on the line. Agent-state decides whether it still may have the call.
+    pub(super) fn stand_by_taken(&mut self, taken: Offer) {
+        let Phase::AwaitingAgent { offer: offer @ None, .. } = &mut self.phase else {
+            return self.outputs.push_back(release(&taken, ReleaseOutcome::CallerGone));
+        };
+        let Offer { offer_id, agent_id, token, .. } = offer.insert(taken).clone();
+        self.outputs.push_back(Output::RequestAccept { offer_id, agent_id, token });
+    }
+
+    /// Connects lead and agent. The queue visit has no length; it gives the conversation its queue in reports and invoices.
+    pub(super) fn stand_by_granted(&mut self, now: Timestamp) {
+        let (Phase::AwaitingAgent { service, since, offer: Some(offer) }, Some(call)) =
+            (std::mem::take(&mut self.phase), &self.call)
+        else {
+            return;
+        };
+        let (contact_id, agent_id, leg_id) =
+            (call.contact_id.clone(), offer.agent_id.clone(), offer.leg_id.clone());
+        let facts = vec![
+            ContactFact::LegAnswered {
+                contact_id: contact_id.clone(),
+                leg_id: leg_id.clone(),
+                party: Party::Agent,
+                agent_id: Some(agent_id.clone()),
+                dialog: None,
+            },
+            call.queue_requested_again(&service, 1, since),
+            ContactFact::ContactConnected {
+                contact_id,
+                company_id: service.company_id.clone(),
+                queue_id: service.queue.queue_id.clone(),
+                visit: 1,
+                offer_id: offer.offer_id.clone(),
+                agent_id,
+                leg_id,
+                waited_ms: Millis::ZERO,
+            },
+        ];
+        self.timers.cancel(&Timer::AgentWait);
+        self.outputs.push_back(Output::connect_agent(offer.offer_id.clone()));
+        self.record(now, facts);
+        self.talk(QueuePlace { service, visit: 1, enqueued_at: since }, offer, now, Vec::new());
+        self.record_by_rule(now);
+    }
+
+    /// Gives up the agent whose stand-by is being connected, if there is one. The lead may get another.
+    pub(super) fn drop_stand_by(&mut self, outcome: ReleaseOutcome) {
+        let (Phase::AwaitingAgent { offer, .. }, Some(attempt)) = (&mut self.phase, &mut self.attempt) else {
+            return;
+        };
+        let Some(offer) = offer.take() else { return };
+        attempt.agent_lost = true;
+        let released = release(&offer, outcome);
+        self.outputs.push_back(released.clone());
+        self.past.push(offer.offer_id, Some(released));
+    }
+
+    /// No agent came in time: the lead hears the campaign's message.
+    pub(super) fn abandon(&mut self, now: Timestamp) {
+        self.drop_stand_by(ReleaseOutcome::Failed);
+        let (Phase::AwaitingAgent { service, .. }, Some(attempt)) = (&self.phase, &mut self.attempt) else {
+            return;
+        };
+        let cause = if attempt.agent_lost { AbandonCause::AgentLost } else { AbandonCause::NoAgent };
+        let (service, prompt, facts) =
+            (service.clone(), attempt.call.abandon_prompt.clone(), vec![attempt.abandoned(cause)]);
+        self.tell(now, service, prompt, AfterPrompt::End(ContactEndCause::Abandoned), facts);
+    }
+
+    /// Takes the opt-out key while the lead hears the flow or the abandon message, except as one of several digits. Returns whether
+    /// it was that key.
+    pub(super) fn opt_out(&mut self, now: Timestamp, key: Key) -> bool {
+        let in_digits =
+            self.collecting_step().is_some_and(|step| matches!(step.act, StepAction::Digits { .. }));
+        let Some(attempt) = self
+            .attempt
+            .as_mut()
+            .filter(|it| it.call.opt_out_key == Some(key) && !it.opted_out && !in_digits)
+        else {
+            return false;
+        };
+        let contact_id = attempt.call.attempt_id.contact_id();
+        let cut = match &self.phase {
+            Phase::Prompting {
+                prompt, since, then: AfterPrompt::Queue { .. } | AfterPrompt::End(_), ..
+            } => Some(ContactFact::PromptFinished {
+                contact_id: contact_id.clone(),
+                prompt: prompt.clone(),
+                played_ms: now.since(*since),
+            }),
+            Phase::Ivr(session) => session.cut(&contact_id, now),
+            _ => return false,
+        };
+        attempt.opted_out = true;
+        let LeadCall { attempt_id, campaign_id, lead_id, service, opt_out_prompt, mode, .. } =
+            attempt.call.clone();
+        let heard = ContactFact::OptOutHeard { contact_id, attempt_id, campaign_id, lead_id };
+        let cause = if mode.has_pool() { ContactEndCause::Abandoned } else { ContactEndCause::LeftInFlow };
+        self.timers.cancel(&Timer::Step);
+        self.tell(
+            now,
+            service,
+            opt_out_prompt,
+            AfterPrompt::End(cause),
+            cut.into_iter().chain([heard]).collect(),
+        );
+        true
+    }
+}
