@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::task::{AbortHandle, JoinSet};
-use trunkline_model::facts::{ContactFact, Delivered, DirectoryFact, ThreadFact};
+use trunkline_model::facts::{AgentFact, ContactFact, Delivered, DirectoryFact, ThreadFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName, Timestamp, WebhookId};
 use trunkline_runtime::event_log::ReadFrom;
@@ -26,7 +26,7 @@ use crate::{Context, TaskError};
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 /// The logs that have public events.
-pub(crate) const EVENT_LOGS: [LogName; 2] = [LogName::Contacts, LogName::Threads];
+pub(crate) const EVENT_LOGS: [LogName; 3] = [LogName::Contacts, LogName::Threads, LogName::Agents];
 
 pub(crate) struct CellHost {
     pub context: Arc<Context>,
@@ -37,6 +37,7 @@ pub(crate) struct CellHost {
     pub endpoints: Mutex<BTreeMap<WebhookId, Arc<Endpoint>>>,
     contacts: Checkpoints,
     threads: Checkpoints,
+    agents: Checkpoints,
 }
 
 impl CellHost {
@@ -50,6 +51,7 @@ impl CellHost {
             endpoints,
             contacts: Checkpoints::new(),
             threads: Checkpoints::new(),
+            agents: Checkpoints::new(),
         }
     }
 
@@ -59,13 +61,14 @@ impl CellHost {
 
     /// Whether [`CellHost::marks_before`] answers at once.
     pub fn checkpoints_ready(&self) -> bool {
-        self.contacts.ready() && self.threads.ready()
+        self.contacts.ready() && self.threads.ready() && self.agents.ready()
     }
 
     /// Marks in this cell's logs after which all facts from `since` on follow.
     pub async fn marks_before(&self, since: Timestamp) -> Marks {
         let mut marks = self.contacts.before(since).await;
         marks.0.extend(self.threads.before(since).await.0);
+        marks.0.extend(self.agents.before(since).await.0);
         marks
     }
 
@@ -77,6 +80,7 @@ impl CellHost {
             failed = self.supervise() => failed,
             failed = self.contacts.follow::<ContactFact>(log, cell, file(LogName::Contacts)) => failed,
             failed = self.threads.follow::<ThreadFact>(log, cell, file(LogName::Threads)) => failed,
+            failed = self.agents.follow::<AgentFact>(log, cell, file(LogName::Agents)) => failed,
         }
     }
 

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use serde_json::{Map, Value, json};
-use trunkline_model::facts::Webhook;
+use trunkline_model::facts::{EventType, Webhook};
 use trunkline_model::vocabulary::{ContactId, MessageId, Millis, ThreadId};
 use trunkline_proto::reporting::v1::ContactRecord;
 use trunkline_webhooks_rules::{Attempt, AttemptResult, DefinedEndpoint, Event};
@@ -105,6 +105,15 @@ async fn payload(context: &Context, endpoint: &DefinedEndpoint, event: &Event) -
     if endpoint.webhook.personal_data {
         let mut values: Vec<(&str, String)> = Vec::new();
         if let Some(it) = contact(context, endpoint, event).await? {
+            if event.event_type() == Some(EventType::ScriptCompleted) {
+                let saved = it.script_answers.into_iter().find(|it| it.script_id == event.value("scriptId"));
+                let behind = saved.as_ref().is_none_or(|it| it.saved_at_ms < event.at.0);
+                if behind && context.platform.clock.now() < event.at + REPORTING_LAG_MAX {
+                    return Err(Postponed::reporting_lag());
+                }
+                let answers = saved.into_iter().flat_map(|it| it.answers);
+                data.extend(answers.map(|it| (format!("answers.{}", it.field), it.value.into())));
+            }
             let reference = it.about.map(|it| it.reference).unwrap_or_default();
             values.extend([
                 ("channel", it.channel),

@@ -203,6 +203,7 @@ impl EndpointTask {
                     let added = match input? {
                         Input::Contacts(_, record) => self.read(&record, clock.now()),
                         Input::Threads(_, record) => self.read(&record, clock.now()),
+                        Input::Agents(_, record) => self.read(&record, clock.now()),
                         _ => false,
                     };
                     (moved, changed, plan_again) = (true, changed || added, plan_again || added);

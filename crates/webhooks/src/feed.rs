@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use trunkline_model::facts::{ContactFact, ThreadFact};
+use trunkline_model::facts::{AgentFact, ContactFact, ThreadFact};
 use trunkline_model::kernel::{restored, saved};
 use trunkline_model::vocabulary::{Cell, CompanyId, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
@@ -71,8 +71,9 @@ impl Cursor {
             self.marks.0.keys().map(|(_, cell)| *cell).filter(|it| *it != host.cell).collect();
         let mut page = Page { events: Vec::new(), more: false };
         for cell in former.into_iter().chain([host.cell]) {
-            // Each log has its share of a page, so that a busy one cannot starve the other.
+            // Each log has its share of a page, so that a busy one cannot starve the others.
             self.read_log::<ThreadFact>(log, cell, company_id, size.div_ceil(2), &mut page).await?;
+            self.read_log::<AgentFact>(log, cell, company_id, size - size / 4, &mut page).await?;
             self.read_log::<ContactFact>(log, cell, company_id, size, &mut page).await?;
             if page.more {
                 return Ok(page);

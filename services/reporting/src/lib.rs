@@ -31,6 +31,7 @@ use tonic::service::Routes;
 use trunkline_proto::reporting::v1::intraday_service_server::IntradayServiceServer;
 use trunkline_proto::reporting::v1::privacy_service_server::PrivacyServiceServer;
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
+use trunkline_proto::reporting::v1::script_service_server::ScriptServiceServer;
 use trunkline_runtime::event_log::history::recoveries;
 use trunkline_runtime::event_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::ServeError;
@@ -47,7 +48,7 @@ use crate::follow::SharedBook;
 use crate::hosting::{ActiveStore, HostedReports};
 use crate::privacy::PrivacyApi;
 use crate::publisher::Revisions;
-use crate::service::ReportingApi;
+use crate::service::{ReportingApi, ScriptApi};
 use crate::store::{Store, StoreError};
 
 /// Why reporting stopped without a shutdown request.
@@ -140,6 +141,7 @@ pub async fn run(
         });
     }
     let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
+        .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
         .add_service(IntradayServiceServer::new(reports))
         .add_service(PrivacyServiceServer::new(privacy))
         .add_service(exports);

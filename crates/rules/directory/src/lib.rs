@@ -22,6 +22,7 @@ mod preview;
 mod rebase;
 mod revision;
 mod revocations;
+mod scripts;
 mod sounds;
 #[cfg(test)]
 mod tests;
@@ -48,6 +49,7 @@ pub use plan::{Change, ChangeKind, Plan, plan};
 pub use preview::{ChangePreview, Planned};
 pub use revision::{ApplyRevision, Rejection};
 pub use revocations::PROVIDER_AUTHOR;
+pub use scripts::{AnswerError, AnswerProblem, AnswersRejection, ScriptProgress, follow_script};
 pub use sounds::{Sound, sounds};
 pub use traffic::{Traffic, TrafficError, check_traffic, traffic_point};
 pub use trunkline_model::facts::calendar::{CalendarError, day_start, parse_date};

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::facts::AgentFact;
 use trunkline_model::kernel::{SetHash, StateHash, StateHasher};
-use trunkline_model::vocabulary::{AgentId, ContactId, Millis, OfferId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, ContactId, Millis, OfferId, ScriptId, Timestamp};
 
 /// The work of an agent under one offer, from its answer on.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Clone, PartialEq, Eq, Default)]
 pub struct Handling {
     /// When the agent accepted the offer.
     pub accepted_at: Option<Timestamp>,
@@ -23,10 +23,51 @@ pub struct Handling {
     pub wrap_up_code: String,
     /// The agent's notes, each with its time.
     pub notes: Vec<(Timestamp, String)>,
+    /// The answers that the agent saved last, by script.
+    pub answers: BTreeMap<ScriptId, SavedAnswers>,
     /// The wrap-up.
     pub wrap_up: Option<WrapUp>,
     /// When the reservation and its wrap-up were over.
     pub over_at: Option<Timestamp>,
+}
+
+/// The state hash includes this text. Work without answers keeps the text, and so the hash, that earlier releases stored.
+impl std::fmt::Debug for Handling {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let Self {
+            accepted_at,
+            hold_ms,
+            held_since,
+            consult_ms,
+            consulting,
+            wrap_up_code,
+            notes,
+            answers,
+            wrap_up,
+            over_at,
+        } = self;
+        let mut text = f.debug_struct("Handling");
+        text.field("accepted_at", accepted_at).field("hold_ms", hold_ms).field("held_since", held_since);
+        text.field("consult_ms", consult_ms)
+            .field("consulting", consulting)
+            .field("wrap_up_code", wrap_up_code);
+        text.field("notes", notes).field("wrap_up", wrap_up).field("over_at", over_at);
+        if !answers.is_empty() {
+            text.field("answers", answers);
+        }
+        text.finish()
+    }
+}
+
+/// What an agent last saved of a script.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SavedAnswers {
+    /// When.
+    pub saved_at: Timestamp,
+    /// The page at which the script stands; empty once it is completed.
+    pub page: String,
+    /// All answers, sealed.
+    pub answers: String,
 }
 
 /// The work for one contact, by agent and offer.
@@ -104,6 +145,14 @@ impl HandlingIndex {
             AgentFact::ContactNoted { agent_id, offer_id, contact_id, note } => {
                 if let Some(handling) = self.get_mut(contact_id, agent_id, offer_id) {
                     handling.notes.push((at, note.clone()));
+                }
+            }
+            AgentFact::ScriptAnswered {
+                agent_id, offer_id, contact_id, script_id, answers, page, ..
+            } => {
+                if let Some(handling) = self.get_mut(contact_id, agent_id, offer_id) {
+                    let saved = SavedAnswers { saved_at: at, page: page.clone(), answers: answers.clone() };
+                    handling.answers.insert(script_id.clone(), saved);
                 }
             }
             // This fact follows the release, in the same record.

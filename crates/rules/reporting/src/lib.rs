@@ -36,7 +36,7 @@ pub use definition::{served_in_time, short};
 pub use definitions::{Definitions, Threshold};
 pub use drill_down::{DrillDown, DrillTarget, FIGURE_COUNTS, FigureCount};
 pub use figures::{Figures, Metric, SHORT_ABANDON, WAIT_BOUNDS_SECS};
-pub use handling::{ContactHandlings, Handling, HandlingIndex, WrapUp};
+pub use handling::{ContactHandlings, Handling, HandlingIndex, SavedAnswers, WrapUp};
 pub use intervals::{INTERVAL, IntervalCell, VisitCounts, interval_cells};
 pub use live::{LiveBoard, live_board};
 pub use measured::{Measured, VisitExit};

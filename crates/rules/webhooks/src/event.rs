@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_model::facts::{ContactFact, EventType, MessageKind, Meta, Recorded, ThreadFact};
+use trunkline_model::facts::{AgentFact, ContactFact, EventType, MessageKind, Meta, Recorded, ThreadFact};
 use trunkline_model::vocabulary::{CompanyId, EventId, Timestamp};
 
 /// The type of the event that an administrator sends to try an endpoint.
@@ -148,6 +148,24 @@ impl EventSource for ThreadFact {
                     .with_any("agentId", agent_id.as_ref())
             }
             _ => return None,
+        })
+    }
+}
+
+impl EventSource for AgentFact {
+    fn event(recorded: &Recorded<Self>, wanted: &CompanyId) -> Option<Event> {
+        let Self::ScriptAnswered { agent_id, contact_id, company_id, script_id, completed: true, .. } =
+            &recorded.fact
+        else {
+            return None;
+        };
+        // The fact's stream is the agent, but the event is delivered in the order of its contact.
+        let event = Event {
+            subject: contact_id.to_string(),
+            ..Event::of(&recorded.meta, EventType::ScriptCompleted, company_id)
+        };
+        (company_id == wanted).then(|| {
+            event.with("contactId", contact_id).with("scriptId", script_id).with("agentId", agent_id)
         })
     }
 }

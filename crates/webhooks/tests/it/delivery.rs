@@ -165,6 +165,40 @@ async fn personal_values_are_added_at_delivery_and_never_stored() {
 }
 
 #[tokio::test]
+async fn a_completed_script_is_delivered_with_its_answers_where_personal_data_is_allowed() {
+    use trunkline_proto::reporting::v1::{ScriptAnswer, ScriptAnswers};
+
+    let mut world = World::new().await;
+    world.define(vec![Webhook { personal_data: true, ..world.webhook("crm") }, world.webhook("plain")]).await;
+    let answered = |company: &str, page: &str| trunkline_model::facts::AgentFact::ScriptAnswered {
+        agent_id: "agt_anna".parse().unwrap(),
+        offer_id: "ofr_one".parse().unwrap(),
+        contact_id: "ctc_one".parse().unwrap(),
+        company_id: company.parse().unwrap(),
+        script_id: "scr_order".parse().unwrap(),
+        answers: "sealed".to_owned(),
+        page: page.to_owned(),
+        completed: page.is_empty(),
+    };
+    let record = |saved_at_ms, value: &str| {
+        let answers = vec![ScriptAnswer { field: "seats".to_owned(), value: value.to_owned() }];
+        let saved =
+            ScriptAnswers { script_id: "scr_order".to_owned(), saved_at_ms, answers, ..Default::default() };
+        ContactRecord { script_answers: vec![saved], ..ContactRecord::default() }
+    };
+    // Reporting has only the page before.
+    world.known.contacts.lock().insert("ctc_one".to_owned(), record(START.0 - 1, "1"));
+    world.agents.write([answered("cmp_other", ""), answered(COMPANY, "seats"), answered(COMPANY, "")]).await;
+    let process = world.start();
+    let plain = world.receiver.got("/plain", 1).await[0].json();
+    let ids = serde_json::json!({"companyId": COMPANY, "contactId": "ctc_one", "scriptId": "scr_order", "agentId": "agt_anna"});
+    assert_eq!((plain["type"].as_str(), &plain["data"]), (Some("script.completed"), &ids));
+    assert_eq!(process.deliveries("crm", |all| !all.is_empty()).await.len(), 1);
+    world.known.contacts.lock().insert("ctc_one".to_owned(), record(START.0, "2"));
+    assert_eq!(world.receiver.got("/crm", 1).await[0].json()["data"]["answers.seats"], "2");
+}
+
+#[tokio::test]
 async fn a_private_address_is_refused_and_a_redirect_is_not_followed() {
     let (receiver, secrets) = (Receiver::start().await, Secrets::parse(SECRET).unwrap());
     receiver.statuses.lock().insert("/crm", 307);

@@ -15,9 +15,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::key_store::Erasure;
 
-use super::record::{
-    Delivery, Destination, ExportRecord, ExportRequest, ExportTable, Outcome, ScheduleRecord,
-};
+use super::record::{Delivery, Destination, ExportRecord, ExportRequest, Outcome, ScheduleRecord};
 use super::store::{ExportStore, ExportStoreError};
 
 /// How long after an erasure another process may still write a file without knowing of it.
@@ -197,7 +195,7 @@ impl ExportQueue {
         let mut state = self.state();
         let outdated = state.exports.values().filter(|it| {
             it.order.company_id == erasure.company_id
-                && it.order.what == ExportTable::Contacts
+                && it.order.what.of_contacts()
                 && it.created_at_ms <= erasure.erased_at_ms + ERASURE_KNOWN_MS
                 && it.erased_at_ms < erasure.erased_at_ms
         });

@@ -15,11 +15,17 @@ pub(super) enum ExportTable {
     Intervals,
     Timesheets,
     Terms,
+    Answers,
 }
 
 impl ExportTable {
-    pub(super) const ALL: [ExportTable; 4] =
-        [ExportTable::Contacts, ExportTable::Intervals, ExportTable::Timesheets, ExportTable::Terms];
+    pub(super) const ALL: [ExportTable; 5] = [
+        ExportTable::Contacts,
+        ExportTable::Intervals,
+        ExportTable::Timesheets,
+        ExportTable::Terms,
+        ExportTable::Answers,
+    ];
 
     /// Its word in requests and file names.
     pub(super) fn as_str(self) -> &'static str {
@@ -28,7 +34,13 @@ impl ExportTable {
             ExportTable::Intervals => "intervals",
             ExportTable::Timesheets => "timesheets",
             ExportTable::Terms => "terms",
+            ExportTable::Answers => "answers",
         }
+    }
+
+    /// Whether its rows come from contacts. It then takes their filters, and an erasure deletes its files.
+    pub(super) fn of_contacts(self) -> bool {
+        matches!(self, ExportTable::Contacts | ExportTable::Answers)
     }
 }
 

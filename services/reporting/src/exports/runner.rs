@@ -204,6 +204,9 @@ fn write_day(
         ExportTable::Contacts => {
             source.contacts(company_id, range, filter.as_ref(), &mut |it| put(tables::contact(it)))
         }
+        ExportTable::Answers => source.contacts(company_id, range, filter.as_ref(), &mut |it| {
+            tables::answers(it).try_for_each(&mut put)
+        }),
         ExportTable::Intervals => source.intervals(company_id, range, &mut |it| {
             let selected = filter.as_ref().is_none_or(|filter| filter.queue_id == it.queue_id);
             if selected { put(tables::interval(it)) } else { ControlFlow::Continue(()) }

@@ -86,7 +86,7 @@ impl ExportApi {
             return Ok(Vec::new());
         }
         let by_queue = ListContactsRequest { queue_id: String::new(), ..filter.clone() } == none;
-        if !(what == ExportTable::Contacts || (what == ExportTable::Intervals && by_queue)) {
+        if !(what.of_contacts() || (what == ExportTable::Intervals && by_queue)) {
             return Err(invalid(
                 "MALFORMED_FILTER",
                 "filter: contacts take every filter, intervals only queue_id",

@@ -111,12 +111,28 @@ const TERMS: [Column; 12] = [
     column("verdict", Kind::Text),
 ];
 
+/// A row for each answer, so that the columns stay the same when a script changes.
+const ANSWERS: [Column; 11] = [
+    column("contact_id", Kind::Text),
+    column("arrived_at", Kind::Time),
+    column("caller", Kind::Text),
+    column("queue_id", Kind::Text),
+    column("agent_id", Kind::Text),
+    column("wrap_up_code", Kind::Text),
+    column("script_id", Kind::Text),
+    column("script_state", Kind::Text),
+    column("saved_at", Kind::Time),
+    column("field", Kind::Text),
+    column("value", Kind::Text),
+];
+
 pub(super) fn table(what: ExportTable, time_zone: TimeZone) -> Table {
     let columns = match what {
         ExportTable::Contacts => CONTACTS.to_vec(),
         ExportTable::Intervals => INTERVALS.to_vec(),
         ExportTable::Timesheets => TIMESHEETS.to_vec(),
         ExportTable::Terms => TERMS.to_vec(),
+        ExportTable::Answers => ANSWERS.to_vec(),
     };
     Table { name: what.as_str(), columns, time_zone }
 }
@@ -175,6 +191,26 @@ pub(super) fn contact(it: &ContactRecord) -> Vec<Value> {
         Value::count(it.agent_message_count.into()),
         Value::count(it.bot_message_count.into()),
     ]
+}
+
+pub(super) fn answers(contact: &ContactRecord) -> impl Iterator<Item = Vec<Value>> {
+    contact.script_answers.iter().flat_map(move |script| {
+        script.answers.iter().map(move |it| {
+            vec![
+                Value::text(&contact.contact_id),
+                Value::Time(contact.arrived_at_ms),
+                Value::text(&contact.caller),
+                Value::text(&contact.queue_id),
+                Value::text(&contact.agent_id),
+                Value::text(&contact.wrap_up_code),
+                Value::text(&script.script_id),
+                Value::text(if script.completed { "completed" } else { "partial" }),
+                Value::Time(script.saved_at_ms),
+                Value::text(&it.field),
+                Value::text(&it.value),
+            ]
+        })
+    })
 }
 
 pub(super) fn interval(it: &IntervalCell) -> Vec<Value> {

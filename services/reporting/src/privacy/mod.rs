@@ -69,7 +69,8 @@ fn refuse_open(contact_ids: &[String]) -> Result<(), Status> {
 }
 
 fn erased_contact(it: &api::ContactRecord) -> ErasedContact {
-    let last_at_ms = it.notes.iter().map(|note| note.noted_at_ms).fold(it.ended_at_ms, i64::max);
+    let saved = it.script_answers.iter().map(|it| it.saved_at_ms);
+    let last_at_ms = it.notes.iter().map(|note| note.noted_at_ms).chain(saved).fold(it.ended_at_ms, i64::max);
     ErasedContact { contact_id: it.contact_id.clone(), first_at_ms: it.arrived_at_ms, last_at_ms }
 }
 

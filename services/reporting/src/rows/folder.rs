@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 use trunkline_model::vocabulary::{AgentId, Cell, LogName, Millis, OfferId, Position, Timestamp};
-use trunkline_reporting_rules::{ContactHandlings, ContactRecord, Handling, WrapUp};
+use trunkline_reporting_rules::{ContactHandlings, ContactRecord, Handling, SavedAnswers, WrapUp};
 
 use super::{ContactRow, RowError};
 
@@ -82,6 +82,20 @@ struct WorkRow {
     wrap_up_code: String,
     #[prost(message, repeated, tag = "12")]
     notes: Vec<NoteRow>,
+    #[prost(message, repeated, tag = "280")]
+    answers: Vec<AnswersRow>,
+}
+
+#[derive(Clone, PartialEq, Message)]
+struct AnswersRow {
+    #[prost(string, tag = "1")]
+    script_id: String,
+    #[prost(int64, tag = "2")]
+    saved_at: i64,
+    #[prost(string, tag = "3")]
+    page: String,
+    #[prost(string, tag = "4")]
+    answers: String,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -130,6 +144,16 @@ impl From<&StoredContact> for FolderRow {
             consulting: it.consulting,
             wrap_up_code: it.wrap_up_code.clone(),
             notes: it.notes.iter().map(|(at, text)| NoteRow { noted_at: at.0, text: text.clone() }).collect(),
+            answers: it
+                .answers
+                .iter()
+                .map(|(script_id, it)| AnswersRow {
+                    script_id: script_id.to_string(),
+                    saved_at: it.saved_at.0,
+                    page: it.page.clone(),
+                    answers: it.answers.clone(),
+                })
+                .collect(),
         };
         let chapter = |((log, cell, position), after): (&RecordRef, &Option<Position>)| ChapterRow {
             log: LogName::ALL.iter().position(|it| it == log).unwrap_or_default() as u32,
@@ -157,7 +181,14 @@ impl TryFrom<FolderRow> for StoredContact {
                 started_at: Timestamp(started_at),
                 ended_at: it.wrap_up_ended_at.map(Timestamp),
             });
+            let mut answers = BTreeMap::new();
+            for row in it.answers {
+                let saved =
+                    SavedAnswers { saved_at: Timestamp(row.saved_at), page: row.page, answers: row.answers };
+                answers.insert(row.script_id.parse()?, saved);
+            }
             let handling = Handling {
+                answers,
                 hold_ms: Millis(it.hold_ms),
                 held_since: it.held_since.map(Timestamp),
                 wrap_up,

@@ -174,7 +174,7 @@ pub fn record_answer(record: &ContactRecord, handlings: &ContactHandlings) -> ap
         origin: history.origin.as_str().to_owned(),
         wrap_up_code: record.result(handlings).to_owned(),
         notes: notes(handlings),
-        script_answers: Vec::new(),
+        script_answers: super::scripts::sealed_answers(handlings),
         queue_segments: history.queues.iter().map(queue_segment).collect(),
         agent_segments: history.agents.iter().map(|it| agent_segment(record, it, handlings)).collect(),
         talk_ms: work.talk_ms.0,

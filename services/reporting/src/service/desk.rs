@@ -4,12 +4,13 @@ use tonic::{Response, Status};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
 use trunkline_proto::convert::{recording_rule, wrap_up_code};
 use trunkline_proto::reporting::v1::{
-    DeskScript, GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
+    GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
 };
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
 
 use super::answers::record_answer;
+use super::scripts::{desk_script, scripts_of};
 use super::{ReportingApi, bad_id, final_result};
 use crate::book::ReportState;
 use crate::rows::Story;
@@ -92,7 +93,7 @@ impl ReportingApi {
     }
 
     fn desk(&self, agent_id: &AgentId, contact_id: &ContactId) -> Result<Desk, Status> {
-        let (story, mut answer, company_id, screen_pop) = {
+        let (story, mut answer, scripts, company_id, screen_pop) = {
             let book = self.book.lock();
             let (company_id, queue_id) = place(&book, agent_id, contact_id).ok_or_else(not_at_desk)?;
             self.known_company(&book, company_id.as_str())?;
@@ -101,19 +102,11 @@ impl ReportingApi {
             let (directory, now) = (&book.directory, self.clock.now());
             let company = directory.last_company(&company_id, now);
             let queue = directory.last_queue(&queue_id, now);
-            let scripts = directory.scripts(now).filter(|it| it.company_id == company_id);
-            let scripts = scripts.filter(|it| it.queues.is_empty() || it.queues.contains(&queue_id));
+            let scripts = scripts_of(&book, &company_id, &queue_id, contact_id, now);
             let answer = GetDeskContactResponse {
                 contact: Some(record_answer(&record, book.work_of(contact_id))),
                 company_name: company.map(|it| it.name.clone()).unwrap_or_default(),
                 queue_name: queue.map(|it| it.name.clone()).unwrap_or_default(),
-                scripts: scripts
-                    .map(|it| DeskScript {
-                        title: it.title.clone(),
-                        text: it.text.clone(),
-                        ..DeskScript::default()
-                    })
-                    .collect(),
                 wrap_up_codes: company
                     .iter()
                     .flat_map(|it| it.wrap_up_codes.iter().filter_map(wrap_up_code))
@@ -122,10 +115,12 @@ impl ReportingApi {
                 wrap_up_code_required: queue.is_some_and(|it| it.wrap_up_code_required),
                 ..GetDeskContactResponse::default()
             };
-            (story, answer, company_id, queue.map(|it| it.screen_pop.clone()).unwrap_or_default())
+            (story, answer, scripts, company_id, queue.map(|it| it.screen_pop.clone()).unwrap_or_default())
         };
         let mut past = Vec::new();
         answer.contact.iter_mut().for_each(|it| self.show_record(it));
+        let saved = answer.contact.as_ref().map(|it| it.script_answers.as_slice()).unwrap_or_default();
+        answer.scripts = scripts.iter().map(|it| desk_script(it, saved)).collect();
         if let Some(caller) = answer.contact.as_ref().and_then(|it| PhoneNumber::kept(&it.caller).ok()) {
             // While the key store is away, the agent still sees the contact.
             let earlier = match self.of_caller(&company_id, &caller) {

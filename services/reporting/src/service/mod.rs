@@ -11,6 +11,7 @@ mod live;
 mod personal;
 mod report;
 mod screen_pop;
+mod scripts;
 mod snapshot;
 mod staffing;
 mod terms;
@@ -40,6 +41,7 @@ use trunkline_runtime::key_store::KeyStore;
 
 pub use self::answers::record_answer;
 pub use self::audio_quality::measured_leg;
+pub use self::scripts::ScriptApi;
 use crate::ReportingConfig;
 use crate::book::ReportState;
 use crate::catch_up::CatchUp;

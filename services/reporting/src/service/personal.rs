@@ -54,7 +54,9 @@ impl ReportingApi {
             values.extend([&mut about.reference, &mut about.subject, &mut about.link]);
         }
         values.extend(it.notes.iter_mut().map(|note| &mut note.text));
+        values.extend(it.script_answers.iter_mut().flat_map(|it| &mut it.answers).map(|it| &mut it.value));
         let result = self.open_values(erased, values);
+        it.script_answers.iter_mut().for_each(super::scripts::split_opened);
         it.notes.retain(|note| !note.text.is_empty());
         // A draft is sealed as it was typed.
         it.notes.iter_mut().for_each(|note| note.text = note.text.trim().to_owned());

@@ -135,6 +135,7 @@ impl StoreSnapshot {
 fn has_clear_value(folder: &StoredContact) -> bool {
     let mut values: Vec<&str> =
         folder.work.values().flat_map(|it| &it.notes).map(|(_, text)| text.as_str()).collect();
+    values.extend(folder.work.values().flat_map(|it| it.answers.values()).map(|it| it.answers.as_str()));
     if let Some(record) = &folder.record {
         values.extend(record.caller.iter().chain(&record.callback_number).map(PhoneNumber::reveal));
         values.extend(
@@ -150,6 +151,7 @@ fn remove_personal(folder: &mut StoredContact) {
         record.sip_call_id.clear();
     }
     folder.work.values_mut().for_each(|it| it.notes.clear());
+    folder.work.values_mut().for_each(|it| it.answers.clear());
     // Its facts have the caller's number.
     folder.story.clear();
 }

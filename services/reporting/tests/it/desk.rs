@@ -321,3 +321,64 @@ async fn the_screen_pop_has_the_number_and_the_digits_and_a_withheld_number_open
     assert_eq!(at_desk(&running, &withheld).await.unwrap().screen_pop_url, "");
     running.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_script_keeps_its_version_and_its_answers_after_a_transfer_and_a_restart() {
+    use trunkline_model::facts::{ScriptField, ScriptPage, encode_answers};
+
+    let version = |title: &str| {
+        let DirectoryFact::ScriptDefined(script) = script("order", &["que_orders"]) else {
+            panic!("a script")
+        };
+        let page = |name: &str| {
+            let fields = vec![ScriptField { name: name.to_owned(), ..ScriptField::default() }];
+            ScriptPage { name: name.to_owned(), fields, ..ScriptPage::default() }
+        };
+        DirectoryFact::ScriptDefined(Script {
+            title: title.to_owned(),
+            pages: vec![page("seats"), page("city")],
+            ..script
+        })
+    };
+    let answered = |call: &Call, seats: &str| AgentFact::ScriptAnswered {
+        agent_id: call.agent_id.clone(),
+        offer_id: call.offer_id.clone(),
+        contact_id: call.contact_id.clone(),
+        company_id: company(),
+        script_id: id("scr_order"),
+        answers: encode_answers(&[("seats".to_owned(), seats.to_owned())]),
+        page: "city".to_owned(),
+        completed: false,
+    };
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut scribes = LogWriters::open(&log).await;
+    scribes.directory.write(0, [samples::revision(2, START), version("old")]).await;
+    let (anna, later) = (call(1), call(2));
+    let ben = Call {
+        agent_id: id("agt_ben"),
+        offer_id: id("ofr_ben"),
+        queue_id: id("que_bookings"),
+        ..anna.clone()
+    };
+    scribes.contacts.write(1_000, [anna.arrived(), anna.requested(), anna.connected()]).await;
+    scribes.agents.write(1_000, [anna.reserved(), anna.accepted(), answered(&anna, "1")]).await;
+    scribes.directory.write(2_000, [samples::revision(3, START + 2_000), version("new")]).await;
+    scribes.agents.write(3_000, [answered(&anna, "2"), anna.released(ReleaseOutcome::Completed)]).await;
+    scribes.agents.write(4_000, [ben.reserved(), ben.accepted()]).await;
+    scribes.contacts.write(5_000, [later.arrived(), later.requested(), later.connected()]).await;
+    scribes.agents.write(5_000, [later.reserved(), later.accepted()]).await;
+    for _ in 0..2 {
+        let running = Running::start(&log, dir.path(), 50).await;
+        let told = at_desk(&running, &ben).await.unwrap();
+        let ([script], [saved]) = (&told.scripts[..], &told.contact.as_ref().unwrap().script_answers[..])
+        else {
+            panic!("{told:?}")
+        };
+        assert_eq!((script.title.as_str(), &script.visited_pages), ("old", &vec!["seats".to_owned()]));
+        let seats = api::ScriptAnswer { field: "seats".to_owned(), value: "2".to_owned() };
+        assert_eq!((saved.page.as_str(), &saved.answers), ("city", &vec![seats]));
+        assert_eq!(at_desk(&running, &later).await.unwrap().scripts[0].title, "new");
+        running.stop().await;
+    }
+}

@@ -62,3 +62,25 @@ fn a_queue_without_wrap_up_frees_the_agent_at_once() {
         assert_eq!(world.does("anna"), Activity::Ready);
     }
 }
+
+#[test]
+fn answers_to_a_script_are_recorded_only_for_a_contact_in_hand() {
+    for (given, contact, recorded) in
+        [(talking(), "c", true), (wrapping_up(), "c", true), (talking(), "other", false)]
+    {
+        let mut world = World::after(&given);
+        let result = world.apply(Action::RecordScriptAnswers {
+            agent_id: agent("anna"),
+            contact_id: ContactId::from_name(contact).unwrap(),
+            script_id: "scr_order".parse().unwrap(),
+            answers: "sealed".to_owned(),
+            page: String::new(),
+        });
+        let completed =
+            |it: &OutboxFact| matches!(it.fact, AgentFact::ScriptAnswered { completed: true, .. });
+        assert_eq!(
+            (result.is_ok(), world.machine.state().outbox.values().any(completed)),
+            (recorded, recorded)
+        );
+    }
+}

@@ -1,6 +1,8 @@
-//! Rules for what agents see at their desks: scripts and wrap-up codes.
+//! Rules for what agents see and say at their desks: scripts, wrap-up codes and phrases.
 
 use std::collections::BTreeSet;
+
+use trunkline_model::vocabulary::{CompanyId, QueueId};
 
 use super::Check;
 
@@ -9,10 +11,14 @@ const CODE_LEN_MAX: usize = 64;
 const CODE_COUNT_MAX: usize = 200;
 /// The longest script, in bytes.
 const TEXT_LEN_MAX: usize = 20_000;
+const PHRASE_COUNT_MAX: usize = 100;
+const WORDING_COUNT_MAX: usize = 20;
+const WORDING_LEN_MAX: usize = 500;
 
 impl Check<'_> {
     pub(super) fn scripts(&mut self) {
         self.wrap_up_codes();
+        self.phrases();
         let scripts = &self.wanted.scripts;
         self.unique(scripts, "id", "script", |it| it.script_id.to_string());
         for placed in scripts {
@@ -21,16 +27,62 @@ impl Check<'_> {
                 let reason = format!("a script has a title of at most {} bytes", super::NAME_LEN_MAX);
                 self.problem(format!("{path}.title"), reason);
             }
-            if script.text.trim().is_empty() || script.text.len() > TEXT_LEN_MAX {
+            if (script.text.trim().is_empty() && script.pages.is_empty()) || script.text.len() > TEXT_LEN_MAX
+            {
                 let reason = format!("a script has a text of at most {TEXT_LEN_MAX} bytes");
                 self.problem(format!("{path}.text"), reason);
             }
-            for (index, queue_id) in script.queues.iter().enumerate() {
-                let queue = self.wanted.queues.iter().find(|it| it.wanted.queue_id == *queue_id);
-                if queue.is_none_or(|it| it.wanted.company_id != script.company_id) {
-                    let reason = format!("{} has no queue {queue_id}", script.company_id);
-                    self.problem(format!("{path}.queues[{index}]"), reason);
+            for (at, reason) in crate::scripts::page_problems(script) {
+                self.problem(format!("{path}.{at}"), reason);
+            }
+            self.own_queues(path, &script.company_id, &script.queues);
+        }
+    }
+
+    fn own_queues(&mut self, path: &str, company_id: &CompanyId, queues: &[QueueId]) {
+        for (index, queue_id) in queues.iter().enumerate() {
+            let queue = self.wanted.queues.iter().find(|it| it.wanted.queue_id == *queue_id);
+            if queue.is_none_or(|it| it.wanted.company_id != *company_id) {
+                self.problem(
+                    format!("{path}.queues[{index}]"),
+                    format!("{company_id} has no queue {queue_id}"),
+                );
+            }
+        }
+    }
+
+    fn phrases(&mut self) {
+        for placed in &self.wanted.companies {
+            let (at, speech) = (format!("{}.speech", placed.path), &placed.wanted.speech);
+            let language = &speech.language;
+            if !matches!(language.len(), 0 | 2 | 3) || !language.bytes().all(|it| it.is_ascii_lowercase()) {
+                self.problem(
+                    format!("{at}.language"),
+                    format!("`{language}` is not a language code, such as `en` or `ru`"),
+                );
+            }
+            if speech.phrases.len() > PHRASE_COUNT_MAX {
+                self.problem(
+                    format!("{at}.phrases"),
+                    format!("a company has at most {PHRASE_COUNT_MAX} phrases"),
+                );
+            }
+            let mut seen = BTreeSet::new();
+            for (index, phrase) in speech.phrases.iter().enumerate() {
+                let at = format!("{at}.phrases[{index}]");
+                self.name(&at, &phrase.name);
+                if !seen.insert(&phrase.name) {
+                    self.problem(format!("{at}.name"), format!("phrase {} stands twice", phrase.name));
                 }
+                let spoken = |it: &String| it.contains(char::is_alphanumeric) && it.len() <= WORDING_LEN_MAX;
+                if !(1..=WORDING_COUNT_MAX).contains(&phrase.texts.len()) || !phrase.texts.iter().all(spoken)
+                {
+                    let reason = format!(
+                        "a phrase has 1 to {WORDING_COUNT_MAX} texts, each with a word and at most {WORDING_LEN_MAX} bytes"
+                    );
+                    self.problem(format!("{at}.texts"), reason);
+                }
+                self.own_queues(&at, &placed.wanted.company_id, &phrase.queues);
             }
         }
     }

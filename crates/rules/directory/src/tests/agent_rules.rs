@@ -134,3 +134,21 @@ fn guarantees_of_more_agents_than_there_are_are_noticed() {
     let told: Vec<String> = notices(&wanted).iter().map(|it| format!("{}: {}", it.path, it.reason)).collect();
     assert_eq!(told, ["companies[1].guaranteed_agents: 3 agents are guaranteed up to here, and there are 2"]);
 }
+
+#[test]
+fn a_phrase_has_words_and_queues_of_its_company() {
+    check(
+        |it| {
+            let queues = vec![it.queues[1].wanted.queue_id.clone()];
+            let phrase = PhraseRule {
+                name: "Greeting".to_owned(),
+                forbidden: false,
+                texts: vec!["?".to_owned()],
+                queues,
+            };
+            it.companies[0].wanted.speech =
+                SpeechSettings { transcribed: true, language: "English".to_owned(), phrases: vec![phrase] };
+        },
+        expect![""],
+    );
+}
