@@ -37,7 +37,7 @@ pub use draft::read_contract;
 pub(crate) use fragment::read_fragment;
 pub use keys::{Key, NEEDED, NOTHING, Part};
 pub use print::print;
-pub(crate) use print::{company_of, fields};
+pub(crate) use print::{company_of, excerpt, fields};
 pub use scalars::{percent, span};
 pub use secrets::KeptSecrets;
 pub(crate) use secrets::sip_digests;

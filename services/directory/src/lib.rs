@@ -5,6 +5,7 @@
 
 mod access;
 mod alerts;
+mod approvals;
 mod audit;
 mod configuration;
 pub mod document;

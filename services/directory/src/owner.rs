@@ -113,7 +113,16 @@ async fn own(
             }
             OwnerRequest::Record { fact, traceparent, answer } => {
                 let (name, now) = (format!("d-f-{}", platform.mint.name()), platform.clock.now());
-                kept(owner.keep(&name, now, &traceparent, vec![fact]).await, answer)?;
+                kept(owner.keep(&name, now, &traceparent, vec![*fact]).await, answer)?;
+            }
+            OwnerRequest::Decide { decide, traceparent, answer } => {
+                let (name, now) = (format!("d-f-{}", platform.mint.name()), platform.clock.now());
+                match decide(owner.state.directory(), now) {
+                    Ok(facts) if !facts.is_empty() => {
+                        kept(owner.keep(&name, now, &traceparent, facts).await, answer)?
+                    }
+                    decided => kept(Ok(decided.map(drop)), answer)?,
+                }
             }
             OwnerRequest::Skills { change, author, traceparent, answer } => {
                 kept(owner.change_skills(&change, &author, &traceparent).await, answer)?;

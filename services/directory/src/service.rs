@@ -13,6 +13,8 @@ use trunkline_proto::audit::v1::audit_service_server::AuditServiceServer;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessServiceServer;
 use trunkline_proto::directory::v1::alert_service_server::AlertServiceServer;
+use trunkline_proto::directory::v1::approval_service_server::ApprovalServiceServer;
+use trunkline_proto::directory::v1::certification_service_server::CertificationServiceServer;
 use trunkline_proto::directory::v1::configuration_service_server::ConfigurationServiceServer;
 use trunkline_proto::directory::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
 use trunkline_proto::directory::v1::traffic_service_server::TrafficServiceServer;
@@ -97,6 +99,8 @@ pub async fn run(
         .add_service(
             ConfigurationServiceServer::new(api.clone()).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX),
         )
+        .add_service(ApprovalServiceServer::new(api.clone()))
+        .add_service(CertificationServiceServer::new(api.clone()))
         .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX))
         .add_service(AccessServiceServer::new(access))
         .add_service(AlertServiceServer::new(alerts))
@@ -131,7 +135,7 @@ pub(crate) enum OwnerRequest {
     /// To change a person or a key; the answer is the person's login or the key's name.
     Access { wish: AccessRequest, traceparent: String, answer: Answer<String> },
     /// To record a fact that belongs to no revision.
-    Record { fact: DirectoryFact, traceparent: String, answer: Answer<()> },
+    Record { fact: Box<DirectoryFact>, traceparent: String, answer: Answer<()> },
     /// To change the skills of agents; the answer has the new revision, or zero.
     Skills {
         change: core::SkillChange,
@@ -139,6 +143,8 @@ pub(crate) enum OwnerRequest {
         traceparent: String,
         answer: Answer<(u64, core::SkillRevision)>,
     },
+    /// To record what a closure decides about a proposal or a certification.
+    Decide { decide: Decide, traceparent: String, answer: Answer<()> },
     /// To store a part of an upload.
     StoreAudio { sha256: String, samples: AudioSamples, answer: Answer<()> },
     /// To read what is configured.
@@ -147,6 +153,10 @@ pub(crate) enum OwnerRequest {
 
 /// A closure that reads the configuration and sends its own reply.
 pub(crate) type Read = Box<dyn FnOnce(&State) + Send>;
+
+/// A closure that decides the facts of one record, or none.
+pub(crate) type Decide =
+    Box<dyn FnOnce(&core::Directory, Timestamp) -> Result<Vec<DirectoryFact>, Status> + Send>;
 
 pub(crate) type Answer<T> = oneshot::Sender<Result<T, Status>>;
 

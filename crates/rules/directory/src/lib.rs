@@ -7,6 +7,7 @@
 mod access;
 mod agent_numbers;
 mod agent_skills;
+mod approvals;
 mod campaigns;
 mod check;
 mod describe;
@@ -32,6 +33,10 @@ mod versions;
 pub use access::{AccessChange, AccessRejection};
 pub use agent_numbers::AgentNumbers;
 pub use agent_skills::{SkillChange, SkillRevision};
+pub use approvals::{
+    CERTIFICATION_WARNING, CertificationChange, CertificationRejection, DecideProposal, ProposalRejection,
+    company_of, scope_of,
+};
 pub use campaigns::{PRESETS, days_text, holiday_falls_on, limit_text, preset};
 pub use check::campaigns::is_region;
 pub use check::problems;

@@ -37,7 +37,7 @@ pub struct Change {
 }
 
 impl Change {
-    fn new(kind: ChangeKind, subject: DefinitionKind, key: String, detail: String) -> Self {
+    pub(crate) fn new(kind: ChangeKind, subject: DefinitionKind, key: String, detail: String) -> Self {
         let gone = matches!(subject, DefinitionKind::Company | DefinitionKind::Contract);
         Self { kind, subject, key, detail, grave: kind == ChangeKind::Retired && gone, approver: None }
     }

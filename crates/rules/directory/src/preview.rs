@@ -6,7 +6,7 @@ use crate::plan::compare;
 use crate::{
     ApplyRevision, Change, DesiredState, Directory, Located, Plan, Problem, Rejection, WantedContract, plan,
 };
-use trunkline_model::facts::{DefinitionKind, DirectoryFact};
+use trunkline_model::facts::{DefinitionKind, DirectoryFact, Proposal};
 use trunkline_model::vocabulary::Timestamp;
 
 /// The preview of a configuration change.
@@ -20,6 +20,8 @@ pub struct ChangePreview {
     pub facts: Vec<DirectoryFact>,
     /// What planned revisions do to these changes when their time comes.
     pub notices: Vec<Problem>,
+    /// The proposals in which the changes with an approver wait, new or not.
+    pub proposals: Vec<Proposal>,
 }
 
 /// A revision that is scheduled for a given time.
@@ -69,15 +71,19 @@ impl Directory {
             after.take(&fact);
             facts.push(fact);
         }
-        let Plan { mut changes, facts: planned } = match &order.wanted {
+        let mut planned = match &order.wanted {
             Some(wanted) => {
                 plan(&after, wanted, effective_at, order.cell_count).map_err(Rejection::Problems)?
             }
             None => Plan::default(),
         };
         if let (None, Some(at)) = (&order.wanted, withdrawn_at) {
-            changes = compare(self, &after, at);
+            planned.changes = compare(self, &after, at);
         }
+        let held = after
+            .hold_for_approval(order, (now, effective_at), withdrawn_at, &mut planned)
+            .map_err(Rejection::Problems)?;
+        let Plan { changes, facts: planned } = planned;
         planned.iter().for_each(|fact| after.take(fact));
         facts.extend(planned);
         let problems = self.broken_later(&after, effective_at, order.cell_count);
@@ -86,7 +92,8 @@ impl Directory {
         }
         let notices =
             order.wanted.iter().flat_map(|it| after.changed_later(self, it, &changes, effective_at));
-        Ok(ChangePreview { effective_at, notices: notices.collect(), changes, facts })
+        let notices = notices.chain(held.notices).collect();
+        Ok(ChangePreview { effective_at, notices, changes, facts, proposals: held.proposals })
     }
 
     /// The time for which a revision is scheduled.
@@ -108,7 +115,7 @@ impl Directory {
         effective_at: Timestamp,
         cell_count: u32,
     ) -> Vec<Problem> {
-        let mut problems = Vec::new();
+        let mut problems = after.unapproved_later(effective_at);
         for Planned { revision, effective_at: at, .. } in after.planned_dates(effective_at) {
             let before = self.problems_at(at, cell_count);
             for it in after.problems_at(at, cell_count).into_iter().filter(|it| !before.contains(it)) {
@@ -133,7 +140,9 @@ impl Directory {
     ) -> Vec<Problem> {
         let places = wanted.definitions();
         let mut notices = Vec::new();
-        for change in changes.iter().filter(|it| it.subject != DefinitionKind::Contract) {
+        for change in
+            changes.iter().filter(|it| it.subject != DefinitionKind::Contract && it.approver.is_none())
+        {
             let (kind, key) = (change.subject, &change.key);
             let was = old.definition(kind, key, effective_at);
             let mut before = self.definition(kind, key, effective_at);

@@ -97,6 +97,16 @@ pub struct Alert {
 }
 
 impl Breach {
+    /// A queue whose last certification ends at `end`, or that has none. `since` holds that end, so the earliest comes first.
+    pub fn of_ending_certifications(queue_id: QueueId, end: Option<Timestamp>) -> Self {
+        Self::new(
+            AlertKind::CertificationsEnding,
+            AlertSubject::Queue(queue_id),
+            end.unwrap_or(Timestamp(0)),
+            Millis::ZERO,
+        )
+    }
+
     /// An inbox that cannot receive or send. The alert is about its queue, which looks quiet while customers wait unseen.
     pub fn of_failing_inbox(inbox: &Inbox, since: Timestamp) -> Self {
         Self::new(AlertKind::InboxFailing, AlertSubject::Queue(inbox.queue_id.clone()), since, Millis::ZERO)

@@ -169,8 +169,14 @@ impl Draft {
             told.iter().chain(preview.iter().flat_map(|it| &it.notices)).map(field_problem).collect();
         let Some(preview) = preview else { return Ok((plan, None)) };
         let (zone, history) = (&current.operator.wanted.time_zone, snapshot.history.by_subject());
-        for transition in Transition::all(&snapshot.directory, &preview.facts, preview.effective_at) {
-            let mut difference = transition.difference(zone);
+        let proposed = preview.proposals.iter().map(|it| (it.company_id.to_string(), &it.facts));
+        let transitions =
+            std::iter::once((String::new(), &preview.facts)).chain(proposed).flat_map(|(approver, facts)| {
+                let transitions = Transition::all(&snapshot.directory, facts, preview.effective_at);
+                transitions.into_iter().map(move |it| (approver.clone(), it))
+            });
+        for (approver_company_id, transition) in transitions {
+            let mut difference = pb::Difference { approver_company_id, ..transition.difference(zone) };
             if let (Some(_), Some(_), Some(past)) =
                 (&transition.before, &transition.after, history.get(&transition.subject))
             {

@@ -110,6 +110,15 @@ pub(crate) struct RevisionRecord {
 }
 
 impl RevisionRecord {
+    /// Why its author made it; may be empty.
+    pub(crate) fn comment(&self) -> String {
+        let comment = self.facts.iter().find_map(|it| match it {
+            DirectoryFact::RevisionCommented { comment } => Some(comment.clone()),
+            _ => None,
+        });
+        comment.unwrap_or_default()
+    }
+
     /// Whether it came from the portal and has not taken effect yet.
     pub(crate) fn planned_after(&self, now: Timestamp) -> bool {
         !self.documented && self.effective_at > now
@@ -184,16 +193,12 @@ impl History {
     ) -> pb::Revision {
         let withdraws = DirectoryFact::RevisionWithdrawn { effective_at: record.effective_at };
         let mut later = self.records().take_while(|it| it.number > record.number);
-        let comment = record.facts.iter().find_map(|it| match it {
-            DirectoryFact::RevisionCommented { comment } => Some(comment.clone()),
-            _ => None,
-        });
         let shown: Vec<&Transition> = shown.collect();
         let words = shown.iter().filter_map(|it| Change::between(it.before.as_ref(), it.after.as_ref()));
         pb::Revision {
             revision: record.number,
             author: record.author.clone(),
-            comment: comment.unwrap_or_default(),
+            comment: record.comment(),
             applied_at_ms: record.applied_at.0,
             effective_at_ms: record.effective_at.0,
             documented: record.documented,

@@ -75,6 +75,13 @@ pub(crate) fn fields(fact: &DirectoryFact, zone: &str) -> serde_json::Map<String
     definition(fact, zone).unwrap_or_default().json()
 }
 
+/// Some keys of one definition, as a document has them.
+pub(crate) fn excerpt(fact: &DirectoryFact, zone: &str, shown: impl Fn(&str) -> bool) -> String {
+    let mut out = String::new();
+    definition(fact, zone).unwrap_or_default().only(shown).write_yaml(&mut out, 0);
+    out
+}
+
 /// The company inside which a document has a definition.
 pub(crate) fn company_of(fact: &DirectoryFact) -> Option<&CompanyId> {
     match fact {

@@ -77,6 +77,12 @@ pub(super) async fn list(
             breaches.push(Breach::of_failing_inbox(inbox, Timestamp(failing.since_ms)));
         }
     }
+    for company in keys.directory().companies(now).filter(|it| company_shown(it.company_id.as_str())) {
+        let warnings = keys.directory().certification_warnings(&company.company_id, now);
+        breaches.extend(
+            warnings.into_iter().map(|(queue_id, end)| Breach::of_ending_certifications(queue_id, end)),
+        );
+    }
     breaches.retain(shown);
     let alerts = group(breaches, &keys.acknowledgements, now).iter().map(alert_answer).collect();
     Ok(pb::ListAlertsResponse { alerts, unavailable_services })

@@ -193,6 +193,9 @@ impl Cluster {
         let applied = applied.map_err(|status| refused(&self.address, &status))?.into_inner();
         refuse_problems(&applied.problems)?;
         match shown && !args.json {
+            _ if applied.revision == plan.base_revision => {
+                say(args.json, "waiting", applied.revision, &applied.changes)
+            }
             true => say(false, "applied", applied.revision, &[]),
             false => say(args.json, "applied", applied.revision, &applied.changes),
         }
@@ -319,12 +322,20 @@ fn word(change: &pb::Change) -> &'static str {
 }
 
 pub(super) fn as_json(it: &pb::Change) -> serde_json::Value {
-    serde_json::json!({"change": word(it), "kind": it.subject_kind, "key": it.subject_key, "detail": it.detail})
+    let mut json = serde_json::json!({"change": word(it), "kind": it.subject_kind, "key": it.subject_key, "detail": it.detail});
+    if !it.approver_company_id.is_empty() {
+        json["waits_for"] = it.approver_company_id.as_str().into();
+    }
+    json
 }
 
 pub(super) fn rendered(changes: &[pb::Change]) -> String {
     let row = |it: &pb::Change| {
-        vec![word(it).into(), it.subject_kind.clone(), it.subject_key.clone(), it.detail.clone()]
+        let detail = match it.approver_company_id.as_str() {
+            "" => it.detail.clone(),
+            company_id => format!("[waits for {company_id}] {}", it.detail),
+        };
+        vec![word(it).into(), it.subject_kind.clone(), it.subject_key.clone(), detail]
     };
     let rows: Vec<Vec<String>> = changes.iter().map(row).collect();
     if rows.is_empty() { String::new() } else { table::render(&["change", "kind", "key", "detail"], &rows) }
@@ -342,10 +353,18 @@ fn say(json: bool, what: &str, revision: u64, changes: &[pb::Change]) {
         "plan" => {
             println!("{} change(s) on top of revision {revision}; not applied (--dry-run)", changes.len())
         }
+        "waiting" => {
+            println!("these changes were proposed before and are not approved; nothing else to change")
+        }
         "withdrawn" => {
             println!("withdrawn by revision {revision}; the table says what differs from the plan")
         }
-        _ => println!("applied as revision {revision}"),
+        _ => match changes.iter().filter(|it| !it.approver_company_id.is_empty()).count() {
+            0 => println!("applied as revision {revision}"),
+            count => println!(
+                "applied as revision {revision}, except for {count} change(s) that wait for approval"
+            ),
+        },
     }
 }
 

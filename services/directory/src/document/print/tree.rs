@@ -106,6 +106,11 @@ impl Map {
         if items.is_empty() { self } else { self.put(key, Tree::List(items)) }
     }
 
+    pub(super) fn only(mut self, kept: impl Fn(&str) -> bool) -> Self {
+        self.0.retain(|(key, _)| kept(key));
+        self
+    }
+
     pub(super) fn json(&self) -> serde_json::Map<String, Value> {
         self.0.iter().map(|(key, value)| ((*key).to_owned(), value.json())).collect()
     }

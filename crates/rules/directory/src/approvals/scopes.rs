@@ -1,0 +1,220 @@
+//! What differs for a company between two configurations, within the scopes that need its approval.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use trunkline_model::facts::{ApprovalScope, Calendar, DefinitionKind, DirectoryFact, Flow, HoursChange};
+use trunkline_model::vocabulary::{CalendarId, CompanyId, Millis, StepAction, Timestamp};
+
+use crate::{Directory, Problem};
+
+/// The kinds of definition that a scope covers whole.
+const COVERED: [(DefinitionKind, ApprovalScope); 1] = [(DefinitionKind::Script, ApprovalScope::Scripts)];
+
+/// The company inside which a document has a definition.
+pub fn company_of(fact: &DirectoryFact) -> Option<&CompanyId> {
+    match fact {
+        DirectoryFact::QueueDefined(it) => Some(&it.company_id),
+        DirectoryFact::FlowDefined(it) => Some(&it.company_id),
+        DirectoryFact::NumberDefined(it) => Some(&it.company_id),
+        DirectoryFact::ContractDefined(it) => Some(&it.company_id),
+        DirectoryFact::ScriptDefined(it) => Some(&it.company_id),
+        DirectoryFact::InboxDefined(it) => Some(&it.company_id),
+        DirectoryFact::CannedReplyDefined(it) => Some(&it.company_id),
+        _ => None,
+    }
+}
+
+/// The scope that covers every definition of a kind.
+pub fn scope_of(kind: DefinitionKind) -> Option<ApprovalScope> {
+    COVERED.into_iter().find_map(|(covered, scope)| (covered == kind).then_some(scope))
+}
+
+/// A configuration at an instant.
+#[derive(Clone, Copy)]
+pub(super) struct ConfigurationAt<'a>(pub &'a Directory, pub Timestamp);
+
+/// The differences that need a company's approval.
+#[derive(Default)]
+pub(super) struct CoveredChanges {
+    /// Each with the key of its definition.
+    pub keys: BTreeSet<(ApprovalScope, String)>,
+    pub hours: Vec<HoursChange>,
+}
+
+impl CoveredChanges {
+    /// The scopes in force `before` count. A company that is new or removed is not asked.
+    pub(super) fn between(
+        before: ConfigurationAt<'_>,
+        after: ConfigurationAt<'_>,
+        company_id: &CompanyId,
+    ) -> Self {
+        let mut changes = Self::default();
+        let (Some(old), Some(new)) =
+            (before.0.company(company_id, before.1), after.0.company(company_id, after.1))
+        else {
+            return changes;
+        };
+        if !old.approvals.is_empty() && old.approvals != new.approvals {
+            changes.keys.insert((ApprovalScope::Approvals, company_id.to_string()));
+        }
+        if old.approvals.contains(&ApprovalScope::WrapUpCodes) && old.wrap_up_codes != new.wrap_up_codes {
+            changes.keys.insert((ApprovalScope::WrapUpCodes, company_id.to_string()));
+        }
+        for (kind, scope) in COVERED.into_iter().filter(|(_, scope)| old.approvals.contains(scope)) {
+            let (old, new) = (before.definitions(kind, company_id), after.definitions(kind, company_id));
+            let differing = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key));
+            changes.keys.extend(differing.map(|key| (scope, key.clone())));
+        }
+        if old.approvals.contains(&ApprovalScope::Hours) {
+            changes.hours = hours_changes(before, after, company_id);
+            changes.keys.extend(changes.hours.iter().map(|it| (ApprovalScope::Hours, it.key.clone())));
+        }
+        changes
+    }
+}
+
+/// The calendars that each flow and inbox checks.
+type Hours = BTreeMap<(DefinitionKind, String), Vec<Calendar>>;
+
+impl ConfigurationAt<'_> {
+    fn definitions(self, kind: DefinitionKind, company_id: &CompanyId) -> BTreeMap<String, DirectoryFact> {
+        let Self(directory, at) = self;
+        let all = directory
+            .keys(kind, at)
+            .into_iter()
+            .filter_map(|key| Some((directory.definition(kind, &key, at)?, key)));
+        all.filter(|(fact, _)| company_of(fact) == Some(company_id)).map(|(fact, key)| (key, fact)).collect()
+    }
+
+    pub(super) fn hours(self, company_id: &CompanyId) -> Hours {
+        let Self(directory, at) = self;
+        let calendars = |ids: Vec<&CalendarId>| -> Vec<Calendar> {
+            ids.into_iter().filter_map(|id| directory.calendar_for(company_id, id, at)).cloned().collect()
+        };
+        let flows = directory.flows(at).filter(|it| it.company_id == *company_id);
+        let flows =
+            flows.map(|it| ((DefinitionKind::Flow, it.flow_id.to_string()), calendars(checked_by(it))));
+        let inboxes = directory.inboxes(at).filter(|it| it.company_id == *company_id);
+        let inboxes = inboxes.map(|it| {
+            ((DefinitionKind::Inbox, it.inbox_id.to_string()), calendars(it.calendar_id.iter().collect()))
+        });
+        flows.chain(inboxes).collect()
+    }
+}
+
+fn checked_by(flow: &Flow) -> Vec<&CalendarId> {
+    let steps = flow.steps.iter().filter_map(|step| match &step.act {
+        StepAction::Hours { calendar_id } => Some(calendar_id),
+        _ => None,
+    });
+    flow.calendar_id.iter().chain(steps).collect()
+}
+
+/// A new flow or inbox counts when its hours are new to the company. A number counts when it moves to a flow with other hours.
+fn hours_changes(
+    before: ConfigurationAt<'_>,
+    after: ConfigurationAt<'_>,
+    company_id: &CompanyId,
+) -> Vec<HoursChange> {
+    let (old, new) = (before.hours(company_id), after.hours(company_id));
+    let same = |one: &[Calendar], other: &[Calendar]| same_hours(one, other, after.1);
+    let mut changes = Vec::new();
+    for (place, after) in &new {
+        let unchanged = match old.get(place) {
+            Some(before) => same(before, after),
+            None => old.values().any(|before| same(before, after)),
+        };
+        if !unchanged {
+            let before = old.get(place).cloned().unwrap_or_default();
+            changes.push(HoursChange { kind: place.0, key: place.1.clone(), before, after: after.clone() });
+        }
+    }
+    for number in after.0.numbers(after.1).filter(|it| it.company_id == *company_id) {
+        let moved_from = before.0.number(&number.number, before.1).filter(|it| it.flow_id != number.flow_id);
+        let was = moved_from.and_then(|it| old.get(&(DefinitionKind::Flow, it.flow_id.to_string())));
+        if let (Some(was), Some(is)) = (was, new.get(&(DefinitionKind::Flow, number.flow_id.to_string())))
+            && !same(was, is)
+        {
+            let key = number.number.reveal().to_owned();
+            changes.push(HoursChange {
+                kind: DefinitionKind::Number,
+                key,
+                before: was.clone(),
+                after: is.clone(),
+            });
+        }
+    }
+    changes
+}
+
+/// Whether calendars are open at the same times from `at` on, whatever their ids, names and the way their spans are cut.
+pub(super) fn same_hours(one: &[Calendar], other: &[Calendar], at: Timestamp) -> bool {
+    // Yesterday in UTC is not after today in any zone.
+    let yesterday: String = (at - Millis(86_400_000)).to_string().chars().take(10).collect();
+    let effective = |it: &Calendar| {
+        let weekly = it.open.iter().map(|span| (span.weekday.to_string(), span.from_minute, span.to_minute));
+        let closed: BTreeSet<String> =
+            it.closed_dates.iter().filter(|date| **date >= yesterday).cloned().collect();
+        let dated =
+            it.open_dates.iter().filter(|span| span.date >= yesterday && !closed.contains(&span.date));
+        let dated = dated.map(|span| (span.date.clone(), span.from_minute, span.to_minute));
+        (it.time_zone.clone(), merged(weekly.chain(dated).collect()), closed)
+    };
+    one.iter().map(effective).eq(other.iter().map(effective))
+}
+
+/// Joins the spans of a day that touch or overlap.
+fn merged(mut spans: Vec<(String, u16, u16)>) -> Vec<(String, u16, u16)> {
+    spans.sort();
+    spans.dedup_by(|(day, from, to), (kept_day, _, kept_to)| {
+        let joins = day == kept_day && *from <= *kept_to;
+        if joins {
+            *kept_to = (*kept_to).max(*to);
+        }
+        joins
+    });
+    spans
+}
+
+impl Directory {
+    /// What the revisions that are planned after `since` would change without approval. Each was approved or free when it was
+    /// made, but a later one can make a company use a calendar that it changes, or begin to ask for approval.
+    pub(crate) fn unapproved_later(&self, since: Timestamp) -> Vec<Problem> {
+        let dates: BTreeMap<Timestamp, u64> =
+            self.planned_revisions(since).map(|(number, it)| (it.effective_at, number)).collect();
+        let mut problems = Vec::new();
+        for (at, revision) in dates {
+            let (before, after) = (ConfigurationAt(self, at - Millis(1)), ConfigurationAt(self, at));
+            for company_id in
+                self.companies(before.1).filter(|it| !it.approvals.is_empty()).map(|it| &it.company_id)
+            {
+                let approved = self.approved_keys(company_id, at);
+                for (scope, key) in CoveredChanges::between(before, after, company_id).keys {
+                    if !approved.contains(&key) {
+                        let reason = format!(
+                            "revision {revision}, planned from {at} on, would change {key} ({}) without the approval of {company_id}; \
+                             withdraw it first (--withdraw {revision})",
+                            scope.as_str()
+                        );
+                        problems.push(Problem { path: String::new(), reason, other: None });
+                    }
+                }
+            }
+        }
+        problems
+    }
+
+    /// The keys of the definitions whose change at an instant a company has approved, or an administrator has forced.
+    fn approved_keys(&self, company_id: &CompanyId, at: Timestamp) -> BTreeSet<String> {
+        let mut keys = BTreeSet::new();
+        for record in self.proposals().filter(|it| it.proposal.company_id == *company_id) {
+            if record.decision.as_ref().is_some_and(|it| it.outcome.applied() && it.effective_at == at) {
+                keys.extend(
+                    record.proposal.facts.iter().filter_map(DirectoryFact::subject).map(|(_, key)| key),
+                );
+                keys.extend(record.proposal.hours.iter().map(|it| it.key.clone()));
+            }
+        }
+        keys
+    }
+}

@@ -1,0 +1,325 @@
+//! The requests about proposals and certifications.
+
+use std::str::FromStr;
+
+use tonic::{Request, Response, Status};
+use trunkline_directory_rules::{
+    CertificationChange, CertificationRejection, Change, DecideProposal, Directory, ProposalRecord,
+    ProposalRejection, scope_of,
+};
+use trunkline_model::facts::{ApprovalScope, Calendar, DefinitionKind, DirectoryFact, ProposalOutcome};
+use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, ProposalId, Timestamp};
+use trunkline_proto::convert::{approval_scope_number, proposal_outcome_number};
+use trunkline_proto::directory::v1 as pb;
+use trunkline_proto::directory::v1::approval_service_server::ApprovalService;
+use trunkline_proto::directory::v1::certification_service_server::CertificationService;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::telemetry;
+
+use crate::document::excerpt;
+use crate::owner::State;
+use crate::service::{Api, OwnerRequest, author_of, change, comment_of};
+
+/// How many ended proposals a list has.
+const ENDED_COUNT_MAX: usize = 100;
+
+fn id<T: FromStr<Err = IdError>>(text: &str) -> Result<T, Status> {
+    text.parse()
+        .map_err(|why: IdError| status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", why.to_string()))
+}
+
+fn unknown_company(company_id: &CompanyId) -> Status {
+    status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", format!("no company {company_id} is defined"))
+}
+
+fn proposal_refused(rejection: ProposalRejection) -> Status {
+    let (kind, reason) = match rejection {
+        ProposalRejection::Unknown => (RejectionKind::NotFound, "UNKNOWN_PROPOSAL"),
+        ProposalRejection::NotManager => (RejectionKind::PermissionDenied, "NOT_MANAGER"),
+        ProposalRejection::OtherDigest => (RejectionKind::Conflict, "OTHER_DIGEST"),
+        ProposalRejection::ReasonMissing => (RejectionKind::InvalidArgument, "REASON_MISSING"),
+        ProposalRejection::Decided(_) => (RejectionKind::FailedPrecondition, "PROPOSAL_DECIDED"),
+        ProposalRejection::Outdated(_) => (RejectionKind::FailedPrecondition, "PROPOSAL_OUTDATED"),
+    };
+    status_of(kind, reason, rejection.to_string())
+}
+
+fn certification_refused(rejection: CertificationRejection) -> Status {
+    let (kind, reason) = match rejection {
+        CertificationRejection::NoExam(_) => (RejectionKind::FailedPrecondition, "NO_EXAM"),
+        CertificationRejection::UnknownAgent(_) => (RejectionKind::NotFound, "UNKNOWN_AGENT"),
+    };
+    status_of(kind, reason, rejection.to_string())
+}
+
+impl Api {
+    /// The texts are the company, the proposal, its digest, the reason and the author.
+    async fn end_proposal(
+        &self,
+        traceparent: String,
+        outcome: ProposalOutcome,
+        texts: [&str; 5],
+    ) -> Result<Option<pb::ProposalView>, Status> {
+        let [company_id, proposal_id, digest, reason, author] = texts;
+        let proposal_id: ProposalId = id(proposal_id)?;
+        let command = DecideProposal {
+            company_id: id(company_id)?,
+            proposal_id: proposal_id.clone(),
+            digest: digest.to_owned(),
+            outcome,
+            author: author_of(author)?,
+            reason: comment_of(reason)?,
+            cell_count: self.platform.log.cell_count(),
+        };
+        let decide = Box::new(move |directory: &Directory, now: Timestamp| {
+            directory.decide_proposal(now, command).map_err(proposal_refused)
+        });
+        self.gate.ask(|answer| OwnerRequest::Decide { decide, traceparent, answer }).await?;
+        self.gate
+            .inspect(move |state| state.directory().proposal(&proposal_id).map(|it| proposal_view(state, it)))
+            .await
+    }
+
+    async fn certify(
+        &self,
+        traceparent: String,
+        company_id: &str,
+        agent_id: &str,
+        change: CertificationChange,
+    ) -> Result<pb::AgentCertification, Status> {
+        let (company_id, agent_id): (CompanyId, AgentId) = (id(company_id)?, id(agent_id)?);
+        let (company, agent) = (company_id.clone(), agent_id.clone());
+        let decide = Box::new(move |directory: &Directory, now: Timestamp| {
+            let fact = directory.change_certification(now, company, agent, change);
+            fact.map(Vec::from_iter).map_err(certification_refused)
+        });
+        self.gate.ask(|answer| OwnerRequest::Decide { decide, traceparent, answer }).await?;
+        let now = self.platform.clock.now();
+        self.gate
+            .inspect(move |state| certification_view(state.directory(), &company_id, &agent_id, now))
+            .await
+    }
+}
+
+#[tonic::async_trait]
+impl ApprovalService for Api {
+    async fn list_proposals(
+        &self,
+        request: Request<pb::ListProposalsRequest>,
+    ) -> Result<Response<pb::ListProposalsResponse>, Status> {
+        let (company_id, now): (CompanyId, _) =
+            (id(&request.get_ref().company_id)?, self.platform.clock.now());
+        let listed = self.gate.inspect(move |state| {
+            let company = state
+                .directory()
+                .last_company(&company_id, now)
+                .ok_or_else(|| unknown_company(&company_id))?;
+            let mut ended_count = 0;
+            let shown =
+                state.directory().proposals().filter(|it| it.proposal.company_id == company_id).filter(
+                    |it| {
+                        ended_count += usize::from(it.decision.is_some());
+                        it.decision.is_none() || ended_count <= ENDED_COUNT_MAX
+                    },
+                );
+            Ok::<_, Status>(pb::ListProposalsResponse {
+                proposals: shown.map(|it| proposal_view(state, it)).collect(),
+                scopes: company.approvals.iter().copied().map(approval_scope_number).collect(),
+            })
+        });
+        listed.await?.map(Response::new)
+    }
+
+    async fn approve_proposal(
+        &self,
+        request: Request<pb::ApproveProposalRequest>,
+    ) -> Result<Response<pb::ApproveProposalResponse>, Status> {
+        let (traceparent, it) = (telemetry::extract(&request), request.into_inner());
+        let texts = [&*it.company_id, &it.proposal_id, &it.digest, &it.reason, &it.author];
+        let proposal = self.end_proposal(traceparent, ProposalOutcome::Approved, texts).await?;
+        Ok(Response::new(pb::ApproveProposalResponse { proposal }))
+    }
+
+    async fn reject_proposal(
+        &self,
+        request: Request<pb::RejectProposalRequest>,
+    ) -> Result<Response<pb::RejectProposalResponse>, Status> {
+        let (traceparent, it) = (telemetry::extract(&request), request.into_inner());
+        let texts = [&*it.company_id, &it.proposal_id, &it.digest, &it.reason, &it.author];
+        let proposal = self.end_proposal(traceparent, ProposalOutcome::Rejected, texts).await?;
+        Ok(Response::new(pb::RejectProposalResponse { proposal }))
+    }
+
+    async fn override_proposal(
+        &self,
+        request: Request<pb::OverrideProposalRequest>,
+    ) -> Result<Response<pb::OverrideProposalResponse>, Status> {
+        let (traceparent, it) = (telemetry::extract(&request), request.into_inner());
+        let texts = [&*it.company_id, &it.proposal_id, &it.digest, &it.reason, &it.author];
+        let proposal = self.end_proposal(traceparent, ProposalOutcome::Overridden, texts).await?;
+        Ok(Response::new(pb::OverrideProposalResponse { proposal }))
+    }
+
+    async fn withdraw_proposal(
+        &self,
+        request: Request<pb::WithdrawProposalRequest>,
+    ) -> Result<Response<pb::WithdrawProposalResponse>, Status> {
+        let (traceparent, it) = (telemetry::extract(&request), request.into_inner());
+        let texts = [&*it.company_id, &it.proposal_id, &it.digest, &it.reason, &it.author];
+        let proposal = self.end_proposal(traceparent, ProposalOutcome::Withdrawn, texts).await?;
+        Ok(Response::new(pb::WithdrawProposalResponse { proposal }))
+    }
+}
+
+fn proposal_view(state: &State, record: &ProposalRecord) -> pb::ProposalView {
+    let (proposal, decision) = (&record.proposal, record.decision.as_ref());
+    let zone = state.directory().operator(proposal.proposed_at).map_or("UTC", |it| it.time_zone.as_str());
+    let hours = |calendars: &[Calendar]| {
+        let keys = ["time_zone", "open", "closed_dates", "open_dates"];
+        let texts = calendars
+            .iter()
+            .map(|it| excerpt(&DirectoryFact::CalendarDefined(it.clone()), zone, |key| keys.contains(&key)));
+        texts.collect::<Vec<_>>().join("\n")
+    };
+    let text = |scope, key: &str, before, after| pb::ProposedText {
+        scope: approval_scope_number(scope),
+        key: key.to_owned(),
+        before,
+        after,
+    };
+    let mut texts: Vec<_> = proposal
+        .hours
+        .iter()
+        .map(|it| text(ApprovalScope::Hours, &it.key, hours(&it.before), hours(&it.after)))
+        .collect();
+    let mut other_changes = Vec::new();
+    for (fact, replaced) in proposal.facts.iter().zip(&record.replaced) {
+        let Some((kind, key)) = fact.subject() else { continue };
+        let sides = [
+            replaced.as_ref(),
+            Some(fact).filter(|it| !matches!(it, DirectoryFact::DefinitionRetired { .. })),
+        ];
+        let mut shown = false;
+        for scope in &proposal.scopes {
+            let of_company = kind == DefinitionKind::Company;
+            let whole = scope_of(kind) == Some(*scope);
+            // A company's keys have the names of their scopes.
+            let covered =
+                |name: &str| if of_company { name == scope.as_str() } else { whole && name != "id" };
+            let [before, after] = sides.map(|it| it.map(|it| excerpt(it, zone, covered)).unwrap_or_default());
+            if before != after {
+                texts.push(text(*scope, &key, before, after));
+                shown |= whole;
+            }
+        }
+        // The details of queues and of the company itself name the operator's agents, skills and limits.
+        let other = Change::between(sides[0], sides[1]).filter(|_| !shown);
+        other_changes.extend(other.map(|it| pb::Change { detail: String::new(), ..change(it) }));
+    }
+    // The comment on a revision that also changed others may be about them.
+    let alone = state.directory().proposals().filter(|it| it.revision == record.revision).count() == 1;
+    let revision = state.history.records().find(|it| it.number == record.revision);
+    pb::ProposalView {
+        proposal_id: proposal.proposal_id.to_string(),
+        digest: proposal.digest.clone(),
+        scopes: proposal.scopes.iter().copied().map(approval_scope_number).collect(),
+        author: record.author.clone(),
+        comment: revision
+            .filter(|it| alone && it.transitions.is_empty())
+            .map(|it| it.comment())
+            .unwrap_or_default(),
+        proposed_at_ms: proposal.proposed_at.0,
+        planned_at_ms: proposal.planned_at.map_or(0, |at| at.0),
+        texts,
+        other_changes,
+        outcome: decision.map_or(0, |it| proposal_outcome_number(it.outcome)),
+        decided_by: decision.map(|it| it.author.clone()).unwrap_or_default(),
+        reason: decision.map(|it| it.reason.clone()).unwrap_or_default(),
+        decided_at_ms: decision.map_or(0, |it| it.decided_at.0),
+        effective_at_ms: decision.filter(|it| it.outcome.applied()).map_or(0, |it| it.effective_at.0),
+    }
+}
+
+#[tonic::async_trait]
+impl CertificationService for Api {
+    async fn list_certifications(
+        &self,
+        request: Request<pb::ListCertificationsRequest>,
+    ) -> Result<Response<pb::ListCertificationsResponse>, Status> {
+        let (company_id, now): (CompanyId, _) =
+            (id(&request.get_ref().company_id)?, self.platform.clock.now());
+        let listed = self.gate.inspect(move |state| {
+            let directory = state.directory();
+            let company = directory.company(&company_id, now).ok_or_else(|| unknown_company(&company_id))?;
+            let Some(exam) = &company.exam else { return Ok(pb::ListCertificationsResponse::default()) };
+            let agents = directory.agents(now).filter(|it| it.cell == company.cell);
+            let warnings =
+                directory.certification_warnings(&company_id, now).into_iter().map(|(queue_id, end)| {
+                    pb::CertificationWarning {
+                        queue_id: queue_id.to_string(),
+                        ends_at_ms: end.map_or(0, |at| at.0),
+                    }
+                });
+            Ok::<_, Status>(pb::ListCertificationsResponse {
+                exam_title: exam.title.clone(),
+                exam_version: exam.version,
+                required: !exam.voluntary,
+                agents: agents
+                    .map(|it| certification_view(directory, &company_id, &it.agent_id, now))
+                    .collect(),
+                warnings: warnings.collect(),
+            })
+        });
+        listed.await?.map(Response::new)
+    }
+
+    async fn grant_certification(
+        &self,
+        request: Request<pb::GrantCertificationRequest>,
+    ) -> Result<Response<pb::GrantCertificationResponse>, Status> {
+        let (traceparent, it) = (telemetry::extract(&request), request.into_inner());
+        let change = CertificationChange::Grant { author: author_of(&it.author)? };
+        let certification = Some(self.certify(traceparent, &it.company_id, &it.agent_id, change).await?);
+        Ok(Response::new(pb::GrantCertificationResponse { certification }))
+    }
+
+    async fn revoke_certification(
+        &self,
+        request: Request<pb::RevokeCertificationRequest>,
+    ) -> Result<Response<pb::RevokeCertificationResponse>, Status> {
+        let (traceparent, it) = (telemetry::extract(&request), request.into_inner());
+        let change = CertificationChange::Revoke { author: author_of(&it.author)? };
+        let certification = Some(self.certify(traceparent, &it.company_id, &it.agent_id, change).await?);
+        Ok(Response::new(pb::RevokeCertificationResponse { certification }))
+    }
+
+    async fn record_exam_pass(
+        &self,
+        request: Request<pb::RecordExamPassRequest>,
+    ) -> Result<Response<pb::RecordExamPassResponse>, Status> {
+        let (traceparent, it) = (telemetry::extract(&request), request.into_inner());
+        let (exam_version, attempt_number, passed_at) =
+            (it.exam_version, it.attempt_number, Timestamp(it.passed_at_ms));
+        let change = CertificationChange::Pass { exam_version, attempt_number, passed_at };
+        self.certify(traceparent, &it.company_id, &it.agent_id, change).await?;
+        Ok(Response::new(pb::RecordExamPassResponse {}))
+    }
+}
+
+fn certification_view(
+    directory: &Directory,
+    company_id: &CompanyId,
+    agent_id: &AgentId,
+    now: Timestamp,
+) -> pb::AgentCertification {
+    let last = directory.certification_records(agent_id, company_id).last();
+    pb::AgentCertification {
+        agent_id: agent_id.to_string(),
+        valid: directory.certified_until(agent_id, company_id, now).is_some(),
+        granted_at_ms: last.map_or(0, |it| it.certification.granted_at.0),
+        ends_at_ms: last.map_or(0, |it| directory.certification_end(it).0),
+        revoked: last.is_some_and(|it| it.revoked_at.is_some()),
+        exam_version: last.map_or(0, |it| it.certification.exam_version),
+        author: last.map(|it| it.certification.author.clone()).unwrap_or_default(),
+    }
+}
