@@ -1,5 +1,6 @@
 //! Forecasts, staffing, rosters and work rules.
 
+pub mod forecast;
 pub mod roster;
 
 use trunkline_model::facts::Recorded;
@@ -11,6 +12,8 @@ use trunkline_model::kernel::Projection;
 pub struct Workforce {
     /// Rosters, absences, swaps and excuses.
     pub rosters: roster::Rosters,
+    /// Adjustments of forecasts, and promotions.
+    pub adjustments: forecast::Adjustments,
 }
 
 impl Projection for Workforce {
@@ -18,5 +21,6 @@ impl Projection for Workforce {
 
     fn fold(&mut self, event: &Self::Event) {
         self.rosters.fold(&event.fact, event.meta.occurred_at);
+        self.adjustments.fold(&event.fact, event.meta.occurred_at);
     }
 }

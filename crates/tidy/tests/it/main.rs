@@ -39,7 +39,10 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("crates/rules/quality", BELOW_RULES),
     ("crates/rules/solver", &[]),
     ("crates/rules/speech", &[]),
-    ("crates/rules/workforce", &["trunkline-model", "trunkline-directory-rules", "trunkline-solver"]),
+    (
+        "crates/rules/workforce",
+        &["trunkline-model", "trunkline-directory-rules", "trunkline-reporting-rules", "trunkline-solver"],
+    ),
     ("crates/tidy", &[]),
     ("crates/rules/webhooks", BELOW_RULES),
     (
@@ -117,6 +120,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "services/reporting",
         &[
+            "trunkline-workforce-rules",
             "trunkline-model",
             "trunkline-directory-rules",
             "trunkline-exports",

@@ -1,0 +1,159 @@
+//! What planners and clients have entered about volume.
+
+use std::collections::BTreeMap;
+
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment, WorkforceFact};
+use trunkline_model::vocabulary::{AdjustmentId, CompanyId, Millis, QueueId, Timestamp};
+
+const DAY_MS: i64 = 86_400_000;
+const SPAN_DAY_COUNT_MAX: i64 = 93;
+const REASON_LEN_MAX: usize = 200;
+/// The adjustments of one company that are not over, at most.
+const PENDING_COUNT_MAX: usize = 200;
+
+/// The fold of the adjustments of all companies. Withdrawn ones stay, because the track record judges what was known at the time.
+#[derive(Debug, Default)]
+pub struct Adjustments {
+    by_company: BTreeMap<CompanyId, Vec<AdjustmentRecord>>,
+}
+
+/// An adjustment and the time in which it was in force.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AdjustmentRecord {
+    /// The adjustment.
+    pub adjustment: ForecastAdjustment,
+    /// When it was made.
+    pub made_at: Timestamp,
+    /// When it was withdrawn.
+    pub withdrawn_at: Option<Timestamp>,
+}
+
+/// Why an adjustment is not made or withdrawn.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum AdjustmentRejection {
+    /// The company has no such queue.
+    #[error("the company has no queue {0}")]
+    UnknownQueue(QueueId),
+    /// The company has no such adjustment, or a client named one of the operator's.
+    #[error("the company has no adjustment {0}")]
+    UnknownAdjustment(AdjustmentId),
+    /// Another adjustment has the id.
+    #[error("{0} names another adjustment")]
+    IdTaken(AdjustmentId),
+    /// A field is out of range; the text names it.
+    #[error("{0}")]
+    Invalid(&'static str),
+}
+
+impl Adjustments {
+    /// Applies a fact of the workforce log.
+    pub fn fold(&mut self, fact: &WorkforceFact, at: Timestamp) {
+        match fact {
+            WorkforceFact::ForecastAdjusted { adjustment } => {
+                let record =
+                    AdjustmentRecord { adjustment: adjustment.clone(), made_at: at, withdrawn_at: None };
+                self.by_company.entry(adjustment.company_id.clone()).or_default().push(record);
+            }
+            WorkforceFact::AdjustmentWithdrawn { adjustment_id, .. } => {
+                let mut all = self.by_company.values_mut().flatten();
+                if let Some(record) = all.find(|it| it.adjustment.adjustment_id == *adjustment_id) {
+                    record.withdrawn_at = Some(at);
+                }
+            }
+            // The other facts are about rosters.
+            _ => {}
+        }
+    }
+
+    /// Every adjustment of a company, in the order in which they were made.
+    pub fn of(&self, company_id: &CompanyId) -> &[AdjustmentRecord] {
+        self.by_company.get(company_id).map(Vec::as_slice).unwrap_or_default()
+    }
+
+    /// Those that are not withdrawn.
+    pub fn in_force(&self, company_id: &CompanyId) -> impl Iterator<Item = &ForecastAdjustment> + use<'_> {
+        self.of(company_id).iter().filter(|it| it.withdrawn_at.is_none()).map(|it| &it.adjustment)
+    }
+
+    /// Decides on a new adjustment. A retry gives no fact.
+    ///
+    /// # Errors
+    /// When a field is out of range, a queue is another company's, or the id is taken.
+    pub fn adjust(
+        &self,
+        directory: &Directory,
+        now: Timestamp,
+        adjustment: ForecastAdjustment,
+    ) -> Result<Vec<WorkforceFact>, AdjustmentRejection> {
+        let mut all = self.by_company.values().flatten().map(|it| &it.adjustment);
+        match all.find(|it| it.adjustment_id == adjustment.adjustment_id) {
+            Some(same) if *same == adjustment => return Ok(Vec::new()),
+            Some(_) => return Err(AdjustmentRejection::IdTaken(adjustment.adjustment_id)),
+            None => {}
+        }
+        let own =
+            |it: &&QueueId| directory.queue(it, now).is_some_and(|it| it.company_id == adjustment.company_id);
+        if let Some(queue_id) = adjustment.queue_ids.iter().find(|it| !own(it)) {
+            return Err(AdjustmentRejection::UnknownQueue(queue_id.clone()));
+        }
+        let pending_count = self.in_force(&adjustment.company_id).filter(|it| it.to > now).count();
+        match fault(&adjustment, now, pending_count) {
+            Some(why) => Err(AdjustmentRejection::Invalid(why)),
+            None => Ok(vec![WorkforceFact::ForecastAdjusted { adjustment }]),
+        }
+    }
+
+    /// Decides on a withdrawal. A client withdraws only promotions.
+    ///
+    /// # Errors
+    /// When the company has no such adjustment.
+    pub fn withdraw(
+        &self,
+        company_id: &CompanyId,
+        adjustment_id: AdjustmentId,
+        by_client: bool,
+        author: String,
+    ) -> Result<Vec<WorkforceFact>, AdjustmentRejection> {
+        let named = self.of(company_id).iter().find(|it| it.adjustment.adjustment_id == adjustment_id);
+        match named.filter(|it| it.adjustment.promotion || !by_client) {
+            None => Err(AdjustmentRejection::UnknownAdjustment(adjustment_id)),
+            Some(it) if it.withdrawn_at.is_some() => Ok(Vec::new()),
+            Some(_) => Ok(vec![WorkforceFact::AdjustmentWithdrawn { adjustment_id, author }]),
+        }
+    }
+}
+
+fn fault(it: &ForecastAdjustment, now: Timestamp, pending_count: usize) -> Option<&'static str> {
+    let (excludes, multiplies) = (it.kind == AdjustmentKind::Exclusion, it.kind == AdjustmentKind::Factor);
+    let counts = !excludes && !multiplies;
+    let faults = [
+        (it.to <= it.from, "the span ends before it begins"),
+        (
+            it.to.since(it.from) > Millis(SPAN_DAY_COUNT_MAX * DAY_MS + 3_600_000),
+            "last_date: at most 92 days after the first",
+        ),
+        (
+            it.to <= now && !excludes,
+            "the span is over: only its exclusion from the history can change a forecast",
+        ),
+        (excludes && it.promotion, "kind: a promotion is of kind FACTOR, EXTRA or TOTAL"),
+        (
+            multiplies && !(1..=1_000_000).contains(&it.factor_basis_points),
+            "factor_basis_points: expected 1 to 1,000,000",
+        ),
+        (!multiplies && it.factor_basis_points != 0, "factor_basis_points: only for kind FACTOR"),
+        (it.contact_count > 10_000_000, "contact_count: expected at most 10,000,000"),
+        (it.kind == AdjustmentKind::Extra && it.contact_count == 0, "contact_count: expected more than zero"),
+        (!counts && it.contact_count != 0, "contact_count: only for the kinds EXTRA and TOTAL"),
+        (!(0..=DAY_MS / 3).contains(&it.handle_ms.0), "handle_ms: expected at most 8 hours"),
+        (it.reason.trim().is_empty(), "reason: say why"),
+        (it.reason.chars().count() > REASON_LEN_MAX, "reason: expected at most 200 characters"),
+        (it.queue_ids.len() > 1_000, "queue_ids: expected at most 1,000"),
+        (
+            pending_count >= PENDING_COUNT_MAX,
+            "the company has 200 adjustments that are not over: withdraw one",
+        ),
+    ];
+    faults.into_iter().find(|(holds, _)| *holds).map(|(_, why)| why)
+}

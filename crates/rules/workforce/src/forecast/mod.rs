@@ -1,0 +1,32 @@
+//! Forecasts of volume and handle time, and the agents that they need (docs/forecast.md, ADR 0057).
+//!
+//! | job | file |
+//! |---|---|
+//! | the contacts of past days, and local quarter-hours | `demand.rs` |
+//! | the method for one queue: day level × intraday profile | `model.rs` |
+//! | what planners and clients have entered | `adjustments.rs` |
+//! | a company's queues with their calendars and adjustments | `company.rs` |
+//! | one day's forecast, its range and its intraday update | `day.rs` |
+//! | the track record | `accuracy.rs` |
+//! | agents needed by a staff group | `staffing.rs` |
+
+mod accuracy;
+mod adjustments;
+mod company;
+mod day;
+mod demand;
+mod model;
+mod staffing;
+#[cfg(test)]
+mod tests;
+
+pub use accuracy::{Accuracy, ErrorSums, SCORED_DAY_COUNT, SCORED_LEADS};
+pub use adjustments::{AdjustmentRecord, AdjustmentRejection, Adjustments};
+pub use company::{CompanyForecaster, ForecastRun, QueueSeries};
+pub use day::{Estimate, ForecastDay, QueueDay};
+pub use demand::{
+    DayDemand, QUARTER_HOUR, QueueHistory, SLOT_COUNT, add_days, days_between, local_slot, midnight,
+    quarter_hours,
+};
+pub use model::{HISTORY_DAY_COUNT_MAX, HISTORY_DAY_COUNT_MIN, UnusualDay};
+pub use staffing::{BACKLOG_DAY_COUNT, QuarterNeed, StaffedQueue, StaffingRules};

@@ -1,0 +1,201 @@
+//! The agents that a staff group needs on queue, by quarter-hour.
+//!
+//! Calls and chats of all queues are one load for Erlang C, because the sum over queues overstaffs. E-mails and tasks are a
+//! backlog with a deadline, and fill the valleys that the calls leave.
+
+use trunkline_model::facts::{Agent, Company, Queue, ServiceGoal};
+use trunkline_model::vocabulary::{Channel, Millis, TermMetric};
+use trunkline_reporting_rules::{Demand, Goal, StaffingError, staffing};
+
+use super::company::QueueSeries;
+use super::day::ForecastDay;
+use super::demand::{QUARTER_HOUR, SLOT_COUNT};
+
+/// Backlog is worked off within this many days, whatever its deadline.
+pub const BACKLOG_DAY_COUNT: i32 = 2;
+
+const WHOLE: u32 = 10_000;
+/// A quarter-hour with fewer contacts than this needs no agent: one stray call at night makes no night shift.
+const VOLUME_MIN: f64 = 0.1;
+/// The most agents that the backlog of one quarter-hour is computed for.
+const BACKLOG_LOAD_MAX: f64 = 10_000.0;
+
+/// One queue's work in successive quarter-hours.
+#[derive(Debug, Clone, PartialEq)]
+pub struct StaffedQueue {
+    /// Its contacts.
+    pub volume: Vec<f64>,
+    /// The agent's time that one contact takes: its handle time, divided by the contacts that an agent has at once.
+    pub work_ms: Vec<f64>,
+    /// Whether it is open.
+    pub open: Vec<bool>,
+    /// Its service level, for calls and chats.
+    pub goal: ServiceGoal,
+    /// The time within which an e-mail or task is answered; `None` for calls and chats.
+    pub deadline: Option<Millis>,
+}
+
+/// What a staff group is staffed for. Zero means not set.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct StaffingRules {
+    /// Replaces the targets of the queues.
+    pub service_level_basis_points: u32,
+    /// The highest occupancy.
+    pub occupancy_max_basis_points: u32,
+    /// The share of on-queue time that is lost.
+    pub shrinkage_basis_points: u32,
+}
+
+/// The agents of one quarter-hour.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct QuarterNeed {
+    /// For calls and chats.
+    pub live_count: u32,
+    /// For e-mails and tasks.
+    pub backlog_count: u32,
+    /// For both, with shrinkage.
+    pub agent_count: u32,
+}
+
+impl StaffedQueue {
+    /// A queue's work on some days, for these agents. The share that the client's own centre takes is left out.
+    pub fn new(
+        company: &Company,
+        queue: &Queue,
+        series: &QueueSeries,
+        days: &[ForecastDay],
+        agents: &[&Agent],
+    ) -> Self {
+        let channel = queue.plan.channel;
+        let rules = agents.iter().flat_map(|it| &it.channels).filter(|it| it.channel == channel);
+        let capacities: Vec<f64> = rules.map(|it| f64::from(it.capacity)).collect();
+        let at_once = (capacities.iter().sum::<f64>() / capacities.len().max(1) as f64).max(1.0);
+        let deadline = matches!(channel, Channel::Email | Channel::Task).then(|| deadline(company, queue));
+        let mut staffed = Self {
+            volume: Vec::new(),
+            work_ms: Vec::new(),
+            open: Vec::new(),
+            goal: company.service_goal(queue),
+            deadline,
+        };
+        for day in days {
+            let (forecast, date) = (day.queues.get(&queue.queue_id), day.date.to_string());
+            let kept = queue.client_centre.as_ref().map_or(1.0, |centre| {
+                (0..100).filter(|percent| !centre.takes(&date, percent * 100, Millis::ZERO)).count() as f64
+                    / 100.0
+            });
+            for (nth, (at, _)) in day.quarters.iter().enumerate() {
+                staffed.volume.push(forecast.map_or(0.0, |it| it.updated[nth] * kept));
+                staffed.work_ms.push(forecast.map_or(0.0, |it| it.handle_ms[nth] / at_once));
+                staffed.open.push(deadline.is_none() || series.open_at(*at));
+            }
+        }
+        staffed
+    }
+}
+
+/// The threshold of the term about first responses, else the queue's own, else a day.
+fn deadline(company: &Company, queue: &Queue) -> Millis {
+    let terms = company.terms.iter().filter(|it| it.queues.is_empty() || it.queues.contains(&queue.queue_id));
+    let agreed = terms
+        .filter(|it| it.metric == TermMetric::FirstResponseInTime)
+        .map(|it| it.service_level.threshold_ms);
+    let set = agreed.chain([queue.service_level_threshold_ms]).find(|it| *it > Millis::ZERO);
+    set.unwrap_or(Millis::from_secs(86_400))
+}
+
+impl StaffingRules {
+    /// The agents for `count` quarter-hours.
+    ///
+    /// # Errors
+    /// When a load is too large to compute.
+    pub fn need(&self, queues: &[StaffedQueue], count: usize) -> Result<Vec<QuarterNeed>, StaffingError> {
+        let live = (0..count).map(|nth| {
+            Ok(QuarterNeed { live_count: self.live_count(queues, nth)?, ..QuarterNeed::default() })
+        });
+        let mut needs = live.collect::<Result<Vec<_>, StaffingError>>()?;
+        let mut backlogs: Vec<_> = queues.iter().filter_map(|it| Some((it.deadline?, it))).collect();
+        // The most urgent work has the first choice of valleys.
+        backlogs.sort_by_key(|(deadline, _)| *deadline);
+        for (deadline, queue) in backlogs {
+            self.place_backlog(queue, deadline, &mut needs)?;
+        }
+        let present = u64::from(WHOLE - self.shrinkage_basis_points.min(WHOLE - 1));
+        for need in &mut needs {
+            let agents =
+                (u64::from(need.live_count + need.backlog_count) * u64::from(WHOLE)).div_ceil(present);
+            need.agent_count = u32::try_from(agents).unwrap_or(u32::MAX);
+        }
+        Ok(needs)
+    }
+
+    fn occupancy_max(&self) -> u32 {
+        if self.occupancy_max_basis_points == 0 { WHOLE } else { self.occupancy_max_basis_points }
+    }
+
+    /// The fewest agents with whom every queue that has contacts reaches its goal.
+    fn live_count(&self, queues: &[StaffedQueue], nth: usize) -> Result<u32, StaffingError> {
+        let live = || queues.iter().filter(|it| it.deadline.is_none() && it.volume[nth] > 0.0);
+        let volume: f64 = live().map(|it| it.volume[nth]).sum();
+        if volume < VOLUME_MIN {
+            return Ok(0);
+        }
+        let work_ms: f64 = live().map(|it| it.volume[nth] * it.work_ms[nth]).sum();
+        let arrivals_per_sec = volume / (QUARTER_HOUR.0 as f64 / 1_000.0);
+        let demand = Demand {
+            arrivals_per_sec,
+            handle_secs: (work_ms / volume / 1_000.0).max(1.0),
+            patience_secs: None,
+        };
+        let mut goals: Vec<_> =
+            live().map(|it| (it.goal.basis_points, it.goal.definition.threshold_ms)).collect();
+        goals.sort_unstable();
+        goals.dedup();
+        goals.into_iter().try_fold(0, |agents: u32, (agreed, threshold)| {
+            let target =
+                if self.service_level_basis_points == 0 { agreed } else { self.service_level_basis_points };
+            let goal = Goal {
+                service_level: target.min(WHOLE - 1),
+                threshold_secs: threshold.0 as f64 / 1_000.0,
+                occupancy_max: self.occupancy_max(),
+                shrinkage: 0,
+            };
+            Ok(agents.max(staffing(&demand, &goal)?.service.agents))
+        })
+    }
+
+    /// Adds one agent for a quarter-hour whenever work is left, where the fewest agents are before its deadline.
+    fn place_backlog(
+        &self,
+        queue: &StaffedQueue,
+        deadline: Millis,
+        needs: &mut [QuarterNeed],
+    ) -> Result<(), StaffingError> {
+        // Without opening hours of its own, backlog is worked while the group takes calls.
+        let follows_calls = queue.open.iter().all(|it| *it) && needs.iter().any(|it| it.live_count > 0);
+        let workable = |nth: &usize| queue.open[*nth] && (!follows_calls || needs[*nth].live_count > 0);
+        let workable: Vec<usize> = (0..needs.len()).filter(workable).collect();
+        let reach =
+            ((deadline.0 / QUARTER_HOUR.0) as usize).clamp(1, BACKLOG_DAY_COUNT as usize * SLOT_COUNT);
+        let capacity_ms = QUARTER_HOUR.0 as f64 * f64::from(self.occupancy_max()) / f64::from(WHOLE);
+        let mut left = 0.0;
+        for (arrived, (volume, work_ms)) in queue.volume.iter().zip(&queue.work_ms).enumerate() {
+            let load = volume * work_ms / capacity_ms;
+            if load > BACKLOG_LOAD_MAX {
+                return Err(StaffingError::Load(load));
+            }
+            left += load;
+            let later = &workable[workable.partition_point(|it| *it < arrived)..];
+            // Work that arrives while the group is closed has its whole deadline from the next opening on.
+            let Some(first) = later.first() else { break };
+            let window = &later[..later.partition_point(|it| *it < first + reach)];
+            while left > 1e-9 {
+                let valley =
+                    window.iter().min_by_key(|it| needs[**it].live_count + needs[**it].backlog_count);
+                needs[*valley.unwrap_or(first)].backlog_count += 1;
+                left -= 1.0;
+            }
+        }
+        Ok(())
+    }
+}
