@@ -116,6 +116,11 @@ impl History {
         facts(&self.billing)
     }
 
+    /// The facts of the campaigns log.
+    pub fn campaign_facts(&self) -> impl Iterator<Item = LocatedFact<'_, CampaignFact>> {
+        facts(&self.campaigns)
+    }
+
     /// The facts of the directory log.
     pub fn directory_facts(&self) -> impl Iterator<Item = LocatedFact<'_, DirectoryFact>> {
         facts(&self.directory)

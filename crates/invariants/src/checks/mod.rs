@@ -2,6 +2,7 @@
 
 pub mod agent_time_agrees;
 pub mod billed_as_measured;
+pub mod campaigns;
 pub mod contacts_end_once;
 pub mod lines_sum_their_items;
 pub mod one_contact_per_thread;
@@ -92,6 +93,10 @@ pub const INVARIANTS: &[Invariant] = &[
     lines_sum_their_items::INVARIANT,
     agent_time_agrees::INVARIANT,
     served_are_invoiced::INVARIANT,
+    campaigns::one_call_per_person::INVARIANT,
+    campaigns::calls_are_permitted::INVARIANT,
+    campaigns::abandons_within_budget::INVARIANT,
+    campaigns::rows_add_up::INVARIANT,
 ];
 
 /// All violations, invariant by invariant.

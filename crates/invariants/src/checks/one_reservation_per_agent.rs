@@ -14,13 +14,14 @@ use crate::history::History;
 pub const INVARIANT: Invariant =
     Invariant { name: "one_reservation_per_agent", promise: "no agent is held for two calls", check };
 
-/// An `AgentReserved` for a call while another reservation of the agent is not released.
+/// An `AgentReserved` for a call, or an `AgentStoodBy`, while another reservation of the agent is not released.
 pub fn check(history: &History) -> Vec<Violation> {
     let mut live = BTreeMap::new();
     let mut found = Vec::new();
     for seen in history.agent_facts() {
         match seen.fact {
-            AgentFact::AgentReserved { agent_id, offer_id, token, channel: Channel::Voice, .. } => {
+            AgentFact::AgentReserved { agent_id, offer_id, token, channel: Channel::Voice, .. }
+            | AgentFact::AgentStoodBy { agent_id, offer_id, token, .. } => {
                 if let Some((other, _)) = live.insert(agent_id, (offer_id, token)) {
                     let message = format!("reserved for {offer_id} while held for {other}");
                     found.push(Violation::at(INVARIANT.name, seen.place, agent_id, message));
@@ -28,6 +29,11 @@ pub fn check(history: &History) -> Vec<Violation> {
             }
             AgentFact::ReservationReleased { agent_id, token, .. }
                 if live.get(agent_id).is_some_and(|(_, held)| *held == token) =>
+            {
+                live.remove(agent_id);
+            }
+            AgentFact::StandByEnded { agent_id, offer_id, .. }
+                if live.get(agent_id).is_some_and(|(held, _)| *held == offer_id) =>
             {
                 live.remove(agent_id);
             }

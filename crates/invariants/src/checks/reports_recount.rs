@@ -114,7 +114,9 @@ fn recount(history: &History) -> BTreeMap<Queue<'_>, VisitCounts> {
             ContactFact::ContactFlowedOut { company_id, queue_id, .. } if !contact.queued => {
                 counts.entry((company_id, queue_id)).or_default().flowed_out += 1;
             }
-            ContactFact::CallbackPromised { .. } | ContactFact::CallPlaced { .. } => contact.dialled = true,
+            ContactFact::CallbackPromised { .. }
+            | ContactFact::CallPlaced { .. }
+            | ContactFact::AttemptBegun { .. } => contact.dialled = true,
             ContactFact::ContactQueueRequested { company_id, queue_id, .. } => {
                 contact.enter((company_id, queue_id))
             }

@@ -40,7 +40,8 @@ pub fn check(history: &History) -> Vec<Violation> {
             found.push(Violation::at(INVARIANT.name, seen.place, key.1, message));
         }
         match seen.fact {
-            AgentFact::AgentReserved { offer_id, expires_at, .. } => {
+            AgentFact::AgentReserved { offer_id, expires_at, .. }
+            | AgentFact::AgentStoodBy { offer_id, expires_at, .. } => {
                 deadlines.insert((cell, offer_id), *expires_at);
                 offered.insert((cell, offer_id), *expires_at);
             }
@@ -56,6 +57,7 @@ pub fn check(history: &History) -> Vec<Violation> {
                 *deadline = (*deadline).min(*resolves_at);
             }
             AgentFact::ReservationAccepted { offer_id, .. }
+            | AgentFact::StandByEnded { offer_id, .. }
             | AgentFact::ReservationReleased { offer_id, .. } => {
                 deadlines.remove(&(cell, offer_id));
                 offered.remove(&(cell, offer_id));

@@ -5,6 +5,7 @@ mod pen;
 
 mod architecture;
 mod planted;
+mod planted_campaigns;
 mod priced_as_modelled;
 mod stories;
 mod transfers;

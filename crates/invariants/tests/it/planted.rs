@@ -474,16 +474,17 @@ fn an_abandoned_call_on_an_invoice_is_found() {
 #[test]
 fn every_invariant_is_named_after_its_file_and_has_a_planted_violation() {
     let dir = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src/checks");
-    let mut files: Vec<String> = std::fs::read_dir(dir)
-        .unwrap()
+    let mut files: Vec<String> = [dir.join("campaigns"), dir]
+        .iter()
+        .flat_map(|dir| std::fs::read_dir(dir).unwrap())
         .map(|it| it.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned())
-        .filter(|it| it != "mod")
+        .filter(|it| it != "mod" && it != "campaigns")
         .collect();
     files.sort();
     let mut names: Vec<&str> = INVARIANTS.iter().map(|it| it.name).collect();
     names.sort_unstable();
     assert_eq!(files, names);
-    let tests = include_str!("planted.rs");
+    let tests = concat!(include_str!("planted.rs"), include_str!("planted_campaigns.rs"));
     for name in names {
         assert!(tests.contains(&format!("\"{name}\"")), "{name} is planted nowhere");
     }

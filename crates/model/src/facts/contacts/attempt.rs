@@ -94,7 +94,7 @@ pub enum AbandonCause {
     NoAgent,
     /// The lead hung up while waiting for an agent.
     HungUp,
-    /// An agent stood by, but its phone or agent-state failed.
+    /// An agent stood by, but its phone or agent-state failed, or the lead hung up before they were connected.
     AgentLost,
     /// The media node stopped.
     NodeStopped,

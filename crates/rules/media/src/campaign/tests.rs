@@ -226,7 +226,7 @@ fn lead_call(mode: AttemptMode) -> Input {
         ring_ms: Millis(25_000),
         agent_id: Some(id("agt_anna")),
         abandon_prompt: "sorry".to_owned(),
-        opt_out_key: Some(id("9")),
+        opt_out_key: Some("9".parse().unwrap()),
         opt_out_prompt: String::new(),
         subject: String::new(),
     }))
@@ -252,7 +252,7 @@ fn every_attempt_is_begun_before_its_invite_and_settled_once() {
         (30, granted.clone()),
     ];
     let (bye, nine, late) =
-        ((12_000, Input::CallerBye), (11_500, Input::Key(id("9"))), (11_000, Input::Tick));
+        ((12_000, Input::CallerBye), (11_500, Input::Key("9".parse().unwrap())), (11_000, Input::Tick));
     for (mode, script, story) in [
         (Predictive, vec![(25_000, Input::Tick)], "INVITE Unanswered"),
         (Predictive, vec![gone.clone(), failed(CallFailure::Refused)], "INVITE WrongNumber"),
@@ -267,7 +267,7 @@ fn every_attempt_is_begun_before_its_invite_and_settled_once() {
         (
             Predictive,
             vec![answered.clone(), stand_by.clone(), (9_005, Input::CallerBye)],
-            "INVITE AttemptAnswered CallerGone HungUp",
+            "INVITE AttemptAnswered CallerGone AgentLost",
         ),
         (
             Predictive,
@@ -287,7 +287,7 @@ fn every_attempt_is_begun_before_its_invite_and_settled_once() {
         (Agentless, vec![answered.clone(), nine], "INVITE AttemptAnswered hello OptOutHeard"),
         (
             Agentless,
-            vec![answered.clone(), (9_500, Input::Key(id("8"))), bye.clone()],
+            vec![answered.clone(), (9_500, Input::Key("8".parse().unwrap())), bye.clone()],
             "INVITE AttemptAnswered hello",
         ),
         (

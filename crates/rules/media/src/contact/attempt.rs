@@ -86,12 +86,12 @@ impl Attempt {
                 self.stage = AttemptStage::Settled
             }
             (AttemptStage::NeedsAgent, ContactFact::ContactEnded { cause, .. }) => {
-                let stopped = *cause == ContactEndCause::Drained;
-                return Some(self.abandoned(if stopped {
-                    AbandonCause::NodeStopped
-                } else {
-                    AbandonCause::HungUp
-                }));
+                let cause = match cause {
+                    ContactEndCause::Drained => AbandonCause::NodeStopped,
+                    _ if self.agent_lost => AbandonCause::AgentLost,
+                    _ => AbandonCause::HungUp,
+                };
+                return Some(self.abandoned(cause));
             }
             _ => {}
         }
