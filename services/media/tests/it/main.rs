@@ -7,6 +7,7 @@ mod announcements;
 mod call_control;
 mod callback;
 mod calls;
+mod campaigns;
 mod config_changes;
 mod external_numbers;
 mod failover;

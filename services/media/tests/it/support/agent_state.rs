@@ -95,9 +95,14 @@ impl FakeAgentState {
 
     /// Writes one fact to the agents log.
     pub async fn tell(&self, fact: AgentFact) {
+        self.tell_at(0, fact).await;
+    }
+
+    /// The same for a fact whose time matters.
+    pub async fn tell_at(&self, at: i64, fact: AgentFact) {
         let (writer, count) = &mut *self.writer.lock().await;
         *count += 1;
-        writer.append(&record(count.cast_signed(), *count, [fact])).unwrap().await.unwrap();
+        writer.append(&record(at.max(count.cast_signed()), *count, [fact])).unwrap().await.unwrap();
     }
 }
 

@@ -266,7 +266,7 @@ pub fn causes(facts: &[Recorded<ContactFact>]) -> Vec<ContactEndCause> {
         .collect()
 }
 
-fn write_tone(path: &Path, ms: usize) {
+pub fn write_tone(path: &Path, ms: usize) {
     let samples: Vec<i16> = (0..ms * 8).map(|n| if n % 16 < 8 { 4_000 } else { -4_000 }).collect();
     std::fs::write(path, trunkline_media::wire::wav::file_of(&samples)).unwrap();
 }
