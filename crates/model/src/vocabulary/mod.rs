@@ -10,6 +10,7 @@ mod flow_step;
 mod ids;
 mod log;
 mod money;
+mod month;
 mod percent;
 mod phone;
 mod queue;
@@ -30,6 +31,7 @@ pub use flow_step::{
 pub use ids::*;
 pub use log::{Cell, Epoch, InputPosition, LogName, Position};
 pub use money::{Currency, Exact, Money, MoneyError};
+pub use month::Month;
 pub use percent::percent;
 pub use phone::{PhoneNumber, PhoneNumberError};
 pub use queue::announcement::{ANNOUNCEMENTS_MAX, Announcement, Spoken, spoken};

@@ -10,13 +10,12 @@ use crate::invoice::InvoiceError;
 use crate::ledger::Ledger;
 use crate::measured::{Charged, MeasuredWork};
 use crate::segments::{invoiced_items, with_margin};
-use crate::tariff::month::Month;
 use crate::tariff::quantity::{Charge, Free};
 use crate::terms::Terms;
 use crate::unpriced::{Count, Unpriced};
 use crate::versions::charged;
 use trunkline_model::facts::{PricedPer, WorkFate as Fate, WorkPart};
-use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Month, Timestamp};
 
 /// A month's work time, split into charged, free and suspended.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -12,12 +12,11 @@ use crate::issue::{
 };
 use crate::ledger::Ledger;
 use crate::segments::invoiced_items;
-use crate::tariff::month::Month;
 use crate::terms::Terms;
 use trunkline_model::facts::{BillingFact, RatedItem, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
-    CompanyId, ContactId, DisputeId, EventId, Exact, InvoiceId, Money, Timestamp,
+    CompanyId, ContactId, DisputeId, EventId, Exact, InvoiceId, Money, Month, Timestamp,
 };
 
 /// The maximum number of items stored as evidence.

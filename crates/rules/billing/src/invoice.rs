@@ -10,13 +10,12 @@ use crate::ledger::{Item, Ledger};
 use crate::measured::{Charged, MeasuredItem};
 use crate::segments::invoiced_items;
 use crate::tariff::bill::RatingError;
-use crate::tariff::month::Month;
 use crate::tariff::proration::{Proration, VersionSpan, top_up};
 use crate::terms::Terms;
 use crate::versions::charged;
 use trunkline_model::facts::{Contract, InvoiceLine, InvoiceLineKind, LineDetails, MinimumPeriod, UsageUnit};
 use trunkline_model::kernel::{StateHash, StateHasher};
-use trunkline_model::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Money, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Money, Month, Timestamp};
 
 /// An invoice in its current state.
 #[derive(Debug, Clone, PartialEq, Eq)]

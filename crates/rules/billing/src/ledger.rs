@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::measured::MeasuredWork;
 use crate::rating::amount;
-use crate::tariff::month::Month;
 use crate::term_results::TermResults;
 use trunkline_model::facts::{BillingFact, Recorded, ReportFact, UsageUnit};
 use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
-    AgentId, CompanyId, ContactId, ContractId, EventId, Exact, ItemId, Millis, Money, SessionId, Timestamp,
+    AgentId, CompanyId, ContactId, ContractId, EventId, Exact, ItemId, Millis, Money, Month, SessionId,
+    Timestamp,
 };
 
 /// A rated piece of work.

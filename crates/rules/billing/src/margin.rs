@@ -10,9 +10,8 @@ use crate::invoice::{InvoiceError, invoice_of, measured_items_of};
 use crate::ledger::Ledger;
 use crate::segments::invoiced_items;
 use crate::staff::Pay;
-use crate::tariff::month::Month;
 use crate::terms::Terms;
-use trunkline_model::vocabulary::{AgentId, CompanyId, Currency, Exact, Millis, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Currency, Exact, Millis, Month, Timestamp};
 
 const HOUR: Millis = Millis(3_600_000);
 

@@ -8,11 +8,10 @@
 //!   offset stays when another part gets a price later;
 //! - work that has the item of the whole has no parts. So what was rated before work was cut stays as it was.
 
-use crate::tariff::month::Month;
 use crate::terms::Terms;
 use crate::work::Work;
 use trunkline_model::facts::Contract;
-use trunkline_model::vocabulary::{CompanyId, ItemId, Millis, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ItemId, Millis, Month, Timestamp};
 
 /// A part of a piece of work with one price.
 #[derive(Debug)]

@@ -1,19 +1,9 @@
 //! The serialised form of open and suspended work, so that billing resumes where it stopped.
 
-use crate::tariff::month::Month;
 use crate::unpriced::UnpricedPart;
 use crate::work::{Contradiction, Mark, Work};
-use trunkline_model::kernel::{Saved, restore_text, save_text};
+use trunkline_model::kernel::Saved;
 use trunkline_model::{saved_choices, saved_records};
-
-impl Saved for Month {
-    fn save(&self, out: &mut Vec<u8>) {
-        save_text(&self.to_string(), out);
-    }
-    fn restore(input: &mut &[u8]) -> Option<Self> {
-        Self::parse(restore_text(input)?)
-    }
-}
 
 /// Only work with a unit waits for a price, and a message or an attempt has none. So `piece` is no part of this form.
 impl Saved for Work {

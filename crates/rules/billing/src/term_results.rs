@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::tariff::adjustments::TermResult;
-use crate::tariff::month::Month;
 use crate::terms::Terms;
 use trunkline_model::facts::{FiguresPublished, ReportFact, Tariff};
-use trunkline_model::vocabulary::CompanyId;
+use trunkline_model::vocabulary::{CompanyId, Month};
 
 /// The fold of the reports log: the figure of each term in the last revision of each company's month.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

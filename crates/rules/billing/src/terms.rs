@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 
 use crate::segments::with_margin;
 use crate::staff::Staff;
-use crate::tariff::month::Month;
 use crate::work::Work;
 use trunkline_model::facts::{
     Calendar, Contract, DefinitionKind, DirectoryFact, Invoicing, MinimumPeriod, PricedPer, Recorded, Seller,
@@ -14,7 +13,7 @@ use trunkline_model::facts::{
 };
 use trunkline_model::kernel::{Projection, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
-    AgentId, CalendarId, Cell, CompanyId, ContractId, Millis, SellerId, Term, Timestamp,
+    AgentId, CalendarId, Cell, CompanyId, ContractId, Millis, Month, SellerId, Term, Timestamp,
 };
 
 /// The version of the rules by which a month is added up. Issued invoices pin it, and those of the first rules name none. It

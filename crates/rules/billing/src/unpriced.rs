@@ -4,11 +4,10 @@
 use std::collections::BTreeMap;
 
 use crate::parts::{Gap, gaps};
-use crate::tariff::month::Month;
 use crate::terms::Terms;
 use crate::work::Work;
 use trunkline_model::facts::{Activity, UsageUnit};
-use trunkline_model::vocabulary::{CompanyId, Millis};
+use trunkline_model::vocabulary::{CompanyId, Millis, Month};
 
 /// Work without a price, by company and month.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -7,13 +7,12 @@ use crate::ledger::Ledger;
 use crate::measured::Charged;
 use crate::segments::{invoiced_items, usage_by_contact, with_margin};
 use crate::tariff::bill::{ContractMonth, LineKind, Version, bill_versions};
-use crate::tariff::month::Month;
 use crate::tariff::proration::VersionSpan;
 use crate::tariff::usage::{Usage, served_at};
 use crate::term_results::Service;
 use crate::terms::Terms;
 use trunkline_model::facts::{Contract, Measure, MinimumPeriod, PricedPer};
-use trunkline_model::vocabulary::{CompanyId, ContactId, ItemId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, ItemId, Month, Timestamp};
 
 /// The months of a company's contracts with tariffs, by version. The first of the books is the ledger.
 pub(super) fn charged<'a>(

@@ -4,7 +4,7 @@ use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::facts::{AgentFact, ContactFact, Recorded};
 use trunkline_model::kernel::rows::{Rows, RowsMut, read, write};
 
-use crate::contacts;
+use crate::{contacts, evaluations, figures};
 
 /// Folds a fact of the quality log, unless the rows have it: the owner folds its facts when it decides them.
 pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
@@ -14,6 +14,11 @@ pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
     }
     write(rows, &format!("sequence/{}", meta.stream), &meta.sequence);
     contacts::fold_reason(rows, recorded);
+    evaluations::fold(rows, recorded);
+    evaluations::calibrations::fold(rows, recorded);
+    figures::terms::fold(rows, recorded);
+    figures::kpis::fold(rows, recorded);
+    figures::contests::fold(rows, recorded);
 }
 
 /// Folds a fact of the contacts log.

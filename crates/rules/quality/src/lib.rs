@@ -5,8 +5,14 @@
 
 mod contacts;
 mod decision;
+pub mod evaluations;
+pub mod figures;
 mod fold;
+mod periods;
+mod rejection;
 
 pub use contacts::{ContactSummary, contact};
 pub use decision::Decision;
 pub use fold::{fold_agent, fold_contact, fold_quality};
+pub use periods::LocalMonth;
+pub use rejection::Rejection;

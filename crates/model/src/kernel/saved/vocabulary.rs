@@ -53,6 +53,15 @@ impl Saved for Money {
     }
 }
 
+impl Saved for Month {
+    fn save(&self, out: &mut Vec<u8>) {
+        save_text(&self.to_string(), out);
+    }
+    fn restore(input: &mut &[u8]) -> Option<Self> {
+        Self::parse(restore_text(input)?)
+    }
+}
+
 impl Saved for LogName {
     fn save(&self, out: &mut Vec<u8>) {
         save_text(self.as_str(), out);

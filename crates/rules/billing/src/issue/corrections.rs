@@ -14,10 +14,9 @@ use super::draft::{InvoiceInputs, Problem, due_lines};
 use crate::details::price_correction;
 use crate::invoice::InvoiceError;
 use crate::ledger::Ledger;
-use crate::tariff::month::Month;
 use crate::terms::{RULES, Terms};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind, Invoicing};
-use trunkline_model::vocabulary::{CalendarId, CompanyId, Currency, Millis};
+use trunkline_model::vocabulary::{CalendarId, CompanyId, Currency, Millis, Month};
 
 /// Separates the text of a correction from its cause.
 const CAUSE_LEAD: &str = ". Cause: ";

@@ -14,7 +14,6 @@ use crate::invoice::{Invoice, InvoiceError, invoice, whole_invoice};
 use crate::ledger::Ledger;
 use crate::measured::Charged;
 use crate::segments::invoiced_items;
-use crate::tariff::month::Month;
 use crate::terms::{RULES, Terms};
 use crate::unpriced::Unpriced;
 use crate::versions::charged;
@@ -23,7 +22,7 @@ use trunkline_model::facts::{
     WorkPart,
 };
 use trunkline_model::vocabulary::{
-    CalendarId, CompanyId, ContractId, Currency, Exact, InvoiceId, Millis, Money, SellerId, Timestamp,
+    CalendarId, CompanyId, ContractId, Currency, Exact, InvoiceId, Millis, Money, Month, SellerId, Timestamp,
 };
 
 /// How long after its end a month without contact work waits for its figures. Reporting publishes a month in which every caller
@@ -87,7 +86,7 @@ pub enum Problem {
     },
     /// Its credits and bonuses are not known yet.
     #[error(
-        "reporting has not published the figures of {month} on which a credit or bonus depends ({}): wait for them, or issue without \
+        "the figures of {month} on which a credit or bonus depends ({}) are not published yet: wait for them, or issue without \
          figures, and the next invoice corrects it",
         .terms.join(", ")
     )]

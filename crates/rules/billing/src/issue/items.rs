@@ -9,10 +9,9 @@ use super::draft::month_lines;
 use crate::invoice::{InvoiceError, measured_items};
 use crate::ledger::Ledger;
 use crate::measured::MeasuredItem;
-use crate::tariff::month::Month;
 use crate::terms::{RULES, Terms};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind};
-use trunkline_model::vocabulary::{CompanyId, ContactId, Currency, Millis, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Currency, Millis, Month, Timestamp};
 
 /// A tariff's own time zone moves the bounds of a month by no more than this.
 const ZONE_OFFSET_MAX: Millis = Millis::from_secs(26 * 3_600);

@@ -23,10 +23,9 @@ pub use payment::{Payment, mark_paid};
 
 use crate::costs::CostError;
 use crate::invoice::InvoiceError;
-use crate::tariff::month::Month;
 use draft::local_day;
 use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument};
-use trunkline_model::vocabulary::{CompanyId, EventId, InvoiceId, Money, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, EventId, InvoiceId, Money, Month, Timestamp};
 
 /// The longest reason, claim or answer, in characters.
 pub const TEXT_LEN_MAX: usize = 2_000;

@@ -6,14 +6,13 @@ use std::collections::{BTreeMap, VecDeque};
 
 use crate::tariff::adjustments::{ServiceBasis, TermResult, close};
 use crate::tariff::bands::apply;
-use crate::tariff::month::Month;
 use crate::tariff::proration::{Days, VersionSpan};
 use crate::tariff::quantity::{Charge, Free, charge, counted};
 use crate::tariff::sheet::Sheet;
 use crate::tariff::surcharge::Surcharges;
 use crate::tariff::usage::{Usage, priced_segments};
 use trunkline_model::facts::{Calendar, Measure, MinimumPeriod, Price, Tariff};
-use trunkline_model::vocabulary::{CalendarId, Currency, Exact, Money, MoneyError, Timestamp};
+use trunkline_model::vocabulary::{CalendarId, Currency, Exact, Money, MoneyError, Month, Timestamp};
 
 /// What the bill of one tariff is made of.
 #[derive(Debug, Clone)]

@@ -5,7 +5,6 @@ pub(crate) mod bands;
 pub(crate) mod bill;
 pub(crate) mod breakdown;
 pub(crate) mod increments;
-pub(crate) mod month;
 pub(crate) mod proration;
 pub(crate) mod quantity;
 pub(crate) mod sheet;
