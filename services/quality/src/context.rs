@@ -19,6 +19,7 @@ pub(crate) struct Context {
     pub directory: Shared<DirectoryFold>,
     /// Ready once the configuration is folded.
     pub directory_health: Component,
+    pub directory_owner: Owners,
     pub reporting: Owners,
     pub workforce: Owners,
 }
@@ -29,10 +30,20 @@ impl Context {
         let owners = |service, kind, configured| {
             Owners::new(service, kind, configured, Some(agent_state.clone()), REQUEST_TIME_MAX)
         };
+        let directory_owner =
+            owners(Identity::Directory, "directory", addresses(&platform.endpoints.directory));
         let reporting = owners(Identity::Reporting, "reports", addresses(&platform.endpoints.reporting));
         let workforce = owners(Identity::Workforce, "workforce", Vec::new());
         let directory_health = platform.health.component("quality/directory");
-        Self { config, platform, directory: Shared::default(), directory_health, reporting, workforce }
+        Self {
+            config,
+            platform,
+            directory: Shared::default(),
+            directory_health,
+            directory_owner,
+            reporting,
+            workforce,
+        }
     }
 
     /// Reads the configuration as it is now.

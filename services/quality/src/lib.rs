@@ -7,11 +7,13 @@
 //! | follow the logs; decide, append and reply | `owner.rs` |
 //! | a tenure's handle for requests and workers; the cells of the process | `port.rs`; `cells.rs` |
 //! | gRPC | `api/` |
+//! | report passed exams to the directory | `exam_passes.rs` |
 
 mod api;
 mod cells;
 mod config;
 mod context;
+mod exam_passes;
 mod owner;
 mod port;
 

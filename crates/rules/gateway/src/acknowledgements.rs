@@ -48,7 +48,8 @@ impl Acknowledgements {
     /// acknowledged, because its longest caller changes all the time.
     pub fn covering(&self, breach: &Breach, now: Timestamp) -> Option<&Acknowledgement> {
         let last = self.0.get(&(breach.kind, breach.subject.clone()))?;
-        let same = breach.kind == AlertKind::LongWait || breach.since <= last.at;
+        let same = matches!(breach.kind, AlertKind::LongWait | AlertKind::CertificationsEnding)
+            || breach.since <= last.at;
         (same && now < last.expires_at).then_some(last)
     }
 }

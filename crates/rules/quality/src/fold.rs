@@ -13,6 +13,8 @@ pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
         return;
     }
     write(rows, &format!("sequence/{}", meta.stream), &meta.sequence);
+    crate::exams::fold(rows, recorded);
+    crate::trials::fold(rows, recorded);
     contacts::fold_reason(rows, recorded);
     evaluations::fold(rows, recorded);
     evaluations::calibrations::fold(rows, recorded);

@@ -6,10 +6,12 @@
 mod contacts;
 mod decision;
 pub mod evaluations;
+pub mod exams;
 pub mod figures;
 mod fold;
 mod periods;
 mod rejection;
+pub mod trials;
 
 pub use contacts::{ContactSummary, contact};
 pub use decision::Decision;

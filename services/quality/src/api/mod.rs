@@ -1,11 +1,14 @@
 //! The gRPC interface, one file a service.
 
+mod exams;
+
 use std::fmt::Display;
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
 use tonic::Status;
 use tonic::service::Routes;
+use trunkline_proto::quality::v1::exam_service_server::ExamServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::cells::Cells;
@@ -16,7 +19,7 @@ pub(crate) struct QualityApi(pub Cells);
 
 pub(crate) fn routes(cells: &Cells) -> Routes {
     let api = QualityApi(cells.clone());
-    Routes::default()
+    Routes::default().add_service(ExamServiceServer::new(api.clone()))
 }
 
 pub(crate) fn invalid(code: &'static str, why: impl Into<String>) -> Status {
