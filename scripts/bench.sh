@@ -76,6 +76,9 @@ bench() {
         # Each browser has a socket.
         ulimit -n "$(ulimit -Hn)"
         run_release trunkline-loadtest bench webrtc --dir "$dir" "${@:2}" ;;
+    campaign)
+        need_calls
+        run_release trunkline-loadtest bench campaign --dir "$dir" "${@:2}" ;;
     chat)
         # Each visitor has a socket.
         ulimit -n "$(ulimit -Hn)"

@@ -1,6 +1,7 @@
 //! The demo and the smoke run: real calls on a real cluster, recounted from sipp's logs; and the benches.
 
 pub mod bench_call;
+pub mod bench_campaign;
 pub mod bench_chat;
 pub mod bench_log;
 pub mod bench_raft;

@@ -5,7 +5,8 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 use trunkline_loadtest::{
-    bench_call, bench_chat, bench_log, bench_raft, bench_start, bench_webrtc, demo, run, stage,
+    bench_call, bench_campaign, bench_chat, bench_log, bench_raft, bench_start, bench_webrtc, demo, run,
+    stage,
 };
 use trunkline_rig::{Cluster, Failure, Shape, beside_us};
 
@@ -142,6 +143,8 @@ enum Bench {
     Webrtc(bench_webrtc::Options),
     /// Measures web chats on one node: the time to the other side, and memory at ten times the history.
     Chat(bench_chat::Options),
+    /// Runs a predictive campaign against sipp: report and invoice beside a recount of sipp's logs, and answer to audio.
+    Campaign(bench_campaign::Options),
 }
 
 #[derive(Debug, clap::Args)]
@@ -274,6 +277,9 @@ async fn main() -> ExitCode {
         Command::Bench(Bench::Start(args)) => judged(Box::pin(bench_start(args)).await),
         Command::Bench(Bench::Chat(options)) => {
             judged(Box::pin(bench_chat::run(options, &mut std::io::stdout())).await)
+        }
+        Command::Bench(Bench::Campaign(options)) => {
+            judged(Box::pin(bench_campaign::run(options, &mut std::io::stdout())).await)
         }
         Command::Bench(Bench::Webrtc(options)) => {
             judged(Box::pin(bench_webrtc::run(options, &mut std::io::stdout())).await)

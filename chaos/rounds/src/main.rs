@@ -5,6 +5,7 @@
 //! show damage which an earlier one did not. Rounds of the voters alone ([`raft`]) come first, each with its own group
 //! of voters.
 
+mod campaign;
 mod disasters;
 mod faults;
 mod judge;
@@ -90,7 +91,7 @@ impl RunArgs {
                 "short" => chosen.extend(FAULTS.iter().filter(|fault| fault.short)),
                 name if raft::ROUNDS.iter().any(|round| round.name == name) => {}
                 name if disasters::ROUNDS.iter().any(|round| round.name == name) => {}
-                taking_over::NAME | real_phones::NAME => {}
+                taking_over::NAME | real_phones::NAME | campaign::NAME => {}
                 name => {
                     let fault = FAULTS.iter().find(|fault| fault.name == name);
                     chosen.push(fault.ok_or_else(|| {
@@ -137,6 +138,7 @@ async fn main() -> ExitCode {
             }
             println!("{:<28} {}; a cluster of its own", taking_over::NAME, taking_over::WHAT);
             println!("{:<28} {}; a cluster of its own", real_phones::NAME, real_phones::WHAT);
+            println!("{:<28} {}; a cluster of its own", campaign::NAME, campaign::WHAT);
             for round in &disasters::ROUNDS {
                 println!(
                     "{:<28} {}; a disaster{}",
@@ -197,6 +199,16 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
             biased;
             () = interrupted() => return Err(Failure::new("interrupted")),
             outcome = Box::pin(taking_over::play(&args.dir, &program)) => outcome?,
+        };
+        println!("{}", outcome.json());
+        rows.push(Row::of_kept_calls(&outcome));
+    }
+    if args.names.iter().any(|name| ["all", campaign::NAME].contains(&name.as_str())) {
+        let _alone = DirectoryLock::in_dir(&args.dir)?;
+        let outcome = tokio::select! {
+            biased;
+            () = interrupted() => return Err(Failure::new("interrupted")),
+            outcome = Box::pin(campaign::play(&args.dir, &program)) => outcome?,
         };
         println!("{}", outcome.json());
         rows.push(Row::of_kept_calls(&outcome));

@@ -80,13 +80,23 @@ impl Phone<'_> {
     /// # Errors
     /// When it cannot be started.
     pub async fn listen(&self, dir: &Path) -> Result<Sipp, Failure> {
+        self.listen_with(dir, None).await
+    }
+
+    /// Starts it without registering it. With a port, its audio goes there and is not echoed.
+    ///
+    /// # Errors
+    /// When it cannot be started.
+    pub async fn listen_with(&self, dir: &Path, audio_port: Option<u16>) -> Result<Sipp, Failure> {
+        let scenario = audio_port
+            .map_or_else(|| PHONE.to_owned(), |port| PHONE.replace("[media_port]", &port.to_string()));
         std::fs::create_dir_all(dir)?;
         std::fs::write(dir.join("plan.csv"), format!("SEQUENTIAL\n{}", self.plan))?;
         let (codec, payload_type) = (self.codec.0, self.codec.1.to_string());
         let args = ["-inf", "plan.csv", "-rtp_echo"];
         let keys = ["-key", "payload_type", &payload_type, "-key", "codec", codec];
         let args = args.iter().chain(&keys).map(ToString::to_string).collect();
-        let mut phone = Sipp::start(Start { scenario: PHONE, dir, args, server: "", site: self.site })?;
+        let mut phone = Sipp::start(Start { scenario: &scenario, dir, args, server: "", site: self.site })?;
         until("a phone that listens", async || {
             let taken = std::net::UdpSocket::bind(("127.0.0.1", phone.port)).is_err();
             let ended = phone.exit_code().is_some();

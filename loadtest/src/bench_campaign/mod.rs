@@ -1,0 +1,157 @@
+//! Runs a predictive campaign against sipp. Compares its report and its invoice with a recount of sipp's logs, and measures the
+//! time from a lead's answer until audio has gone from the agent to the lead and back.
+
+pub mod carrier;
+pub mod floor;
+mod voice;
+
+use std::collections::BTreeMap;
+use std::io::Write;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use serde_json::{Value, json};
+use trunkline_rig::http::{field, int, list, text};
+use trunkline_rig::{Failure, Shape, machine, within};
+
+use self::carrier::{CarrierCall, called_twice_at_once};
+use self::floor::{CAMPAIGN, CampaignFloor, LEAD_COUNT_MAX, Size};
+
+/// The bar for the time from answer to audio at the 99th percentile, in ms.
+const AUDIO_MS_MAX: i64 = 200;
+/// How far the invoice's talk time may be from sipp's, on average per conversation, in ms.
+const TALK_OFF_MS_MAX: i64 = 100;
+/// The prices of the contract, in millionths of a euro.
+const ATTEMPT_MICROS: i64 = 20_000;
+const REACHED_MICROS: i64 = 500_000;
+
+/// The size of a run.
+#[derive(Debug, Clone, clap::Args)]
+pub struct Options {
+    /// The directory for data and logs. It is emptied first.
+    #[arg(long, default_value = "target/bench-campaign")]
+    pub dir: PathBuf,
+    /// The `trunkline` program. Default: the one in the directory of this program.
+    #[arg(long)]
+    pub program: Option<PathBuf>,
+    /// How many leads are called, each once. There is an agent for every 50 of them, and at least 5.
+    #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u16).range(10..=LEAD_COUNT_MAX as i64))]
+    pub leads: u16,
+}
+
+/// Measures, and writes one line of JSON a figure. Returns whether every bar was met.
+///
+/// # Errors
+/// When the node does not start, or the campaign does not end.
+pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
+    tokio::select! {
+        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
+        done = Box::pin(measure(options, out)) => done,
+    }
+}
+
+async fn measure(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
+    let program = options.program.map_or_else(trunkline_rig::beside_us, Ok)?;
+    let lead_count = usize::from(options.leads);
+    let size = Size { lead_count, agent_count: (lead_count / 50).max(5), attempt_count_max: 1 };
+    let floor = CampaignFloor::start(&options.dir, &program, Shape::ONE_PROCESS, size).await?;
+    let began = Instant::now();
+    floor.finished(Duration::from_secs(60 + 10 * (lead_count / size.agent_count) as u64)).await?;
+    let (seconds, calls) = (began.elapsed().as_secs(), floor.calls());
+    let (machine, mut passed) = (machine(&options.dir), true);
+    let mut report = |mut line: Value, met: bool| {
+        passed &= met;
+        (line["bench"], line["passed"], line["machine"]) =
+            ("campaign".into(), met.into(), machine.as_str().into());
+        writeln!(out, "{line}")
+    };
+
+    let (twice, violations) = (called_twice_at_once(&calls), floor.violations().await?);
+    let line = json!({
+        "figure": "calls", "leads": lead_count, "agents": size.agent_count, "seconds": seconds, "calls": calls.len(),
+        "called_twice_at_once": twice.len(), "violations": violations,
+    });
+    report(line, calls.len() == lead_count && twice.is_empty() && violations.is_empty())?;
+
+    let mut recount: BTreeMap<&str, i64> = BTreeMap::new();
+    calls.iter().for_each(|call| *recount.entry(call.outcome()).or_default() += 1);
+    let compliance = floor.rest.get(&format!("{CAMPAIGN}/compliance")).await.map_err(Failure::new)?;
+    let outcomes = list(&compliance, "outcomes").iter().map(|it| (text(it, "name"), int(it, "count")));
+    let reported: BTreeMap<&str, i64> = outcomes.filter(|it| it.0 != "not_placed").collect();
+    let rate = int(field(&compliance, "total"), "abandoned_basis_points");
+    let line =
+        json!({ "figure": "report", "sipp": recount, "reported": reported, "abandoned_basis_points": rate });
+    report(line, recount == reported && rate <= 300)?;
+
+    let conversations = conversations(&floor, &calls).await?;
+    let count = |outcome| recount.get(outcome).copied().unwrap_or(0);
+    let expected = [
+        (calls.len() as i64 - count("abandoned")) * ATTEMPT_MICROS,
+        count("connected") * REACHED_MICROS,
+        count("connected"),
+    ];
+    let mut billed = ([0; 3], 0);
+    // Billing follows the logs. If it never agrees, the figure shows its last state.
+    let _ = within(Duration::from_secs(20), "the invoice", async || {
+        let invoice =
+            floor.rest.get("/v1/companies/cmp_survey/invoices/running").await.map_err(Failure::new)?;
+        let sum = |price: &str, name| -> i64 {
+            let of_price = |line: &&Value| text(line, "line_id").split('/').nth(2) == Some(price);
+            list(&invoice, "lines").iter().filter(of_price).map(|line| int(line, name)).sum()
+        };
+        billed = (
+            [sum("attempts", "amount_micros"), sum("reached", "amount_micros"), sum("talk", "item_count")],
+            sum("talk", "measured_ms"),
+        );
+        if billed.0 == expected { Ok(()) } else { Err(Failure::new("it differs")) }
+    })
+    .await;
+    let talk_ms: i64 = conversations.iter().map(|it| it.talk_ms).sum();
+    let figures = |[attempts, reached, conversations]: [i64; 3], talk_ms: i64| json!({ "attempts_micros": attempts, "reached_micros": reached, "conversations": conversations, "talk_ms": talk_ms });
+    let line = json!({ "figure": "invoice", "sipp": figures(expected, talk_ms), "billed": figures(billed.0, billed.1) });
+    report(line, billed.0 == expected && (billed.1 - talk_ms).abs() <= TALK_OFF_MS_MAX * count("connected"))?;
+
+    let mut delays: Vec<i64> = conversations.iter().filter_map(|it| it.audio_after_ms).collect();
+    delays.sort_unstable();
+    let at = |percent: usize| delays.get(delays.len().saturating_sub(1) * percent / 100).copied();
+    let silent = conversations.len() - delays.len();
+    let line = json!({
+        "figure": "answer_to_audio", "calls": delays.len(), "silent": silent, "p50_ms": at(50), "p99_ms": at(99), "max_ms": at(100),
+    });
+    report(line, silent == 0 && at(99).is_some_and(|it| it < AUDIO_MS_MAX))?;
+    Ok(passed)
+}
+
+struct Conversation {
+    /// From the lead's answer until the agent heard its own voice echoed.
+    audio_after_ms: Option<i64>,
+    /// From then until the lead hung up.
+    talk_ms: i64,
+}
+
+/// Pairs the carrier's answers with those in the log by their order. The log only says which agent to listen to.
+async fn conversations(floor: &CampaignFloor, calls: &[CarrierCall]) -> Result<Vec<Conversation>, Failure> {
+    let mut answers: Vec<(i64, Option<i64>)> =
+        calls.iter().filter_map(|it| Some((it.answered_at()?, it.ended_at()))).collect();
+    answers.sort_unstable();
+    let (mut answered, connected) = (
+        floor.facts("contacts", "AttemptAnswered").await?,
+        floor.facts("contacts", "ContactConnected").await?,
+    );
+    answered.sort_by_key(|it| int(it, "occurred_at_ms"));
+    let voices: BTreeMap<&str, _> = (connected.iter())
+        .filter_map(|fact| {
+            let digits = text(fact, "text").split("connected to ").nth(1)?.split(' ').next()?;
+            Some((text(fact, "stream"), floor.voices.get(digits.parse::<usize>().ok()?)?))
+        })
+        .collect();
+    let conversation = |(fact, (answered_at, ended_at)): (&Value, (i64, Option<i64>))| {
+        let (voice, ended_at) = (voices.get(text(fact, "stream"))?, ended_at?);
+        let heard_at = voice.echo_from(answered_at).filter(|it| *it < ended_at);
+        Some(Conversation {
+            audio_after_ms: heard_at.map(|it| it - answered_at),
+            talk_ms: ended_at - heard_at.unwrap_or(answered_at),
+        })
+    };
+    Ok(answered.iter().zip(answers).filter_map(conversation).collect())
+}
