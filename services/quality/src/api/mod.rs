@@ -1,6 +1,7 @@
 //! The gRPC interface, one file a service.
 
 mod exams;
+mod trials;
 
 use std::fmt::Display;
 use std::ops::RangeInclusive;
@@ -9,6 +10,7 @@ use std::str::FromStr;
 use tonic::Status;
 use tonic::service::Routes;
 use trunkline_proto::quality::v1::exam_service_server::ExamServiceServer;
+use trunkline_proto::quality::v1::trial_service_server::TrialServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::cells::Cells;
@@ -19,7 +21,9 @@ pub(crate) struct QualityApi(pub Cells);
 
 pub(crate) fn routes(cells: &Cells) -> Routes {
     let api = QualityApi(cells.clone());
-    Routes::default().add_service(ExamServiceServer::new(api.clone()))
+    Routes::default()
+        .add_service(ExamServiceServer::new(api.clone()))
+        .add_service(TrialServiceServer::new(api.clone()))
 }
 
 pub(crate) fn invalid(code: &'static str, why: impl Into<String>) -> Status {
