@@ -5,7 +5,7 @@ use std::str::FromStr;
 use tonic::{Request, Response, Status};
 use trunkline_directory_rules::{
     CertificationChange, CertificationRejection, Change, DecideProposal, Directory, ProposalRecord,
-    ProposalRejection, scope_of,
+    ProposalRejection,
 };
 use trunkline_model::facts::{ApprovalScope, Calendar, DefinitionKind, DirectoryFact, ProposalOutcome};
 use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, ProposalId, Timestamp};
@@ -171,6 +171,19 @@ impl ApprovalService for Api {
     }
 }
 
+/// Whether a scope covers a key of a definition.
+fn covers(scope: ApprovalScope, kind: DefinitionKind, key: &str) -> bool {
+    match scope {
+        ApprovalScope::Scripts => kind == DefinitionKind::Script,
+        ApprovalScope::Forms => kind == DefinitionKind::Company && key == "evaluation_forms",
+        ApprovalScope::WrapUpCodes | ApprovalScope::Approvals => {
+            kind == DefinitionKind::Company && key == scope.as_str()
+        }
+        // A proposal states its hours apart from its definitions.
+        ApprovalScope::Hours => false,
+    }
+}
+
 fn proposal_view(state: &State, record: &ProposalRecord) -> pb::ProposalView {
     let (proposal, decision) = (&record.proposal, record.decision.as_ref());
     let zone = state.directory().operator(proposal.proposed_at).map_or("UTC", |it| it.time_zone.as_str());
@@ -199,21 +212,19 @@ fn proposal_view(state: &State, record: &ProposalRecord) -> pb::ProposalView {
             replaced.as_ref(),
             Some(fact).filter(|it| !matches!(it, DirectoryFact::DefinitionRetired { .. })),
         ];
-        let mut shown = false;
+        let excerpts = |shown: &dyn Fn(&str) -> bool| {
+            sides.map(|it| it.map(|it| excerpt(it, zone, shown)).unwrap_or_default())
+        };
         for scope in &proposal.scopes {
-            let of_company = kind == DefinitionKind::Company;
-            let whole = scope_of(kind) == Some(*scope);
-            // A company's keys have the names of their scopes.
-            let covered =
-                |name: &str| if of_company { name == scope.as_str() } else { whole && name != "id" };
-            let [before, after] = sides.map(|it| it.map(|it| excerpt(it, zone, covered)).unwrap_or_default());
+            let [before, after] = excerpts(&|name| covers(*scope, kind, name));
             if before != after {
                 texts.push(text(*scope, &key, before, after));
-                shown |= whole;
             }
         }
-        // The details of queues and of the company itself name the operator's agents, skills and limits.
-        let other = Change::between(sides[0], sides[1]).filter(|_| !shown);
+        // The details of the other changes would name the operator's agents, skills and limits.
+        let [before, after] =
+            excerpts(&|name| !proposal.scopes.iter().any(|scope| covers(*scope, kind, name)));
+        let other = Change::between(sides[0], sides[1]).filter(|_| before != after);
         other_changes.extend(other.map(|it| pb::Change { detail: String::new(), ..change(it) }));
     }
     // The comment on a revision that also changed others may be about them.

@@ -18,7 +18,6 @@ mod parties;
 mod people;
 mod plans;
 mod print;
-mod rostering;
 mod scalars;
 mod schema;
 mod secrets;
@@ -37,11 +36,12 @@ pub use draft::read_contract;
 pub(crate) use fragment::read_fragment;
 pub use keys::{Key, NEEDED, NOTHING, Part};
 pub use print::print;
-pub(crate) use print::{company_of, excerpt, fields};
+pub(crate) use print::{excerpt, fields};
 pub use scalars::{percent, span};
 pub use secrets::KeptSecrets;
 pub(crate) use secrets::sip_digests;
 pub use text::decode;
+pub(crate) use trunkline_directory_rules::company_of;
 
 /// The largest document accepted, in bytes.
 pub const DOCUMENT_BYTES_MAX: usize = 3 * 1024 * 1024;

@@ -15,7 +15,7 @@ mod tree;
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use trunkline_directory_rules::{DesiredState, percent_text};
+use trunkline_directory_rules::{DesiredState, company_of, percent_text};
 use trunkline_model::facts::{
     Agent, AlertThresholds, BlocklistEntry, Calendar, Company, DefinitionKind, DirectoryFact, Operator,
     Person, Rewrite, Trunk, Webhook,
@@ -80,20 +80,6 @@ pub(crate) fn excerpt(fact: &DirectoryFact, zone: &str, shown: impl Fn(&str) -> 
     let mut out = String::new();
     definition(fact, zone).unwrap_or_default().only(shown).write_yaml(&mut out, 0);
     out
-}
-
-/// The company inside which a document has a definition.
-pub(crate) fn company_of(fact: &DirectoryFact) -> Option<&CompanyId> {
-    match fact {
-        DirectoryFact::QueueDefined(it) => Some(&it.company_id),
-        DirectoryFact::FlowDefined(it) => Some(&it.company_id),
-        DirectoryFact::NumberDefined(it) => Some(&it.company_id),
-        DirectoryFact::ContractDefined(it) => Some(&it.company_id),
-        DirectoryFact::ScriptDefined(it) => Some(&it.company_id),
-        DirectoryFact::InboxDefined(it) => Some(&it.company_id),
-        DirectoryFact::CannedReplyDefined(it) => Some(&it.company_id),
-        _ => None,
-    }
 }
 
 fn definition(fact: &DirectoryFact, zone: &str) -> Option<Map> {

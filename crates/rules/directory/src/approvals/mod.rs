@@ -13,4 +13,4 @@ mod tests;
 
 pub use certify::{CERTIFICATION_WARNING, CertificationChange, CertificationRejection};
 pub use decide::{DecideProposal, ProposalRejection};
-pub use scopes::{company_of, scope_of};
+pub use scopes::company_of;

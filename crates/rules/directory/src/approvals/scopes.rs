@@ -2,13 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_model::facts::{ApprovalScope, Calendar, DefinitionKind, DirectoryFact, Flow, HoursChange};
+use trunkline_model::facts::{
+    ApprovalScope, Calendar, DefinitionKind, DirectoryFact, Flow, HoursChange, Script,
+};
 use trunkline_model::vocabulary::{CalendarId, CompanyId, Millis, StepAction, Timestamp};
 
 use crate::{Directory, Problem};
-
-/// The kinds of definition that a scope covers whole.
-const COVERED: [(DefinitionKind, ApprovalScope); 1] = [(DefinitionKind::Script, ApprovalScope::Scripts)];
 
 /// The company inside which a document has a definition.
 pub fn company_of(fact: &DirectoryFact) -> Option<&CompanyId> {
@@ -22,11 +21,6 @@ pub fn company_of(fact: &DirectoryFact) -> Option<&CompanyId> {
         DirectoryFact::CannedReplyDefined(it) => Some(&it.company_id),
         _ => None,
     }
-}
-
-/// The scope that covers every definition of a kind.
-pub fn scope_of(kind: DefinitionKind) -> Option<ApprovalScope> {
-    COVERED.into_iter().find_map(|(covered, scope)| (covered == kind).then_some(scope))
 }
 
 /// A configuration at an instant.
@@ -60,10 +54,13 @@ impl CoveredChanges {
         if old.approvals.contains(&ApprovalScope::WrapUpCodes) && old.wrap_up_codes != new.wrap_up_codes {
             changes.keys.insert((ApprovalScope::WrapUpCodes, company_id.to_string()));
         }
-        for (kind, scope) in COVERED.into_iter().filter(|(_, scope)| old.approvals.contains(scope)) {
-            let (old, new) = (before.definitions(kind, company_id), after.definitions(kind, company_id));
+        if old.approvals.contains(&ApprovalScope::Forms) && old.evaluation_forms != new.evaluation_forms {
+            changes.keys.insert((ApprovalScope::Forms, company_id.to_string()));
+        }
+        if old.approvals.contains(&ApprovalScope::Scripts) {
+            let (old, new) = (before.scripts(company_id), after.scripts(company_id));
             let differing = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key));
-            changes.keys.extend(differing.map(|key| (scope, key.clone())));
+            changes.keys.extend(differing.map(|key| (ApprovalScope::Scripts, key.clone())));
         }
         if old.approvals.contains(&ApprovalScope::Hours) {
             changes.hours = hours_changes(before, after, company_id);
@@ -76,14 +73,10 @@ impl CoveredChanges {
 /// The calendars that each flow and inbox checks.
 type Hours = BTreeMap<(DefinitionKind, String), Vec<Calendar>>;
 
-impl ConfigurationAt<'_> {
-    fn definitions(self, kind: DefinitionKind, company_id: &CompanyId) -> BTreeMap<String, DirectoryFact> {
-        let Self(directory, at) = self;
-        let all = directory
-            .keys(kind, at)
-            .into_iter()
-            .filter_map(|key| Some((directory.definition(kind, &key, at)?, key)));
-        all.filter(|(fact, _)| company_of(fact) == Some(company_id)).map(|(fact, key)| (key, fact)).collect()
+impl<'a> ConfigurationAt<'a> {
+    fn scripts(self, company_id: &CompanyId) -> BTreeMap<String, &'a Script> {
+        let scripts = self.0.scripts(self.1).filter(|it| it.company_id == *company_id);
+        scripts.map(|it| (it.script_id.to_string(), it)).collect()
     }
 
     pub(super) fn hours(self, company_id: &CompanyId) -> Hours {

@@ -21,8 +21,7 @@ fn code(code: &str) -> WrapUpCode {
 
 fn document(edits: &[Edit]) -> DesiredState {
     let mut wanted = good();
-    wanted.companies[0].wanted.approvals =
-        vec![ApprovalScope::Scripts, ApprovalScope::Hours, ApprovalScope::WrapUpCodes];
+    wanted.companies[0].wanted.approvals = ApprovalScope::ALL.to_vec();
     wanted.people.push(placed("people[0]", samples::person("ines", Role::Manager)));
     edits.iter().for_each(|edit| edit(&mut wanted));
     wanted
@@ -136,7 +135,32 @@ impl Story {
 
 #[test]
 fn only_a_change_within_a_listed_scope_makes_a_proposal() {
-    use ApprovalScope::{Approvals, Hours, WrapUpCodes};
+    use ApprovalScope::{Approvals, Forms, Hours, Scripts, WrapUpCodes};
+    let script: Edit = |it| {
+        let (title, text) = ("Greeting".to_owned(), "Good morning".to_owned());
+        let script = Script {
+            script_id: id("scr_hello"),
+            company_id: id("cmp_aurora"),
+            queues: Vec::new(),
+            title,
+            text,
+            pages: Vec::new(),
+        };
+        it.scripts.push(placed("script", script));
+    };
+    let form: Edit = |it| {
+        let questions = vec![quality::EvaluationQuestion::new("greeted", "Greeted the caller")];
+        it.companies[0].wanted.evaluation_forms.push(quality::EvaluationForm {
+            form_id: id("frm_voice"),
+            company_id: id("cmp_aurora"),
+            title: "Voice".to_owned(),
+            queues: Vec::new(),
+            shares: false,
+            pass_basis_points: 8_000,
+            sample_count: 1,
+            groups: vec![quality::EvaluationGroup { title: "Opening".to_owned(), weight: 1, questions }],
+        });
+    };
     let cut: Edit = |it| {
         let span = |from_minute, to_minute| OpeningSpan { weekday: 1, from_minute, to_minute };
         it.calendars[0].wanted.open = vec![span(720, 1080), span(480, 720)];
@@ -146,7 +170,11 @@ fn only_a_change_within_a_listed_scope_makes_a_proposal() {
         it.flows[2].wanted.queue_id = id("que_aurora");
     };
     let repointed: Edit = |it| it.numbers[0].wanted.flow_id = id("flw_always");
-    let rows: [(&[Edit], &[Edit], &[ApprovalScope]); 12] = [
+    let rows: [(&[Edit], &[Edit], &[ApprovalScope]); 16] = [
+        (&[], &[script], &[Scripts]),
+        (&[script], &[], &[Scripts]),
+        (&[script], &[script, |it| it.scripts[0].wanted.company_id = id("cmp_borealis")], &[Scripts]),
+        (&[], &[form], &[Forms]),
         (&[], &[RINGS], &[]),
         (&[], &[CODES], &[WrapUpCodes]),
         (&[], &[|it| it.companies[1].wanted.wrap_up_codes = vec![code("sale")]], &[]),
