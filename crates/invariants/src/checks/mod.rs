@@ -8,6 +8,7 @@ pub mod lines_sum_their_items;
 pub mod one_contact_per_thread;
 pub mod one_offer_per_contact;
 pub mod one_reservation_per_agent;
+pub mod oversight;
 pub mod places_are_kept;
 pub mod promises_are_kept;
 pub mod reports_recount;
@@ -93,6 +94,8 @@ pub const INVARIANTS: &[Invariant] = &[
     lines_sum_their_items::INVARIANT,
     agent_time_agrees::INVARIANT,
     served_are_invoiced::INVARIANT,
+    oversight::offers_are_certified::INVARIANT,
+    oversight::changes_are_approved::INVARIANT,
     campaigns::one_call_per_person::INVARIANT,
     campaigns::calls_are_permitted::INVARIANT,
     campaigns::abandons_within_budget::INVARIANT,

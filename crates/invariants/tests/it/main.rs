@@ -6,6 +6,7 @@ mod pen;
 mod architecture;
 mod planted;
 mod planted_campaigns;
+mod planted_oversight;
 mod priced_as_modelled;
 mod stories;
 mod transfers;
