@@ -113,6 +113,14 @@ impl CampaignFloor {
         clear(dir)?;
         std::fs::create_dir_all(dir)?;
         let cluster = Cluster::make(&dir.join("data"), program, shape).await?.hold();
+        if shape.brokers > 0 {
+            // Ends the calls of a trunk that has died.
+            let settings = cluster.dir.join("trunkline.toml");
+            std::fs::write(
+                &settings,
+                std::fs::read_to_string(&settings)? + "\n[media]\nmedia_timeout_ms = 5000\n",
+            )?;
+        }
         cluster.up().await?;
         let mut carriers = Vec::new();
         for nth in 1..=2 {

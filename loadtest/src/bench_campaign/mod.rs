@@ -34,7 +34,7 @@ pub struct Options {
     /// The `trunkline` program. Default: the one in the directory of this program.
     #[arg(long)]
     pub program: Option<PathBuf>,
-    /// How many leads are called, each once. There is an agent for every 50 of them, and at least 5.
+    /// How many leads are called, each once. There is an agent for every 25 of them, and at least 5.
     #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u16).range(10..=LEAD_COUNT_MAX as i64))]
     pub leads: u16,
 }
@@ -53,7 +53,7 @@ pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool,
 async fn measure(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
     let program = options.program.map_or_else(trunkline_rig::beside_us, Ok)?;
     let lead_count = usize::from(options.leads);
-    let size = Size { lead_count, agent_count: (lead_count / 50).max(5), attempt_count_max: 1 };
+    let size = Size { lead_count, agent_count: (lead_count / 25).max(5), attempt_count_max: 1 };
     let floor = CampaignFloor::start(&options.dir, &program, Shape::ONE_PROCESS, size).await?;
     let began = Instant::now();
     floor.finished(Duration::from_secs(60 + 10 * (lead_count / size.agent_count) as u64)).await?;
@@ -101,7 +101,7 @@ async fn measure(options: Options, out: &mut (dyn Write + Send)) -> Result<bool,
         };
         billed = (
             [sum("attempts", "amount_micros"), sum("reached", "amount_micros"), sum("talk", "item_count")],
-            sum("talk", "measured_ms"),
+            sum("talk", "billed_ms"),
         );
         if billed.0 == expected { Ok(()) } else { Err(Failure::new("it differs")) }
     })
@@ -141,7 +141,7 @@ async fn conversations(floor: &CampaignFloor, calls: &[CarrierCall]) -> Result<V
     answered.sort_by_key(|it| int(it, "occurred_at_ms"));
     let voices: BTreeMap<&str, _> = (connected.iter())
         .filter_map(|fact| {
-            let digits = text(fact, "text").split("connected to ").nth(1)?.split(' ').next()?;
+            let digits = text(fact, "text").split("connected to agt_").nth(1)?.split(' ').next()?;
             Some((text(fact, "stream"), floor.voices.get(digits.parse::<usize>().ok()?)?))
         })
         .collect();

@@ -1,6 +1,7 @@
 //! Calls and digital contacts through a whole process.
 
 mod callback;
+mod campaigns;
 mod digital;
 mod load;
 mod outbound;

@@ -16,19 +16,19 @@ const FORBIDDEN: &str = "+499001234567";
 const FOR_ALPHA: &str = "400*017139200001";
 
 /// A phone or the carrier.
-struct Side {
-    ua: Ua,
-    sound: Rtp,
+pub(super) struct Side {
+    pub ua: Ua,
+    pub sound: Rtp,
     user: &'static str,
     call_count: u32,
 }
 
 impl Side {
-    async fn new(user: &'static str) -> Self {
+    pub async fn new(user: &'static str) -> Self {
         Self { ua: Ua::new("127.0.0.1:9".parse().unwrap()).await, sound: Rtp::new(), user, call_count: 0 }
     }
 
-    async fn registered(cluster: &Cluster, user: &'static str) -> Self {
+    pub async fn registered(cluster: &Cluster, user: &'static str) -> Self {
         let mut side = Self::new(user).await;
         side.ua.peer = cluster.sip();
         let register = Message::request(Method::Register, format!("sip:{}", cluster.sip()))
@@ -63,7 +63,7 @@ impl Side {
         self.sound.to(&ok);
     }
 
-    async fn answers(&mut self) -> Message {
+    pub async fn answers(&mut self) -> Message {
         let called = self.ua.request(Method::Invite).await;
         self.sound = Rtp::new();
         self.ua.answer_with(&called, self.sound.sdp()).await;
@@ -73,7 +73,7 @@ impl Side {
     }
 
     /// Both hear each other. Then this side ends the call that it has answered.
-    async fn talks_and_hangs_up(&mut self, called: &Message, other: &mut Self) {
+    pub async fn talks_and_hangs_up(&mut self, called: &Message, other: &mut Self) {
         assert!(self.sound.reaches(&other.sound, 0x21) && other.sound.reaches(&self.sound, 0x35));
         let bye = self.ua.inside_called(Method::Bye, called, 1);
         self.ua.send(&bye).await;

@@ -1,0 +1,157 @@
+//! A small campaign in each mode, from its document to its report.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use trunkline_media::sip::message::{Message, Method};
+
+use super::outbound::Side;
+use crate::support::cluster::{Cluster, facts, list, text, told, trunkline, verify};
+use crate::support::operator::{ALPHA, DOCUMENT, go_ready, sign_in};
+use crate::support::{hold, until};
+
+const CAMPAIGN: &str = "/v1/companies/cmp_alpha/campaigns/cpg_alpha";
+
+/// A running campaign of Alpha with these further keys, and its carrier.
+async fn campaign(dir: &TempDir, keys: &str, lead_count: u32) -> (Cluster, Side) {
+    let mut carrier = Side::new("carrier").await;
+    let operator = format!(
+        "operator:\n  trunks: [{{ id: trk_carrier, address: '{}' }}]\n  rule_sets: [{{ id: rul_any }}]\n",
+        carrier.ua.address
+    );
+    let company = format!(
+        "    campaigns: [{{ id: cpg_alpha, queue: que_alpha, purpose: survey, caller_id: '{ALPHA}', {keys} }}]\n    flows:\n      \
+         - {{ id: flw_notice, greeting_prompt: lead/due, queue: que_alpha }}\n"
+    );
+    let document = std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator);
+    let changed = dir.path().join("changed.yaml");
+    std::fs::write(&changed, document.replacen("    flows:\n", &company, 1)).unwrap();
+    let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
+    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
+    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    carrier.ua.peer = cluster.sip();
+    until("the campaign at the dialler", || {
+        cluster.post(&format!("{CAMPAIGN}/switch"), &json!({ "running": true }))
+    });
+    let lead = |it| json!({ "values": { "phone": format!("+491713920001{it}"), "name": "Lea", "due": "2027-03-26" } });
+    cluster
+        .post(
+            &format!("{CAMPAIGN}/leads"),
+            &json!({ "leads": (0..lead_count).map(lead).collect::<Vec<_>>() }),
+        )
+        .unwrap();
+    (cluster, carrier)
+}
+
+async fn at_work(cluster: &Cluster) -> Side {
+    let phone = Side::registered(cluster, "2001").await;
+    sign_in(cluster, "agt_1");
+    go_ready(cluster, "agt_1");
+    phone
+}
+
+async fn is_hung_up_on(side: &Side) {
+    let bye = side.ua.request(Method::Bye).await;
+    side.ua.respond(&bye, 200, false).await;
+}
+
+async fn is_busy(carrier: &Side) {
+    let called = carrier.ua.request(Method::Invite).await;
+    carrier.ua.respond(&called, 486, false).await;
+    carrier.ua.request(Method::Ack).await;
+}
+
+/// Both hear each other. Then the lead hangs up, and the agent's line stays open.
+async fn talks(carrier: &mut Side, called: &Message, agent: &mut Side, code: u8) {
+    assert!(carrier.sound.reaches(&agent.sound, code) && agent.sound.reaches(&carrier.sound, code + 1));
+    let bye = carrier.ua.inside_called(Method::Bye, called, 1);
+    carrier.ua.send(&bye).await;
+}
+
+/// Waits for a report with these outcomes and for so many priced calls, stops the cluster, and checks its logs.
+#[track_caller]
+fn ends_with(cluster: Cluster, outcomes: &[(&str, &str)], item_count: usize) {
+    until("the report", || {
+        let report = cluster.get(&format!("{CAMPAIGN}/compliance"))?;
+        let mut found: BTreeMap<&str, &str> =
+            list(&report, "outcomes").iter().map(|it| (text(it, "name"), text(it, "count"))).collect();
+        found.remove("not_placed");
+        hold(found == outcomes.iter().copied().collect(), &report)
+    });
+    until("the priced calls", || {
+        let listed = cluster.get("/v1/companies/cmp_alpha/items")?;
+        hold(list(&listed, "items").len() == item_count, &listed)
+    });
+    let data = cluster.data.clone();
+    cluster.stop();
+    verify(&data);
+}
+
+fn has_fact(cluster: &Cluster, log: &str, name: &str) {
+    until(name, || {
+        hold(facts(&cluster.data, log)?.iter().any(|it: &Value| it["name"] == name), "no such fact")
+    });
+}
+
+#[tokio::test]
+async fn an_agentless_call_speaks_the_leads_value_and_takes_an_opt_out() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) =
+        campaign(&dir, "mode: agentless, flow: flw_notice, opt_out_key: '9', lines: 1", 2).await;
+    is_busy(&carrier).await;
+    let called = carrier.answers().await;
+    assert!(called.value("from").unwrap().contains(ALPHA), "{called:?}");
+    let is_speech = |packet: &Vec<u8>| packet.iter().any(|code| code & 0x7f < 0x50);
+    assert!(std::iter::repeat_with(|| carrier.sound.hear()).take(50).any(|it| is_speech(&it)));
+    carrier.sound.press("9".parse().unwrap());
+    is_hung_up_on(&carrier).await;
+    has_fact(&cluster, "campaigns", "NumberSuppressed");
+    ends_with(cluster, &[("answered", "1"), ("busy", "1")], 0);
+}
+
+#[tokio::test]
+async fn a_progressive_agent_keeps_its_line_and_leaves_it_for_an_inbound_caller() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) = campaign(&dir, "mode: progressive, retry: { busy: 1s }", 2).await;
+    let mut agent = at_work(&cluster).await;
+    agent.answers().await;
+    is_busy(&carrier).await;
+    let called = carrier.answers().await;
+    talks(&mut carrier, &called, &mut agent, 0x21).await;
+
+    // The caller arrives while the last lead rings. That lead is served first, and the caller next.
+    let called = carrier.ua.request(Method::Invite).await;
+    carrier.ua.respond(&called, 180, false).await;
+    let mut caller = Side::new("caller").await;
+    caller.ua.peer = cluster.sip();
+    let (invite, ok) = caller.ua.call_with("4917139200099", &ALPHA[1..], "inbound", caller.sound.sdp()).await;
+    caller.sound.to(&ok);
+    has_fact(&cluster, "agents", "StandByRecalled");
+    carrier.ua.answer_with(&called, carrier.sound.sdp()).await;
+    carrier.sound.to(&called);
+    talks(&mut carrier, &called, &mut agent, 0x31).await;
+    is_hung_up_on(&agent).await;
+    agent.answers().await;
+    assert!(caller.sound.reaches(&agent.sound, 0x41));
+    caller.ua.bye(&invite, &ok).await;
+    is_hung_up_on(&agent).await;
+    ends_with(cluster, &[("busy", "1"), ("connected", "2")], 3);
+}
+
+#[tokio::test]
+async fn a_predictive_campaign_without_a_budget_calls_one_lead_at_a_time_and_lets_its_agent_pause() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) = campaign(&dir, "mode: predictive, abandon_prompt: beep", 5).await;
+    let mut agent = at_work(&cluster).await;
+    agent.answers().await;
+    let called = carrier.answers().await;
+    talks(&mut carrier, &called, &mut agent, 0x21).await;
+    let called = carrier.ua.request(Method::Invite).await;
+    carrier.ua.respond(&called, 180, false).await;
+    cluster.post("/v1/agents/agt_1:goNotReady", &json!({ "reason": "break" })).unwrap();
+    carrier.ua.respond(&called, 486, false).await;
+    is_hung_up_on(&agent).await;
+    until("the pause", || cluster.agents().and_then(|agents| hold(agents["agt_1"] == "not_ready", &agents)));
+    ends_with(cluster, &[("busy", "1"), ("connected", "1")], 1);
+}
