@@ -151,6 +151,12 @@ pub fn time_of(name: &str) -> Option<Timestamp> {
     Some(Timestamp(ms))
 }
 
+/// How the names that are generated at an instant begin. Earlier names sort before it, and the others after it.
+pub fn time_prefix(at: Timestamp) -> String {
+    let ms = at.0.clamp(0, (1 << 50) - 1);
+    (0..10).rev().map(|place| char::from(ALPHABET[(ms >> (place * 5)) as usize & 31])).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use trunkline_model::vocabulary::Millis;

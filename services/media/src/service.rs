@@ -17,6 +17,7 @@ use trunkline_proto::media::v1::campaign_call_service_server::CampaignCallServic
 use trunkline_proto::media::v1::contact_service_server::ContactServiceServer;
 use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
 use trunkline_proto::media::v1::phone_service_server::PhoneServiceServer;
+use trunkline_proto::media::v1::recording_file_service_server::RecordingFileServiceServer;
 use trunkline_proto::media::v1::recording_service_server::RecordingServiceServer;
 use trunkline_proto::media::v1::sip_relay_service_server::SipRelayServiceServer;
 use trunkline_proto::media::v1::voicemail_service_server::VoicemailServiceServer;
@@ -281,6 +282,10 @@ impl Media {
             .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
             .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
             .add_service(VoicemailServiceServer::new(RecordingApi(
+                node.recordings.clone(),
+                node.platform.keys.clone(),
+            )))
+            .add_service(RecordingFileServiceServer::new(RecordingApi(
                 node.recordings.clone(),
                 node.platform.keys.clone(),
             )))

@@ -24,6 +24,8 @@ const SALT_LEN: usize = 16;
 const HEAD_LEN: usize = 5;
 /// The longest part that is read. A longer one was not written by this code.
 const PART_LEN_MAX: usize = 16 << 20;
+/// The parts of a file that is encrypted at once. Each becomes one message when it is served.
+const WHOLE_PART_LEN: usize = 1 << 20;
 
 /// The master key. Each company's key is derived from it and the company's id.
 pub(crate) struct MasterKey([u8; 32]);
@@ -116,14 +118,9 @@ impl EncryptingWriter {
 
     /// Writes the next part. With the last one the file is durable.
     pub fn write(&mut self, audio: &[u8], last: bool) -> io::Result<()> {
-        let mut part = Vec::with_capacity(HEAD_LEN + audio.len() + MAX_TAG_LEN);
-        part.extend_from_slice(audio);
-        let head = head(last, part.len() + MAX_TAG_LEN);
-        self.key
-            .seal_in_place_append_tag(nonce(self.part), Aad::from(head), &mut part)
-            .map_err(io::Error::other)?;
+        let part = seal_part(&self.key, self.part, audio, last)?;
         self.part += 1;
-        self.file.write_all(&[head.as_slice(), &part].concat())?;
+        self.file.write_all(&part)?;
         if last {
             self.file.sync_all()?;
             // Sync the directory entries of the file and of its company's folder.
@@ -131,6 +128,37 @@ impl EncryptingWriter {
         }
         Ok(())
     }
+}
+
+/// A whole file, for content that is not written as it arrives.
+pub(super) fn encrypt(content: &[u8], key: &RecordingKey) -> io::Result<Vec<u8>> {
+    let mut salt = [0; SALT_LEN];
+    getrandom::fill(&mut salt).map_err(io::Error::other)?;
+    let (key, mut file) = (key.with(&salt)?, [MAGIC.as_slice(), &salt].concat());
+    for (number, part) in (0..).zip(content.chunks(WHOLE_PART_LEN).chain([&content[..0]])) {
+        file.extend_from_slice(&seal_part(&key, number, part, part.is_empty())?);
+    }
+    Ok(file)
+}
+
+/// The content of a whole file.
+pub(super) fn decrypt(file: &[u8], key: &RecordingKey) -> io::Result<Vec<u8>> {
+    let reader =
+        DecryptingReader::new(file, key).ok_or_else(|| io::Error::other("the file is no recording"))?;
+    let mut content = Vec::with_capacity(reader.byte_count);
+    for part in reader {
+        content.extend_from_slice(&part?);
+    }
+    Ok(content)
+}
+
+/// A part with its head.
+fn seal_part(key: &LessSafeKey, number: u64, audio: &[u8], last: bool) -> io::Result<Vec<u8>> {
+    let mut part = Vec::with_capacity(audio.len() + MAX_TAG_LEN);
+    part.extend_from_slice(audio);
+    let head = head(last, part.len() + MAX_TAG_LEN);
+    key.seal_in_place_append_tag(nonce(number), Aad::from(head), &mut part).map_err(io::Error::other)?;
+    Ok([head.as_slice(), &part].concat())
 }
 
 fn head(last: bool, length: usize) -> [u8; HEAD_LEN] {

@@ -5,6 +5,7 @@
 //! on disk until then is a recording: the next run of the node puts it into the store.
 
 mod encryption;
+mod files;
 mod migration;
 pub(crate) mod service;
 pub(crate) mod store;

@@ -24,12 +24,12 @@ use crate::wire::wav;
 /// How many parts may wait for the client.
 const PART_COUNT_MAX: usize = 4;
 
-/// Answers `RecordingService` and `VoicemailService` of `trunkline.media.v1`.
+/// Answers `RecordingService`, `RecordingFileService` and `VoicemailService` of `trunkline.media.v1`.
 pub(crate) struct RecordingApi(pub RecordingStore, pub KeyStore);
 
 impl RecordingApi {
     /// Whether a contact is erased. Its files may take some seconds longer to go.
-    fn is_erased(&self, company_id: &CompanyId, contact_id: &ContactId) -> bool {
+    pub(super) fn is_erased(&self, company_id: &CompanyId, contact_id: &ContactId) -> bool {
         self.1.is_erased(
             company_id.as_str(),
             contact_id.as_str(),
@@ -38,13 +38,13 @@ impl RecordingApi {
     }
 }
 
-fn ids(company_id: &str, contact_id: &str) -> Result<(CompanyId, ContactId), Status> {
+pub(super) fn ids(company_id: &str, contact_id: &str) -> Result<(CompanyId, ContactId), Status> {
     let malformed =
         |error: IdError| status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", error.to_string());
     Ok((CompanyId::parse(company_id).map_err(malformed)?, ContactId::parse(contact_id).map_err(malformed)?))
 }
 
-fn unreadable() -> Status {
+pub(super) fn unreadable() -> Status {
     status_of(RejectionKind::Unavailable, "RECORDING_UNREADABLE", "the recording cannot be read now")
 }
 

@@ -99,6 +99,11 @@ impl RecordingName {
         Self::with_suffix(company_id, contact_id, "voicemail")
     }
 
+    /// A file beside this one. Its name begins alike, so retention and erasure find it.
+    pub fn beside(&self, ending: &str) -> Self {
+        Self { company_id: self.company_id.clone(), text: format!("{}.{ending}", self.text) }
+    }
+
     fn with_suffix(company_id: &CompanyId, contact_id: &ContactId, suffix: impl fmt::Display) -> Self {
         // The day on which the contact came, so that its id is enough to find the file.
         let text = format!("{}.{contact_id}.{suffix}", day(time_of(contact_id.as_str()).unwrap_or_default()));
@@ -222,7 +227,12 @@ impl RecordingStore {
         }
     }
 
-    async fn uploaded(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
+    /// Where finished recordings are.
+    pub(super) fn place(&self) -> &dyn ArchiveStore {
+        &*self.0.place
+    }
+
+    pub(super) async fn uploaded(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
         match self.0.place.get(&name.to_string()).await {
             Err(PlaceError::Missing) => Ok(None),
             file => file.map(Some),
