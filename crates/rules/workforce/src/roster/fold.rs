@@ -24,6 +24,22 @@ impl WeekRoster {
     pub fn shifts(&self, draft: bool) -> &BTreeSet<Shift> {
         self.draft.as_ref().filter(|_| draft).map_or(&self.published, |it| &it.shifts)
     }
+
+    /// One agent's part of [`WeekRoster::shifts`], by start.
+    pub fn shifts_of<'a>(
+        &'a self,
+        agent_id: &AgentId,
+        draft: bool,
+    ) -> impl Iterator<Item = &'a Shift> + use<'a> {
+        let edge = |ms| Shift {
+            agent_id: agent_id.clone(),
+            from: Timestamp(ms),
+            to: Timestamp(ms),
+            activities: Vec::new(),
+            pinned: false,
+        };
+        self.shifts(draft).range(edge(i64::MIN)..edge(i64::MAX))
+    }
 }
 
 /// A roster that agents do not see yet.

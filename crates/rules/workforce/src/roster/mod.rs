@@ -1,5 +1,34 @@
 //! Rosters: the shifts of a staff group's agents in one week (docs/rosters.md).
+//!
+//! | job | file |
+//! |---|---|
+//! | the fold; the days of a week | `fold.rs`; `week.rs` |
+//! | the hard rules; the breaks of a shift | `check.rs`; `breaks.rs` |
+//! | a planner's changes; leave and swaps; shortfalls | `planner.rs`; `requests.rs`; `cover.rs` |
+//! | the solver's input and output | `draft.rs` |
+//! | spreadsheets; calendar feeds | `sheet.rs`; `calendar.rs` |
+//! | adherence and conformance | `adherence.rs` |
 
+pub mod adherence;
+mod breaks;
+pub mod calendar;
+mod check;
+mod cover;
+mod draft;
 mod fold;
+mod planner;
+mod rejection;
+mod requests;
+pub mod sheet;
+#[cfg(test)]
+mod tests;
+mod week;
 
+pub use check::{Rule, Violation};
+pub use cover::Shortfall;
+pub use draft::SolverInput;
 pub use fold::{Absence, Draft, Excuse, Rosters, ShiftVersion, Swap, SwapTerms, WeekRoster};
+pub use planner::Planner;
+pub use rejection::Rejection;
+pub use requests::RequestId;
+pub use week::{DAY, QUARTER, Week};

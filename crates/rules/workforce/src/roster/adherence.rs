@@ -1,0 +1,212 @@
+//! Adherence and conformance: the published roster, laid over the spans of an agent's timesheet.
+
+use trunkline_model::facts::AdherenceRules;
+use trunkline_model::facts::workforce::PlannedKind;
+use trunkline_model::vocabulary::{Millis, Timestamp};
+
+use super::{Excuse, ShiftVersion};
+
+/// Time on queue is set against the roster when it is at most this far from a shift.
+pub const NEAR_SHIFT: Millis = Millis::from_secs(12 * 3_600);
+
+/// What a signed-in agent does.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Actual {
+    /// Works on a contact.
+    Engaged,
+    /// Waits for one.
+    Idle,
+    /// Is not ready, for a reason.
+    Paused(String),
+}
+
+/// A span of a timesheet. Time outside all spans is signed out.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ActualSpan {
+    /// Its start.
+    pub from: Timestamp,
+    /// Its end.
+    pub to: Timestamp,
+    /// What the agent does.
+    pub actual: Actual,
+}
+
+/// What the roster says of an instant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Planned {
+    /// Work on queue.
+    OnQueue,
+    /// A break or training.
+    Activity(PlannedKind),
+    /// A contact runs past the end of the shift.
+    Overrun,
+    /// No shift.
+    Off,
+}
+
+/// A span in which an agent did not do what was planned.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Exception {
+    /// Its start.
+    pub from: Timestamp,
+    /// Its end.
+    pub to: Timestamp,
+    /// What was planned at its end.
+    pub planned: Planned,
+    /// What the agent did at its end; `None` is signed out.
+    pub actual: Option<Actual>,
+    /// The excused part of it.
+    pub excused: Millis,
+}
+
+/// An agent's figures for a period.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Adherence {
+    /// The time in shifts, and time on queue outside them if that counts.
+    pub planned: Millis,
+    /// The time on queue.
+    pub on_queue: Millis,
+    /// The time that was planned on queue.
+    pub planned_on_queue: Millis,
+    /// The exceptions above the tolerance.
+    pub exceptions: Vec<Exception>,
+    /// What was planned and done at the end of the period.
+    pub last: Option<(Planned, Option<Actual>)>,
+}
+
+/// What one agent is judged by.
+#[derive(Debug, Clone, Default)]
+pub struct AgentPlan {
+    /// The versions of its shifts.
+    pub versions: Vec<ShiftVersion>,
+    /// Its excuses.
+    pub excuses: Vec<Excuse>,
+}
+
+type PlannedSpan = (Timestamp, Timestamp, Planned);
+
+impl AgentPlan {
+    /// Adds the figures of `period` to `sum`. `spans` are in order and complete within `known`, which should reach a little
+    /// further, so that a call or an exception at the edge is seen whole.
+    pub fn judge(
+        &self,
+        rules: &AdherenceRules,
+        spans: &[ActualSpan],
+        known: (Timestamp, Timestamp),
+        period: (Timestamp, Timestamp),
+        sum: &mut Adherence,
+    ) {
+        let plan = self.planned(spans);
+        let edges =
+            plan.iter().flat_map(|it| [it.0, it.1]).chain(spans.iter().flat_map(|it| [it.from, it.to]));
+        let mut edges: Vec<Timestamp> = edges
+            .chain([known.0, known.1, period.0, period.1])
+            .filter(|it| (known.0..=known.1).contains(it))
+            .collect();
+        edges.sort_unstable();
+        edges.dedup();
+        // Each with its part in the period that lies outside shifts.
+        let mut exceptions: Vec<(Exception, Millis)> = Vec::new();
+        for (from, to) in edges.windows(2).map(|it| (it[0], it[1])) {
+            let Some(planned) = plan.iter().find(|it| it.0 <= from && from < it.1).map(|it| it.2) else {
+                continue;
+            };
+            let actual = span_at(spans, from).map(|it| &it.actual);
+            let on_queue = matches!(actual, Some(Actual::Engaged | Actual::Idle));
+            let counted = overlap((from, to), period);
+            let share = |applies: bool| if applies { counted } else { Millis::ZERO };
+            sum.planned = sum.planned + share(matches!(planned, Planned::OnQueue | Planned::Activity(_)));
+            sum.planned_on_queue = sum.planned_on_queue + share(planned == Planned::OnQueue);
+            sum.on_queue = sum.on_queue + share(on_queue);
+            if to == period.1 {
+                sum.last = Some((planned, actual.cloned()));
+            }
+            let adheres = match planned {
+                Planned::OnQueue => on_queue,
+                Planned::Activity(kind) => matches_activity(rules, kind, actual),
+                Planned::Overrun => true,
+                Planned::Off => !(on_queue && rules.outside_counted),
+            };
+            if !adheres {
+                let (from, outside) = exceptions
+                    .pop_if(|it| it.0.to == from)
+                    .map_or((from, Millis::ZERO), |(it, outside)| (it.from, outside));
+                let exception =
+                    Exception { from, to, planned, actual: actual.cloned(), excused: Millis::ZERO };
+                exceptions.push((exception, outside + share(planned == Planned::Off)));
+            }
+        }
+        for (it, outside) in
+            exceptions.into_iter().filter(|(it, _)| it.to.since(it.from) > rules.tolerance_ms)
+        {
+            let (from, to) = (it.from.max(period.0), it.to.min(period.1));
+            sum.planned = sum.planned + outside;
+            sum.exceptions.extend((from < to).then(|| Exception {
+                from,
+                to,
+                excused: self.excused(from, to),
+                ..it
+            }));
+        }
+    }
+
+    /// What was planned, by the roster as it stood at each instant. Of overlapping spans the first counts.
+    fn planned(&self, spans: &[ActualSpan]) -> Vec<PlannedSpan> {
+        // The end of a contact that began before an instant and runs over it.
+        let free_at = |at: Timestamp| {
+            span_at(spans, at)
+                .filter(|it| it.actual == Actual::Engaged && it.from < at)
+                .map_or(at, |it| it.to)
+        };
+        let mut plan = Vec::new();
+        for ShiftVersion { shift, since, until, .. } in &self.versions {
+            let mut add = |from: Timestamp, to: Timestamp, planned| {
+                plan.push((from.max(*since), until.map_or(to, |it| it.min(to)), planned))
+            };
+            let mut earliest = shift.from;
+            for activity in &shift.activities {
+                // A break follows the call, and keeps its length.
+                let from = free_at(activity.from.max(earliest));
+                earliest = (from + activity.to.since(activity.from)).min(shift.to);
+                add(from, earliest, Planned::Activity(activity.kind));
+            }
+            add(shift.from, shift.to, Planned::OnQueue);
+            add(shift.to, free_at(shift.to), Planned::Overrun);
+            add(shift.from - NEAR_SHIFT, shift.to + NEAR_SHIFT, Planned::Off);
+        }
+        plan.retain(|it| it.0 < it.1);
+        plan.sort_by_key(|it| (it.2 == Planned::Off, it.2 == Planned::Overrun));
+        plan
+    }
+
+    /// Excuses may overlap.
+    fn excused(&self, from: Timestamp, to: Timestamp) -> Millis {
+        let mut excuses: Vec<&Excuse> = self.excuses.iter().collect();
+        excuses.sort_by_key(|it| it.from);
+        let add = |(from, sum): (Timestamp, Millis), it: &&Excuse| {
+            (from.max(it.to), sum + overlap((from, to), (it.from, it.to)))
+        };
+        excuses.iter().fold((from, Millis::ZERO), add).1
+    }
+}
+
+fn span_at(spans: &[ActualSpan], at: Timestamp) -> Option<&ActualSpan> {
+    spans.get(spans.partition_point(|it| it.to <= at)).filter(|it| it.from <= at)
+}
+
+fn overlap(one: (Timestamp, Timestamp), other: (Timestamp, Timestamp)) -> Millis {
+    Millis((one.1.min(other.1).0 - one.0.max(other.0).0).max(0))
+}
+
+/// An agent may sign out for a break, which is no working time.
+fn matches_activity(rules: &AdherenceRules, kind: PlannedKind, actual: Option<&Actual>) -> bool {
+    let (own, others) = match kind {
+        PlannedKind::Break => (&rules.break_reasons, &rules.training_reasons),
+        PlannedKind::Training => (&rules.training_reasons, &rules.break_reasons),
+    };
+    match actual {
+        None => kind == PlannedKind::Break,
+        Some(Actual::Paused(reason)) => own.contains(reason) || (own.is_empty() && !others.contains(reason)),
+        Some(Actual::Engaged | Actual::Idle) => false,
+    }
+}

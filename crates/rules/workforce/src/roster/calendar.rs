@@ -1,0 +1,66 @@
+//! An agent's shifts as iCalendar (RFC 5545).
+
+use trunkline_model::facts::workforce::PlannedKind;
+use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
+
+use super::Planner;
+use super::week::{DAY, local};
+
+/// The longest line, in bytes without its end.
+const LINE_LEN_MAX: usize = 75;
+
+/// The published shifts of the last four weeks and all coming ones. Times are in UTC, which every program reads alike.
+pub fn feed(planner: &Planner<'_>, agent_id: &AgentId) -> String {
+    let utc = |at: Timestamp| local(&jiff::tz::TimeZone::UTC, at).strftime("%Y%m%dT%H%M%SZ").to_string();
+    let clock = |at: Timestamp| local(&planner.zone, at).strftime("%H:%M").to_string();
+    let head = [
+        "BEGIN:VCALENDAR",
+        "VERSION:2.0",
+        "PRODID:-//Trunkline//Rosters//EN",
+        "X-WR-CALNAME:Shifts",
+        "REFRESH-INTERVAL;VALUE=DURATION:PT1H",
+    ];
+    let mut lines = head.map(str::to_owned).to_vec();
+    for version in planner.rosters.shifts_of(agent_id, planner.now - Millis(28 * DAY.0), Timestamp(i64::MAX))
+    {
+        let shift = &version.shift;
+        let group = planner.directory.staff_group(&version.staff_group_id, planner.now);
+        let activities = shift.activities.iter().map(|it| {
+            let kind = if it.kind == PlannedKind::Break { "Break" } else { "Training" };
+            format!("{kind} {}-{}", clock(it.from), clock(it.to))
+        });
+        lines.extend([
+            "BEGIN:VEVENT".to_owned(),
+            // By day, so that a changed shift replaces its entry.
+            format!("UID:{agent_id}-{}@trunkline", local(&planner.zone, shift.from).date()),
+            format!("DTSTAMP:{}", utc(version.since)),
+            format!("DTSTART:{}", utc(shift.from)),
+            format!("DTEND:{}", utc(shift.to)),
+            format!(
+                "SUMMARY:Shift: {}",
+                escaped(group.map_or(version.staff_group_id.as_str(), |it| &it.name))
+            ),
+            format!("DESCRIPTION:{}", activities.collect::<Vec<_>>().join("\\n")),
+            "END:VEVENT".to_owned(),
+        ]);
+    }
+    lines.push("END:VCALENDAR".to_owned());
+    lines.iter().map(|line| folded(line)).collect()
+}
+
+fn escaped(text: &str) -> String {
+    text.replace('\\', "\\\\").replace(';', "\\;").replace(',', "\\,").replace(char::is_control, " ")
+}
+
+fn folded(line: &str) -> String {
+    let (mut text, mut length) = (String::new(), 0);
+    for character in line.chars() {
+        if length + character.len_utf8() > LINE_LEN_MAX {
+            text.push_str("\r\n ");
+            length = 1;
+        }
+        text.push(character);
+        length += character.len_utf8();
+    }
+    text + "\r\n"
+}

@@ -1,0 +1,156 @@
+//! The checker of hard rules. It judges every roster, whether the solver or a planner made it.
+
+use jiff::civil::Date;
+use trunkline_model::facts::WorkRules;
+use trunkline_model::facts::workforce::Shift;
+use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
+
+use super::breaks;
+use super::week::{Week, hours};
+
+/// A hard rule.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[allow(missing_docs, reason = "meanings stand once, in proto/trunkline/workforce/v1/rosters.proto")]
+pub enum Rule {
+    Overlap,
+    Rest,
+    DayHours,
+    WeekHours,
+    ContractHours,
+    WorkDays,
+    DaysOff,
+    Weekends,
+    Breaks,
+    Absence,
+    Certification,
+    Membership,
+    Templates,
+}
+
+/// A rule that a shift breaks. A rule about several shifts names the last of them in the week.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Violation {
+    /// The agent.
+    pub agent_id: AgentId,
+    /// The shift's start.
+    pub from: Timestamp,
+    /// Its day.
+    pub date: Date,
+    /// The rule.
+    pub rule: Rule,
+    /// The measured value and the limit.
+    pub detail: String,
+}
+
+/// What limits one agent in one week.
+#[derive(Debug, Clone)]
+pub(super) struct AgentLimits {
+    pub rules: WorkRules,
+    /// Zero for none.
+    pub contract: Millis,
+    pub leave: Vec<(Timestamp, Timestamp)>,
+    /// Why the agent may not work in the staff group, by day.
+    pub barred: [Option<Rule>; 7],
+}
+
+fn above(value: Millis, limit: Millis) -> bool {
+    limit > Millis::ZERO && value > limit
+}
+
+impl AgentLimits {
+    /// The rules that the week's shifts break. `shifts` has those of the margins too, in order.
+    pub fn violations(&self, week: &Week, shifts: &[&Shift]) -> Vec<Violation> {
+        let days: Vec<(i32, &Shift)> = shifts.iter().map(|it| (week.day_of(it.from), *it)).collect();
+        let in_week = |it: &&(i32, &Shift)| (0..7).contains(&it.0);
+        let mut found = Vec::new();
+        let mut report = |involved: &[(i32, &Shift)], rule: Rule, detail: &dyn Fn() -> String| {
+            found.extend(involved.iter().rfind(in_week).map(|(day, shift)| {
+                let (agent_id, date) = (shift.agent_id.clone(), week.date(*day));
+                Violation { agent_id, from: shift.from, date, rule, detail: detail() }
+            }));
+        };
+        for &(day, shift) in days.iter().filter(in_week) {
+            for (rule, detail) in self.own_problems(day, shift) {
+                report(&[(day, shift)], rule, &|| detail.clone());
+            }
+        }
+        let WorkRules { rest_ms_min, week_ms_max, work_day_count_max, off_day_count_min, .. } = self.rules;
+        for pair in days.windows(2) {
+            let (off_count, rest) = (pair[1].0 - pair[0].0 - 1, Millis(pair[1].1.from.0 - pair[0].1.to.0));
+            if off_count < 0 || rest < Millis::ZERO {
+                report(pair, Rule::Overlap, &|| "two shifts overlap or start on one day".to_owned());
+            } else if rest < rest_ms_min {
+                report(pair, Rule::Rest, &|| {
+                    format!("{} of rest, less than {}", hours(rest), hours(rest_ms_min))
+                });
+            }
+            if (1..off_day_count_min as i32).contains(&off_count) {
+                report(pair, Rule::DaysOff, &|| {
+                    format!("days off in a row: {off_count}, fewer than {off_day_count_min}")
+                });
+            }
+        }
+        for run in days.chunk_by(|one, next| next.0 - one.0 <= 1) {
+            let count = (run[run.len() - 1].0 - run[0].0 + 1) as u32;
+            if work_day_count_max > 0 && count > work_day_count_max {
+                report(run, Rule::WorkDays, &|| {
+                    format!("{count} working days in a row, more than {work_day_count_max}")
+                });
+            }
+        }
+        let work: Millis = days.iter().filter(in_week).map(|it| it.1.work()).sum();
+        for (rule, limit, name) in
+            [(Rule::WeekHours, week_ms_max, ""), (Rule::ContractHours, self.contract, "the contract's ")]
+        {
+            if above(work, limit) {
+                report(&days, rule, &|| {
+                    format!("{} in the week, more than {name}{}", hours(work), hours(limit))
+                });
+            }
+        }
+        if days.iter().any(|it| (5..7).contains(&it.0)) && !self.weekend_allowed(week, shifts) {
+            report(&days, Rule::Weekends, &|| {
+                format!("more than {} of four weekends", self.rules.weekend_count_max)
+            });
+        }
+        found
+    }
+
+    /// The rules that a shift breaks by itself.
+    pub fn own_problems(&self, day: i32, shift: &Shift) -> Vec<(Rule, String)> {
+        let mut problems = length_problems(&self.rules, shift);
+        problems.extend(self.unavailable(day, shift).map(|rule| {
+            let detail = match rule {
+                Rule::Absence => "the agent is on leave",
+                Rule::Certification => "the agent is certified for no company of the staff group",
+                _ => "the agent is not in the staff group",
+            };
+            (rule, detail.to_owned())
+        }));
+        problems
+    }
+
+    /// Why the agent cannot work at that time.
+    pub fn unavailable(&self, day: i32, shift: &Shift) -> Option<Rule> {
+        let absent = self.leave.iter().any(|(from, to)| *from < shift.to && shift.from < *to);
+        self.barred[day as usize].or(absent.then_some(Rule::Absence))
+    }
+
+    /// Whether the other weekends leave room for work on this one.
+    pub fn weekend_allowed(&self, week: &Week, shifts: &[&Shift]) -> bool {
+        let worked = |nth: &i32| {
+            let weekend = week.midnight(7 * nth + 5)..week.midnight(7 * nth + 7);
+            *nth != 0 && shifts.iter().any(|it| weekend.contains(&it.from))
+        };
+        let most = self.rules.weekend_count_max as usize;
+        most == 0 || (-3..=0).all(|first| (first..first + 4).filter(worked).count() < most)
+    }
+}
+
+/// The rules about a shift's work and breaks that it breaks.
+pub(super) fn length_problems(rules: &WorkRules, shift: &Shift) -> Vec<(Rule, String)> {
+    let long = above(shift.work(), rules.day_ms_max).then(|| {
+        (Rule::DayHours, format!("{} of work, more than {}", hours(shift.work()), hours(rules.day_ms_max)))
+    });
+    long.into_iter().chain(breaks::problem(rules, shift).map(|detail| (Rule::Breaks, detail))).collect()
+}

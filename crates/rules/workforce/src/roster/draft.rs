@@ -1,0 +1,357 @@
+//! States a week as the solver's problem, and turns the solution into shifts.
+//!
+//! The solver chooses shifts whose breaks divide the work evenly. A second pass moves each break to where it is missed least.
+
+use std::collections::BTreeMap;
+
+use trunkline_model::facts::WorkRules;
+use trunkline_model::facts::workforce::{RequestStatus, Shift};
+use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
+use trunkline_solver::{Choice, Demand, OFF, Person, Problem, RUN_LENGTH_MAX, ShiftType};
+
+use super::check::{AgentLimits, length_problems};
+use super::cover::{count, template_breaks, template_shift};
+use super::planner::SHIFT_COUNT_MAX;
+use super::week::{QUARTER, Week, local};
+use super::{Planner, Rejection, breaks};
+
+/// The cost of one missing agent in a quarter-hour. The other costs are in proportion to it.
+const SHORT_COST: i32 = 1_000;
+/// Of one agent too many in a quarter-hour.
+const SPARE_COST: i32 = 100;
+/// Of one agent in a quarter-hour without any need.
+const CLOSED_COST: i32 = 500;
+/// Of a minute of the contract that is paid and not worked.
+const IDLE_MINUTE_COST: i32 = 20;
+/// Of a day that differs from the published roster.
+const CHANGE_COST: i32 = 3_000;
+/// Of a shift during leave that is requested and not yet decided.
+const WISH_COST: i32 = 5_000;
+/// Of a night or weekend shift, for each one that the agent had in the three weeks before.
+const UNSOCIAL_COST: i32 = 300;
+const TEMPERATURES: (f64, f64) = (2_000.0, 20.0);
+/// How far a break may move, in quarter-hours.
+const BREAK_PLAY: i64 = 4;
+/// The choice that stands for a shift which the solver must keep.
+const KEPT: Choice = 1;
+/// The choices before those of the templates.
+const TEMPLATE_OFFSET: usize = 2;
+
+/// One start of a template with its breaks, as a shift on each day of the week.
+struct ShiftOption {
+    shifts: [Shift; 7],
+    night: bool,
+}
+
+/// Everything that a draft depends on, so that the solver runs without the rosters.
+pub struct SolverInput {
+    week: Week,
+    problem: Problem,
+    options: Vec<ShiftOption>,
+    /// The agent of each person of the problem, with its rules.
+    agents: Vec<(AgentId, WorkRules)>,
+    /// The shifts that are pinned or have begun.
+    kept: Vec<Shift>,
+    /// The published shifts that may stay as they are, by person and day.
+    reusable: BTreeMap<(usize, usize), (Choice, Shift)>,
+}
+
+impl Planner<'_> {
+    /// The solver's input. `needed` has the quarter-hours of the week and of the next Monday, into which night shifts run.
+    ///
+    /// # Errors
+    /// When the staff group has no agents or templates, is too large, or the week is over.
+    pub fn solver_input(&self, week: &Week, needed: &[u32]) -> Result<SolverInput, Rejection> {
+        let (members, templates) = (self.members(week), self.templates(week));
+        let refusals = [
+            (week.midnight(7) <= self.now, "the week is over"),
+            (
+                templates.is_empty(),
+                "the staff group has no shift template: define operator.rosters.shift_templates",
+            ),
+            (members.is_empty(), "the staff group has no agents"),
+            (
+                members.len() > SHIFT_COUNT_MAX / 5,
+                "the solver plans at most 2,000 agents: divide the staff group",
+            ),
+        ];
+        if let Some((_, why)) = refusals.into_iter().find(|it| it.0) {
+            return Err(Rejection::NotPossible(why));
+        }
+        let limits: Vec<(&AgentId, AgentLimits)> =
+            members.into_iter().map(|it| (it, self.limits(week, it))).collect();
+        let mut rule_sets: Vec<&WorkRules> = limits.iter().map(|it| &it.1.rules).collect();
+        rule_sets.sort_by_key(|it| &it.work_rule_id);
+        rule_sets.dedup();
+
+        // A template without breaks of its own differs between rule sets.
+        let mut users: BTreeMap<(u16, Millis, Vec<Millis>), Vec<&WorkRules>> = BTreeMap::new();
+        for (template, rules) in
+            templates.iter().flat_map(|template| rule_sets.iter().map(move |rules| (*template, *rules)))
+        {
+            for minute in template.start_minutes() {
+                users
+                    .entry((minute, template.length_ms, template_breaks(template, rules)))
+                    .or_default()
+                    .push(rules);
+            }
+        }
+        let option = |(minute, length, breaks): &(u16, Millis, Vec<Millis>)| {
+            let shifts: [Shift; 7] = std::array::from_fn(|day| {
+                template_shift(limits[0].0, week.at(day as i32, *minute), *length, breaks)
+            });
+            ShiftOption { night: at_night(week, &shifts[0]), shifts }
+        };
+        let options: Vec<ShiftOption> = users.keys().map(option).collect();
+        let usable = |rules: &&WorkRules| -> Vec<bool> {
+            // The solver compares neighbouring days only, so the rest must be over when the day after next begins.
+            let third_day = options.iter().map(|it| it.shifts[2].from).min().unwrap_or_default();
+            let fits =
+                |it: &Shift| length_problems(rules, it).is_empty() && it.to + rules.rest_ms_min <= third_day;
+            options
+                .iter()
+                .zip(users.values())
+                .map(|(it, users)| users.contains(rules) && fits(&it.shifts[0]))
+                .collect()
+        };
+        let usable: Vec<Vec<bool>> = rule_sets.iter().map(usable).collect();
+
+        let kept: Vec<Shift> =
+            self.roster(week).shifts(true).iter().filter(|it| self.is_kept(it)).cloned().collect();
+        let mut open: Vec<i32> = needed.iter().map(|it| *it as i32).collect();
+        self.neighbours(week).into_iter().chain(&kept).for_each(|it| count(week, &mut open, it, -1));
+        let shift_type = |it: &ShiftOption| {
+            let cells = it
+                .shifts
+                .iter()
+                .map(|it| it.on_queue().map(|(from, to)| week.quarters(from, to, needed.len())).collect());
+            ShiftType { minutes: minutes(it.shifts[0].work()), cells: cells.collect() }
+        };
+        let problem = Problem {
+            day_count: 7,
+            demand: needed.iter().zip(open).map(|(needed, open)| demand(*needed as i32, open)).collect(),
+            shifts: [ShiftType::off(7), ShiftType::off(7)]
+                .into_iter()
+                .chain(options.iter().map(shift_type))
+                .collect(),
+            rest_tables: rule_sets.iter().map(|rules| rest_table(&options, rules)).collect(),
+            people: Vec::new(),
+            temperatures: TEMPERATURES,
+        };
+        let mut input = SolverInput {
+            week: week.clone(),
+            problem,
+            options,
+            agents: Vec::new(),
+            kept,
+            reusable: BTreeMap::new(),
+        };
+        for (agent_id, limits) in &limits {
+            let rule_set = rule_sets.iter().position(|it| **it == limits.rules).unwrap_or(0);
+            self.add_person(&mut input, agent_id, limits, rule_set, &usable[rule_set]);
+        }
+        Ok(input)
+    }
+
+    fn is_kept(&self, shift: &Shift) -> bool {
+        shift.pinned || shift.from <= self.now
+    }
+
+    fn add_person(
+        &self,
+        input: &mut SolverInput,
+        agent_id: &AgentId,
+        limits: &AgentLimits,
+        rule_set: usize,
+        usable: &[bool],
+    ) {
+        let (week, rules, roster) = (&input.week, &limits.rules, self.roster(&input.week));
+        let mut given = self.shifts_around(week, agent_id, true);
+        given.retain(|it| self.is_kept(it) || !roster.shifts(true).contains(*it));
+        let given_days: Vec<i32> = given.iter().map(|it| week.day_of(it.from)).collect();
+        let near: Vec<&Shift> = given
+            .iter()
+            .copied()
+            .filter(|it| week.midnight(-2) <= it.from && it.from < week.midnight(9))
+            .collect();
+        let earlier = || given.iter().zip(&given_days).filter(|(_, day)| **day < 0);
+        let weekend_count = earlier().filter(|(_, day)| day.rem_euclid(7) >= 5).count() as i32;
+        let night_count = earlier().filter(|(shift, _)| at_night(week, shift)).count() as i32;
+        let wishes = self.leave(agent_id, RequestStatus::Requested, week.midnight(0), week.midnight(8));
+
+        let (mut costs, mut start) = (Vec::new(), Vec::new());
+        for day in 0..7_usize {
+            if given_days.contains(&(day as i32)) {
+                costs.extend([None, Some(0)].into_iter().chain(usable.iter().map(|_| None)));
+                start.push(KEPT);
+                continue;
+            }
+            let published = roster.shifts_of(agent_id, false).find(|it| week.day_of(it.from) == day as i32);
+            let same = |it: &Shift| {
+                published.is_some_and(|old| (old.from, old.to, old.work()) == (it.from, it.to, it.work()))
+            };
+            let change_cost =
+                |changed: bool| i32::from(changed && roster.published_at.is_some()) * CHANGE_COST;
+            let mut choice = OFF;
+            costs.extend([Some(change_cost(published.is_some())), None]);
+            for (nth, option) in input.options.iter().enumerate() {
+                let shift = &option.shifts[day];
+                let rested = |it: &&Shift| {
+                    it.to + rules.rest_ms_min <= shift.from || shift.to + rules.rest_ms_min <= it.from
+                };
+                let allowed = usable[nth]
+                    && shift.from > self.now
+                    && limits.unavailable(day as i32, shift).is_none()
+                    && near.iter().all(rested);
+                let unwanted = wishes.iter().any(|(from, to)| *from < shift.to && shift.from < *to);
+                let unsocial = i32::from(day >= 5) * weekend_count + i32::from(option.night) * night_count;
+                costs.push(allowed.then(|| {
+                    change_cost(!same(shift)) + i32::from(unwanted) * WISH_COST + unsocial * UNSOCIAL_COST
+                }));
+                if allowed && same(shift) {
+                    choice = (TEMPLATE_OFFSET + nth) as Choice;
+                }
+            }
+            if let Some(old) = published.filter(|it| choice != OFF && length_problems(rules, it).is_empty()) {
+                input
+                    .reusable
+                    .insert((input.agents.len(), day), (choice, Shift { pinned: false, ..old.clone() }));
+            }
+            start.push(choice);
+        }
+
+        // A day of leave from Monday to Friday stands for a fifth of the contract.
+        let on_leave =
+            |day: &i32| limits.leave.iter().any(|(from, to)| (*from..*to).contains(&week.midnight(*day)));
+        let contract = Millis(limits.contract.0 * (5 - (0..5).filter(on_leave).count() as i64) / 5);
+        let caps = [(limits.contract, contract), (rules.week_ms_max, rules.week_ms_max)];
+        let cap =
+            caps.iter().filter(|it| it.0 > Millis::ZERO).map(|it| minutes(it.1)).min().unwrap_or(7 * 1_440);
+        let worked: i32 = given
+            .iter()
+            .filter(|it| week.contains(it.from))
+            .map(|it| (it.work().0 + 59_999) as i32 / 60_000)
+            .sum();
+        let weekend_open =
+            limits.weekend_allowed(week, &given) || given_days.iter().any(|it| (5..7).contains(it));
+        let margin = RUN_LENGTH_MAX as i32;
+        input.problem.people.push(Person {
+            costs,
+            rest_table: rule_set,
+            choice_count_max: vec![7; input.problem.shifts.len()],
+            minutes: 0..=(cap - worked).max(0),
+            idle_minute_cost: if limits.contract > Millis::ZERO { IDLE_MINUTE_COST } else { 0 },
+            work_run_max: rules.work_day_count_max,
+            work_run_min: 0,
+            off_run_min: rules.off_day_count_min,
+            weekend_count_max: u32::from(weekend_open),
+            before: (-margin..0).map(|day| given_days.contains(&day)).collect(),
+            after: (7..7 + margin).map(|day| given_days.contains(&day)).collect(),
+            start,
+        });
+        input.agents.push((agent_id.clone(), rules.clone()));
+    }
+}
+
+impl SolverInput {
+    /// A number of moves that suits the size of the staff group.
+    pub fn move_count(&self) -> u64 {
+        (self.agents.len() as u64 * 50_000).clamp(500_000, 15_000_000)
+    }
+
+    /// Drafts the week, and returns its shifts and the moves tried. `go_on` is that of [`trunkline_solver::solve`].
+    ///
+    /// # Errors
+    /// When the shifts that must be kept leave an agent no legal week.
+    pub fn solve(
+        &self,
+        seed: u64,
+        move_count: u64,
+        go_on: impl FnMut(u64) -> bool,
+    ) -> Result<(Vec<Shift>, u64), Rejection> {
+        let solution = trunkline_solver::solve(&self.problem, seed, move_count, go_on)
+            .map_err(|it| Rejection::Unsolvable(self.agents[it.person].0.clone()))?;
+        let (mut unchanged, mut new) = (Vec::new(), Vec::new());
+        for (person, (row, (agent_id, rules))) in solution.rows.iter().zip(&self.agents).enumerate() {
+            for (day, choice) in row.iter().enumerate().filter(|(_, choice)| **choice > KEPT) {
+                let option = &self.options[usize::from(*choice) - TEMPLATE_OFFSET].shifts[day];
+                match self.reusable.get(&(person, day)).filter(|it| it.0 == *choice) {
+                    Some((_, published)) => unchanged.push(published.clone()),
+                    None => new.push((Shift { agent_id: agent_id.clone(), ..option.clone() }, rules)),
+                }
+            }
+        }
+        let mut present = vec![0; self.problem.demand.len()];
+        unchanged
+            .iter()
+            .chain(new.iter().map(|it| &it.0))
+            .for_each(|it| count(&self.week, &mut present, it, 1));
+        for (shift, rules) in &mut new {
+            self.move_breaks(shift, rules, &mut present);
+        }
+        let shifts = self.kept.iter().cloned().chain(unchanged).chain(new.into_iter().map(|it| it.0));
+        Ok((shifts.collect(), solution.move_count))
+    }
+
+    fn move_breaks(&self, shift: &mut Shift, rules: &WorkRules, present: &mut [i32]) {
+        count(&self.week, present, shift, -1);
+        for nth in 0..shift.activities.len() {
+            let planned = shift.activities[nth];
+            let earliest = nth.checked_sub(1).map_or(shift.from, |it| shift.activities[it].to);
+            let latest = shift.activities.get(nth + 1).map_or(shift.to, |it| it.from);
+            let saving = |from: Timestamp, to: Timestamp| -> i64 {
+                self.week
+                    .quarters(from, to, present.len())
+                    .map(|it| self.problem.demand[it].marginal(present[it]))
+                    .sum()
+            };
+            let mut best = (saving(planned.from, planned.to), planned);
+            for step in (1..=BREAK_PLAY).flat_map(|it| [it, -it]).map(|it| Millis(it * QUARTER.0)) {
+                let (from, to) = (planned.from + step, planned.to + step);
+                // Half an hour of work stays on each side.
+                let apart = earliest + QUARTER < from && to + QUARTER < latest;
+                (shift.activities[nth].from, shift.activities[nth].to) = (from, to);
+                if apart && saving(from, to) > best.0 && breaks::problem(rules, shift).is_none() {
+                    best = (saving(from, to), shift.activities[nth]);
+                }
+            }
+            shift.activities[nth] = best.1;
+        }
+        count(&self.week, present, shift, 1);
+    }
+}
+
+fn minutes(span: Millis) -> i32 {
+    (span.0 / 60_000) as i32
+}
+
+/// Whether the middle of a shift is between 22:00 and 06:00.
+fn at_night(week: &Week, shift: &Shift) -> bool {
+    !(6..22).contains(&local(&week.zone, shift.from + Millis(shift.to.since(shift.from).0 / 2)).hour())
+}
+
+/// `open` is what remains of `needed` after the shifts that are given. The slopes make a miss cost by its share of the need.
+fn demand(needed: i32, open: i32) -> Demand {
+    Demand {
+        count: open,
+        under: SHORT_COST,
+        under_slope: (2 * SHORT_COST / needed.max(1)).max(1),
+        over: if needed == 0 { CLOSED_COST } else { SPARE_COST },
+        over_slope: (3 * SPARE_COST / (needed + 1)).max(1),
+    }
+}
+
+/// Rest goes by instants, so the night of a clock change has a table of its own.
+fn rest_table(options: &[ShiftOption], rules: &WorkRules) -> Vec<bool> {
+    let size = TEMPLATE_OFFSET + options.len();
+    let mut table = vec![false; 7 * size * size];
+    for day in 0..6 {
+        for (first, one) in (TEMPLATE_OFFSET..).zip(options) {
+            for (next, other) in (TEMPLATE_OFFSET..).zip(options) {
+                table[(day * size + first) * size + next] =
+                    other.shifts[day + 1].from < one.shifts[day].to + rules.rest_ms_min;
+            }
+        }
+    }
+    table
+}

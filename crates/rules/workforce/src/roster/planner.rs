@@ -1,0 +1,272 @@
+//! Judges and changes the roster of a week.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::tz::TimeZone;
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::calendar::{parse_date, time_zone};
+use trunkline_model::facts::workforce::{PlannedKind, RequestStatus, Shift, WorkforceFact};
+use trunkline_model::facts::{Agent, WorkRules};
+use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp, WorkRuleId};
+
+use super::check::{AgentLimits, Rule, Violation};
+use super::fold::{Absence, Rosters, SHIFT_LENGTH_MAX, WeekRoster};
+use super::week::{MARGIN_DAY_COUNT, Week, instant, local};
+use super::{Rejection, breaks};
+
+/// The most shifts of a week. A draft is one record of the log.
+pub(super) const SHIFT_COUNT_MAX: usize = 10_000;
+/// The most breaks and trainings of a shift.
+const ACTIVITY_COUNT_MAX: usize = 16;
+
+/// The rosters and the configuration at one instant.
+pub struct Planner<'a> {
+    /// The rosters.
+    pub rosters: &'a Rosters,
+    /// The configuration.
+    pub directory: &'a Directory,
+    /// The instant.
+    pub now: Timestamp,
+    /// The operator's time zone.
+    pub zone: TimeZone,
+    /// Leave that is requested or approved.
+    absences: BTreeMap<&'a AgentId, Vec<&'a Absence>>,
+}
+
+impl<'a> Planner<'a> {
+    /// The rosters as of `now`.
+    pub fn new(rosters: &'a Rosters, directory: &'a Directory, now: Timestamp) -> Self {
+        let zone =
+            directory.operator(now).and_then(|it| time_zone(&it.time_zone).ok()).unwrap_or(TimeZone::UTC);
+        let mut absences: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for it in rosters
+            .absences
+            .values()
+            .filter(|it| matches!(it.status, RequestStatus::Requested | RequestStatus::Approved))
+        {
+            absences.entry(&it.agent_id).or_default().push(it);
+        }
+        Self { rosters, directory, now, zone, absences }
+    }
+
+    /// The name of the time zone.
+    pub fn zone_name(&self) -> String {
+        self.zone.iana_name().unwrap_or("UTC").to_owned()
+    }
+
+    /// The starts of today and of this month.
+    pub fn today_and_month(&self) -> (Timestamp, Timestamp) {
+        let today = local(&self.zone, self.now).date();
+        (instant(&self.zone, today, 0), instant(&self.zone, today.first_of_month(), 0))
+    }
+
+    /// The week of a date, written as `2027-03-24`.
+    ///
+    /// # Errors
+    /// When the date is malformed or the staff group is unknown.
+    pub fn week(&self, staff_group_id: &StaffGroupId, date: &str) -> Result<Week, Rejection> {
+        let date = parse_date(date).map_err(|error| Rejection::Malformed(error.to_string()))?;
+        let week = Week::new(staff_group_id.clone(), date, self.zone.clone())?;
+        let defined = [self.now, self.now.max(week.midnight(6))]
+            .iter()
+            .any(|at| self.directory.staff_group(staff_group_id, *at).is_some());
+        if defined { Ok(week) } else { Err(Rejection::UnknownStaffGroup(staff_group_id.clone())) }
+    }
+
+    /// The week of an instant.
+    ///
+    /// # Errors
+    /// As [`Planner::week`].
+    pub fn week_at(&self, staff_group_id: &StaffGroupId, at: Timestamp) -> Result<Week, Rejection> {
+        self.week(staff_group_id, &local(&self.zone, at).date().to_string())
+    }
+
+    /// The roster of a week.
+    pub fn roster(&self, week: &Week) -> &'a WeekRoster {
+        static EMPTY: WeekRoster = WeekRoster { published: BTreeSet::new(), published_at: None, draft: None };
+        self.rosters.week(&week.staff_group_id, &week.monday.to_string()).unwrap_or(&EMPTY)
+    }
+
+    /// The agents that are in the staff group at the start or the end of the week.
+    pub fn members(&self, week: &Week) -> BTreeSet<&'a AgentId> {
+        let instants = [0, 6].map(|day| self.now.max(week.midnight(day)));
+        instants
+            .iter()
+            .flat_map(|at| self.directory.staff_group_agents(&week.staff_group_id, *at))
+            .map(|it| &it.agent_id)
+            .collect()
+    }
+
+    /// An agent's leave with a status that overlaps a span.
+    pub fn leave(
+        &self,
+        agent_id: &AgentId,
+        status: RequestStatus,
+        from: Timestamp,
+        to: Timestamp,
+    ) -> Vec<(Timestamp, Timestamp)> {
+        let all = self.absences.get(agent_id).into_iter().flatten();
+        all.filter(|it| it.status == status && it.from < to && from < it.to)
+            .map(|it| (it.from, it.to))
+            .collect()
+    }
+
+    /// An agent's work in the week's shifts, and its hours by contract.
+    pub fn hours(&self, week: &Week, agent_id: &AgentId, draft: bool) -> (Millis, Millis) {
+        let shifts = self.shifts_around(week, agent_id, draft);
+        let work = shifts.iter().filter(|it| week.contains(it.from)).map(|it| it.work()).sum();
+        (work, self.agent(week, agent_id).map_or(Millis::ZERO, |it| it.week_ms))
+    }
+
+    /// The rules that the draft or the published roster breaks.
+    pub fn violations(&self, week: &Week, draft: bool) -> Vec<Violation> {
+        let agents: BTreeSet<&AgentId> =
+            self.roster(week).shifts(draft).iter().map(|it| &it.agent_id).collect();
+        let of = |agent_id| {
+            self.limits(week, agent_id).violations(week, &self.shifts_around(week, agent_id, draft))
+        };
+        agents.into_iter().flat_map(of).collect()
+    }
+
+    /// Removes shifts from the draft, by agent and start, and adds others. The draft may break rules.
+    ///
+    /// # Errors
+    /// When a shift is malformed, or one to remove is gone.
+    pub fn change(
+        &self,
+        week: &Week,
+        removed: &[Shift],
+        added: Vec<Shift>,
+        author: String,
+    ) -> Result<WorkforceFact, Rejection> {
+        let roster = self.roster(week);
+        if roster.shifts(true).len() + added.len() > SHIFT_COUNT_MAX + removed.len() {
+            return Err(Rejection::NotPossible("a week has at most 10,000 shifts: divide the staff group"));
+        }
+        let present = |it: &Shift| {
+            let found = roster.shifts_of(&it.agent_id, true).find(|shift| shift.from == it.from);
+            found.cloned().ok_or_else(|| Rejection::ShiftGone(it.agent_id.clone()))
+        };
+        Ok(WorkforceFact::ShiftsChanged {
+            staff_group_id: week.staff_group_id.clone(),
+            week: week.monday.to_string(),
+            published: false,
+            removed: removed.iter().map(present).collect::<Result<_, _>>()?,
+            added: added.into_iter().map(|it| self.completed(week, it)).collect::<Result<_, _>>()?,
+            author,
+        })
+    }
+
+    /// Publishes the draft. A broken rule prevents that, unless its shift is published and has begun.
+    ///
+    /// # Errors
+    /// When there is no draft, or it breaks a rule.
+    pub fn publish(&self, week: &Week, author: String) -> Result<WorkforceFact, Rejection> {
+        let roster = self.roster(week);
+        roster.draft.as_ref().ok_or(Rejection::NoDraft)?;
+        let mut violations = self.violations(week, true);
+        violations.retain(|it| {
+            let kept = roster
+                .shifts_of(&it.agent_id, true)
+                .filter(|shift| shift.from == it.from)
+                .all(|shift| roster.published.contains(shift));
+            it.from > self.now || !kept
+        });
+        if !violations.is_empty() {
+            return Err(Rejection::RulesBroken(violations));
+        }
+        let (staff_group_id, week) = (week.staff_group_id.clone(), week.monday.to_string());
+        Ok(WorkforceFact::RosterPublished { staff_group_id, week, author })
+    }
+
+    /// Checks the form of a new shift, and gives one without a break the breaks that it needs.
+    pub(super) fn completed(&self, week: &Week, mut shift: Shift) -> Result<Shift, Rejection> {
+        self.agent(week, &shift.agent_id).ok_or_else(|| Rejection::UnknownAgent(shift.agent_id.clone()))?;
+        shift.activities.sort();
+        let inside =
+            shift.activities.iter().all(|it| shift.from <= it.from && it.from < it.to && it.to <= shift.to);
+        let problem = if !week.contains(shift.from) {
+            "does not start in this week"
+        } else if shift.to <= shift.from || shift.to > shift.from + SHIFT_LENGTH_MAX {
+            "must end after its start, and within 24 hours"
+        } else if !inside || shift.activities.windows(2).any(|it| it[1].from < it[0].to) {
+            "has breaks or training that overlap or lie outside it"
+        } else if shift.activities.len() > ACTIVITY_COUNT_MAX {
+            "has more than 16 breaks and trainings"
+        } else {
+            if shift.activities.iter().all(|it| it.kind != PlannedKind::Break) {
+                let needed =
+                    breaks::needed(&self.work_rules(week, &shift.agent_id), shift.to.since(shift.from));
+                breaks::place(&mut shift, &needed);
+            }
+            return Ok(shift);
+        };
+        Err(Rejection::Malformed(format!("the shift of {} {problem}", shift.agent_id)))
+    }
+
+    /// The definition in force at the start of the week, or else at its end.
+    fn agent(&self, week: &Week, agent_id: &AgentId) -> Option<&'a Agent> {
+        [0, 6].iter().find_map(|day| self.directory.agent(agent_id, self.now.max(week.midnight(*day))))
+    }
+
+    pub(super) fn work_rules(&self, week: &Week, agent_id: &AgentId) -> WorkRules {
+        let own = self.agent(week, agent_id).and_then(|it| it.work_rule_id.as_ref());
+        let rules =
+            self.directory.operator(self.now.max(week.midnight(0))).and_then(|it| it.rostering.rules(own));
+        rules
+            .cloned()
+            .unwrap_or_else(|| WorkRules::unlimited(WorkRuleId::from_name("none").expect("a word is an id")))
+    }
+
+    pub(super) fn limits(&self, week: &Week, agent_id: &AgentId) -> AgentLimits {
+        let barred = |day: usize| {
+            let [at, end] = [day, day + 1].map(|day| self.now.max(week.midnight(day as i32)));
+            let group =
+                self.directory.agent(agent_id, at).and_then(|it| self.directory.staff_group_of(it, at));
+            let Some(group) = group.filter(|it| it.staff_group_id == week.staff_group_id) else {
+                return Some(Rule::Membership);
+            };
+            let mut queues = group.queues.iter().filter_map(|it| self.directory.queue(it, at));
+            let certified = queues.any(|queue| {
+                [at, end].iter().all(|at| self.directory.certified(agent_id, &queue.company_id, *at))
+            });
+            (!certified).then_some(Rule::Certification)
+        };
+        AgentLimits {
+            rules: self.work_rules(week, agent_id),
+            contract: self.agent(week, agent_id).map_or(Millis::ZERO, |it| it.week_ms),
+            leave: self.leave(agent_id, RequestStatus::Approved, week.midnight(0), week.midnight(8)),
+            barred: std::array::from_fn(barred),
+        }
+    }
+
+    /// An agent's shifts in the week, and its published ones in the margins and in other staff groups; in order.
+    pub(super) fn shifts_around(&self, week: &Week, agent_id: &AgentId, draft: bool) -> Vec<&'a Shift> {
+        let (from, to) = (week.midnight(-MARGIN_DAY_COUNT), week.midnight(7 + MARGIN_DAY_COUNT));
+        let published = self.rosters.shifts_of(agent_id, from, to);
+        let others =
+            published.filter(|it| it.staff_group_id != week.staff_group_id || !week.contains(it.shift.from));
+        let mut shifts: Vec<&Shift> =
+            others.map(|it| &it.shift).chain(self.roster(week).shifts_of(agent_id, draft)).collect();
+        shifts.sort_by_key(|it| it.from);
+        shifts
+    }
+
+    /// The rules that an agent would newly break with one more shift, and perhaps one less.
+    pub(super) fn new_violations(
+        &self,
+        week: &Week,
+        draft: bool,
+        agent_id: &AgentId,
+        removed: Option<&Shift>,
+        added: Option<&Shift>,
+    ) -> Vec<Violation> {
+        let (limits, before) = (self.limits(week, agent_id), self.shifts_around(week, agent_id, draft));
+        let mut after: Vec<&Shift> =
+            before.iter().copied().filter(|it| Some(*it) != removed).chain(added).collect();
+        after.sort_by_key(|it| it.from);
+        let (before, mut after) = (limits.violations(week, &before), limits.violations(week, &after));
+        after.retain(|it| !before.contains(it));
+        after
+    }
+}

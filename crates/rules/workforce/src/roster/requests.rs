@@ -1,0 +1,387 @@
+//! Leave, swaps and offered shifts.
+//!
+//! ```text
+//! leave  requested ─ planner ─► approved | declined        offer  requested ─ agent ─► approved | declined
+//! swap   requested ─ colleague ─► accepted ─ planner ─► approved; each of the two may decline
+//! ```
+//! A request can be withdrawn while it is open. Rules are checked when it is made, and again when it takes effect.
+
+use trunkline_model::facts::calendar::parse_date;
+use trunkline_model::facts::workforce::RequestStatus::{Accepted, Approved, Declined, Requested, Withdrawn};
+use trunkline_model::facts::workforce::{RequestStatus, Shift, WorkforceFact};
+use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, SwapId, Timestamp};
+
+use super::week::{DAY, Week, instant, plausible};
+use super::{Absence, Planner, Rejection, Swap, SwapTerms, Violation};
+
+/// The most open requests of one kind that an agent may have.
+const OPEN_COUNT_MAX: usize = 50;
+/// The most swaps that are proposed for one shift.
+const OPTION_COUNT_MAX: usize = 100;
+const TOO_MANY: Rejection = Rejection::NotPossible("an agent has at most 50 open requests of a kind");
+const CLOSED: Rejection = Rejection::NotPossible("the request is no longer open");
+
+type Decision = Result<Vec<WorkforceFact>, Rejection>;
+
+/// The id of leave, of a swap or of an offered shift.
+#[derive(Debug, Clone)]
+pub enum RequestId {
+    /// Of leave.
+    Absence(AbsenceId),
+    /// Of a swap or an offered shift.
+    Swap(SwapId),
+}
+
+impl std::str::FromStr for RequestId {
+    type Err = Rejection;
+
+    fn from_str(text: &str) -> Result<Self, Rejection> {
+        text.parse()
+            .map(Self::Absence)
+            .or_else(|_| text.parse().map(Self::Swap))
+            .map_err(|_| Rejection::UnknownRequest)
+    }
+}
+
+impl<'a> Planner<'a> {
+    /// Asks for whole days of leave. With `approved`, a planner records them, also for past days.
+    ///
+    /// # Errors
+    /// When the agent is unknown, the dates are malformed, or the days overlap other leave.
+    pub fn request_leave(
+        &self,
+        absence_id: AbsenceId,
+        agent_id: &AgentId,
+        dates: [&str; 2],
+        approved: bool,
+        author: &str,
+    ) -> Decision {
+        self.directory.agent(agent_id, self.now).ok_or_else(|| Rejection::UnknownAgent(agent_id.clone()))?;
+        let [first, last] = dates.map(|it| {
+            parse_date(it).map_err(|error| Rejection::Malformed(error.to_string())).and_then(plausible)
+        });
+        let (first, last) = (first?, last?);
+        let (from, to) =
+            (instant(&self.zone, first, 0), instant(&self.zone, last.tomorrow().unwrap_or(last), 0));
+        if last < first || to.since(from) > Millis(367 * DAY.0) {
+            return Err(Rejection::Malformed(
+                "the last day must be from the first day to a year later".to_owned(),
+            ));
+        }
+        if !approved {
+            if from + DAY <= self.now {
+                return Err(Rejection::NotPossible("leave cannot begin before today"));
+            }
+            if [Requested, Approved].iter().any(|status| !self.leave(agent_id, *status, from, to).is_empty())
+            {
+                return Err(Rejection::NotPossible("these days overlap leave that is requested or approved"));
+            }
+            if self.leave(agent_id, Requested, self.now, Timestamp(i64::MAX)).len() >= OPEN_COUNT_MAX {
+                return Err(TOO_MANY);
+            }
+        }
+        let (agent_id, author) = (agent_id.clone(), author.to_owned());
+        let absence = Absence { agent_id: agent_id.clone(), from, to, status: Requested };
+        let granted = if approved { self.grant_leave(&absence_id, &absence, &author) } else { Vec::new() };
+        Ok([vec![WorkforceFact::AbsenceRequested { absence_id, agent_id, from, to, author }], granted]
+            .concat())
+    }
+
+    /// Asks a colleague to take the shift that starts at `from`, in exchange for the one at `other_from` if that is given.
+    ///
+    /// # Errors
+    /// When a shift is gone or has begun, or the swap breaks a rule.
+    pub fn request_swap(
+        &self,
+        swap_id: SwapId,
+        (agent_id, from): (&AgentId, Timestamp),
+        (other_id, other_from): (&AgentId, Option<Timestamp>),
+        author: &str,
+    ) -> Decision {
+        let (week, given) = self.published(agent_id, from)?;
+        if agent_id == other_id {
+            return Err(Rejection::Malformed("a swap needs a colleague".to_owned()));
+        }
+        let theirs = |from| self.roster(&week).shifts_of(other_id, false).find(|it| it.from == from).cloned();
+        let taken = other_from
+            .map(|from| theirs(from).ok_or_else(|| Rejection::ShiftGone(other_id.clone())))
+            .transpose()?;
+        let open = self
+            .rosters
+            .swaps
+            .values()
+            .filter(|it| self.is_open(it) && it.terms.shift().agent_id == *agent_id);
+        let open: Vec<&Swap> = open.collect();
+        if open.iter().any(|it| it.terms.shift() == given && it.terms.addressee() == other_id) {
+            return Err(Rejection::NotPossible("this colleague has been asked about this shift already"));
+        }
+        if open.len() >= OPEN_COUNT_MAX {
+            return Err(TOO_MANY);
+        }
+        let (given, other_agent_id) = (given.clone(), other_id.clone());
+        self.carry_out(
+            &SwapTerms::Exchange {
+                given: given.clone(),
+                other_agent_id: other_id.clone(),
+                taken: taken.clone(),
+            },
+            author,
+        )?;
+        let taken = taken.into_iter().collect();
+        Ok(vec![WorkforceFact::SwapRequested {
+            swap_id,
+            given,
+            other_agent_id,
+            taken,
+            author: author.to_owned(),
+        }])
+    }
+
+    /// The colleagues who could take a shift, each with the shift that they would give. Shifts of the same day come first.
+    ///
+    /// # Errors
+    /// When the shift is gone.
+    pub fn swap_options(
+        &self,
+        agent_id: &AgentId,
+        from: Timestamp,
+    ) -> Result<Vec<(&'a AgentId, Option<&'a Shift>)>, Rejection> {
+        let (week, given) = self.published(agent_id, from)?;
+        let day = week.day_of(from);
+        let mut options = Vec::new();
+        for other_id in self.members(&week).into_iter().filter(|it| *it != agent_id) {
+            let theirs: Vec<&Shift> = self.roster(&week).shifts_of(other_id, false).collect();
+            match theirs.iter().find(|it| week.day_of(it.from) == day) {
+                Some(same_day) if (same_day.from, same_day.to) == (given.from, given.to) => {}
+                Some(same_day) => options.push((other_id, Some(*same_day))),
+                None => {
+                    options.extend(theirs.into_iter().map(Some).chain([None]).map(|taken| (other_id, taken)))
+                }
+            }
+        }
+        options.sort_by_key(|(_, taken)| {
+            taken.map(|it| (week.day_of(it.from) != day, it.from)).unwrap_or((false, Timestamp(i64::MAX)))
+        });
+        let legal = |(other_id, taken): &(&AgentId, Option<&Shift>)| {
+            let terms = SwapTerms::Exchange {
+                given: given.clone(),
+                other_agent_id: (*other_id).clone(),
+                taken: taken.cloned(),
+            };
+            self.carry_out(&terms, "").is_ok()
+        };
+        Ok(options.into_iter().filter(legal).take(OPTION_COUNT_MAX).collect())
+    }
+
+    /// Offers an agent one more shift.
+    ///
+    /// # Errors
+    /// When the span is no shift, is over, or breaks a rule.
+    pub fn offer(
+        &self,
+        swap_id: SwapId,
+        week: &Week,
+        agent_id: &AgentId,
+        (from, to): (Timestamp, Timestamp),
+        author: &str,
+    ) -> Result<WorkforceFact, Rejection> {
+        let (staff_group_id, shift) =
+            (week.staff_group_id.clone(), self.extra_shift(week, agent_id, from, to)?);
+        self.carry_out(
+            &SwapTerms::Extra { staff_group_id: staff_group_id.clone(), shift: shift.clone() },
+            author,
+        )?;
+        Ok(WorkforceFact::ShiftOffered { swap_id, staff_group_id, shift, author: author.to_owned() })
+    }
+
+    /// An agent accepts or declines a request to it, or withdraws its own.
+    ///
+    /// # Errors
+    /// When the request does not concern the agent, is closed, or would now break a rule.
+    pub fn answer(
+        &self,
+        agent_id: &AgentId,
+        request_id: &RequestId,
+        accepted: bool,
+        author: &str,
+    ) -> Decision {
+        let own = || {
+            if accepted {
+                Err(Rejection::NotPossible("an agent can only withdraw its own request"))
+            } else {
+                Ok(Withdrawn)
+            }
+        };
+        match request_id {
+            RequestId::Absence(absence_id) => {
+                let (status, absence) = (own()?, self.absence(agent_id, absence_id)?);
+                let open = absence.status == Requested;
+                let fact = WorkforceFact::AbsenceDecided {
+                    absence_id: absence_id.clone(),
+                    status,
+                    author: author.to_owned(),
+                };
+                if open { Ok(vec![fact]) } else { Err(CLOSED) }
+            }
+            RequestId::Swap(swap_id) => {
+                let swap = self.rosters.swaps.get(swap_id).ok_or(Rejection::UnknownRequest)?;
+                let status = match &swap.terms {
+                    terms if terms.addressee() == agent_id && !accepted => Declined,
+                    SwapTerms::Extra { shift, .. } if shift.agent_id == *agent_id => Approved,
+                    SwapTerms::Exchange { other_agent_id, .. } if other_agent_id == agent_id => Accepted,
+                    terms if terms.shift().agent_id == *agent_id => own()?,
+                    _ => return Err(Rejection::UnknownRequest),
+                };
+                self.settle(swap_id, swap, status, author)
+            }
+        }
+    }
+
+    /// A planner approves or declines an agent's request. Declining approved leave cancels it.
+    ///
+    /// # Errors
+    /// When the request is not the agent's, is closed, lacks the other side's consent, or would break a rule.
+    pub fn decide(
+        &self,
+        agent_id: &AgentId,
+        request_id: &RequestId,
+        approved: bool,
+        author: &str,
+    ) -> Decision {
+        match request_id {
+            RequestId::Absence(absence_id) => {
+                let absence = self.absence(agent_id, absence_id)?;
+                match (absence.status, approved) {
+                    (Requested, true) => Ok(self.grant_leave(absence_id, absence, author)),
+                    (Requested | Approved, false) => Ok(vec![WorkforceFact::AbsenceDecided {
+                        absence_id: absence_id.clone(),
+                        status: Declined,
+                        author: author.to_owned(),
+                    }]),
+                    (Approved, true) | (Declined, false) => Ok(Vec::new()),
+                    _ => Err(CLOSED),
+                }
+            }
+            RequestId::Swap(swap_id) => {
+                let swap =
+                    self.rosters.swaps.get(swap_id).filter(|it| it.terms.shift().agent_id == *agent_id);
+                let swap = swap.ok_or(Rejection::UnknownRequest)?;
+                if approved && swap.status == Requested {
+                    return Err(Rejection::NotPossible("the agent who is asked has not accepted yet"));
+                }
+                self.settle(swap_id, swap, if approved { Approved } else { Declined }, author)
+            }
+        }
+    }
+
+    /// Whether a swap waits for an answer, and its shift is not over.
+    pub fn is_open(&self, swap: &Swap) -> bool {
+        matches!(swap.status, Requested | Accepted) && self.now < swap.terms.shift().to
+    }
+
+    /// The rules that a swap would break now.
+    pub fn swap_violations(&self, terms: &SwapTerms) -> Vec<Violation> {
+        match self.carry_out(terms, "") {
+            Err(Rejection::RulesBroken(violations)) => violations,
+            _ => Vec::new(),
+        }
+    }
+
+    fn absence(&self, agent_id: &AgentId, absence_id: &AbsenceId) -> Result<&'a Absence, Rejection> {
+        self.rosters
+            .absences
+            .get(absence_id)
+            .filter(|it| it.agent_id == *agent_id)
+            .ok_or(Rejection::UnknownRequest)
+    }
+
+    fn settle(&self, swap_id: &SwapId, swap: &Swap, status: RequestStatus, author: &str) -> Decision {
+        if swap.status == status {
+            return Ok(Vec::new());
+        }
+        if !matches!(swap.status, Requested | Accepted) {
+            return Err(CLOSED);
+        }
+        let mut facts =
+            vec![WorkforceFact::SwapDecided { swap_id: swap_id.clone(), status, author: author.to_owned() }];
+        if matches!(status, Accepted | Approved) {
+            let change = self.carry_out(&swap.terms, author)?;
+            facts.extend((status == Approved).then_some(change));
+        }
+        Ok(facts)
+    }
+
+    /// Approves leave, and removes the published shifts that overlap it.
+    fn grant_leave(&self, absence_id: &AbsenceId, absence: &Absence, author: &str) -> Vec<WorkforceFact> {
+        let decided = WorkforceFact::AbsenceDecided {
+            absence_id: absence_id.clone(),
+            status: Approved,
+            author: author.to_owned(),
+        };
+        let removals = self.rosters.shifts_of(&absence.agent_id, absence.from, absence.to).filter_map(|it| {
+            let week = self.week_at(&it.staff_group_id, it.shift.from).ok()?;
+            Some(published_change(&week, vec![it.shift.clone()], Vec::new(), author))
+        });
+        std::iter::once(decided).chain(removals).collect()
+    }
+
+    fn published(&self, agent_id: &AgentId, from: Timestamp) -> Result<(Week, &'a Shift), Rejection> {
+        let mut coming = self.rosters.shifts_of(agent_id, self.now, Timestamp(i64::MAX));
+        let version =
+            coming.find(|it| it.shift.from == from).ok_or_else(|| Rejection::ShiftGone(agent_id.clone()))?;
+        Ok((self.week_at(&version.staff_group_id, from)?, &version.shift))
+    }
+
+    /// The change of the published roster that a swap makes.
+    fn carry_out(&self, terms: &SwapTerms, author: &str) -> Result<WorkforceFact, Rejection> {
+        let (week, removed, added) = match terms {
+            SwapTerms::Extra { shift, .. } if shift.to <= self.now => {
+                return Err(Rejection::NotPossible("the shift is over"));
+            }
+            SwapTerms::Extra { staff_group_id, shift } => {
+                (self.week_at(staff_group_id, shift.from)?, Vec::new(), vec![shift.clone()])
+            }
+            SwapTerms::Exchange { given, other_agent_id, taken } => {
+                let week = self.published(&given.agent_id, given.from)?.0;
+                let removed: Vec<Shift> = std::iter::once(given).chain(taken).cloned().collect();
+                if let Some(gone) = removed.iter().find(|it| !self.roster(&week).published.contains(*it)) {
+                    return Err(Rejection::ShiftGone(gone.agent_id.clone()));
+                }
+                if removed.iter().any(|it| it.from <= self.now) {
+                    return Err(Rejection::NotPossible("a shift that has begun cannot be swapped"));
+                }
+                // Pinned, so that the solver does not undo what the two agreed on.
+                let takers = removed.iter().zip([other_agent_id, &given.agent_id]);
+                let added = takers
+                    .map(|(shift, taker)| Shift { agent_id: taker.clone(), pinned: true, ..shift.clone() })
+                    .collect();
+                (week, removed, added)
+            }
+        };
+        let mut agents = vec![&terms.shift().agent_id, terms.addressee()];
+        agents.dedup();
+        let mut violations = Vec::new();
+        for agent_id in agents {
+            let [removed, added] =
+                [&removed, &added].map(|shifts| shifts.iter().find(|it| it.agent_id == *agent_id));
+            violations.extend(self.new_violations(&week, false, agent_id, removed, added));
+        }
+        if violations.is_empty() {
+            Ok(published_change(&week, removed, added, author))
+        } else {
+            Err(Rejection::RulesBroken(violations))
+        }
+    }
+}
+
+fn published_change(week: &Week, removed: Vec<Shift>, added: Vec<Shift>, author: &str) -> WorkforceFact {
+    let (staff_group_id, week) = (week.staff_group_id.clone(), week.monday.to_string());
+    WorkforceFact::ShiftsChanged {
+        staff_group_id,
+        week,
+        published: true,
+        removed,
+        added,
+        author: author.to_owned(),
+    }
+}

@@ -1,0 +1,111 @@
+use trunkline_model::facts::AdherenceRules;
+use trunkline_model::facts::workforce::{ExcuseReason, WorkforceFact};
+use trunkline_model::samples::id;
+use trunkline_model::vocabulary::Millis;
+
+use super::{Centre, germany};
+use crate::roster::adherence::{Actual, ActualSpan, Adherence, AgentPlan};
+
+/// Anna's Monday in minutes: planned, in exceptions, excused, on queue, and planned on queue. `day` is `09:04 idle,11:00 out`.
+fn minutes(centre: &Centre, rules: &AdherenceRules, day: &str) -> [i64; 5] {
+    let (week, anna) = (centre.week(), id("agt_anna"));
+    let at =
+        |text: &str| week.at(0, text[..2].parse::<u16>().unwrap() * 60 + text[3..5].parse::<u16>().unwrap());
+    let steps: Vec<&str> = day.split(',').collect();
+    let span = |pair: &[&str]| {
+        let actual = match &pair[0][6..] {
+            "out" => return None,
+            "idle" => Actual::Idle,
+            "call" => Actual::Engaged,
+            reason => Actual::Paused(reason.to_owned()),
+        };
+        Some(ActualSpan { from: at(pair[0]), to: at(pair[1]), actual })
+    };
+    let spans: Vec<ActualSpan> = steps.windows(2).filter_map(span).collect();
+    let period = (week.midnight(0), week.midnight(1));
+    let plan = AgentPlan {
+        versions: centre.rosters.versions(&anna, period.0, period.1).cloned().collect(),
+        excuses: centre.rosters.excuses.get(&anna).cloned().unwrap_or_default(),
+    };
+    // In two parts, as a month is.
+    let (mut sum, cut) = (Adherence::default(), week.at(0, 542));
+    for part in [(period.0, cut), (cut, period.1)] {
+        plan.judge(rules, &spans, period, part, &mut sum);
+    }
+    let exceptions: Millis = sum.exceptions.iter().map(|it| it.to.since(it.from)).sum();
+    let excused: Millis = sum.exceptions.iter().map(|it| it.excused).sum();
+    [sum.planned, exceptions, excused, sum.on_queue, sum.planned_on_queue].map(|it| it.0 / 60_000)
+}
+
+#[test]
+fn adherence_and_conformance_count_as_in_the_manual() {
+    let usual = AdherenceRules::default();
+    let outside = AdherenceRules { outside_counted: true, ..AdherenceRules::default() };
+    let coaching =
+        AdherenceRules { training_reasons: vec!["coaching".to_owned()], ..AdherenceRules::default() };
+    let morning = "09:00,13:00,11:00-11:15";
+    for (case, rules, shift, day, expected) in [
+        ("late start", &usual, "09:00,10:00", "09:10 idle,10:10 out", [60, 10, 0, 60, 60]),
+        ("late start, outside counts", &outside, "09:00,10:00", "09:10 idle,10:10 out", [70, 20, 0, 60, 60]),
+        (
+            "long call",
+            &usual,
+            morning,
+            "09:04 idle,10:50 call,11:06 lunch,11:21 idle,13:00 out",
+            [240, 4, 0, 221, 225],
+        ),
+        (
+            "late break without a call",
+            &usual,
+            morning,
+            "09:04 idle,11:06 lunch,11:21 idle,13:00 out",
+            [240, 16, 0, 221, 225],
+        ),
+        ("call past the end", &outside, "09:00,10:00", "09:00 idle,09:55 call,10:20 out", [60, 0, 0, 80, 60]),
+        (
+            "tolerance",
+            &usual,
+            "09:00,10:00",
+            "09:01 idle,09:30 lunch,09:32 idle,10:00 out",
+            [60, 2, 0, 57, 60],
+        ),
+        (
+            "wrong reason",
+            &coaching,
+            morning,
+            "09:00 idle,11:00 coaching,11:15 idle,13:00 out",
+            [240, 15, 0, 225, 225],
+        ),
+        (
+            "training",
+            &coaching,
+            "09:00,10:00,,09:30-10:00",
+            "09:00 idle,09:30 coaching,10:00 out",
+            [60, 0, 0, 30, 30],
+        ),
+        ("absent", &usual, morning, "09:00 out", [240, 225, 0, 0, 225]),
+    ] {
+        let mut centre = Centre::new(germany());
+        centre.publish(&centre.week(), &format!("anna,22,{shift}"));
+        assert_eq!(minutes(&centre, rules, day), expected, "{case}");
+    }
+}
+
+#[test]
+fn a_later_change_of_the_roster_leaves_the_past_and_an_excuse_is_counted_apart() {
+    let mut centre = Centre::new(germany());
+    let (week, rules, day) = (centre.week(), AdherenceRules::default(), "09:30 idle,12:00 out");
+    centre.publish(&week, "anna,22,09:00,11:00");
+    centre.now = week.at(0, 600);
+    centre.publish(&week, "anna,22,09:30,12:00");
+    assert_eq!(minutes(&centre, &rules, day), [180, 30, 0, 150, 180]);
+    let excuse = |(from, to)| WorkforceFact::ExceptionExcused {
+        agent_id: id("agt_anna"),
+        from: week.at(0, from),
+        to: week.at(0, to),
+        reason: ExcuseReason::Technical,
+        author: String::new(),
+    };
+    centre.fold([(530, 555), (550, 560)].map(excuse));
+    assert_eq!(minutes(&centre, &rules, day), [180, 30, 20, 150, 180]);
+}

@@ -1,0 +1,78 @@
+use trunkline_model::facts::WorkRules;
+use trunkline_model::facts::workforce::Shift;
+use trunkline_model::samples::id;
+use trunkline_model::vocabulary::Millis;
+
+use super::{Centre, HOUR, germany};
+use crate::roster::{QUARTER, Rule, Week};
+
+/// So many agents from 06:00 to 22:00 on each day.
+fn need(week: &Week, agent_count: u32) -> Vec<u32> {
+    let starts =
+        (0..).map(|nth| week.midnight(0) + Millis(nth * QUARTER.0)).take_while(|at| *at < week.midnight(8));
+    let open = |at| (0..8).any(|day| (week.at(day, 360)..week.at(day, 1_320)).contains(&at));
+    starts.map(|at| if open(at) { agent_count } else { 0 }).collect()
+}
+
+fn solve(centre: &mut Centre, needed: &[u32], seed: u64) -> Vec<Shift> {
+    let week = centre.week();
+    let (shifts, _) =
+        centre.planner().solver_input(&week, needed).unwrap().solve(seed, 100_000, |_| true).unwrap();
+    centre.draft(&week, shifts.clone());
+    assert_eq!(centre.planner().violations(&week, true), []);
+    shifts
+}
+
+#[test]
+fn a_draft_keeps_rules_leave_and_pinned_shifts_and_names_what_binds() {
+    let mut centre = Centre::new(WorkRules { off_day_count_min: 2, ..germany() });
+    let week = centre.week();
+    centre.publish(
+        &centre.week_of("2027-03-15"),
+        "anna,19,14:00,22:30|anna,20,14:00,22:30|anna,21,14:00,22:30",
+    );
+    let leave = centre
+        .planner()
+        .request_leave(id("abs_one"), &id("agt_ben"), ["2027-03-24", "2027-03-25"], true, "")
+        .unwrap();
+    centre.fold(leave);
+    let pinned = centre.shifts(&week, "cleo,27,16:10,23:50,,,yes").unwrap();
+    centre.draft(&week, pinned.clone());
+    let shifts = solve(&mut centre, &need(&week, 3), 1);
+    assert!(shifts.contains(&pinned[0]));
+    let work = |agent: &str| centre.planner().hours(&week, &id(agent), true).0;
+    assert_eq!((work("agt_anna"), work("agt_ben")), (Millis(40 * HOUR), Millis(24 * HOUR)));
+    assert_eq!(centre.planner().binding_rule(&week, true, week.at(2, 180)), Some(Rule::Templates));
+    assert_eq!(shifts, solve(&mut centre, &need(&week, 3), 1));
+}
+
+#[test]
+fn contract_hours_are_named_when_they_leave_demand_uncovered() {
+    let mut centre = Centre::new(germany());
+    let week = centre.week();
+    let rows = ["anna", "ben", "cleo"]
+        .map(|name| [22, 23, 24, 25, 26].map(|day| format!("{name},{day},08:00,16:30")).join("|"));
+    centre.publish(&week, &rows.join("|"));
+    let rule = |day| centre.planner().binding_rule(&week, false, week.at(day, 720));
+    assert_eq!((rule(5), rule(2)), (Some(Rule::ContractHours), Some(Rule::Overlap)));
+    assert_eq!(Centre::new(germany()).planner().binding_rule(&week, false, week.at(5, 720)), None);
+}
+
+#[test]
+fn drafting_again_leaves_a_good_published_roster_as_it_is() {
+    let mut centre = Centre::new(germany());
+    let week = centre.week();
+    let first = solve(&mut centre, &need(&week, 1), 1);
+    let published = centre.planner().publish(&week, String::new()).unwrap();
+    centre.fold([published]);
+    assert_eq!(solve(&mut centre, &need(&week, 1), 2), first);
+}
+
+#[test]
+fn breaks_of_equal_shifts_are_staggered() {
+    let mut centre = Centre::new(germany());
+    let week = centre.week();
+    let needed: Vec<u32> = (0..764).map(|quarter| if (32..66).contains(&quarter) { 3 } else { 0 }).collect();
+    assert_eq!(solve(&mut centre, &needed, 1).len(), 3);
+    assert_eq!(centre.planner().scheduled(&week, true)[36..62].iter().min(), Some(&2));
+}

@@ -1,0 +1,112 @@
+//! A staff group in Berlin under German rules, in the week whose Sunday has 23 hours.
+
+mod adherence;
+mod draft;
+mod requests;
+mod rules;
+
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::workforce::{Shift, WorkforceFact};
+use trunkline_model::facts::{
+    Agent, DirectoryFact, Operator, Rostering, ShiftTemplate, StaffGroup, WorkRules,
+};
+use trunkline_model::kernel::replay;
+use trunkline_model::samples::{self, id, revision};
+use trunkline_model::vocabulary::{Millis, Timestamp};
+
+use super::sheet::{self, SheetRow};
+use super::{Planner, Rejection, Rosters, Week};
+
+const HOUR: i64 = 3_600_000;
+
+struct Centre {
+    directory: Directory,
+    rosters: Rosters,
+    now: Timestamp,
+}
+
+fn germany() -> WorkRules {
+    WorkRules::germany(id("wrk_germany"))
+}
+
+impl Centre {
+    /// Anna, Ben and Cleo have 40 hours by contract. Shifts of 8:30 h start every hour from 06:00 to 14:00.
+    fn new(rules: WorkRules) -> Self {
+        let template = ShiftTemplate {
+            first_start_minute: 360,
+            last_start_minute: 840,
+            step_ms: Millis(HOUR),
+            length_ms: Millis(17 * HOUR / 2),
+            breaks: Vec::new(),
+            staff_group_ids: Vec::new(),
+        };
+        let operator = Operator {
+            staff_groups: vec![StaffGroup::new(id("stg_travel"), vec![id("que_travel")])],
+            rostering: Rostering {
+                work_rules: vec![rules],
+                shift_templates: vec![template],
+                ..Rostering::default()
+            },
+            ..samples::operator()
+        };
+        let mut facts = vec![
+            revision(1, 0),
+            DirectoryFact::OperatorDefined(operator),
+            DirectoryFact::CompanyDefined(samples::company("aurora")),
+            DirectoryFact::QueueDefined(samples::queue("travel")),
+        ];
+        let agent =
+            |name| DirectoryFact::AgentDefined(Agent { week_ms: Millis(40 * HOUR), ..samples::agent(name) });
+        facts.extend(["anna", "ben", "cleo"].map(agent));
+        // 1 March 2027.
+        Self { directory: replay(&facts), rosters: Rosters::default(), now: Timestamp(1_803_859_200_000) }
+    }
+
+    fn planner(&self) -> Planner<'_> {
+        Planner::new(&self.rosters, &self.directory, self.now)
+    }
+
+    fn week_of(&self, date: &str) -> Week {
+        self.planner().week(&id("stg_travel"), date).unwrap()
+    }
+
+    fn week(&self) -> Week {
+        self.week_of("2027-03-24")
+    }
+
+    fn fold(&mut self, facts: impl IntoIterator<Item = WorkforceFact>) {
+        facts.into_iter().for_each(|fact| self.rosters.fold(&fact, self.now));
+    }
+
+    /// Rows such as `anna,22,09:00,17:30`, separated by `|`. The number is the day of March.
+    fn shifts(&self, week: &Week, rows: &str) -> Result<Vec<Shift>, Rejection> {
+        let row = |text: &str| {
+            let mut cells: Vec<String> = text.trim().split(',').map(str::to_owned).collect();
+            if cells[1].len() == 2 {
+                cells[1].push_str(".03.2027");
+            }
+            cells
+        };
+        let rows = ["agent,date,start,end,breaks,training,pinned"].into_iter().chain(rows.split('|'));
+        let rows: Vec<SheetRow> = (1..).zip(rows.map(row).map(Ok)).collect();
+        sheet::read(&self.planner(), week, &rows)
+    }
+
+    fn draft(&mut self, week: &Week, shifts: Vec<Shift>) {
+        let (staff_group_id, week, author) = (id("stg_travel"), week.monday.to_string(), String::new());
+        self.fold([WorkforceFact::RosterDrafted {
+            staff_group_id,
+            week,
+            shifts,
+            seed_number: 0,
+            move_count: 0,
+            author,
+        }]);
+    }
+
+    fn publish(&mut self, week: &Week, rows: &str) {
+        self.draft(week, self.shifts(week, rows).unwrap());
+        let fact = self.planner().publish(week, String::new()).unwrap();
+        self.fold([fact]);
+    }
+}

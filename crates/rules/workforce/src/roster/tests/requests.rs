@@ -1,0 +1,86 @@
+use trunkline_model::facts::workforce::WorkforceFact;
+use trunkline_model::samples::id;
+use trunkline_model::vocabulary::AgentId;
+
+use super::{Centre, germany};
+use crate::roster::{Planner, Rejection, RequestId, Rule};
+
+fn centre() -> Centre {
+    let mut centre = Centre::new(germany());
+    centre.publish(&centre.week(), "anna,23,06:00,14:30|ben,23,14:00,22:30|cleo,22,14:00,22:30");
+    centre
+}
+
+fn run(
+    centre: &mut Centre,
+    decide: impl FnOnce(&Planner<'_>) -> Result<Vec<WorkforceFact>, Rejection>,
+) -> Result<(), Rejection> {
+    let facts = decide(&centre.planner())?;
+    centre.fold(facts);
+    Ok(())
+}
+
+fn agents() -> [AgentId; 3] {
+    ["agt_anna", "agt_ben", "agt_cleo"].map(id)
+}
+
+#[test]
+fn a_swap_needs_the_colleague_and_a_planner_and_reaches_an_open_draft() {
+    let (mut centre, [anna, ben, cleo]) = (centre(), agents());
+    let (week, request) = (centre.week(), RequestId::Swap(id("swp_one")));
+    let (early, late) = (week.at(1, 360), week.at(1, 840));
+    run(&mut centre, |it| Ok(vec![it.change(&week, &[], Vec::new(), String::new())?])).unwrap();
+    let planner = centre.planner();
+    let options: Vec<_> =
+        planner.swap_options(&anna, early).unwrap().iter().map(|it| (it.0.clone(), it.1.is_some())).collect();
+    assert_eq!(options, [(ben.clone(), true), (cleo.clone(), true)]);
+    let tired = planner.request_swap(id("swp_one"), (&anna, early), (&cleo, None), "");
+    assert!(
+        matches!(tired, Err(Rejection::RulesBroken(it)) if it[0].rule == Rule::Rest && it[0].agent_id == cleo)
+    );
+
+    run(&mut centre, |it| it.request_swap(id("swp_one"), (&anna, early), (&ben, Some(late)), "")).unwrap();
+    assert!(run(&mut centre, |it| it.decide(&anna, &request, true, "")).is_err());
+    assert!(run(&mut centre, |it| it.answer(&anna, &request, true, "")).is_err());
+    assert_eq!(run(&mut centre, |it| it.answer(&cleo, &request, true, "")), Err(Rejection::UnknownRequest));
+    run(&mut centre, |it| it.answer(&ben, &request, true, "")).unwrap();
+    run(&mut centre, |it| it.decide(&anna, &request, true, "")).unwrap();
+    assert_eq!(centre.planner().decide(&anna, &request, true, ""), Ok(Vec::new()));
+    for draft in [false, true] {
+        let starts: Vec<_> = centre.planner().roster(&week).shifts(draft).iter().map(|it| it.from).collect();
+        assert_eq!(starts[..2], [late, early]);
+    }
+}
+
+#[test]
+fn approved_leave_removes_shifts_and_ends_a_swap_of_them() {
+    let (mut centre, [anna, ben, _]) = (centre(), agents());
+    let (week, dates) = (centre.week(), ["2027-03-23", "2027-03-24"]);
+    let (early, late) = (week.at(1, 360), week.at(1, 840));
+    run(&mut centre, |it| it.request_swap(id("swp_one"), (&anna, early), (&ben, Some(late)), "")).unwrap();
+    run(&mut centre, |it| it.request_leave(id("abs_one"), &anna, dates, false, "")).unwrap();
+    assert!(run(&mut centre, |it| it.request_leave(id("abs_two"), &anna, dates, false, "")).is_err());
+    let short =
+        centre.planner().shortfall_without(&week, &[1; 668], &anna, week.midnight(1), week.midnight(3));
+    assert_eq!(short.map(|it| (it.from, it.to, it.agent_count)), Some((early, week.at(1, 600), 1)));
+
+    let leave = RequestId::Absence(id("abs_one"));
+    assert_eq!(run(&mut centre, |it| it.decide(&ben, &leave, true, "")), Err(Rejection::UnknownRequest));
+    run(&mut centre, |it| it.decide(&anna, &leave, true, "")).unwrap();
+    assert_eq!(centre.planner().roster(&week).shifts_of(&anna, false).count(), 0);
+    let accepted = run(&mut centre, |it| it.answer(&ben, &RequestId::Swap(id("swp_one")), true, ""));
+    assert_eq!(accepted, Err(Rejection::ShiftGone(anna)));
+}
+
+#[test]
+fn an_extra_shift_goes_to_agents_who_are_free_and_rested_and_counts_once_accepted() {
+    let (mut centre, [anna, _, cleo]) = (centre(), agents());
+    let week = centre.week();
+    let span = (week.at(2, 480), week.at(2, 660));
+    assert_eq!(centre.planner().candidates(&week, span.0, span.1).unwrap(), [&anna, &cleo]);
+    run(&mut centre, |it| Ok(vec![it.offer(id("swp_one"), &week, &cleo, span, "")?])).unwrap();
+    let scheduled = |centre: &Centre| centre.planner().scheduled(&week, false)[2 * 96 + 32];
+    assert_eq!(scheduled(&centre), 0);
+    run(&mut centre, |it| it.answer(&cleo, &RequestId::Swap(id("swp_one")), true, "")).unwrap();
+    assert_eq!(scheduled(&centre), 1);
+}

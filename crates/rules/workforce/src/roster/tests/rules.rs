@@ -1,0 +1,163 @@
+use trunkline_model::facts::WorkRules;
+use trunkline_model::samples::id;
+use trunkline_model::vocabulary::Millis;
+
+use super::{Centre, HOUR, germany};
+use crate::roster::{Rejection, Rule, breaks, calendar, sheet};
+
+#[test]
+fn german_breaks_begin_above_six_and_nine_hours() {
+    for (work, pause) in [(360, 0), (361, 30), (540, 30), (541, 45)] {
+        assert_eq!(germany().break_for(Millis(work * 60_000)), Millis(pause * 60_000), "{work}");
+    }
+    for (length, pause) in [(360, 0), (375, 15), (510, 30), (570, 30), (585, 45), (645, 45)] {
+        let needed: Millis = breaks::needed(&germany(), Millis(length * 60_000)).into_iter().sum();
+        assert_eq!(needed, Millis(pause * 60_000), "{length}");
+    }
+}
+
+#[test]
+fn the_checker_names_each_broken_rule_with_its_value() {
+    let days = |days: &[u32], times: &str| {
+        days.iter().map(|it| format!("anna,{it},{times}")).collect::<Vec<_>>().join("|")
+    };
+    let strict = WorkRules { off_day_count_min: 2, weekend_count_max: 1, ..germany() };
+    for (rules, before, rows, expected) in [
+        (germany(), "", days(&[22, 23, 24, 25, 26], "09:00,17:30"), None),
+        (germany(), "", "anna,26,14:00,22:00|anna,27,09:00,12:00".to_owned(), None),
+        // The clocks go forward in that night.
+        (
+            germany(),
+            "",
+            "anna,27,14:00,22:00|anna,28,09:00,12:00".to_owned(),
+            Some((Rule::Rest, "10:00 h of rest, less than 11:00 h")),
+        ),
+        (
+            germany(),
+            "anna,21,15:00,23:00",
+            days(&[22], "06:00,10:00"),
+            Some((Rule::Rest, "7:00 h of rest, less than 11:00 h")),
+        ),
+        (
+            germany(),
+            "",
+            days(&[22], "08:00,19:00"),
+            Some((Rule::DayHours, "10:15 h of work, more than 10:00 h")),
+        ),
+        (
+            germany(),
+            "",
+            days(&[22], "08:00,16:00,12:00-12:20 14:00-14:10"),
+            Some((Rule::Breaks, "0:20 h of breaks, less than 0:30 h")),
+        ),
+        (
+            germany(),
+            "",
+            days(&[22], "08:00,16:00,08:30-09:00"),
+            Some((Rule::Breaks, "7:00 h without a break, more than 6:00 h")),
+        ),
+        (
+            germany(),
+            "",
+            days(&[22, 23, 24, 25, 26], "09:00,18:00"),
+            Some((Rule::ContractHours, "42:30 h in the week, more than the contract's 40:00 h")),
+        ),
+        (
+            germany(),
+            "anna,20,09:00,12:00|anna,21,09:00,12:00",
+            days(&[22, 23, 24, 25, 26], "09:00,12:00"),
+            Some((Rule::WorkDays, "7 working days in a row, more than 6")),
+        ),
+        (
+            germany(),
+            "",
+            "anna,22,08:00,10:00|anna,22,18:00,20:00".to_owned(),
+            Some((Rule::Overlap, "two shifts overlap or start on one day")),
+        ),
+        (
+            strict.clone(),
+            "",
+            days(&[22, 24], "09:00,12:00"),
+            Some((Rule::DaysOff, "days off in a row: 1, fewer than 2")),
+        ),
+        (
+            strict,
+            "anna,20,09:00,12:00",
+            days(&[28], "09:00,12:00"),
+            Some((Rule::Weekends, "more than 1 of four weekends")),
+        ),
+    ] {
+        let mut centre = Centre::new(rules);
+        let week = centre.week();
+        if !before.is_empty() {
+            centre.publish(&centre.week_of("2027-03-15"), before);
+        }
+        centre.draft(&week, centre.shifts(&week, &rows).unwrap());
+        let found = centre.planner().violations(&week, true);
+        let found: Vec<_> = found.iter().map(|it| (it.rule, it.detail.as_str())).collect();
+        assert_eq!(found, Vec::from_iter(expected), "{rows}");
+        let refused =
+            matches!(centre.planner().publish(&week, String::new()), Err(Rejection::RulesBroken(_)));
+        assert_eq!(refused, expected.is_some(), "{rows}");
+    }
+}
+
+#[test]
+fn a_night_shift_over_a_clock_change_is_as_long_as_its_instants() {
+    let centre = Centre::new(germany());
+    for (date, quarter_count, hours) in
+        [("2027-03-27", 668, 7), ("2027-10-30", 676, 9), ("2027-06-05", 672, 8)]
+    {
+        let week = centre.week_of(date);
+        let shift = &centre.shifts(&week, &format!("anna,{date},22:00,06:00")).unwrap()[0];
+        assert_eq!(
+            (centre.planner().scheduled(&week, true).len(), shift.to.since(shift.from)),
+            (quarter_count, Millis(hours * HOUR))
+        );
+    }
+}
+
+#[test]
+fn a_sheet_is_read_however_dates_and_times_are_written_and_refused_with_its_line() {
+    let mut centre = Centre::new(germany());
+    let week = centre.week();
+    let plain = centre.shifts(&week, "agt_anna,2027-03-23,08:00,16:30,12:00-12:30,14:00-15:00,yes").unwrap();
+    for row in [
+        "Anna,3/23/27,8:00 AM,4:30 PM,12:00 - 12:30,14:00–15:00,X",
+        "anna,2027-03-23 00:00:00.000,8:00:00.000,16:30:00,12:00-12:30,14:00-15:00,TRUE|ben,23,,",
+    ] {
+        assert_eq!(centre.shifts(&week, row).unwrap(), plain, "{row}");
+    }
+    for (rows, expected) in [
+        ("anna,23,08:00,12:00|dora,23,08:00,12:00", "line 3: `dora` is no agent's id, staff number or name"),
+        ("anna,29,08:00,12:00", "line 2: `29.03.2027` is no date from 2027-03-22 to 2027-03-28"),
+        ("anna,23,8,12:00", "line 2: `8` is no time: expected as 08:30"),
+        (
+            "anna,23,08:00,12:00,13:00-13:30",
+            "line 2: the shift of agt_anna has breaks or training that overlap or lie outside it",
+        ),
+    ] {
+        assert_eq!(centre.shifts(&week, rows).unwrap_err().to_string(), expected);
+    }
+    centre.draft(&week, plain);
+    let written = sheet::write(&centre.planner(), &week);
+    assert_eq!(
+        written.lines().nth(1),
+        Some("agt_anna,2027-03-23,08:00,16:30,12:00-12:30,14:00-15:00,yes,anna")
+    );
+}
+
+#[test]
+fn the_calendar_feed_has_the_agents_published_shifts_in_utc() {
+    let mut centre = Centre::new(germany());
+    let week = centre.week();
+    centre.publish(&week, "anna,26,09:00,17:30|anna,28,09:00,12:00|ben,22,09:00,12:00");
+    centre.draft(&week, centre.shifts(&week, "anna,23,09:00,12:00").unwrap());
+    let feed = calendar::feed(&centre.planner(), &id("agt_anna"));
+    let lines: Vec<&str> =
+        feed.split("\r\n").filter(|it| it.starts_with("DTSTART") || it.contains("Break")).collect();
+    assert_eq!(
+        lines,
+        ["DTSTART:20270326T080000Z", "DESCRIPTION:Break 13:00-13:30", "DTSTART:20270328T070000Z"]
+    );
+}

@@ -1,0 +1,96 @@
+//! The days of a roster. Days go by the local clock and durations by instants, so a day may have 23 or 25 hours.
+
+use jiff::ToSpan;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use trunkline_model::vocabulary::{Millis, StaffGroupId, Timestamp};
+
+use super::Rejection;
+
+/// The width of an interval of demand.
+pub const QUARTER: Millis = Millis::from_secs(900);
+/// 24 hours.
+pub const DAY: Millis = Millis::from_secs(86_400);
+/// The days before and after a week on which its rules depend.
+pub(super) const MARGIN_DAY_COUNT: i32 = 21;
+
+/// One week of one staff group. Its Monday is day 0.
+#[derive(Debug, Clone)]
+pub struct Week {
+    /// The staff group.
+    pub staff_group_id: StaffGroupId,
+    /// The first day.
+    pub monday: Date,
+    /// The operator's time zone.
+    pub zone: TimeZone,
+    /// Of the week's days and those of the margins.
+    midnights: Vec<Timestamp>,
+}
+
+impl Week {
+    /// The week of a date.
+    ///
+    /// # Errors
+    /// When the year is not from 2000 to 2199.
+    pub fn new(staff_group_id: StaffGroupId, date: Date, zone: TimeZone) -> Result<Self, Rejection> {
+        let monday =
+            plausible(date)?.saturating_sub(i32::from(date.weekday().to_monday_zero_offset()).days());
+        let days = -MARGIN_DAY_COUNT..=7 + MARGIN_DAY_COUNT;
+        let midnights = days.map(|day| instant(&zone, monday.saturating_add(day.days()), 0)).collect();
+        Ok(Self { staff_group_id, monday, zone, midnights })
+    }
+
+    /// The start of a day of the week or of its margins.
+    pub fn midnight(&self, day: i32) -> Timestamp {
+        self.midnights[(day + MARGIN_DAY_COUNT) as usize]
+    }
+
+    /// The date of a day.
+    pub fn date(&self, day: i32) -> Date {
+        self.monday.saturating_add(day.days())
+    }
+
+    /// The day of an instant.
+    pub fn day_of(&self, at: Timestamp) -> i32 {
+        self.midnights.partition_point(|midnight| *midnight <= at) as i32 - 1 - MARGIN_DAY_COUNT
+    }
+
+    /// Whether an instant is in the week.
+    pub fn contains(&self, at: Timestamp) -> bool {
+        self.midnight(0) <= at && at < self.midnight(7)
+    }
+
+    /// The instant at which the local clock shows so many minutes after the start of a day.
+    pub fn at(&self, day: i32, minute: u16) -> Timestamp {
+        instant(&self.zone, self.date(day + i32::from(minute / 1_440)), minute % 1_440)
+    }
+
+    /// The quarter-hours, counted from Monday's midnight, whose middle is in a span.
+    pub(super) fn quarters(&self, from: Timestamp, to: Timestamp, count: usize) -> std::ops::Range<usize> {
+        let index =
+            |at: Timestamp| ((at.0 - self.midnight(0).0 + QUARTER.0 / 2 - 1).max(0) / QUARTER.0) as usize;
+        index(from).min(count)..index(to).min(count)
+    }
+}
+
+pub(super) fn plausible(date: Date) -> Result<Date, Rejection> {
+    match date.year() {
+        2_000..=2_199 => Ok(date),
+        _ => Err(Rejection::Malformed(format!("{date} is not in the years 2000 to 2199"))),
+    }
+}
+
+/// A time that a clock change skips is moved forward, and a doubled one is the first.
+pub(super) fn instant(zone: &TimeZone, date: Date, minute: u16) -> Timestamp {
+    let local = date.at((minute / 60) as i8, (minute % 60) as i8, 0, 0);
+    Timestamp(zone.to_timestamp(local).map_or(0, jiff::Timestamp::as_millisecond))
+}
+
+pub(super) fn local(zone: &TimeZone, at: Timestamp) -> jiff::civil::DateTime {
+    zone.to_datetime(jiff::Timestamp::from_millisecond(at.0).unwrap_or_default())
+}
+
+/// `8:30 h`.
+pub(super) fn hours(span: Millis) -> String {
+    format!("{}:{:02} h", span.0 / 3_600_000, span.0 / 60_000 % 60)
+}
