@@ -56,7 +56,7 @@ pub use terms::{
 };
 pub use thresholds::Thresholds;
 pub use timesheet::{
-    Account, Activity, Agents, Engagement, Presence, Quarter, SIGNED_IN, Session, Timesheet,
+    Account, Activity, ActivitySpan, Agents, Engagement, Presence, Quarter, SIGNED_IN, Session, Timesheet,
 };
 pub use visits::{CountedVisit, stays, stays_with};
 pub use work::Work;

@@ -168,6 +168,33 @@ pub struct Timesheet {
     pub devices: BTreeSet<DeviceId>,
 }
 
+/// A span of one activity. All work on contacts counts as talk, and a stand-by as idle.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ActivitySpan {
+    /// Its start.
+    pub from: Timestamp,
+    /// Its end.
+    pub to: Timestamp,
+    /// Talk, paused or idle.
+    pub activity: Activity,
+    /// Of a pause; else empty.
+    pub reason: String,
+}
+
+impl ActivitySpan {
+    /// Adds the span to earlier ones, or lengthens the last if this one continues it.
+    pub fn append_to(self, spans: &mut Vec<Self>) {
+        match spans.last_mut() {
+            Some(last)
+                if (last.to, last.activity, &last.reason) == (self.from, self.activity, &self.reason) =>
+            {
+                last.to = self.to
+            }
+            _ => spans.push(self),
+        }
+    }
+}
+
 /// The time that an agent booked within one quarter-hour.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Quarter {
@@ -175,10 +202,18 @@ pub struct Quarter {
     pub booked: BTreeMap<Account, Millis>,
     /// Contact time by account.
     pub contact_time: BTreeMap<Account, Millis>,
+    /// When the time was spent, in order. Adherence needs that, and the sums do not tell it.
+    pub spans: Vec<ActivitySpan>,
 }
 
 impl Quarter {
-    /// Adds the time of another one.
+    /// Adds the time and the spans that were booked later.
+    pub fn append(&mut self, later: &Quarter) {
+        self.merge(later);
+        later.spans.iter().for_each(|span| span.clone().append_to(&mut self.spans));
+    }
+
+    /// Adds the time of another one, without its spans.
     pub fn merge(&mut self, other: &Quarter) {
         for (sum, added) in [(&mut self.booked, &other.booked), (&mut self.contact_time, &other.contact_time)]
         {
@@ -202,11 +237,11 @@ impl Timesheet {
             return;
         }
         let account = session.account();
-        split(began, at, |quarter, part| quarters(quarter, &account, part, Measure::Booked));
+        split(began, at, |from, part| quarters(from, &account, part, Measure::Booked));
         add(&mut self.booked, account, span);
         for engagement in session.engagements.values() {
             let account = engagement.account();
-            split(began, at, |quarter, part| quarters(quarter, &account, part, Measure::ContactTime));
+            split(began, at, |from, part| quarters(from, &account, part, Measure::ContactTime));
             add(&mut self.contact_time, account, span);
         }
         session.booked_until = at;
@@ -244,7 +279,7 @@ impl Timesheet {
     pub fn unbooked(&self, until: Timestamp) -> BTreeMap<Timestamp, Quarter> {
         let mut quarters: BTreeMap<Timestamp, Quarter> = BTreeMap::new();
         self.clone().book_until(until, |at, account, span, measure| {
-            measure.add(quarters.entry(at).or_default(), account, span);
+            measure.add(quarters.entry(at.floor_to(INTERVAL)).or_default(), account, at, span);
         });
         quarters
     }
@@ -258,22 +293,30 @@ enum Measure {
 }
 
 impl Measure {
-    fn add(self, quarter: &mut Quarter, account: &Account, span: Millis) {
+    fn add(self, quarter: &mut Quarter, account: &Account, from: Timestamp, span: Millis) {
         let sum = match self {
-            Self::Booked => &mut quarter.booked,
+            Self::Booked => {
+                let activity = match account.activity {
+                    Activity::Paused => Activity::Paused,
+                    Activity::Idle | Activity::StandBy => Activity::Idle,
+                    _ => Activity::Talk,
+                };
+                ActivitySpan { from, to: from + span, activity, reason: account.reason.clone() }
+                    .append_to(&mut quarter.spans);
+                &mut quarter.booked
+            }
             Self::ContactTime => &mut quarter.contact_time,
         };
         add(sum, account.clone(), span);
     }
 }
 
-/// Splits a span at the quarter-hours; gives the quarter-hour of each part and its length.
+/// Splits a span at the quarter-hours; gives the start of each part and its length.
 fn split(from: Timestamp, to: Timestamp, mut part: impl FnMut(Timestamp, Millis)) {
     let mut at = from;
     while at < to {
-        let quarter = at.floor_to(INTERVAL);
-        let end = to.min(quarter + INTERVAL);
-        part(quarter, end.since(at));
+        let end = to.min(at.floor_to(INTERVAL) + INTERVAL);
+        part(at, end.since(at));
         at = end;
     }
 }
@@ -304,8 +347,9 @@ impl Projection for Agents {
         }
         sheet.sequence = event.meta.sequence;
         let quarters = &mut self.quarters;
-        sheet.book_until(at, |quarter, account, span, measure| {
-            measure.add(quarters.entry((quarter, agent_id.clone())).or_default(), account, span);
+        sheet.book_until(at, |from, account, span, measure| {
+            let quarter = quarters.entry((from.floor_to(INTERVAL), agent_id.clone())).or_default();
+            measure.add(quarter, account, from, span);
         });
         self.handlings.fold(&event.fact, at);
         turn(sheet, &event.fact, at);
@@ -397,7 +441,8 @@ impl Agents {
 
     /// Returns taken quarters that could not be stored.
     pub fn return_quarters(&mut self, quarters: BTreeMap<(Timestamp, AgentId), Quarter>) {
-        quarters.into_iter().for_each(|(key, quarter)| self.quarters.entry(key).or_default().merge(&quarter));
+        let later = std::mem::replace(&mut self.quarters, quarters);
+        later.into_iter().for_each(|(key, quarter)| self.quarters.entry(key).or_default().append(&quarter));
     }
 
     /// When the newest fact happened.

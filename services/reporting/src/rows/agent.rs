@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 use trunkline_model::vocabulary::{Channel, Millis, Timestamp};
-use trunkline_reporting_rules::{Account, Activity, Engagement, Presence, Quarter, Session, Timesheet};
+use trunkline_reporting_rules::{
+    Account, Activity, ActivitySpan, Engagement, Presence, Quarter, Session, Timesheet,
+};
 
 use super::RowError;
 
@@ -176,11 +178,36 @@ pub struct QuarterRow {
     booked: Vec<BookedRow>,
     #[prost(message, repeated, tag = "2")]
     contact_time: Vec<BookedRow>,
+    /// Empty in rows from before there were rosters.
+    #[prost(message, repeated, tag = "3")]
+    spans: Vec<SpanRow>,
+}
+
+#[derive(Clone, PartialEq, Message)]
+struct SpanRow {
+    #[prost(int64, tag = "1")]
+    from: i64,
+    #[prost(int64, tag = "2")]
+    ms: i64,
+    #[prost(string, tag = "3")]
+    activity: String,
+    #[prost(string, tag = "4")]
+    reason: String,
 }
 
 impl From<&Quarter> for QuarterRow {
     fn from(it: &Quarter) -> Self {
-        Self { booked: booked(&it.booked), contact_time: booked(&it.contact_time) }
+        let span = |it: &ActivitySpan| SpanRow {
+            from: it.from.0,
+            ms: it.to.since(it.from).0,
+            activity: it.activity.as_str().to_owned(),
+            reason: it.reason.clone(),
+        };
+        Self {
+            booked: booked(&it.booked),
+            contact_time: booked(&it.contact_time),
+            spans: it.spans.iter().map(span).collect(),
+        }
     }
 }
 
@@ -188,6 +215,11 @@ impl TryFrom<QuarterRow> for Quarter {
     type Error = RowError;
 
     fn try_from(row: QuarterRow) -> Result<Self, RowError> {
-        Ok(Self { booked: accounts(row.booked)?, contact_time: accounts(row.contact_time)? })
+        let span = |it: SpanRow| {
+            let (from, to) = (Timestamp(it.from), Timestamp(it.from + it.ms));
+            Ok(ActivitySpan { from, to, activity: activity(&it.activity)?, reason: it.reason })
+        };
+        let spans = row.spans.into_iter().map(span).collect::<Result<_, RowError>>()?;
+        Ok(Self { booked: accounts(row.booked)?, contact_time: accounts(row.contact_time)?, spans })
     }
 }

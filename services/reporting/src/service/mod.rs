@@ -13,6 +13,7 @@ mod report;
 mod screen_pop;
 mod scripts;
 mod snapshot;
+mod spans;
 mod staffing;
 mod terms;
 mod timesheets;

@@ -65,7 +65,7 @@ impl ReportingApi {
         };
         let sum = |(agent_id, sheet): (&AgentId, &Timesheet)| {
             let Timesheet { booked, contact_time, .. } = sheet.until(until);
-            (agent_id.clone(), Quarter { booked, contact_time })
+            (agent_id.clone(), Quarter { booked, contact_time, spans: Vec::new() })
         };
         book.reporting.agents.sheets().iter().map(sum).collect()
     }
@@ -106,7 +106,7 @@ impl ReportingApi {
 }
 
 pub(super) fn lines(agent_id: &AgentId, sum: Quarter) -> Vec<TimesheetLine> {
-    let Quarter { mut booked, contact_time } = sum;
+    let Quarter { mut booked, contact_time, .. } = sum;
     // A contact that never had precedence over concurrent ones has only contact time.
     for account in contact_time.keys() {
         booked.entry(account.clone()).or_default();

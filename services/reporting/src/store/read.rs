@@ -231,7 +231,7 @@ impl StoreSnapshot {
         self.noted(self.read_quarters(from, to))
     }
 
-    /// The time that one agent booked in the quarter-hours that begin in `from..=to`.
+    /// The time and the spans that one agent booked in the quarter-hours that begin in `from..=to`.
     ///
     /// # Errors
     /// When the database refuses or a row cannot be read.
@@ -247,7 +247,7 @@ impl StoreSnapshot {
             while at <= to {
                 if let Some(row) = table.get((at.0, agent_id.as_str())).map_err(failed("read"))? {
                     let quarter = unseal::<QuarterRow>(row.value()).and_then(Quarter::try_from);
-                    sum.merge(&quarter.map_err(bad_row("a timesheet"))?);
+                    sum.append(&quarter.map_err(bad_row("a timesheet"))?);
                 }
                 at = at + INTERVAL;
             }

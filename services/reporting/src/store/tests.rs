@@ -102,7 +102,7 @@ impl StoreAndModel {
             booked.entry(agent_id.clone()).or_default().merge(quarter);
         }
         for (agent_id, sheet) in self.whole.agents.sheets() {
-            let Quarter { booked, contact_time } = booked.remove(agent_id).unwrap_or_default();
+            let Quarter { booked, contact_time, .. } = booked.remove(agent_id).unwrap_or_default();
             assert_eq!((&booked, &contact_time), (&sheet.booked, &sheet.contact_time), "{agent_id}");
         }
     }

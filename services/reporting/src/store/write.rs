@@ -183,7 +183,7 @@ impl Store {
                 }
                 None => Quarter::default(),
             };
-            quarter.merge(added);
+            quarter.append(added);
             quarters.insert(key, seal(&QuarterRow::from(&quarter)).as_slice()).map_err(failed("write"))?;
         }
         let mut marks = write.open_table(MARKS).map_err(failed("write"))?;
