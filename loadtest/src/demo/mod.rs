@@ -1,5 +1,6 @@
 //! The demo: one cluster with weeks of history, issued invoices, disputes, and a simulated working day.
 
+mod campaigns;
 mod chats;
 mod history;
 mod links;
@@ -69,6 +70,7 @@ async fn prepare(
     if keep_calling {
         document = roster::with_live_calls(&document, endpoints.carrier());
         document = chats::with_chats(&document, site_address);
+        document = campaigns::with_campaigns(&document);
     }
     clear(&options.dir)?;
     std::fs::create_dir_all(&options.dir)?;
@@ -83,6 +85,7 @@ async fn prepare(
     let (cluster, simulation) = if keep_calling {
         let simulation = Simulation::start(endpoints, &cluster, &options.prompt_dir, options.seed).await?;
         let chats = Chats::start(site, &cluster, options.seed).await?;
+        campaigns::start(&cluster, &options.dir).await?;
         summary.extend([
             ("now", format!("{} of 60 agents take calls, in three teams", simulation.agent_count())),
             (
@@ -91,6 +94,7 @@ async fn prepare(
             ),
             ("call us", format!("http://{}/call/{}", cluster.http(), roster::CALL_BUTTON_FLOW)),
             ("chat with us", format!("http://{site_address}/")),
+            ("campaign", format!("http://{}/cmp_cygnus/campaigns/cpg_cygnus-renewals", cluster.http())),
         ]);
         (cluster, Some((simulation, chats)))
     } else {

@@ -14,6 +14,7 @@ use tokio::time::MissedTickBehavior;
 use trunkline_rig::http::{Rest, field, int, list, text};
 use trunkline_rig::{Cluster, Failure, unix_ms, until};
 
+use super::campaigns;
 use super::history::CLIENTS;
 use super::roster::{self, MENU_NUMBER, RosterAgent, VISITOR, VISITOR_NUMBER};
 use super::speech::{Side, Voices};
@@ -268,8 +269,56 @@ impl SimulatedFloor {
         Ok(())
     }
 
+    /// A lead of the predictive campaign: four in ten answer.
+    async fn lead_answers(&self, mut call: Dialog) -> Result<(), Failure> {
+        let fate = self.rng.borrow_mut().below(30);
+        let ringing = match fate {
+            0..4 => {
+                call.refuse(if fate == 0 { "404 Not Found" } else { "486 Busy Here" });
+                return Ok(());
+            }
+            4..16 => self.secs(3, 12),
+            // The dialler gives up before.
+            _ => self.secs(60, 61),
+        };
+        if call.answer_after(ringing, self.voices.add(Side::Customer)?).await
+            && call.stay(self.secs(20, 70)).await
+        {
+            call.hang_up().await;
+        }
+        Ok(())
+    }
+
+    /// The agent's call or stand-by; null without one.
+    async fn slot(&self, agent: &RosterAgent) -> Value {
+        let agents = self.api.get(&format!("/v1/agents?agentIds={}", agent.id)).await.unwrap_or_default();
+        list(&agents, "agents").iter().flat_map(|it| list(it, "slots")).next().cloned().unwrap_or_default()
+    }
+
+    /// Keeps a campaign's line open, and gives each of its conversations a result.
+    async fn stand_by(&self, mut line: Dialog, agent: &RosterAgent) -> Result<(), Failure> {
+        let mut served = String::new();
+        let mut open = line.answer_after(Duration::ZERO, self.voices.add(Side::Agent)?).await;
+        while open {
+            let slot = self.slot(agent).await;
+            if !["", served.as_str()].contains(&text(&slot, "contact_id")) {
+                text(&slot, "contact_id").clone_into(&mut served);
+                let draft = json!({"wrapUpCode": self.one_of(campaigns::RESULTS)});
+                self.command(&format!("/v1/agents/{}:saveWrapUpDraft", agent.id), draft).await;
+            }
+            open = line.stay(self.secs(5, 8)).await;
+        }
+        Ok(())
+    }
+
     /// A callback, or an agent's call to an external number.
     async fn customer_answers(&self, mut call: Dialog) -> Result<(), Failure> {
+        if call
+            .invite()
+            .is_some_and(|it| it.header("from").is_some_and(|it| it.contains(campaigns::CALLER_ID)))
+        {
+            return self.lead_answers(call).await;
+        }
         let voice = self.voices.add(Side::Customer)?;
         if call.answer_after(self.secs(3, 7), voice).await && call.stay(self.secs(120, 300)).await {
             call.hang_up().await;
@@ -284,6 +333,9 @@ impl SimulatedFloor {
             return Ok(());
         };
         let contact = invite.header("x-trunkline-contact").unwrap_or_default().to_owned();
+        if !text(&self.slot(agent).await, "campaign_id").is_empty() {
+            return self.stand_by(call, agent).await;
+        }
         let voice = self.voices.add(Side::Agent)?;
         if !call.answer_after(self.secs(2, 5), voice).await || !call.stay(self.secs(40, 130)).await {
             return Ok(());

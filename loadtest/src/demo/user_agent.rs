@@ -212,6 +212,13 @@ impl Dialog {
         true
     }
 
+    /// Refuses the call with a status such as `486 Busy Here`.
+    pub fn refuse(self, status: &str) {
+        if let Some(invite) = self.invite() {
+            self.respond(&invite, status);
+        }
+    }
+
     /// Stays in the call for a while. `false` when the other side has hung up.
     pub async fn stay(&mut self, length: Duration) -> bool {
         let until = Instant::now() + length;
