@@ -284,3 +284,51 @@ fn a_call_has_a_handle_time_only_when_its_last_agent_has_wrapped_up() {
     story.agents(110, [ben.wrapped_up()]);
     assert_eq!(handle_time(&story), (100_000, 1));
 }
+
+#[test]
+fn a_campaign_call_leaves_the_service_level_alone_and_its_stand_by_is_the_companys_time() {
+    let (mut story, call) = (Story::new(), anna());
+    let Call { contact_id, company_id, queue_id, agent_id, offer_id, .. } = call.clone();
+    let stood_by = AgentFact::AgentStoodBy {
+        agent_id: agent_id.clone(),
+        offer_id: offer_id.clone(),
+        campaign_id: id("cpg_renewals"),
+        company_id: company_id.clone(),
+        queue_id: queue_id.clone(),
+        token: 1,
+        node_id: id("nod_1"),
+        expires_at: Timestamp(600_000),
+    };
+    let ended = AgentFact::StandByEnded {
+        agent_id,
+        offer_id,
+        campaign_id: id("cpg_renewals"),
+        company_id: company_id.clone(),
+        queue_id: queue_id.clone(),
+        stood_ms: Millis::from_secs(30),
+        outcome: ReleaseOutcome::Completed,
+    };
+    let begun = ContactFact::AttemptBegun {
+        contact_id,
+        company_id,
+        queue_id,
+        campaign_id: id("cpg_renewals"),
+        lead_id: id("led_1"),
+        attempt_id: id("att_1"),
+        mode: trunkline_model::facts::AttemptMode::Predictive,
+    };
+    story.agents(10, [stood_by]);
+    story.contacts(20, [call.arrived(), begun]);
+    story.contacts(40, [call.requested()]);
+    story.agents(40, [ended]);
+    story.answers(40, &call);
+    story.leaves(100, &call);
+
+    let figures = story.figures(Scope::COMPANY);
+    assert_eq!((figures.outbound.answered, figures.visits.entered), (1, 0));
+    assert_eq!(figures.tally, Figures::default().tally);
+    assert_eq!(story.times(&call), [60, 0, 10]);
+    let booked = &story.reporting.agents.sheets()[&call.agent_id].booked;
+    let (account, span) = booked.iter().find(|(it, _)| it.activity == Activity::StandBy).unwrap();
+    assert_eq!((account.company_id.as_ref(), *span), (Some(&call.company_id), Millis::from_secs(30)));
+}
