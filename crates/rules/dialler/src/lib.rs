@@ -1,4 +1,39 @@
-//! Campaigns, leads, calling rules and permits.
+//! The rules of outbound campaigns (docs/calling-rules.md, ADR 0051).
+//!
+//! All lasting state is a fold of three logs into ordered rows, which the service keeps on disk. [`Index`] reads them. A
+//! [`Decision`] checks one command against them, and folds its facts into them at once.
+//!
+//! | topic | file |
+//! |---|---|
+//! | why a lead may be called or not | `verdict/` |
+//! | the rows, their keys and queries, and their folds | `records.rs`, `index.rs`, `fold.rs` |
+//! | rows of lists, do-not-call lists, consent, erasure | `list/`; `decision/leads.rs`, `decision/numbers.rs` |
+//! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
+//! | preview and the agent's keys | `decision/desk.rs` |
+//! | everything in memory, for simulations | `engine.rs` |
 
 pub mod compliance;
+mod decision;
+mod engine;
+mod fold;
+mod index;
 pub mod list;
+mod records;
+mod rejection;
+#[cfg(test)]
+mod tests;
+mod verdict;
+
+pub use decision::{
+    CampaignStatus, Constraint, Decision, DialAnswer, DiallerState, Effect, LeadKeys, NewRow, NodeReport,
+    Outputs, POLL_MS, Permit, PoolReport, StandByDemand, split_cells, suppression_key_id,
+};
+pub use engine::{Dialler, Input, Output};
+pub use fold::{fold_agents, fold_campaigns, fold_contacts, hex};
+pub use index::Index;
+pub use records::{
+    AttemptRecord, CampaignSwitch, LeadClass, LeadRecord, LeadState, LeadTally, ListRecord, Place, RowRecord,
+    Settlement, Suppression,
+};
+pub use rejection::Rejection;
+pub use verdict::{Answer, CampaignAt, Rule, RuleCheck, Verdict, verdict};

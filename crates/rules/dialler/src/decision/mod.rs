@@ -1,0 +1,212 @@
+//! The commands of the owner of a cell.
+
+mod attempts;
+mod desk;
+mod leads;
+mod numbers;
+mod pace;
+mod queue;
+
+use std::collections::BTreeMap;
+
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::campaigns::CampaignFact;
+use trunkline_model::facts::{LogFact, Meta, Recorded};
+use trunkline_model::kernel::rows::{RowsMut, read};
+use trunkline_model::vocabulary::{
+    AgentId, AttemptId, CampaignId, Cell, CompanyId, Epoch, EventId, LeadId, Timestamp,
+};
+
+pub use self::attempts::{DialAnswer, Permit};
+pub use self::leads::{NewRow, split_cells};
+pub use self::numbers::suppression_key_id;
+use self::pace::CampaignPace;
+pub use self::pace::{CampaignStatus, Constraint, NodeReport, POLL_MS, PoolReport, StandByDemand};
+use crate::fold::{fold_campaigns, short_name};
+use crate::index::{Index, key};
+use crate::{CampaignAt, Rejection};
+
+/// A company's keys, with which a decision keeps personal data out of the log.
+pub trait LeadKeys {
+    /// The keyed digest of a number (E.164), an e-mail address in lower case, or `key:` and the client's key.
+    fn digest(&self, text: &str) -> String;
+    /// Encrypts a text so that it can be erased with a lead, under the keys of the day of `at`.
+    fn seal(&self, lead_id: &LeadId, at: Timestamp, text: &str) -> String;
+}
+
+/// What the owner of a cell knows besides the rows. It lasts for one tenure, and no promise depends on it.
+#[derive(Debug)]
+pub struct DiallerState {
+    cell: Cell,
+    epoch: Epoch,
+    started_at: Timestamp,
+    permit_count: u64,
+    nodes: Vec<NodeReport>,
+    campaigns: BTreeMap<CampaignId, CampaignPace>,
+    /// When a node was last asked about a permit without a call.
+    inquiries: BTreeMap<AttemptId, Timestamp>,
+    /// The lead that each agent looks at, and until when.
+    previews: BTreeMap<AgentId, (LeadId, Timestamp)>,
+    demands: Vec<StandByDemand>,
+    demanded_at: Timestamp,
+    needs_nodes: bool,
+}
+
+impl DiallerState {
+    /// The state of a tenure that begins at `now`.
+    pub fn new(cell: Cell, epoch: Epoch, now: Timestamp) -> Self {
+        Self {
+            cell,
+            epoch,
+            started_at: now,
+            permit_count: 0,
+            nodes: Vec::new(),
+            campaigns: BTreeMap::new(),
+            inquiries: BTreeMap::new(),
+            previews: BTreeMap::new(),
+            demands: Vec::new(),
+            demanded_at: Timestamp(0),
+            needs_nodes: false,
+        }
+    }
+
+    /// The status of each campaign at the last tick.
+    pub fn statuses(&self) -> impl Iterator<Item = (&CampaignId, &CampaignStatus)> {
+        self.campaigns.iter().map(|(id, it)| (id, &it.status))
+    }
+
+    /// Whether a campaign that calls was running at the last tick. Otherwise the next one needs no reports.
+    pub fn needs_nodes(&self) -> bool {
+        self.needs_nodes
+    }
+}
+
+/// A request to another service. It is sent when the facts of its decision are durable.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Effect {
+    /// Places the call or sends the notice. The result goes to [`Decision::answer`].
+    Dial(Box<Permit>),
+    /// Asks the permit's node again about an expired permit whose call is in no log. A refusal goes to [`Decision::answer`], but
+    /// only after the contacts log was read to its end.
+    Inquire(Box<crate::AttemptRecord>),
+    /// Tells routing how many agents all campaigns of the cell want.
+    StandBys(Vec<StandByDemand>),
+}
+
+/// The results of a decision.
+#[derive(Debug, Default)]
+pub struct Outputs {
+    /// The records of the campaigns log, in order. The facts of one record are written together or not at all.
+    pub records: Vec<Vec<Recorded<CampaignFact>>>,
+    /// To be carried out when all of them are durable.
+    pub effects: Vec<Effect>,
+}
+
+/// The context and the results of one command.
+pub struct Decision<'a> {
+    /// The owner's state.
+    pub state: &'a mut DiallerState,
+    /// The configuration.
+    pub directory: &'a Directory,
+    /// The time. It is never before the latest fact, which a verdict would otherwise overlook.
+    pub now: Timestamp,
+    /// Whether the clock is so far behind the latest fact that calling hours cannot be trusted.
+    clock_behind: bool,
+    rows: &'a mut dyn RowsMut,
+    record: Vec<Recorded<CampaignFact>>,
+    outputs: Outputs,
+}
+
+impl<'a> Decision<'a> {
+    /// Begins a command.
+    pub fn new(
+        state: &'a mut DiallerState,
+        rows: &'a mut dyn RowsMut,
+        directory: &'a Directory,
+        now: Timestamp,
+    ) -> Self {
+        let latest: Timestamp = read(&*rows, key::LATEST).unwrap_or_default();
+        let clock_behind = latest.since(now) > crate::verdict::PERMIT_MS;
+        Self {
+            state,
+            directory,
+            now: now.max(latest),
+            clock_behind,
+            rows,
+            record: Vec::new(),
+            outputs: Outputs::default(),
+        }
+    }
+
+    /// Reads the state, with everything decided so far.
+    pub fn index(&self) -> Index<'_> {
+        Index(&*self.rows)
+    }
+
+    /// What was decided.
+    pub fn finish(mut self) -> Outputs {
+        self.end_record();
+        self.outputs
+    }
+
+    /// A campaign as it is defined now.
+    fn campaign(
+        &self,
+        company_id: &CompanyId,
+        campaign_id: &CampaignId,
+    ) -> Result<CampaignAt<'a>, Rejection> {
+        CampaignAt::of(self.directory, company_id, campaign_id, self.now).ok_or(Rejection::UnknownCampaign)
+    }
+
+    /// Starts or pauses a campaign. Calls under way go on.
+    ///
+    /// # Errors
+    /// When the company has no such campaign.
+    pub fn switch(
+        &mut self,
+        company_id: &CompanyId,
+        campaign_id: &CampaignId,
+        running: bool,
+    ) -> Result<(), Rejection> {
+        self.campaign(company_id, campaign_id)?;
+        let present = self.index().switch(campaign_id, self.now);
+        if present.running != running || !present.alarm.is_empty() {
+            let (campaign_id, company_id) = (campaign_id.clone(), company_id.clone());
+            self.state.campaigns.entry(campaign_id.clone()).or_default().forget_outcomes();
+            self.record(CampaignFact::CampaignSwitched {
+                campaign_id,
+                company_id,
+                running,
+                alarm: String::new(),
+            });
+        }
+        Ok(())
+    }
+
+    fn record(&mut self, fact: CampaignFact) {
+        let stream = fact.stream();
+        let (name, sequence) = (short_name(&stream), self.index().sequence(&stream) + 1);
+        let meta = Meta {
+            event_id: EventId::from_name(&format!("o-{name}-{sequence}"))
+                .expect("hex and a number are an id"),
+            cell: self.state.cell,
+            stream,
+            sequence,
+            occurred_at: self.now,
+            recorded_at: self.now,
+            correlation_id: fact.contact().cloned(),
+            causation_id: None,
+            traceparent: String::new(),
+        };
+        let recorded = Recorded { meta, fact };
+        fold_campaigns(self.rows, &recorded);
+        self.record.push(recorded);
+    }
+
+    /// Keeps records small: what follows does not depend on what came before.
+    fn end_record(&mut self) {
+        if !self.record.is_empty() {
+            self.outputs.records.push(std::mem::take(&mut self.record));
+        }
+    }
+}

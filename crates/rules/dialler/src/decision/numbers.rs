@@ -1,0 +1,134 @@
+//! What a company records about numbers: its do-not-call list, consents, and copies of registries.
+
+use trunkline_model::facts::campaigns::{CampaignFact, SuppressionSource};
+use trunkline_model::vocabulary::{CompanyId, ContactId, LeadId, Timestamp};
+
+use super::{Decision, LeadKeys};
+use crate::Rejection;
+
+/// The name under which the number of a do-not-call entry is sealed and erased.
+pub fn suppression_key_id(digest: &str) -> LeadId {
+    LeadId::from_name(&format!("dnc-{}", crate::fold::short_name(digest))).expect("a word and hex are an id")
+}
+
+impl Decision<'_> {
+    /// Puts a number on the company's do-not-call list, and closes its leads. Returns whether it is new there.
+    pub fn suppress(&mut self, company_id: &CompanyId, number: &str, keys: &dyn LeadKeys) -> bool {
+        let digest = keys.digest(number);
+        let sealed = keys.seal(&suppression_key_id(&digest), self.now, number);
+        self.suppress_digest(company_id, &digest, sealed, SuppressionSource::Client)
+    }
+
+    pub(super) fn suppress_digest(
+        &mut self,
+        company_id: &CompanyId,
+        digest: &str,
+        sealed_number: String,
+        source: SuppressionSource,
+    ) -> bool {
+        let new = self.index().suppression(company_id, digest).is_none();
+        if new {
+            let (company_id, number_digest) = (company_id.clone(), digest.to_owned());
+            self.record(CampaignFact::NumberSuppressed { company_id, number_digest, sealed_number, source });
+            self.review_holders(digest);
+        }
+        new
+    }
+
+    /// Takes a number off that list, and reopens its leads. Returns whether it was there.
+    pub fn lift_suppression(&mut self, company_id: &CompanyId, digest: &str) -> bool {
+        let listed = self.index().suppression(company_id, digest).is_some();
+        if listed {
+            self.record(CampaignFact::SuppressionLifted {
+                company_id: company_id.clone(),
+                number_digest: digest.to_owned(),
+            });
+            self.review_holders(digest);
+        }
+        listed
+    }
+
+    /// Records that a consent was given or withdrawn. The latest by `given_at` holds.
+    ///
+    /// # Errors
+    /// When `given_at` is in the future.
+    pub fn record_consent(
+        &mut self,
+        company_id: &CompanyId,
+        digest: &str,
+        granted: bool,
+        given_at: Timestamp,
+        proof: String,
+    ) -> Result<(), Rejection> {
+        if given_at > self.now {
+            return Err(Rejection::FutureDate);
+        }
+        let (company_id, number_digest) = (company_id.clone(), digest.to_owned());
+        self.record(CampaignFact::ConsentRecorded { company_id, number_digest, granted, given_at, proof });
+        self.review_holders(digest);
+        Ok(())
+    }
+
+    /// Adds a part of a copy of a registry. Its numbers are barred at once; the copy counts as loaded with the `last` part.
+    ///
+    /// # Errors
+    /// When the date is in the future, or before that of the loaded copy.
+    pub fn load_registry(
+        &mut self,
+        company_id: &CompanyId,
+        registry: &str,
+        dated_at: Timestamp,
+        number_digests: Vec<String>,
+        last: bool,
+    ) -> Result<(), Rejection> {
+        let present = self.index().registry_date(company_id, registry, self.now);
+        if dated_at > self.now {
+            return Err(Rejection::FutureDate);
+        } else if Some(dated_at) < present {
+            return Err(Rejection::OlderCopy);
+        }
+        let (company_id, registry) = (company_id.clone(), registry.to_owned());
+        if !number_digests.is_empty() {
+            let (company_id, registry, digests) =
+                (company_id.clone(), registry.clone(), number_digests.clone());
+            self.record(CampaignFact::RegistryNumbersAdded {
+                company_id,
+                registry,
+                dated_at,
+                number_digests,
+            });
+            for digest in digests {
+                self.end_record();
+                self.review_holders(&digest);
+            }
+        }
+        if last && present != Some(dated_at) {
+            self.record(CampaignFact::RegistryLoaded { company_id, registry, dated_at });
+        }
+        Ok(())
+    }
+
+    /// Counts a call that no campaign made towards the limits of its number. A repeat replaces the first.
+    pub fn count_other_call(
+        &mut self,
+        company_id: CompanyId,
+        contact_id: ContactId,
+        number_digest: String,
+        called_at: Timestamp,
+        connected: bool,
+    ) {
+        self.record(CampaignFact::OtherCallCounted {
+            company_id,
+            contact_id,
+            number_digest,
+            called_at,
+            connected,
+        });
+    }
+
+    fn review_holders(&mut self, digest: &str) {
+        for lead in self.index().holders(digest) {
+            self.review(&lead.lead_id);
+        }
+    }
+}

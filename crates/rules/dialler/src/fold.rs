@@ -1,0 +1,483 @@
+//! Folds the logs into the rows.
+//!
+//! The owner folds its own facts when it decides them, and reads them again later, so a fact counts only if it is later than
+//! its stream's last one. The three logs may be folded in any order.
+
+use std::fmt::Write as _;
+
+use sha2::{Digest as _, Sha256};
+use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, DialMode, ListRow, RowFate};
+use trunkline_model::facts::{self, AgentFact, ContactFact, Recorded};
+use trunkline_model::kernel::rows::{RowsMut, read, write};
+use trunkline_model::vocabulary::{
+    AttemptId, CampaignId, CompanyId, ContactEndCause, ContactId, LeadId, ListId, Timestamp,
+};
+
+use crate::index::{Index, key};
+use crate::records::{
+    AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, LeadClass, LeadEvent, LeadGroup,
+    LeadRecord, LeadTally, ListRecord, PastCall, Place, RowRecord, Settlement, Suppression,
+};
+
+/// The first bytes of a digest, in hex.
+pub fn hex(digest: &[u8], byte_count: usize) -> String {
+    digest.iter().take(byte_count).fold(String::new(), |mut hex, byte| {
+        let _ = write!(hex, "{byte:02x}");
+        hex
+    })
+}
+
+/// A short name that stands for a text in ids and keys.
+pub(crate) fn short_name(text: &str) -> String {
+    hex(&Sha256::digest(text), 8)
+}
+
+/// Whether the calls of a mode go to agents that stand by, and count in the abandon budget.
+pub(crate) fn is_pooled(mode: DialMode) -> bool {
+    matches!(mode, DialMode::Progressive | DialMode::Predictive)
+}
+
+/// Folds one fact of the campaigns log.
+pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<CampaignFact>) {
+    if meta.sequence <= Index(&*rows).sequence(&meta.stream) {
+        return;
+    }
+    write(rows, &key::sequence(&meta.stream), &meta.sequence);
+    let at = meta.occurred_at;
+    write(rows, key::LATEST, &at);
+    match fact {
+        CampaignFact::CampaignSwitched { campaign_id, running, alarm, .. } => {
+            let switch = CampaignSwitch { switched_at: at, running: *running, alarm: alarm.clone() };
+            write(rows, &key::switch(campaign_id, at.0), &switch);
+        }
+        CampaignFact::LeadsAdded { list_id, campaign_id, company_id, rows: added } => {
+            let mut list = open_list(rows, at, list_id, campaign_id, company_id);
+            added.iter().for_each(|row| add_row(rows, at, &mut list, row));
+            write(rows, &key::list(list_id), &list);
+        }
+        CampaignFact::ListImported { list_id, campaign_id, company_id, title, columns, .. } => {
+            let list = open_list(rows, at, list_id, campaign_id, company_id);
+            let (title, columns, imported_at) =
+                (title.clone(), columns.clone(), list.imported_at.or(Some(at)));
+            write(rows, &key::list(list_id), &ListRecord { title, columns, imported_at, ..list });
+        }
+        CampaignFact::ListWithdrawn { list_id, campaign_id, company_id } => {
+            let list = open_list(rows, at, list_id, campaign_id, company_id);
+            write(rows, &key::list(list_id), &ListRecord { withdrawn_at: Some(at), ..list });
+            write(rows, &key::withdrawing(list_id), list_id);
+        }
+        CampaignFact::LeadClosed { lead_id, reason, .. } => {
+            add_event(rows, lead_id, at, LeadEvent::Closed(*reason))
+        }
+        CampaignFact::LeadReopened { lead_id, .. } => add_event(rows, lead_id, at, LeadEvent::Reopened),
+        CampaignFact::CallbackAgreed { lead_id, due_at, .. } => {
+            add_event(rows, lead_id, at, LeadEvent::CallbackAgreed { due_at: *due_at });
+        }
+        CampaignFact::LeadErased { lead_id, .. } => {
+            if let Some(lead) = change_lead(rows, lead_id, |lead| lead.erased = true) {
+                lead.digests().for_each(|digest| rows.remove(&key::holder(digest, lead_id)));
+            }
+        }
+        CampaignFact::AttemptPermitted { .. } => permitted(rows, at, fact),
+        CampaignFact::MachineMarked { attempt_id, .. } => {
+            if let Some(attempt) = Index(&*rows).attempt(attempt_id) {
+                write(rows, &key::attempt(attempt_id), &AttemptRecord { machine: true, ..attempt });
+            }
+        }
+        CampaignFact::AttemptSettled { .. } => settled(rows, at, fact),
+        CampaignFact::ConsentRecorded { number_digest, granted, given_at, proof, .. } => {
+            let mut number = Index(&*rows).number(number_digest);
+            number.consents.push(Consent {
+                recorded_at: at,
+                given_at: *given_at,
+                granted: *granted,
+                proof: proof.clone(),
+            });
+            write(rows, &key::number(number_digest), &number);
+        }
+        CampaignFact::NumberSuppressed { company_id, number_digest, sealed_number, source } => {
+            let mut number = Index(&*rows).number(number_digest);
+            number.suppressions.push((at, Some(*source)));
+            write(rows, &key::number(number_digest), &number);
+            let entry = Suppression {
+                number_digest: number_digest.clone(),
+                sealed_number: sealed_number.clone(),
+                source: *source,
+                suppressed_at: at,
+            };
+            write(rows, &key::suppression(company_id, number_digest), &entry);
+        }
+        CampaignFact::SuppressionLifted { company_id, number_digest } => {
+            let mut number = Index(&*rows).number(number_digest);
+            number.suppressions.push((at, None));
+            write(rows, &key::number(number_digest), &number);
+            rows.remove(&key::suppression(company_id, number_digest));
+        }
+        CampaignFact::RegistryNumbersAdded { company_id, registry, dated_at, number_digests } => {
+            let present = Index(&*rows).registry_date(company_id, registry, at);
+            for key in number_digests.iter().map(|digest| key::registered(registry, digest)) {
+                let entry = read::<(Timestamp, Timestamp)>(&*rows, &key).filter(|it| Some(it.1) >= present);
+                write(rows, &key, &entry.map_or((at, *dated_at), |it| (it.0, it.1.max(*dated_at))));
+            }
+        }
+        CampaignFact::RegistryLoaded { company_id, registry, dated_at } => {
+            let key = key::copies(company_id, registry);
+            let mut copies: Vec<(Timestamp, Timestamp)> = read(&*rows, &key).unwrap_or_default();
+            copies.push((at, *dated_at));
+            write(rows, &key, &copies);
+        }
+        CampaignFact::OtherCallCounted { contact_id, number_digest, called_at, connected, .. } => {
+            let call = PastCall {
+                contact_id: contact_id.clone(),
+                lead: None,
+                called_at: *called_at,
+                ended_at: *called_at,
+                outcome: if *connected { AttemptOutcome::Connected } else { AttemptOutcome::Unanswered },
+                wrap_up_code: String::new(),
+                notice: false,
+            };
+            write(rows, &key::past_call(number_digest, called_at.0, contact_id.as_str()), &call);
+        }
+    }
+}
+
+fn open_list(
+    rows: &mut dyn RowsMut,
+    at: Timestamp,
+    list_id: &ListId,
+    campaign_id: &CampaignId,
+    company_id: &CompanyId,
+) -> ListRecord {
+    if let Some(list) = Index(&*rows).list(list_id) {
+        return list;
+    }
+    write(rows, &format!("{}{list_id}", key::lists(campaign_id)), list_id);
+    ListRecord {
+        list_id: list_id.clone(),
+        campaign_id: campaign_id.clone(),
+        company_id: company_id.clone(),
+        title: String::new(),
+        columns: Vec::new(),
+        opened_at: at,
+        imported_at: None,
+        withdrawn_at: None,
+        last_line_number: 0,
+        taken_count: 0,
+        merged_count: 0,
+        refused_count: 0,
+    }
+}
+
+fn add_row(rows: &mut dyn RowsMut, at: Timestamp, list: &mut ListRecord, row: &ListRow) {
+    let ListRow {
+        line_number,
+        fate,
+        lead_id,
+        remark,
+        sealed_cells,
+        person_digest,
+        numbers,
+        regions,
+        time_zones,
+        consent_at,
+    } = row.clone();
+    let record = RowRecord { line_number, fate, lead_id: lead_id.clone(), remark, sealed_cells };
+    write(rows, &key::row(&list.list_id, line_number), &record);
+    list.last_line_number = line_number;
+    let lead = match fate {
+        RowFate::Refused => {
+            list.refused_count += 1;
+            None
+        }
+        RowFate::Taken => {
+            list.taken_count += 1;
+            let mut lead = LeadRecord {
+                lead_id,
+                list_id: list.list_id.clone(),
+                line_number,
+                campaign_id: list.campaign_id.clone(),
+                company_id: list.company_id.clone(),
+                added_at: at,
+                merged_at: at,
+                person_digest,
+                numbers,
+                place: Place { regions, time_zones },
+                consent_at,
+                erased: false,
+                events: Vec::new(),
+                queue_key: String::new(),
+            };
+            store_lead(rows, None, &mut lead);
+            Some(lead)
+        }
+        RowFate::Merged => {
+            list.merged_count += 1;
+            change_lead(rows, &lead_id, |lead| {
+                (lead.merged_at, lead.consent_at) = (at, lead.consent_at.max(consent_at));
+                let new: Vec<_> = numbers
+                    .into_iter()
+                    .filter(|it| lead.numbers.iter().all(|own| own.digest != it.digest))
+                    .collect();
+                // A new number of unknown zone makes the lead's zone unknown.
+                let zone_unknown =
+                    !new.is_empty() && time_zones.is_empty() || lead.place.time_zones.is_empty();
+                lead.numbers.extend(new);
+                for (own, added) in
+                    [(&mut lead.place.regions, regions), (&mut lead.place.time_zones, time_zones)]
+                {
+                    own.extend(added);
+                    own.sort();
+                    own.dedup();
+                }
+                if zone_unknown {
+                    lead.place.time_zones.clear();
+                }
+            })
+        }
+    };
+    if let Some(lead) = lead {
+        lead.digests().for_each(|digest| write(rows, &key::holder(digest, &lead.lead_id), &lead.lead_id));
+    }
+}
+
+fn add_event(rows: &mut dyn RowsMut, lead_id: &LeadId, at: Timestamp, event: LeadEvent) {
+    change_lead(rows, lead_id, |lead| lead.events.push((at, event)));
+}
+
+fn change_lead(
+    rows: &mut dyn RowsMut,
+    lead_id: &LeadId,
+    change: impl FnOnce(&mut LeadRecord),
+) -> Option<LeadRecord> {
+    let mut lead = Index(&*rows).lead(lead_id)?;
+    let before = LeadClass::from(lead.state());
+    change(&mut lead);
+    store_lead(rows, Some(before), &mut lead);
+    Some(lead)
+}
+
+/// Writes a lead with its tally and its place in the queue.
+fn store_lead(rows: &mut dyn RowsMut, before: Option<LeadClass>, lead: &mut LeadRecord) {
+    let key = key::tally(&lead.campaign_id, &lead.list_id);
+    let (mut tallies, class) =
+        (read::<Vec<LeadTally>>(&*rows, &key).unwrap_or_default(), lead.state().into());
+    tallies.iter_mut().filter(|it| Some(&it.class) == before.as_ref()).for_each(|it| it.count -= 1);
+    match tallies.iter_mut().find(|it| it.class == class) {
+        Some(tally) => tally.count += 1,
+        None => tallies.push(LeadTally { list_id: lead.list_id.clone(), class, count: 1 }),
+    }
+    tallies.retain(|it| it.count > 0);
+    write(rows, &key, &tallies);
+    enqueue(rows, lead, Timestamp(0));
+}
+
+/// Writes a lead, and queues it for its turn or for `not_before`. The queue only says when to look at a lead again: a
+/// postponement is in no log, and a new owner repeats it.
+pub(crate) fn enqueue(rows: &mut dyn RowsMut, lead: &mut LeadRecord, not_before: Timestamp) {
+    if !lead.queue_key.is_empty() {
+        rows.remove(&std::mem::take(&mut lead.queue_key));
+    }
+    let state = lead.state();
+    if state.closed.is_none() && !state.calling {
+        let name = short_name(&format!("{} {:?}", lead.list_id, lead.place));
+        let (group_key, (cause, due_at)) = (key::group(&lead.campaign_id, &name), state.turn());
+        let due_at = due_at.max(not_before);
+        lead.queue_key = key::queued(&name, cause as u8, due_at.0, &lead.lead_id);
+        write(rows, &lead.queue_key, &(due_at, lead.lead_id.clone()));
+        if rows.get(&group_key).is_none() {
+            write(
+                rows,
+                &group_key,
+                &LeadGroup { name, list_id: lead.list_id.clone(), place: lead.place.clone() },
+            );
+        }
+    }
+    write(rows, &key::lead(&lead.lead_id), &*lead);
+}
+
+fn permitted(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFact) {
+    let CampaignFact::AttemptPermitted {
+        attempt_id,
+        lead_id,
+        campaign_id,
+        company_id,
+        number_digest,
+        mode,
+        node_id,
+        node_epoch,
+        agent_id,
+        expires_at,
+        evidence,
+        ..
+    } = fact.clone()
+    else {
+        return;
+    };
+    let event = LeadEvent::Permitted { attempt_id: attempt_id.clone(), number_digest: number_digest.clone() };
+    if let Some(lead) = change_lead(rows, &lead_id, |lead| lead.events.push((at, event))) {
+        lead.digests().for_each(|digest| write(rows, &key::lock(digest), &attempt_id));
+    }
+    if is_pooled(mode) && Index(&*rows).budget(&campaign_id).period != evidence.period {
+        let (connected_count, abandoned_count) = (evidence.connected_count, evidence.abandoned_count);
+        let budget = BudgetRecord { period: evidence.period.clone(), connected_count, abandoned_count };
+        write(rows, &key::budget(&campaign_id), &budget);
+    }
+    write(rows, &key::live(&attempt_id), &attempt_id);
+    write(rows, &key::attempt_time(&campaign_id, at.0, attempt_id.as_str()), &attempt_id);
+    let attempt = AttemptRecord {
+        attempt_id,
+        lead_id,
+        campaign_id,
+        company_id,
+        number_digest,
+        mode,
+        node_id,
+        node_epoch,
+        agent_id,
+        expires_at,
+        evidence,
+        permitted_at: at,
+        machine: false,
+        settlement: None,
+    };
+    write(rows, &key::attempt(&attempt.attempt_id), &attempt);
+}
+
+fn settled(rows: &mut dyn RowsMut, at: Timestamp, fact: &CampaignFact) {
+    let CampaignFact::AttemptSettled {
+        attempt_id,
+        lead_id,
+        campaign_id,
+        contact_id,
+        outcome,
+        counted,
+        agent_id,
+        wrap_up_code,
+        sip_status,
+        ring_ms,
+        talk_ms,
+        retry_at,
+        ..
+    } = fact.clone()
+    else {
+        return;
+    };
+    let Some(mut attempt) = Index(&*rows).attempt(&attempt_id) else { return };
+    let lead = change_lead(rows, &lead_id, |lead| match outcome {
+        AttemptOutcome::NotPlaced => {
+            lead.events.retain(
+                |(_, it)| !matches!(it, LeadEvent::Permitted { attempt_id: id, .. } if *id == attempt_id),
+            );
+        }
+        _ => lead
+            .events
+            .push((at, LeadEvent::Settled { outcome, counted, code: wrap_up_code.clone(), retry_at })),
+    });
+    let call = PastCall {
+        contact_id,
+        lead: Some((campaign_id.clone(), lead_id)),
+        called_at: attempt.permitted_at,
+        ended_at: at,
+        outcome,
+        wrap_up_code: wrap_up_code.clone(),
+        notice: attempt.node_id.is_none(),
+    };
+    for digest in lead.iter().flat_map(LeadRecord::digests) {
+        // A number that was merged in during the call may be locked by another attempt.
+        if read::<AttemptId>(&*rows, &key::lock(digest)).as_ref() == Some(&attempt_id) {
+            rows.remove(&key::lock(digest));
+        }
+        if counted {
+            write(rows, &key::past_call(digest, call.called_at.0, call.contact_id.as_str()), &call);
+        }
+    }
+    let mut budget = Index(&*rows).budget(&campaign_id);
+    if is_pooled(attempt.mode) && budget.period == attempt.evidence.period {
+        budget.connected_count += u64::from(outcome == AttemptOutcome::Connected);
+        budget.abandoned_count += u64::from(outcome == AttemptOutcome::Abandoned);
+        write(rows, &key::budget(&campaign_id), &budget);
+    }
+    attempt.settlement = Some(Settlement {
+        settled_at: at,
+        outcome,
+        counted,
+        agent_id,
+        wrap_up_code,
+        sip_status,
+        ring_ms,
+        talk_ms,
+    });
+    write(rows, &key::attempt(&attempt_id), &attempt);
+    rows.remove(&key::live(&attempt_id));
+    rows.remove(&key::progress(&attempt_id));
+}
+
+/// Changes what is known of a campaign's call. Its permit may not be folded yet.
+fn change_progress(rows: &mut dyn RowsMut, contact_id: &ContactId, change: impl FnOnce(&mut CallProgress)) {
+    let Some(attempt_id) = AttemptId::of_contact(contact_id) else { return };
+    let before = Index(&*rows).progress(&attempt_id);
+    let mut progress = before.clone();
+    change(&mut progress);
+    if progress != before && Index(&*rows).attempt(&attempt_id).is_none_or(|it| it.settlement.is_none()) {
+        write(rows, &key::progress(&attempt_id), &progress);
+    }
+}
+
+/// Folds one fact of the contacts log.
+pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ContactFact>) {
+    change_progress(rows, fact.contact_id(), |it| match fact {
+        ContactFact::AttemptBegun { .. } => it.begun = true,
+        ContactFact::AttemptAnswered { rang_ms, .. } => {
+            (it.answered_at, it.ring_ms) = (Some(meta.occurred_at), *rang_ms)
+        }
+        ContactFact::AttemptFailed { outcome, sip_status, rang, rang_ms, .. } => {
+            use facts::AttemptOutcome as Line;
+            let settled = match outcome {
+                Line::Busy => AttemptOutcome::Busy,
+                Line::Unanswered => AttemptOutcome::Unanswered,
+                Line::WrongNumber => AttemptOutcome::WrongNumber,
+                Line::Declined => AttemptOutcome::Declined,
+                Line::Unwanted => AttemptOutcome::Unwanted,
+                Line::Blocked => AttemptOutcome::Blocked,
+                Line::Failed | Line::Cancelled => AttemptOutcome::Failed,
+            };
+            it.failure = Some((settled, outcome.counts(*rang)));
+            (it.sip_status, it.ring_ms) = (sip_status.unwrap_or(0), *rang_ms);
+        }
+        ContactFact::AttemptAbandoned { .. } => it.abandoned = true,
+        ContactFact::OptOutHeard { .. } => it.opted_out = true,
+        ContactFact::ContactQueueRequested { .. } => it.queued = true,
+        ContactFact::ContactConnected { agent_id, offer_id, .. } => {
+            it.queued = false;
+            it.connected.push((agent_id.clone(), offer_id.clone()));
+        }
+        ContactFact::ContactEnded { cause, .. } => {
+            (it.ended_at, it.queued) = (Some(meta.occurred_at), false);
+            it.node_lost = *cause == ContactEndCause::MediaLost;
+        }
+        // The other facts change neither the outcome nor the end of an attempt.
+        _ => {}
+    });
+}
+
+/// Folds one fact of the agents log.
+pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
+    let Some(contact_id) = fact.contact_id() else { return };
+    if let (AgentFact::ScriptAnswered { script_id, answers, .. }, Some(attempt_id)) =
+        (fact, AttemptId::of_contact(contact_id))
+    {
+        write(rows, &key::answers(&attempt_id, script_id.as_str()), answers);
+    }
+    change_progress(rows, contact_id, |it| match fact {
+        AgentFact::ReservationReleased { offer_id, .. } => it.released.push(offer_id.clone()),
+        AgentFact::WrapUpStarted { offer_id, .. } => it.wrapping_up.push(offer_id.clone()),
+        AgentFact::WrapUpEnded { offer_id, wrap_up_code, .. } => {
+            it.wrapping_up.retain(|it| it != offer_id);
+            if !wrap_up_code.is_empty() {
+                it.wrap_up_code.clone_from(wrap_up_code);
+            }
+        }
+        // Only the end of an agent's work matters.
+        _ => {}
+    });
+}

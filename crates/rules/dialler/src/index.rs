@@ -1,0 +1,239 @@
+//! The keys of the rows, and their queries.
+
+use trunkline_model::facts::campaigns::AttemptCause;
+use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
+use trunkline_model::vocabulary::{AttemptId, CampaignId, CompanyId, LeadId, ListId, Timestamp};
+
+use crate::Rejection;
+use crate::records::{
+    AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, LeadGroup, LeadRecord, LeadTally, ListRecord,
+    NumberRecord, PastCall, RowRecord, Suppression,
+};
+
+/// The most leads that are looked up for one number.
+const HOLDER_COUNT_MAX: usize = 1_000;
+/// The latest calls of a number that limits look at.
+const HISTORY_LEN_MAX: usize = 2_000;
+
+/// The keys. Numbers and times have leading zeros, so that keys sort as they do.
+pub(crate) mod key {
+    use super::{AttemptId, CampaignId, CompanyId, LeadId, ListId};
+
+    macro_rules! keys {
+        ($($(#[$doc:meta])* $name:ident($($part:ident: $type:ty),*) $format:literal;)*) => {$(
+            $(#[$doc])*
+            pub(crate) fn $name($($part: $type),*) -> String {
+                format!($format, $($part),*)
+            }
+        )*};
+    }
+
+    pub(crate) const LIVE: &str = "live/";
+    /// The time of the latest fact.
+    pub(crate) const LATEST: &str = "latest";
+    pub(crate) const WITHDRAWING: &str = "withdrawing/";
+
+    keys! {
+        /// The number of a stream's last fact.
+        sequence(stream: &str) "sequence/{}";
+        switches(campaign_id: &CampaignId) "switch/{}/";
+        switch(campaign_id: &CampaignId, at_ms: i64) "switch/{}/{:015}";
+        budget(campaign_id: &CampaignId) "budget/{}";
+        list(list_id: &ListId) "list/{}";
+        lists(campaign_id: &CampaignId) "lists/{}/";
+        /// A withdrawn list that may still have waiting leads.
+        withdrawing(list_id: &ListId) "withdrawing/{}";
+        rows(list_id: &ListId) "row/{}/";
+        row(list_id: &ListId, line_number: u64) "row/{}/{:010}";
+        lead(lead_id: &LeadId) "lead/{}";
+        tallies(campaign_id: &CampaignId) "tally/{}/";
+        tally(campaign_id: &CampaignId, list_id: &ListId) "tally/{}/{}";
+        /// The leads that have a number, or that are a person.
+        holders(digest: &str) "holder/{}/";
+        holder(digest: &str, lead_id: &LeadId) "holder/{}/{}";
+        groups(campaign_id: &CampaignId) "group/{}/";
+        group(campaign_id: &CampaignId, name: &str) "group/{}/{}";
+        queue(group: &str, cause: u8) "queue/{}/{}/";
+        queued(group: &str, cause: u8, at_ms: i64, lead_id: &LeadId) "queue/{}/{}/{:015}/{}";
+        attempt(attempt_id: &AttemptId) "attempt/{}";
+        attempt_time(campaign_id: &CampaignId, at_ms: i64, attempt_id: &str) "attempts/{}/{:015}/{}";
+        live(attempt_id: &AttemptId) "live/{}";
+        progress(attempt_id: &AttemptId) "progress/{}";
+        answers(attempt_id: &AttemptId, script_id: &str) "answers/{}/{}";
+        // A digest is keyed by its company, so it needs no company beside it.
+        lock(digest: &str) "lock/{}";
+        history(digest: &str) "history/{}/";
+        past_call(digest: &str, at_ms: i64, contact_id: &str) "history/{}/{:015}/{}";
+        number(digest: &str) "number/{}";
+        registered(registry: &str, digest: &str) "registered/{}/{}";
+        suppressions(company_id: &CompanyId) "suppression/{}/";
+        suppression(company_id: &CompanyId, digest: &str) "suppression/{}/{}";
+        copies(company_id: &CompanyId, registry: &str) "copies/{}/{}";
+    }
+}
+
+/// Reads the state of a cell.
+#[derive(Clone, Copy)]
+pub struct Index<'a>(pub &'a dyn Rows);
+
+impl Index<'_> {
+    pub(crate) fn sequence(self, stream: &str) -> u64 {
+        read(self.0, &key::sequence(stream)).unwrap_or(0)
+    }
+
+    /// The last start or pause of a campaign up to an instant.
+    pub fn switch(self, campaign_id: &CampaignId, at: Timestamp) -> CampaignSwitch {
+        let (from, to) = (key::switches(campaign_id), key::switch(campaign_id, at.0.max(0) + 1));
+        between(self.0, &from, &to, Order::Descending, 1).pop().unwrap_or_default()
+    }
+
+    pub(crate) fn budget(self, campaign_id: &CampaignId) -> BudgetRecord {
+        read(self.0, &key::budget(campaign_id)).unwrap_or_default()
+    }
+
+    /// A list.
+    pub fn list(self, list_id: &ListId) -> Option<ListRecord> {
+        read(self.0, &key::list(list_id))
+    }
+
+    /// The lists of a campaign, oldest first.
+    pub fn lists(self, campaign_id: &CampaignId) -> Vec<ListRecord> {
+        let ids: Vec<ListId> = below(self.0, &key::lists(campaign_id), Order::Ascending, usize::MAX);
+        let mut lists: Vec<ListRecord> = ids.iter().filter_map(|it| self.list(it)).collect();
+        lists.sort_by_key(|it| it.opened_at);
+        lists
+    }
+
+    /// The rows of a list from a line on.
+    pub fn rows(self, list_id: &ListId, first_line_number: u64, count_max: usize) -> Vec<RowRecord> {
+        let (from, to) = (key::row(list_id, first_line_number), end_of(&key::rows(list_id)));
+        between(self.0, &from, &to, Order::Ascending, count_max)
+    }
+
+    /// A lead.
+    pub fn lead(self, lead_id: &LeadId) -> Option<LeadRecord> {
+        read(self.0, &key::lead(lead_id))
+    }
+
+    /// A lead of a company.
+    ///
+    /// # Errors
+    /// When there is none, or it is another company's.
+    pub fn lead_of(self, company_id: &CompanyId, lead_id: &LeadId) -> Result<LeadRecord, Rejection> {
+        self.lead(lead_id).filter(|it| it.company_id == *company_id).ok_or(Rejection::UnknownLead)
+    }
+
+    /// The leads that have a number or a person's key, in all campaigns of the digest's company.
+    pub fn holders(self, digest: &str) -> Vec<LeadRecord> {
+        let ids: Vec<LeadId> = below(self.0, &key::holders(digest), Order::Ascending, HOLDER_COUNT_MAX);
+        ids.iter().filter_map(|it| self.lead(it)).collect()
+    }
+
+    /// How many leads each list of a campaign has in each class.
+    pub fn tallies(self, campaign_id: &CampaignId) -> Vec<LeadTally> {
+        below::<Vec<LeadTally>>(self.0, &key::tallies(campaign_id), Order::Ascending, usize::MAX).concat()
+    }
+
+    /// An attempt.
+    pub fn attempt(self, attempt_id: &AttemptId) -> Option<AttemptRecord> {
+        read(self.0, &key::attempt(attempt_id))
+    }
+
+    /// The attempts of a campaign that were permitted in `from..to`, oldest first. `after` is the last one of the page before.
+    pub fn attempts(
+        self,
+        campaign_id: &CampaignId,
+        from: Timestamp,
+        to: Timestamp,
+        after: Option<&AttemptRecord>,
+        count_max: usize,
+    ) -> Vec<AttemptRecord> {
+        let key =
+            |at: Timestamp, id: &str| key::attempt_time(campaign_id, at.0.clamp(0, 999_999_999_999_999), id);
+        let from =
+            after.map_or_else(|| key(from, ""), |it| key(it.permitted_at, it.attempt_id.as_str()) + " ");
+        let ids: Vec<AttemptId> = between(self.0, &from, &key(to, ""), Order::Ascending, count_max);
+        ids.iter().filter_map(|it| self.attempt(it)).collect()
+    }
+
+    /// The last answers to each script of an attempt's call, sealed.
+    pub fn answers(self, attempt_id: &AttemptId) -> Vec<String> {
+        below(self.0, &key::answers(attempt_id, ""), Order::Ascending, usize::MAX)
+    }
+
+    /// The attempts that are not settled.
+    pub(crate) fn live(self) -> Vec<(AttemptRecord, CallProgress)> {
+        let ids: Vec<AttemptId> = below(self.0, key::LIVE, Order::Ascending, usize::MAX);
+        ids.iter().filter_map(|it| Some((self.attempt(it)?, self.progress(it)))).collect()
+    }
+
+    pub(crate) fn progress(self, attempt_id: &AttemptId) -> CallProgress {
+        read(self.0, &key::progress(attempt_id)).unwrap_or_default()
+    }
+
+    /// The attempt that locks a number or a person.
+    pub(crate) fn lock(self, digest: &str) -> Option<AttemptRecord> {
+        self.attempt(&read(self.0, &key::lock(digest))?)
+    }
+
+    /// The calls that count for a number or a person, newest first.
+    pub(crate) fn history(self, digest: &str) -> Vec<PastCall> {
+        below(self.0, &key::history(digest), Order::Descending, HISTORY_LEN_MAX)
+    }
+
+    pub(crate) fn number(self, digest: &str) -> NumberRecord {
+        read(self.0, &key::number(digest)).unwrap_or_default()
+    }
+
+    /// A number's entry in its company's do-not-call list.
+    pub fn suppression(self, company_id: &CompanyId, digest: &str) -> Option<Suppression> {
+        read(self.0, &key::suppression(company_id, digest))
+    }
+
+    /// A company's do-not-call list, by digest, from the one after `after` on.
+    pub fn suppressions(self, company_id: &CompanyId, after: &str, count_max: usize) -> Vec<Suppression> {
+        let (from, to) = (key::suppression(company_id, after) + " ", end_of(&key::suppressions(company_id)));
+        between(self.0, &from, &to, Order::Ascending, count_max)
+    }
+
+    /// The date of the copy of a registry that a company had at an instant.
+    pub fn registry_date(self, company_id: &CompanyId, registry: &str, at: Timestamp) -> Option<Timestamp> {
+        let copies: Vec<(Timestamp, Timestamp)> = read(self.0, &key::copies(company_id, registry))?;
+        copies.into_iter().filter(|(loaded_at, _)| *loaded_at <= at).map(|(_, dated_at)| dated_at).max()
+    }
+
+    /// Whether a number was in that copy, or in a newer one that was being loaded.
+    pub(crate) fn is_registered(
+        self,
+        company_id: &CompanyId,
+        registry: &str,
+        digest: &str,
+        at: Timestamp,
+    ) -> bool {
+        let entry: Option<(Timestamp, Timestamp)> = read(self.0, &key::registered(registry, digest));
+        entry.is_some_and(|(added_at, dated_at)| {
+            added_at <= at && Some(dated_at) >= self.registry_date(company_id, registry, at)
+        })
+    }
+
+    pub(crate) fn groups(self, campaign_id: &CampaignId) -> Vec<LeadGroup> {
+        below(self.0, &key::groups(campaign_id), Order::Ascending, usize::MAX)
+    }
+
+    /// The leads of a group whose turn has come for one cause, with the time since when, in their order.
+    pub(crate) fn due(
+        self,
+        group: &str,
+        cause: AttemptCause,
+        now: Timestamp,
+        count_max: usize,
+    ) -> Vec<(Timestamp, LeadId)> {
+        let from = key::queue(group, cause as u8);
+        between(self.0, &from, &format!("{from}{:015}~", now.0), Order::Ascending, count_max)
+    }
+
+    /// The waiting leads of a group, due or not.
+    pub(crate) fn waiting(self, group: &str, count_max: usize) -> Vec<(Timestamp, LeadId)> {
+        below(self.0, &format!("queue/{group}/"), Order::Ascending, count_max)
+    }
+}

@@ -1,0 +1,57 @@
+//! Why the rules refuse a command.
+
+/// A refused command. It has recorded nothing.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[allow(missing_docs, reason = "each has its message")]
+pub enum Rejection {
+    #[error("no such campaign")]
+    UnknownCampaign,
+    #[error("no such list")]
+    UnknownList,
+    #[error("no such lead")]
+    UnknownLead,
+    #[error("the agent has no such call of a campaign")]
+    UnknownAttempt,
+    #[error("the list was withdrawn")]
+    ListWithdrawn,
+    #[error("the campaign is not a running preview campaign of this agent")]
+    NoPreview,
+    #[error("the agent does not hold this lead any more: take the next one")]
+    PreviewExpired,
+    #[error("the lead may not be called now: {0}")]
+    NotAllowed(String),
+    #[error("no media node takes calls")]
+    NoNode,
+    #[error("the call and its wrap-up are over")]
+    Settled,
+    #[error("the lead is closed: {0}")]
+    LeadClosed(&'static str),
+    #[error("a callback is due within the next 366 days")]
+    BadCallbackTime,
+    #[error("the date is in the future")]
+    FutureDate,
+    #[error("a newer copy of this registry is loaded")]
+    OlderCopy,
+}
+
+impl Rejection {
+    /// The reason that programs compare.
+    pub const fn code(&self) -> &'static str {
+        match self {
+            Self::UnknownCampaign => "UNKNOWN_CAMPAIGN",
+            Self::UnknownList => "UNKNOWN_LIST",
+            Self::UnknownLead => "UNKNOWN_LEAD",
+            Self::UnknownAttempt => "UNKNOWN_ATTEMPT",
+            Self::ListWithdrawn => "LIST_WITHDRAWN",
+            Self::NoPreview => "NO_PREVIEW",
+            Self::PreviewExpired => "PREVIEW_EXPIRED",
+            Self::NotAllowed(_) => "CALL_NOT_ALLOWED",
+            Self::NoNode => "NO_MEDIA_NODE",
+            Self::Settled => "ATTEMPT_SETTLED",
+            Self::LeadClosed(_) => "LEAD_CLOSED",
+            Self::BadCallbackTime => "BAD_CALLBACK_TIME",
+            Self::FutureDate => "FUTURE_DATE",
+            Self::OlderCopy => "OLDER_COPY",
+        }
+    }
+}

@@ -1,0 +1,405 @@
+//! Why called, why not: one function of a lead, its history, the rules and an instant. Every permit and every explanation comes
+//! from [`verdict`]. It reads only what was known at that instant, so it also answers for the past.
+
+mod hours;
+mod place;
+
+use trunkline_directory_rules::limit_text;
+use trunkline_model::facts::campaigns::{
+    AttemptCause, AttemptOutcome, CallLimit, CloseReason, DialMode, LeadNumber, LimitScope, LimitedEvent,
+    PermitEvidence, RuleSet,
+};
+use trunkline_model::vocabulary::{Millis, RuleSetId, Timestamp};
+
+pub(crate) use self::hours::date_in;
+pub use self::place::CampaignAt;
+pub(crate) use self::place::PlaceRules;
+use crate::index::Index;
+use crate::records::{LeadRecord, LeadState, PastCall};
+
+/// How long a permit is valid.
+pub(crate) const PERMIT_MS: Millis = Millis::from_secs(2);
+/// A lead closes after so many failures of our side, which use up no attempt.
+const FAILURE_COUNT_MAX: u32 = 50;
+const DAY_MS: i64 = 86_400_000;
+
+/// Whether a lead may be called. A later variant is the stronger one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Answer {
+    /// It may.
+    Yes,
+    /// From this instant on, unless something else happens first.
+    NotBefore(Timestamp),
+    /// Not until something changes: a call ends, the campaign starts, a registry is loaded.
+    NotNow,
+    /// The lead is closed, or is to be.
+    Never(CloseReason),
+}
+
+macro_rules! rules {
+    ($($rule:ident $word:literal $doc:literal,)*) => {
+        /// What a check is about.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        pub enum Rule {
+            $(#[doc = $doc] $rule,)*
+        }
+
+        impl Rule {
+            /// The word used in answers.
+            pub const fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$rule => $word,)*
+                }
+            }
+        }
+    };
+}
+
+rules! {
+    Lead "lead" "The lead is open, and its list is imported.",
+    Campaign "campaign" "The campaign runs.",
+    Suppression "do_not_call" "No number of the lead is on the company's do-not-call list.",
+    Registry "registry" "A number is in no do-not-call registry.",
+    Number "number" "A number exists.",
+    Consent "consent" "The person has consented, or need not.",
+    Attempts "attempts" "The campaign's attempts are not used up.",
+    Turn "turn" "The wait after the last outcome is over, or the agreed time has come.",
+    Lock "lock" "The person is in no other call.",
+    Limit "limit" "A limit of a rule set is kept.",
+    AgentWaiting "agent_waiting" "After an abandoned call or a machine, an agent waits.",
+    Hours "hours" "The calling hours are open in every zone of the lead.",
+    Coverage "coverage" "A rule set covers the lead's place.",
+    Mode "mode" "The campaign's mode is allowed.",
+    Ring "ring" "Calls ring long enough.",
+    CallerId "caller_id" "The caller id is of an allowed range.",
+    OptOutKey "opt_out_key" "The campaign has an opt-out key.",
+    RegistryAge "registry_age" "The copy of the registry is recent.",
+}
+
+/// One reason for or against a call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RuleCheck {
+    /// What it is about.
+    pub rule: Rule,
+    /// What it alone would answer.
+    pub answer: Answer,
+    /// The rule set that asks for it.
+    pub rule_set_id: Option<RuleSetId>,
+    /// The finding in English, with the lead's local times.
+    pub text: String,
+    /// What is used of a limit, and the limit.
+    pub counts: Option<(u32, u32)>,
+    /// The time of the consent, the suppression, the registry copy or the end of the hours.
+    pub at: Option<Timestamp>,
+}
+
+impl RuleCheck {
+    fn new(rule: Rule, answer: Answer, text: String) -> Self {
+        Self { rule, answer, rule_set_id: None, text, counts: None, at: None }
+    }
+
+    fn of(self, rules: &RuleSet) -> Self {
+        Self { rule_set_id: Some(rules.rule_set_id.clone()), ..self }
+    }
+
+    fn at(self, at: Timestamp) -> Self {
+        Self { at: Some(at), ..self }
+    }
+}
+
+/// The answer for one lead at one instant, with every reason.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Verdict {
+    /// The strongest answer of the checks. The instant of `NotBefore` is within the calling hours.
+    pub answer: Answer,
+    /// The checks, also those that passed.
+    pub checks: Vec<RuleCheck>,
+    /// The number to call next: of the allowed ones, the first that was tried least.
+    pub number: Option<LeadNumber>,
+    /// What a permit records. The figures of the budget are still zero.
+    pub evidence: PermitEvidence,
+}
+
+impl Verdict {
+    /// The findings that forbid the call, as one text.
+    pub fn objections(&self) -> String {
+        let against = self.checks.iter().filter(|it| it.answer != Answer::Yes);
+        against.map(|it| it.text.as_str()).collect::<Vec<_>>().join("; ")
+    }
+}
+
+/// Whether a lead may be called at `subject.at`.
+pub fn verdict(index: Index<'_>, subject: CampaignAt<'_>, lead: &LeadRecord) -> Verdict {
+    let (rules, at) = (subject.rules_of(&lead.place), subject.at);
+    let mut review = LeadReview::new(index, &rules, lead);
+    let (number, consent_at) = review.standing();
+    let agent_required = review.timing();
+    let (cause, attempt_number, mut checks) =
+        (review.state.turn().0, review.state.attempt_count + 1, review.checks);
+    checks.extend(rules.check_campaign(index));
+    checks.push(rules.check_hours());
+    let mut answers = checks.iter().map(|it| it.answer);
+    let strongest = answers.clone().max().unwrap_or(Answer::Yes);
+    // Of several reasons to close a lead, the first check's is the one that is recorded.
+    let answer = match answers.find(|it| matches!(it, Answer::Never(_))).unwrap_or(strongest) {
+        Answer::NotBefore(from) => {
+            rules.next_open(from).map_or(Answer::NotNow, |(at, _)| Answer::NotBefore(at))
+        }
+        answer => answer,
+    };
+    let evidence = PermitEvidence {
+        cause,
+        attempt_number,
+        directory_revision: subject.directory.revision(),
+        rule_sets: rules.rule_sets.iter().map(|it| it.rule_set_id.to_string()).collect(),
+        local_times: rules.zones.iter().map(|zone| hours::local_text(zone, at)).collect(),
+        registry_dated_at: checks
+            .iter()
+            .filter(|it| it.rule == Rule::RegistryAge)
+            .filter_map(|it| it.at)
+            .min(),
+        consent_at,
+        agent_required,
+        period: date_in(&subject.zone(), at).to_string(),
+        limit_basis_points: subject.abandon_limit(),
+        connected_count: 0,
+        abandoned_count: 0,
+        uncovered_count: 0,
+    };
+    Verdict { answer, checks, number, evidence }
+}
+
+/// The part of [`verdict`] that closes a lead. It is cheap enough for each row of an import.
+pub(crate) fn close_reason(
+    index: Index<'_>,
+    subject: CampaignAt<'_>,
+    lead: &LeadRecord,
+) -> Option<CloseReason> {
+    let rules = subject.rules_of(&lead.place);
+    let mut review = LeadReview::new(index, &rules, lead);
+    review.state.closed = None;
+    review.standing();
+    review
+        .checks
+        .iter()
+        .find_map(|it| if let Answer::Never(reason) = it.answer { Some(reason) } else { None })
+}
+
+/// The checks of one lead, as they are made.
+struct LeadReview<'a> {
+    index: Index<'a>,
+    rules: &'a PlaceRules<'a>,
+    lead: &'a LeadRecord,
+    state: LeadState,
+    at: Timestamp,
+    checks: Vec<RuleCheck>,
+}
+
+impl<'a> LeadReview<'a> {
+    fn new(index: Index<'a>, rules: &'a PlaceRules<'a>, lead: &'a LeadRecord) -> Self {
+        let at = rules.subject.at;
+        Self { index, rules, lead, state: lead.state_at(at), at, checks: Vec::new() }
+    }
+
+    fn add(&mut self, rule: Rule, answer: Answer, text: impl Into<String>) {
+        self.checks.push(RuleCheck::new(rule, answer, text.into()));
+    }
+
+    /// The checks that can close the lead. Returns the next number, and the time of its consent.
+    fn standing(&mut self) -> (Option<LeadNumber>, Option<Timestamp>) {
+        let (CampaignAt { company, campaign, .. }, lead, at) = (self.rules.subject, self.lead, self.at);
+        let list = self.index.list(&lead.list_id);
+        let (imported_at, withdrawn_at) = list.map_or((None, None), |it| (it.imported_at, it.withdrawn_at));
+        let kept_ms = Millis(i64::from(company.personal_day_count) * DAY_MS);
+        if let Some(reason) = self.state.closed {
+            self.add(Rule::Lead, Answer::Never(reason), format!("the lead is closed: {}", reason.as_str()));
+        } else if withdrawn_at.is_some_and(|it| it <= at) {
+            self.add(Rule::Lead, Answer::Never(CloseReason::Withdrawn), "its list was withdrawn");
+        } else if kept_ms > Millis::ZERO && !company.recordings_held && at.since(lead.added_at) >= kept_ms {
+            self.add(Rule::Lead, Answer::Never(CloseReason::Erased), "the retention of its data has passed");
+        } else if at < lead.added_at || imported_at.is_none_or(|it| it > at) {
+            self.add(Rule::Lead, Answer::NotNow, "its list is not imported yet");
+        }
+        let suppressed = lead.numbers.iter().find_map(|number| {
+            let (since, source) =
+                self.index.number(&number.digest).suppressions.into_iter().rfind(|it| it.0 <= at)?;
+            Some((since, source?))
+        });
+        self.checks.push(match suppressed {
+            Some((since, source)) => {
+                let text = format!(
+                    "on the do-not-call list since {} ({})",
+                    self.rules.clock(since),
+                    source.as_str()
+                );
+                RuleCheck::new(Rule::Suppression, Answer::Never(CloseReason::Suppressed), text).at(since)
+            }
+            None => RuleCheck::new(Rule::Suppression, Answer::Yes, "not on the do-not-call list".to_owned()),
+        });
+        // Another allowed number makes up for a barred one, so the findings of one number stand for the lead.
+        let tried =
+            |number: &LeadNumber| self.state.attempts.iter().filter(|it| it.1 == number.digest).count();
+        let findings = lead.numbers.iter().map(|number| (number, self.check_number(number)));
+        let best = findings.min_by_key(|(number, check)| {
+            (check.answer != Answer::Yes, check.rule != Rule::Consent, tried(number))
+        });
+        let consent_at =
+            best.as_ref().filter(|(_, check)| check.answer == Answer::Yes).and_then(|(_, check)| check.at);
+        let number = best.as_ref().map(|(number, _)| (*number).clone());
+        self.checks.extend(best.map(|(_, check)| check));
+
+        let (state, most) = (&self.state, campaign.attempt_count_max);
+        let used = format!("{} of {most} attempts", state.attempt_count);
+        let spent = Answer::Never(CloseReason::OutOfAttempts);
+        let (answer, text) = match state.last_outcome {
+            _ if state.failure_count >= FAILURE_COUNT_MAX => {
+                (spent, format!("{FAILURE_COUNT_MAX} calls failed"))
+            }
+            _ if state.callback.is_some() || state.calling || state.closed.is_some() => (Answer::Yes, used),
+            _ if state.attempt_count >= most => (spent, used),
+            Some(outcome) if state.retry_at.is_none() => {
+                (spent, format!("no retry follows {}", outcome.as_str()))
+            }
+            _ => (Answer::Yes, used),
+        };
+        let counts = Some((state.attempt_count, most));
+        self.checks.push(RuleCheck { counts, ..RuleCheck::new(Rule::Attempts, answer, text) });
+        (number, consent_at)
+    }
+
+    /// What bars one number, or else its consent.
+    fn check_number(&self, number: &LeadNumber) -> RuleCheck {
+        let CampaignAt { company, campaign, at, .. } = self.rules.subject;
+        if self.state.wrong_numbers.contains(&number.digest) {
+            return RuleCheck::new(
+                Rule::Number,
+                Answer::Never(CloseReason::WrongNumber),
+                "the number does not exist".to_owned(),
+            );
+        }
+        let mut with_registry = self.rules.rule_sets.iter().filter(|it| !it.registry.is_empty());
+        if let Some(rules) = with_registry
+            .find(|it| self.index.is_registered(&company.company_id, &it.registry, &number.digest, at))
+        {
+            let text = format!("the number is in the registry {}", rules.registry);
+            return RuleCheck::new(Rule::Registry, Answer::Never(CloseReason::Registered), text).of(rules);
+        }
+        // A recorded consent or withdrawal wins over a column, which a newer list may merely repeat.
+        let recorded =
+            self.index.number(&number.digest).consents.into_iter().filter(|it| it.recorded_at <= at);
+        let consent = recorded.max_by_key(|it| it.given_at).map(|it| (it.granted, it.given_at, it.proof));
+        let asking = self.rules.rule_sets.iter().find(|it| it.consent_modes.contains(&campaign.mode));
+        let lacking = Answer::Never(CloseReason::NoConsent);
+        match (consent.or(self.lead.consent_at.map(|at| (true, at, "the list".to_owned()))), asking) {
+            (Some((granted, given_at, proof)), _) => {
+                let (answer, verb) = if granted { (Answer::Yes, "given") } else { (lacking, "withdrawn") };
+                let text = format!("consent {verb} on {} ({proof})", self.rules.clock(given_at));
+                RuleCheck::new(Rule::Consent, answer, text).at(given_at)
+            }
+            (None, Some(rules)) => {
+                RuleCheck::new(Rule::Consent, lacking, "no consent is recorded".to_owned()).of(rules)
+            }
+            (None, None) => RuleCheck::new(Rule::Consent, Answer::Yes, "no consent is needed".to_owned()),
+        }
+    }
+
+    /// The checks that postpone the call. Returns whether it needs a waiting agent.
+    fn timing(&mut self) -> bool {
+        let (rules, lead, at) = (self.rules, self.lead, self.at);
+        let campaign = rules.subject.campaign;
+        let switch = self.index.switch(&campaign.campaign_id, at);
+        if !switch.running {
+            let alarm = if switch.alarm.is_empty() {
+                String::new()
+            } else {
+                format!(" by the alarm {}", switch.alarm)
+            };
+            self.add(Rule::Campaign, Answer::NotNow, format!("the campaign is paused{alarm}"));
+        }
+        let (cause, due_at) = self.state.turn();
+        let text = match (cause, self.state.last_outcome) {
+            (AttemptCause::Callback, _) => format!("a callback is agreed for {}", rules.clock(due_at)),
+            (AttemptCause::Retry, Some(last)) => {
+                format!("the retry after {} is due at {}", last.as_str(), rules.clock(due_at))
+            }
+            _ => "no wait applies".to_owned(),
+        };
+        self.add(Rule::Turn, if due_at > at { Answer::NotBefore(due_at) } else { Answer::Yes }, text);
+
+        let mut history: Vec<PastCall> =
+            lead.digests().flat_map(|it| self.index.history(it)).filter(|it| it.called_at <= at).collect();
+        history.sort_by(|a, b| (b.called_at, &b.contact_id).cmp(&(a.called_at, &a.contact_id)));
+        history.dedup_by(|a, b| (a.called_at, &a.contact_id) == (b.called_at, &b.contact_id));
+        let locked = lead.digests().filter_map(|it| self.index.lock(it)).any(|it| it.permitted_at <= at);
+        if self.state.calling || locked || history.iter().any(|it| it.ended_at > at) {
+            self.add(Rule::Lock, Answer::NotNow, "the person is being called");
+        }
+        let mut agent_required = false;
+        for set in &rules.rule_sets {
+            for limit in set
+                .limits
+                .iter()
+                .filter(|it| (it.event == LimitedEvent::Messages) == campaign.inbox_id.is_some())
+            {
+                self.checks.push(self.check_limit(limit, &history).of(set));
+            }
+            let waits = [
+                (AttemptOutcome::Abandoned, set.agent_after_abandoned_ms),
+                (AttemptOutcome::Machine, set.agent_after_machine_ms),
+            ];
+            for (outcome, wait_ms) in waits.into_iter().filter(|_| campaign.inbox_id.is_none()) {
+                let last = history.iter().find(|it| it.outcome == outcome && it.ended_at <= at);
+                let Some(until) = last.map(|it| it.ended_at + wait_ms).filter(|until| *until > at) else {
+                    continue;
+                };
+                let answer =
+                    if campaign.mode == DialMode::Agentless { Answer::NotBefore(until) } else { Answer::Yes };
+                let text = format!(
+                    "only with an agent waiting until {}, after {}",
+                    rules.clock(until),
+                    outcome.as_str()
+                );
+                self.checks.push(RuleCheck::new(Rule::AgentWaiting, answer, text).of(set).at(until));
+                agent_required = true;
+            }
+        }
+        agent_required
+    }
+
+    /// `history` is newest first.
+    fn check_limit(&self, limit: &CallLimit, history: &[PastCall]) -> RuleCheck {
+        let CampaignAt { company, at, .. } = self.rules.subject;
+        let counts = |call: &&PastCall| {
+            let own = call.lead.as_ref().is_some_and(|(_, lead_id)| *lead_id == self.lead.lead_id);
+            let refused = |(campaign_id, _): &(_, _)| {
+                let campaign =
+                    self.rules.subject.directory.campaign(&company.company_id, campaign_id, call.called_at);
+                campaign.is_some_and(|it| it.refusal_codes.contains(&call.wrap_up_code))
+            };
+            (own || limit.scope == LimitScope::Person)
+                && match limit.event {
+                    LimitedEvent::Attempts => !call.notice,
+                    LimitedEvent::Messages => call.notice,
+                    LimitedEvent::Conversations => {
+                        matches!(call.outcome, AttemptOutcome::Connected | AttemptOutcome::Answered)
+                    }
+                    LimitedEvent::Refusals => call.lead.as_ref().is_some_and(refused),
+                }
+        };
+        let leaves_at = |call: &PastCall| {
+            let zones = self.rules.zones.iter().filter(|_| limit.whole_days);
+            let midnights = zones
+                .filter_map(|zone| hours::midnight_after(zone, call.called_at, limit.within_ms.0 / DAY_MS));
+            midnights.max().unwrap_or(call.called_at + limit.within_ms)
+        };
+        let within: Vec<Timestamp> =
+            history.iter().filter(counts).map(leaves_at).take_while(|it| *it > at).collect();
+        let (used, most) = (u32::try_from(within.len()).unwrap_or(u32::MAX), limit.event_count_max);
+        let answer =
+            within.get(most.saturating_sub(1) as usize).map_or(Answer::Yes, |it| Answer::NotBefore(*it));
+        RuleCheck {
+            counts: Some((used, most)),
+            ..RuleCheck::new(Rule::Limit, answer, format!("{used} of {}", limit_text(limit)))
+        }
+    }
+}
