@@ -84,6 +84,10 @@ companies:
       - { name: AHT, metric: average_handling_time, target: 5m30s, period: quarter }
       - { name: Replies, metric: first_response_in_time, target: 90 %, threshold: 4h, period: month }
     wrap_up_codes: [{ code: sold, meaning: Loan sold }, { code: other }]
+    approvals: [scripts, hours, wrap_up_codes, forms]
+    exam: { id: exm_loans, title: Loans, version: 2, voluntary: true, draw: 1, pass_mark: 90 %, time_limit: 20m, pause: 2h, validity: 180d,
+            grace: 7d, questions: [{ text: "Which rate?", right: [4 %], wrong: [3 %, "no"] }] }
+    trial: { id: trl_spring, from: 2026-03-01, to: 2026-03-31, terms: [SL], evaluations_min: 40 }
     campaigns:
       - { id: cpg_loans, name: Loans, queue: que_loans, purpose: sales, mode: predictive, time_zone: Europe/Athens,
           hours: [mon-fri 09:00-17:00], caller_id: "+12125550100", trunk: trk_main, ring: 20s, attempts: 4, closes_on: [other],

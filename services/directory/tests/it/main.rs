@@ -7,6 +7,7 @@ mod support;
 
 mod access;
 mod announcements;
+mod approvals;
 mod audit;
 mod change_sets;
 mod channels;

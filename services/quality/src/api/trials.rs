@@ -5,7 +5,7 @@ use std::time::Duration;
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status};
 use trunkline_model::facts::quality::{DefectExample, DefectStatus};
-use trunkline_model::vocabulary::{CompanyId, DefectId, TrialId};
+use trunkline_model::vocabulary::{CompanyId, DefectId, SEALED_PREFIX, TrialId};
 use trunkline_proto::convert::DecodeError;
 use trunkline_proto::convert::quality::trials as convert;
 use trunkline_proto::quality::v1 as api;
@@ -165,8 +165,20 @@ impl QualityApi {
         let known = port.read(move |rows| trials::defect(rows, &ids.0, &ids.1)).await?;
         match known.as_ref().and_then(|it| it.examples.first()).filter(|_| !comment.is_empty()) {
             Some(example) => port.seal(&company_id, &example.contact_id, vec![&mut comment]).await?,
-            // Clear text must not pass for a sealed one.
-            None => comment.retain(|it| it != trunkline_model::vocabulary::SEALED_PREFIX),
+            // Without a contact, the comment has a key of its own, which goes with the company's personal data of that day.
+            None if !comment.is_empty() => {
+                let platform = &port.context().platform;
+                let now = platform.clock.now();
+                platform.keys.load(&company_id, now..=now).await?;
+                comment = platform.keys.seal(
+                    Some(&company_id),
+                    &platform.mint.contact(),
+                    now,
+                    comment.trim_start_matches(SEALED_PREFIX),
+                );
+                platform.keys.flush().await?;
+            }
+            None => {}
         }
         let changed = port.decide(move |it| {
             trials::change_defect(it, (&company_id, &defect_id), change, comment, author).map_err(refused)

@@ -181,7 +181,7 @@ pub enum DefectChange {
     },
 }
 
-/// Changes a defect. `comment` is sealed if the defect has an example.
+/// Changes a defect. `comment` is sealed.
 ///
 /// # Errors
 /// Why it is refused.

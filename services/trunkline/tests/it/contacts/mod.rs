@@ -5,6 +5,7 @@ mod campaigns;
 mod digital;
 mod load;
 mod outbound;
+mod oversight;
 mod queue_exits;
 mod queue_full;
 mod queue_plan;
