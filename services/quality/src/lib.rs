@@ -6,6 +6,7 @@
 //! |---|---|
 //! | follow the logs; decide, append and reply | `owner.rs` |
 //! | a tenure's handle for requests and workers; the cells of the process | `port.rs`; `cells.rs` |
+//! | each week's sample, and each month's terms and KPIs | `schedule.rs` |
 //! | gRPC | `api/` |
 //! | report passed exams to the directory | `exam_passes.rs` |
 
@@ -16,6 +17,7 @@ mod context;
 mod exam_passes;
 mod owner;
 mod port;
+mod schedule;
 
 use std::net::TcpListener;
 use std::sync::Arc;

@@ -94,6 +94,7 @@ pub(crate) async fn own(
     let _ownership = cells.own(cell, port.clone());
     // The workers end when the set is dropped.
     let mut tasks = JoinSet::<()>::new();
+    tasks.spawn(Box::pin(crate::schedule::run(port.clone())));
     tasks.spawn(crate::exam_passes::run(port.clone()));
     let mut owner = Owner { context, cell, grant, follower, writer };
     tokio::select! {

@@ -1,6 +1,7 @@
 //! The gRPC interface, one file a service.
 
 mod exams;
+pub(crate) mod scoring;
 mod trials;
 
 use std::fmt::Display;
@@ -9,7 +10,11 @@ use std::str::FromStr;
 
 use tonic::Status;
 use tonic::service::Routes;
+use trunkline_proto::quality::v1::calibration_service_server::CalibrationServiceServer;
+use trunkline_proto::quality::v1::evaluation_service_server::EvaluationServiceServer;
 use trunkline_proto::quality::v1::exam_service_server::ExamServiceServer;
+use trunkline_proto::quality::v1::figure_service_server::FigureServiceServer;
+use trunkline_proto::quality::v1::kpi_service_server::KpiServiceServer;
 use trunkline_proto::quality::v1::trial_service_server::TrialServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
@@ -22,6 +27,10 @@ pub(crate) struct QualityApi(pub Cells);
 pub(crate) fn routes(cells: &Cells) -> Routes {
     let api = QualityApi(cells.clone());
     Routes::default()
+        .add_service(CalibrationServiceServer::new(api.clone()))
+        .add_service(EvaluationServiceServer::new(api.clone()))
+        .add_service(FigureServiceServer::new(api.clone()))
+        .add_service(KpiServiceServer::new(api.clone()))
         .add_service(ExamServiceServer::new(api.clone()))
         .add_service(TrialServiceServer::new(api.clone()))
 }

@@ -1,0 +1,107 @@
+//! Evaluations and scores as responses have them.
+
+use tonic::Status;
+use trunkline_model::facts::quality::{Assessment, ErrorClass, QuestionAnswer};
+use trunkline_model::vocabulary::ContactId;
+use trunkline_proto::convert::quality as convert;
+use trunkline_proto::directory::v1 as definitions;
+use trunkline_proto::quality::v1 as api;
+use trunkline_quality_rules::contact;
+use trunkline_quality_rules::evaluations::{self, Evaluation, EvaluationState, Score};
+
+use super::open_texts;
+use crate::port::Port;
+
+pub(super) fn score(it: &Score) -> api::Score {
+    let number = |class| match class {
+        ErrorClass::Customer => definitions::ErrorClass::Customer as i32,
+        ErrorClass::Business => definitions::ErrorClass::Business as i32,
+        ErrorClass::Compliance => definitions::ErrorClass::Compliance as i32,
+    };
+    api::Score {
+        basis_points: it.value(),
+        before_fatal_basis_points: it.before_fatal,
+        critical_basis_points: it.critical,
+        passed: it.passed,
+        fatal: it.fatal,
+        errors: ErrorClass::ALL
+            .into_iter()
+            .filter(|class| it.error(*class) == Some(true))
+            .map(number)
+            .collect(),
+        groups: it
+            .groups
+            .iter()
+            .map(|it| api::GroupScore { point_count: it.0, point_count_max: it.1 })
+            .collect(),
+    }
+}
+
+/// An evaluation in a list: without logins, answers and texts.
+pub(super) fn summary(it: &Evaluation) -> api::Evaluation {
+    let state = match it.state {
+        EvaluationState::Assigned => api::EvaluationState::Assigned,
+        EvaluationState::Submitted => api::EvaluationState::Submitted,
+        EvaluationState::Released => api::EvaluationState::Released,
+        EvaluationState::Appealed => api::EvaluationState::Appealed,
+        EvaluationState::Cancelled => api::EvaluationState::Cancelled,
+    };
+    api::Evaluation {
+        evaluation_id: it.evaluation_id.to_string(),
+        company_id: it.company_id.to_string(),
+        contact_id: it.contact_id.to_string(),
+        agent_id: it.agent_id.to_string(),
+        queue_id: it.queue_id.to_string(),
+        ended_at_ms: it.ended_at.0,
+        target: it.target.clone(),
+        state: state.into(),
+        score: it.score.as_ref().map(score),
+        form_version: it.form_version,
+        appeal_until_ms: it.appeal_until.0,
+        ..api::Evaluation::default()
+    }
+}
+
+/// An evaluation with its form, and with its texts opened.
+pub(super) async fn whole(port: &Port, mut it: Evaluation) -> Result<api::Evaluation, Status> {
+    open_texts(port, it.comments_mut()).await?;
+    let (form_id, version) = (it.form_id.clone(), it.form_version);
+    let form = port.read(move |rows| evaluations::form(rows, &form_id, version)).await?;
+    let (thread_id, recording_count) = sources(port, it.contact_id.clone()).await?;
+    let summary = summary(&it);
+    let appeal = it.appeal.map(|appeal| api::Appeal {
+        keys: appeal.keys,
+        grounds: appeal.grounds,
+        author: appeal.author,
+        decision: appeal.decision,
+        answers: answers(appeal.answers),
+        first_score: appeal.first_score.as_ref().map(score),
+    });
+    let notes = it.notes.into_iter().map(|(author, at, comment)| api::CoachingNote {
+        author,
+        added_at_ms: at.0,
+        comment,
+    });
+    Ok(api::Evaluation {
+        thread_id,
+        recording_count,
+        form: form.as_ref().and_then(convert::evaluation_form),
+        author: it.author,
+        assessment: convert::assessment(&it.assessment),
+        appeal,
+        notes: notes.collect(),
+        ..summary
+    })
+}
+
+fn answers(answers: Vec<QuestionAnswer>) -> Vec<api::QuestionAnswer> {
+    convert::assessment(&Assessment { answers, ..Assessment::default() }).unwrap_or_default().answers
+}
+
+/// What an evaluator reads or hears of a contact: its thread, and the number of its recordings.
+pub(super) async fn sources(port: &Port, contact_id: ContactId) -> Result<(String, u32), Status> {
+    let found = port.read(move |rows| contact(rows, &contact_id)).await?;
+    Ok(found
+        .map(|it| (it.thread_id.map(|it| it.to_string()).unwrap_or_default(), it.recording_count))
+        .unwrap_or_default())
+}
