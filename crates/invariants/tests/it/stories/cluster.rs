@@ -18,6 +18,7 @@ use trunkline_model::vocabulary::{
 };
 use trunkline_routing_rules::{self as routing, OfferRefusal, Router};
 
+use super::campaign::{self, CampaignEvent, Campaigning};
 use super::media::{MediaNode, node_id};
 use super::random::RandomSpans;
 use super::setup::{self, CLOSES_AT, OPENS_AT};
@@ -36,6 +37,7 @@ pub enum Event {
     RenewLeases,
     NodeCrashes,
     NodeStarts,
+    Campaign(CampaignEvent),
 }
 
 pub struct Cluster {
@@ -48,7 +50,10 @@ pub struct Cluster {
     pub pen: FactRecorder,
     /// The contacts whose audio was bridged to an agent: "served", by the effect and not by any fact.
     pub bridged: BTreeSet<ContactId>,
-    router: Router,
+    pub campaign: Option<Campaigning>,
+    /// Until then agent-state has no leader, and requests wait.
+    pub leader_back_at: Timestamp,
+    pub router: Router,
     routing_epoch: Epoch,
     agenda: BTreeMap<(Timestamp, usize), Event>,
     event_count: usize,
@@ -61,6 +66,11 @@ impl Cluster {
     /// Plays half an hour of calls around the end of a month, until all are over. A message between services takes
     /// up to `latency_max`.
     pub fn run(seed: u64, latency_max: Millis) -> Self {
+        Self::run_with(seed, latency_max, None)
+    }
+
+    /// The same with a campaign.
+    pub fn run_with(seed: u64, latency_max: Millis, campaign: Option<Campaigning>) -> Self {
         let mut cluster = Self {
             now: OPENS_AT,
             random: Rng(seed),
@@ -70,6 +80,8 @@ impl Cluster {
             node: MediaNode::default(),
             pen: FactRecorder::default(),
             bridged: BTreeSet::new(),
+            campaign,
+            leader_back_at: OPENS_AT,
             router: Router::new(Cell(0)),
             routing_epoch: Epoch(0),
             agenda: BTreeMap::new(),
@@ -102,7 +114,11 @@ impl Cluster {
     }
 
     fn open(&mut self) {
-        let outcome = self.pen.outcome(OPENS_AT.0, setup::definitions());
+        let mut definitions = setup::definitions();
+        if self.campaign.is_some() {
+            definitions.iter_mut().for_each(campaign::define);
+        }
+        let outcome = self.pen.outcome(OPENS_AT.0, definitions);
         outcome.facts.iter().for_each(|fact| self.directory.fold(fact));
         let position = append(&mut self.history.directory, "directory/0", outcome.clone());
         self.apply(Action::RaiseFeatureLevel { level: FEATURE_LEVEL }).unwrap();
@@ -114,6 +130,9 @@ impl Cluster {
         self.start_node();
         for agent_id in setup::agents() {
             self.sign_in(agent_id);
+        }
+        if self.campaign.is_some() {
+            self.start_campaign();
         }
         self.schedule(Millis(1_000), Event::NewCall);
         self.schedule(Millis(100_000), Event::RenewLeases);
@@ -162,11 +181,16 @@ impl Cluster {
         match event {
             Event::NewCall if self.now >= CLOSES_AT => {}
             Event::NewCall => {
-                self.begin_call();
+                if self.campaign.is_none() || self.random.percent(30) {
+                    self.begin_call();
+                }
                 // Bursts fill the queues; lulls leave colleagues free for consultations.
                 let gap =
                     if self.random.percent(45) { self.random.secs(0, 4) } else { self.random.secs(20, 90) };
                 self.schedule(gap, Event::NewCall);
+            }
+            Event::Request(_) if self.now < self.leader_back_at => {
+                self.schedule(self.leader_back_at.since(self.now), event)
             }
             Event::Request(action) => self.request(action),
             Event::Routing(input) => self.route(input),
@@ -175,6 +199,8 @@ impl Cluster {
                 self.renew_node(LEASE_TTL);
                 self.schedule(Millis(100_000), Event::RenewLeases);
             }
+            Event::Campaign(event) => self.handle_campaign(event),
+            Event::NodeCrashes if self.node.epoch.is_none() => {}
             Event::NodeCrashes => self.crash_node(),
             Event::NodeStarts => self.start_node(),
         }
@@ -210,6 +236,7 @@ impl Cluster {
     /// Applies a request, and answers those whose sender waits. Others may be rejected, as they are in a cluster.
     fn request(&mut self, action: Action) {
         match (self.apply(action.clone()), action) {
+            (_, Action::ReserveStandBys { .. }) => {}
             (Ok(CommandResult::Reserved { answers }), _) => {
                 let answers = answers
                     .into_iter()
@@ -217,7 +244,7 @@ impl Cluster {
                 self.route(routing::Input::ReservationsAnswered { answers: answers.collect() });
             }
             (reply, Action::ReserveAgents { .. }) => panic!("{reply:?}"),
-            (reply, Action::AcceptReservation { offer_id, .. }) => {
+            (reply, Action::AcceptReservation { offer_id, .. } | Action::ConnectStandBy { offer_id, .. }) => {
                 let Some(contact_id) = self.node.contact_of(&offer_id) else { return };
                 let input = match reply {
                     Ok(_) => Input::AcceptGranted { offer_id },
@@ -273,13 +300,37 @@ impl Cluster {
                         Input::Leave { visit: it.visit, reason: it.way_out.reason, to },
                     );
                 }
-                routing::Output::Release(routing::ReleaseCommand { agent_id, offer_id, token }) => {
-                    let (outcome, node_id) = (ReleaseOutcome::Rescinded, id("nod_router"));
-                    let release =
-                        Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch };
-                    self.send(Event::Request(release));
-                }
+                routing::Output::Release(command) => self.rescind(command),
             }
+        }
+    }
+
+    fn rescind(&mut self, routing::ReleaseCommand { agent_id, offer_id, token }: routing::ReleaseCommand) {
+        let (outcome, node_id, epoch) = (ReleaseOutcome::Rescinded, id("nod_router"), self.routing_epoch);
+        self.send(Event::Request(Action::ReleaseReservation {
+            agent_id,
+            offer_id,
+            token,
+            outcome,
+            node_id,
+            epoch,
+        }));
+    }
+
+    /// Lets the router ask for stand-bys, and recall them.
+    pub fn blend(&mut self) {
+        self.route(routing::Input::Tick);
+        let routing::StandByPlan { requests, recalls } = self.router.plan_stand_bys();
+        recalls.into_iter().for_each(|it| self.rescind(it));
+        for (campaign_id, wishes) in requests {
+            let (routing_epoch, wishes) =
+                (self.routing_epoch, wishes.into_iter().map(reservation_request).collect());
+            self.send(Event::Request(Action::ReserveStandBys {
+                cell: Cell(0),
+                routing_epoch,
+                campaign_id,
+                wishes,
+            }));
         }
     }
 

@@ -99,16 +99,22 @@ impl Cluster {
 
     /// Gives a contact an input, if the node has it, and carries out its outputs.
     pub fn input(&mut self, contact_id: &ContactId, input: Input) {
+        if let Input::AgentBye { offer_id } = &input {
+            self.end_loan(contact_id, offer_id, false);
+        }
         let Some(call) = self.node.calls.get_mut(contact_id) else { return };
         call.contact.handle(self.now, input);
         let outputs: Vec<Output> = std::iter::from_fn(|| call.contact.poll()).collect();
         let closed = outputs.contains(&Output::Closed);
         for output in outputs {
-            self.perform(contact_id, output);
+            if !self.perform_for_campaign(contact_id, &output) {
+                self.perform(contact_id, output);
+            }
         }
         if closed {
             self.node.calls.remove(contact_id);
         }
+        self.claim_agent(contact_id);
     }
 
     fn perform(&mut self, contact_id: &ContactId, output: Output) {
@@ -164,7 +170,7 @@ impl Cluster {
         self.send(Event::Routing(routing::Input::Contacts { position, outcome }));
     }
 
-    fn release(&mut self, agent_id: AgentId, offer_id: OfferId, token: u64, outcome: ReleaseOutcome) {
+    pub fn release(&mut self, agent_id: AgentId, offer_id: OfferId, token: u64, outcome: ReleaseOutcome) {
         let (node_id, epoch) = (node_id(), self.node.epoch.unwrap());
         self.send(Event::Request(Action::ReleaseReservation {
             agent_id,

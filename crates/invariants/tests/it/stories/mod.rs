@@ -4,6 +4,7 @@
 //! The facts come from the real contact, router and agent-state machine; only people and phones are made up.
 //! `TRUNKLINE_STORY_SEEDS=2000` runs that many seeds, `TRUNKLINE_STORY_SEED=17` one.
 
+mod campaign;
 mod cluster;
 mod kinds;
 mod media;
@@ -11,19 +12,22 @@ mod parties;
 mod random;
 mod setup;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_invariants::checks::agent_time_agrees::{self, Time};
 use trunkline_invariants::checks::served_are_invoiced;
 use trunkline_invariants::{History, check_all};
-use trunkline_model::facts::{Activity, BillingFact, Delivered};
+use trunkline_model::facts::campaigns::CampaignFact;
+use trunkline_model::facts::{Activity, BillingFact, Delivered, LogFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 use trunkline_reporting_rules::{self as reporting, Agents};
 
+use self::campaign::Campaigning;
 use self::cluster::Cluster;
 
 const SEED_COUNT: u64 = 24;
+const CAMPAIGN_SEED_COUNT: u64 = 3;
 /// The lease of a crashed node, and the time for which agent-state keeps its reservations after that.
 const OUTAGE_MAX: Millis = Millis(13_000);
 
@@ -32,11 +36,43 @@ fn latency_max(seed: u64) -> Millis {
     Millis(if seed.is_multiple_of(2) { 0 } else { 15 })
 }
 
+fn seeds(default_count: u64) -> std::ops::Range<u64> {
+    let number = |name| std::env::var(name).ok().map(|it| it.parse::<u64>().unwrap());
+    number("TRUNKLINE_STORY_SEED")
+        .map_or(0..number("TRUNKLINE_STORY_SEEDS").unwrap_or(default_count), |it| it..it + 1)
+}
+
+#[test]
+fn a_campaign_calls_no_person_twice_at_once_whatever_dies() {
+    let (seeds, mut seen) = (seeds(CAMPAIGN_SEED_COUNT), BTreeSet::new());
+    for seed in seeds.clone() {
+        let cluster = Cluster::run_with(seed, latency_max(seed), Some(Campaigning::new(seed)));
+        let (history, campaign) = (&cluster.history, cluster.campaign.as_ref().unwrap());
+        let mut wrong: Vec<String> = check_all(history).iter().map(ToString::to_string).collect();
+        wrong.extend(campaign.complaints.iter().cloned().chain(miscounted(&cluster)));
+        assert!(wrong.is_empty(), "seed {seed}: {:#?}", &wrong[..wrong.len().min(10)]);
+        let count = |name| history.campaign_facts().filter(|it| it.fact.name() == name).count();
+        assert_eq!(count("AttemptSettled"), count("AttemptPermitted"), "seed {seed}");
+        seen.extend(campaign.faults.iter().copied().chain(history.agent_facts().map(|it| it.fact.name())));
+        seen.extend(history.campaign_facts().filter_map(|it| match it.fact {
+            CampaignFact::AttemptSettled { outcome, .. } => Some(outcome.as_str()),
+            CampaignFact::AttemptPermitted { evidence, .. } if evidence.uncovered_count > 0 => {
+                Some("uncovered")
+            }
+            _ => None,
+        }));
+    }
+    let faults = ["dialler", "dialler after a permit", "node", "trunk", "leader"];
+    let stories =
+        ["connected", "abandoned", "failed", "not_placed", "unknown", "uncovered", "StandByRecalled"];
+    let missing: Vec<_> = faults.into_iter().chain(stories).filter(|it| !seen.contains(it)).collect();
+    assert!(seeds.count() == 1 || missing.is_empty(), "did not occur: {missing:?}");
+}
+
 #[test]
 fn reports_timesheets_and_invoices_agree_on_random_call_stories() {
-    let number = |name| std::env::var(name).ok().map(|it| it.parse::<u64>().unwrap());
-    let single = number("TRUNKLINE_STORY_SEED");
-    let seeds = single.map_or(0..number("TRUNKLINE_STORY_SEEDS").unwrap_or(SEED_COUNT), |it| it..it + 1);
+    let seeds = seeds(SEED_COUNT);
+    let single = seeds.end - seeds.start == 1;
     let (mut kinds, mut failures) = (BTreeMap::<_, usize>::new(), Vec::new());
     for seed in seeds {
         let cluster = Cluster::run(seed, latency_max(seed));
@@ -55,10 +91,7 @@ fn reports_timesheets_and_invoices_agree_on_random_call_stories() {
         failures.len(),
         failures[..failures.len().min(20)].join("\n")
     );
-    assert!(
-        single.is_some() || kinds.values().all(|count| *count > 0),
-        "a kind of story did not occur: {kinds:#?}"
-    );
+    assert!(single || kinds.values().all(|count| *count > 0), "a kind of story did not occur: {kinds:#?}");
 }
 
 /// Bounds the signalling gap, which the invariant only accounts for, and compares the sums with the whole timesheets.
