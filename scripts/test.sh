@@ -92,12 +92,16 @@ can_mount() { unshare "$@" mount -t tmpfs tmpfs "$results" 2>/dev/null; }
 # Debian has no package of Mailpit, so it comes from the PATH or from conda-forge. The continuous build never skips its tests.
 has_mailpit() { [[ -n ${CI:-} ]] || command -v mailpit >/dev/null || command -v micromamba >/dev/null; }
 
+# Debian has no package of whisper.cpp either.
+has_micromamba() { command -v micromamba >/dev/null; }
+
 # Whether the need that a test names is met. The step installs and starts everything that is not listed here.
 met() {
     case $1 in
     'needs the outside data'*) [[ -d $TRUNKLINE_DATA ]] ;;
     'needs --long'*) [[ -n ${TRUNKLINE_LONG:-} ]] ;;
     'needs TRUNKLINE_INBOX_PEERS') has_mailpit ;;
+    'needs TRUNKLINE_WHISPER') has_micromamba ;;
     'needs a mount namespace') can_mount -m || can_mount -r -m ;;
     *) [[ $1 == needs* ]] ;;
     esac
@@ -127,12 +131,12 @@ lint_scripts() {
     local linters
     linters=$(target)/python-linters
     shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready \
-        crates/connectors/tests/peers/ready || return
+        crates/connectors/tests/peers/ready services/quality/tests/peers/ready || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
     "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
-    "$linters/bin/ruff" check --no-cache chaos/rounds/peers || return
-    # pjsua2 has no type annotations.
-    "$linters/bin/mypy" --cache-dir /dev/null --strict --ignore-missing-imports --allow-subclassing-any chaos/rounds/peers
+    "$linters/bin/ruff" check --no-cache chaos/rounds/peers services/quality/tests/peers || return
+    # pjsua2 has no type annotations, and the libraries of the model converter are not installed here.
+    "$linters/bin/mypy" --cache-dir /dev/null --strict --ignore-missing-imports --allow-subclassing-any chaos/rounds/peers services/quality/tests/peers
 }
 lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
 
@@ -162,6 +166,10 @@ run_tests() {
         need_dovecot
         TRUNKLINE_INBOX_PEERS=$(crates/connectors/tests/peers/ready) || stop "no servers for the tests of inboxes"
         export TRUNKLINE_INBOX_PEERS
+    fi
+    if has_micromamba; then
+        TRUNKLINE_WHISPER=$(services/quality/tests/peers/ready) || stop "no speech-to-text server for the test of transcripts"
+        export TRUNKLINE_WHISPER
     fi
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
     export TRUNKLINE_PEERS TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA

@@ -3,6 +3,8 @@
 use serde::Deserialize;
 use trunkline_runtime::config::within;
 
+use crate::speech::SpeechConfig;
+
 /// Section `quality`.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -11,11 +13,13 @@ pub struct QualityConfig {
     pub lease_ttl_ms: i64,
     /// The cache of a cell's rows, in bytes.
     pub cache_bytes: usize,
+    /// The speech-to-text server.
+    pub speech: SpeechConfig,
 }
 
 impl Default for QualityConfig {
     fn default() -> Self {
-        Self { lease_ttl_ms: 5_000, cache_bytes: 16 << 20 }
+        Self { lease_ttl_ms: 5_000, cache_bytes: 16 << 20, speech: Default::default() }
     }
 }
 
@@ -27,6 +31,7 @@ impl QualityConfig {
     pub fn check(&self) -> Result<(), String> {
         within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)?;
         within("cache_bytes", self.cache_bytes, 1 << 20..=1 << 31)?;
+        self.speech.check().map_err(|reason| format!("speech.{reason}"))?;
         Ok(())
     }
 }

@@ -11,6 +11,7 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
 use crate::config::QualityConfig;
+use crate::speech::Speech;
 
 /// The settings, the configuration and the clients of a process.
 pub(crate) struct Context {
@@ -22,6 +23,7 @@ pub(crate) struct Context {
     pub directory_owner: Owners,
     pub reporting: Owners,
     pub workforce: Owners,
+    pub speech: Speech,
 }
 
 impl Context {
@@ -36,6 +38,7 @@ impl Context {
         let workforce = owners(Identity::Workforce, "workforce", Vec::new());
         let directory_health = platform.health.component("quality/directory");
         Self {
+            speech: Speech::new(&platform),
             config,
             platform,
             directory: Shared::default(),

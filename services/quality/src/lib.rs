@@ -8,6 +8,7 @@
 //! | a tenure's handle for requests and workers; the cells of the process | `port.rs`; `cells.rs` |
 //! | each week's sample, and each month's terms and KPIs | `schedule.rs` |
 //! | gRPC | `api/` |
+//! | speech analytics | `speech/` |
 //! | report passed exams to the directory | `exam_passes.rs` |
 
 mod api;
@@ -18,6 +19,7 @@ mod exam_passes;
 mod owner;
 mod port;
 mod schedule;
+mod speech;
 
 use std::net::TcpListener;
 use std::sync::Arc;
@@ -33,6 +35,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use crate::cells::Cells;
 pub use crate::config::QualityConfig;
 use crate::context::Context;
+pub use crate::speech::{Candidate, SpeechConfig, TranscriptIndex};
 
 /// Why quality ended without being asked to.
 #[derive(Debug, thiserror::Error)]
@@ -65,6 +68,13 @@ pub async fn run(
         shutdown: shutdown.clone(),
     };
     shutdown.spawn("quality/directory", directory.run_retrying());
+    let (pruned, ended) = (speech::prune(Arc::clone(&context)), shutdown.clone());
+    shutdown.spawn("quality/index", async move {
+        tokio::select! {
+            () = ended.begun() => {}
+            () = pruned => {}
+        }
+    });
     let placement = Placement::join(&platform, "quality", &address, ttl, &shutdown);
     each_cell(&platform.log, &shutdown, {
         let (cells, group) = (cells.clone(), shutdown.clone());

@@ -95,6 +95,7 @@ pub(crate) async fn own(
     // The workers end when the set is dropped.
     let mut tasks = JoinSet::<()>::new();
     tasks.spawn(Box::pin(crate::schedule::run(port.clone())));
+    tasks.spawn(crate::speech::run(port.clone()));
     tasks.spawn(crate::exam_passes::run(port.clone()));
     let mut owner = Owner { context, cell, grant, follower, writer };
     tokio::select! {

@@ -45,6 +45,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "channels" "ChannelsConfig" in "../../channels/src/config.rs" = trunkline_channels::ChannelsConfig;
         "dialler" "DiallerConfig" in "../../dialler/src/config.rs" = trunkline_dialler::DiallerConfig;
         "quality" "QualityConfig" in "../../quality/src/config.rs" = trunkline_quality::QualityConfig;
+        "quality.speech" "SpeechConfig" in "../../quality/src/speech/server.rs" = trunkline_quality::SpeechConfig;
         "workforce" "WorkforceConfig" in "../../workforce/src/config.rs" = trunkline_workforce::WorkforceConfig;
         "directory" "DirectoryConfig" in "../../directory/src/service.rs" = trunkline_directory::DirectoryConfig;
         "gateway" "GatewayConfig" in "../../gateway/src/lib.rs" = trunkline_gateway::GatewayConfig;
@@ -179,6 +180,7 @@ fn form(type_name: &str) -> Option<&'static str> {
         | "PlaneConfig"
         | "RecordingsConfig"
         | "SipTlsConfig"
+        | "SpeechConfig"
         | "WebrtcConfig"
         | "Vec<ProviderConfig>" => {
             return None;

@@ -16,6 +16,7 @@ pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
     crate::exams::fold(rows, recorded);
     crate::trials::fold(rows, recorded);
     contacts::fold_reason(rows, recorded);
+    crate::speech::fold_quality(rows, recorded);
     evaluations::fold(rows, recorded);
     evaluations::calibrations::fold(rows, recorded);
     figures::terms::fold(rows, recorded);
@@ -26,6 +27,7 @@ pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
 /// Folds a fact of the contacts log.
 pub fn fold_contact(rows: &mut dyn RowsMut, recorded: &Recorded<ContactFact>) {
     contacts::fold(rows, recorded);
+    crate::speech::fold_contact(rows, recorded);
 }
 
 /// Folds a fact of the agents log.

@@ -11,6 +11,7 @@ pub mod figures;
 mod fold;
 mod periods;
 mod rejection;
+pub mod speech;
 pub mod trials;
 
 pub use contacts::{ContactSummary, contact};

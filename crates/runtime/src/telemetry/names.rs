@@ -82,6 +82,8 @@ metrics! {
     ITEMS_RATED "trunkline.billing.items.rated" "Items rated.";
     ITEMS_UNRATED "trunkline.billing.items.unrated" "Pieces of work without a price, by reason.";
     // webhooks
+    SPEECH_ATTEMPTS "trunkline.quality.speech.attempts" "Attempts to analyse or transcribe a recording, by stage and outcome.";
+    SPEECH_DELAY "trunkline.quality.speech.delay" "Seconds for which the oldest recording has waited, by cell and stage.";
     WEBHOOK_ATTEMPTS "trunkline.webhooks.attempts" "Requests to webhooks, by webhook and outcome.";
     WEBHOOK_PENDING "trunkline.webhooks.pending" "Deliveries that are pending, by webhook.";
     WEBHOOK_DELAY "trunkline.webhooks.delay_seconds" "The age of the oldest pending event, by webhook.";

@@ -11,7 +11,7 @@ use trunkline_model::facts::quality::{
 
 pub(super) use self::definitions::defines_quality;
 pub use self::definitions::{evaluation_form, kpi_metric};
-pub use self::speech::{read_phrase_results, read_speech_parts, speech_parts};
+pub use self::speech::{read_phrase_results, speech_parts};
 use super::{DecodeError, Field};
 use crate::quality::v1 as wire;
 

@@ -15,14 +15,6 @@ pub fn speech_parts(parts: &[SpeechPart]) -> Vec<wire::SpeechPart> {
     parts.iter().filter_map(Field::to_wire).collect()
 }
 
-/// The figures of a stored analysis.
-///
-/// # Errors
-/// When an id is malformed.
-pub fn read_speech_parts(parts: Vec<wire::SpeechPart>) -> Result<Vec<SpeechPart>, DecodeError> {
-    Field::from_wire(parts, "parts")
-}
-
 /// The phrases of a stored transcript.
 ///
 /// # Errors

@@ -15,10 +15,12 @@ use trunkline_proto::quality::v1::evaluation_service_server::EvaluationServiceSe
 use trunkline_proto::quality::v1::exam_service_server::ExamServiceServer;
 use trunkline_proto::quality::v1::figure_service_server::FigureServiceServer;
 use trunkline_proto::quality::v1::kpi_service_server::KpiServiceServer;
+use trunkline_proto::quality::v1::speech_service_server::SpeechServiceServer;
 use trunkline_proto::quality::v1::trial_service_server::TrialServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::cells::Cells;
+use crate::speech::SpeechApi;
 
 /// Answers every service of quality.
 #[derive(Clone)]
@@ -31,6 +33,7 @@ pub(crate) fn routes(cells: &Cells) -> Routes {
         .add_service(EvaluationServiceServer::new(api.clone()))
         .add_service(FigureServiceServer::new(api.clone()))
         .add_service(KpiServiceServer::new(api.clone()))
+        .add_service(SpeechServiceServer::new(SpeechApi(cells.clone())))
         .add_service(ExamServiceServer::new(api.clone()))
         .add_service(TrialServiceServer::new(api.clone()))
 }

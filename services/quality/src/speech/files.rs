@@ -1,0 +1,124 @@
+//! The client of the media nodes, which keep recordings and the files beside them.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use prost::Message;
+use tonic::{Code, Status};
+use trunkline_proto::media::v1::recording_file_service_client::RecordingFileServiceClient;
+use trunkline_proto::media::v1::recording_service_client::RecordingServiceClient;
+use trunkline_proto::media::v1::{self as api, RecordingFileKind};
+use trunkline_quality_rules::speech::RecordingKey;
+use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::grpc::REQUEST_TIME_MAX;
+use trunkline_runtime::owners::{Owners, addresses};
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::tls::Identity;
+
+/// How long a node may take to read or rewrite a recording, which has up to 230 MB.
+const AUDIO_TIME_MAX: Duration = Duration::from_secs(120);
+
+pub(super) struct RecordingFiles(Owners);
+
+impl RecordingFiles {
+    pub fn new(platform: &Platform) -> Self {
+        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+        let nodes = Owners::new(
+            Identity::Media,
+            "media",
+            addresses(&platform.endpoints.media),
+            Some(agent_state),
+            AUDIO_TIME_MAX,
+        );
+        // With one cell, the client would ask only the node of this process. Any node may have a recording.
+        nodes.expect_cells(2);
+        Self(nodes)
+    }
+
+    /// A recording as a WAV file.
+    pub async fn audio(&self, key: &RecordingKey) -> Result<Bytes, Status> {
+        let request = api::GetRecordingRequest {
+            company_id: key.company_id.to_string(),
+            contact_id: key.contact_id.to_string(),
+            recording: key.recording,
+        };
+        let file = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| {
+            let request = request.clone();
+            async move {
+                let mut parts =
+                    RecordingServiceClient::new(channel).get_recording(request).await?.into_inner();
+                let mut file = Vec::new();
+                while let Some(part) = parts.message().await? {
+                    file.extend_from_slice(&part.audio);
+                }
+                Ok(tonic::Response::new(Bytes::from(file)))
+            }
+        });
+        file.await
+    }
+
+    /// A file beside a recording; `None` when there is none.
+    pub async fn get<T: Message + Default>(
+        &self,
+        key: &RecordingKey,
+        kind: RecordingFileKind,
+    ) -> Result<Option<T>, Status> {
+        let request = api::GetRecordingFileRequest {
+            company_id: key.company_id.to_string(),
+            contact_id: key.contact_id.to_string(),
+            recording: key.recording,
+            kind: kind.into(),
+        };
+        let answer = self.0.ask_until_found(REQUEST_TIME_MAX, |channel, _| {
+            let request = request.clone();
+            async move { RecordingFileServiceClient::new(channel).get_recording_file(request).await }
+        });
+        match answer.await {
+            Ok(file) => {
+                T::decode(file.content).map(Some).map_err(|error| Status::data_loss(error.to_string()))
+            }
+            Err(status) if status.code() == Code::NotFound => Ok(None),
+            Err(status) => Err(status),
+        }
+    }
+
+    pub async fn store(
+        &self,
+        key: &RecordingKey,
+        kind: RecordingFileKind,
+        content: Vec<u8>,
+    ) -> Result<(), Status> {
+        let request = api::StoreRecordingFileRequest {
+            company_id: key.company_id.to_string(),
+            contact_id: key.contact_id.to_string(),
+            recording: key.recording,
+            kind: kind.into(),
+            content: content.into(),
+        };
+        let answer = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| {
+            let request = request.clone();
+            async move { RecordingFileServiceClient::new(channel).store_recording_file(request).await }
+        });
+        answer.await.map(drop)
+    }
+
+    pub async fn redact(
+        &self,
+        key: &RecordingKey,
+        spans: Vec<api::AudioSpan>,
+        original_kept: bool,
+    ) -> Result<(), Status> {
+        let request = api::RedactRecordingRequest {
+            company_id: key.company_id.to_string(),
+            contact_id: key.contact_id.to_string(),
+            recording: key.recording,
+            spans,
+            original_kept,
+        };
+        let answer = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| {
+            let request = request.clone();
+            async move { RecordingFileServiceClient::new(channel).redact_recording(request).await }
+        });
+        answer.await.map(drop)
+    }
+}

@@ -1,0 +1,228 @@
+//! The search index on disk: for each company and day of UTC, one file of `trunkline_speech::search` entries. All methods block.
+//!
+//! It is a cache of the transcripts that media keeps, and is filled again when its folder is deleted.
+
+use std::collections::BTreeSet;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, BufWriter, Read as _, Write as _};
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+use parking_lot::Mutex;
+use trunkline_model::vocabulary::CompanyId;
+use trunkline_speech::search::{ENTRY_LEN_MAX, Entry, Probe, scan};
+
+use super::DAY_MS;
+
+/// A transcript that may match. Candidates sort by arrival.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Candidate {
+    /// Unix time at which the contact arrived.
+    pub arrived_at_ms: i64,
+    /// The contact.
+    pub contact_id: String,
+    /// The number of the recording.
+    pub recording: u32,
+}
+
+/// The index of a process.
+pub struct TranscriptIndex {
+    dir: PathBuf,
+    /// Held by each writer. It has the files that are known to end with a whole entry.
+    whole: Mutex<BTreeSet<PathBuf>>,
+}
+
+impl TranscriptIndex {
+    /// The index in a folder, which need not exist.
+    pub fn new(dir: PathBuf) -> Self {
+        Self { dir, whole: Mutex::default() }
+    }
+
+    pub(super) fn dir(&self) -> &Path {
+        &self.dir
+    }
+
+    /// Durably adds entries of one company and day, unless `wanted` says no. A removal cannot come between the two.
+    ///
+    /// # Errors
+    /// When the disk refuses.
+    pub fn add(
+        &self,
+        company_id: &CompanyId,
+        arrived_at_ms: i64,
+        entries: &[u8],
+        wanted: impl FnOnce() -> bool,
+    ) -> io::Result<()> {
+        let mut whole = self.whole.lock();
+        if !wanted() {
+            return Ok(());
+        }
+        let dir = self.dir.join(company_id.as_str());
+        fs::create_dir_all(&dir)?;
+        let path = dir.join(arrived_at_ms.div_euclid(DAY_MS).to_string());
+        let mut file = OpenOptions::new().create(true).append(true).open(&path)?;
+        if !whole.remove(&path) {
+            // A crash or a full disk may have left part of an entry.
+            file.set_len(read(&path, None, &mut |_| {})?)?;
+            File::open(&dir)?.sync_all()?;
+        }
+        file.write_all(entries)?;
+        file.sync_data()?;
+        whole.insert(path);
+        Ok(())
+    }
+
+    /// The newest `count_max` candidates that arrived in `period` and sort below `before`, newest first.
+    ///
+    /// # Errors
+    /// When the disk cannot be read.
+    pub fn candidates(
+        &self,
+        company_id: &CompanyId,
+        probe: &Probe,
+        period: Range<i64>,
+        before: Option<&Candidate>,
+        count_max: usize,
+    ) -> io::Result<Vec<Candidate>> {
+        let last_ms = before.map_or(period.end, |it| it.arrived_at_ms.min(period.end));
+        let mut newest = BTreeSet::new();
+        for (_, path) in self.days(company_id, period.start..last_ms.saturating_add(1))?.into_iter().rev() {
+            if newest.len() >= count_max {
+                break;
+            }
+            read(&path, Some(probe), &mut |it| {
+                let contact_id = String::from_utf8_lossy(it.contact_id).into_owned();
+                let candidate =
+                    Candidate { arrived_at_ms: it.arrived_at_ms, contact_id, recording: it.recording };
+                if period.contains(&it.arrived_at_ms) && before.is_none_or(|before| candidate < *before) {
+                    newest.insert(candidate);
+                }
+                if newest.len() > count_max {
+                    newest.pop_first();
+                }
+            })?;
+        }
+        Ok(newest.into_iter().rev().collect())
+    }
+
+    /// Deletes the days that begin before an instant.
+    pub(super) fn remove_days(&self, company_id: &CompanyId, before_ms: i64) -> io::Result<()> {
+        let mut whole = self.whole.lock();
+        for (_, path) in self.days(company_id, i64::MIN..before_ms)? {
+            whole.remove(&path);
+            fs::remove_file(path)?;
+        }
+        Ok(())
+    }
+
+    /// Rewrites the days of a period without the entries that are `erased`.
+    pub(super) fn remove(
+        &self,
+        company_id: &CompanyId,
+        period: Range<i64>,
+        erased: impl Fn(&Entry<'_>) -> bool,
+    ) -> io::Result<()> {
+        let _writing = self.whole.lock();
+        for (_, path) in self.days(company_id, period)? {
+            let mut found = false;
+            read(&path, None, &mut |it| found |= erased(&it))?;
+            if found {
+                let rewritten = self.dir.join("rewritten");
+                let (mut kept, mut failure) = (BufWriter::new(File::create(&rewritten)?), None);
+                read(&path, None, &mut |it| {
+                    if failure.is_none() && !erased(&it) {
+                        failure = kept.write_all(it.bytes).err();
+                    }
+                })?;
+                failure.map_or(Ok(()), Err)?;
+                kept.into_inner()?.sync_data()?;
+                fs::rename(rewritten, path)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The files of the days that overlap a period, oldest first.
+    fn days(&self, company_id: &CompanyId, period: Range<i64>) -> io::Result<BTreeSet<(i64, PathBuf)>> {
+        let files = match fs::read_dir(self.dir.join(company_id.as_str())) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(BTreeSet::new()),
+            files => files?,
+        };
+        let mut days = BTreeSet::new();
+        for file in files {
+            let file = file?;
+            let start_ms =
+                file.file_name().to_string_lossy().parse::<i32>().map(|day| i64::from(day) * DAY_MS);
+            days.extend(
+                start_ms
+                    .ok()
+                    .filter(|it| period.start < it + DAY_MS && *it < period.end)
+                    .map(|it| (it, file.path())),
+            );
+        }
+        Ok(days)
+    }
+}
+
+/// Scans a file through one buffer. Returns the length of its whole entries.
+fn read(path: &Path, probe: Option<&Probe>, each: &mut dyn FnMut(Entry<'_>)) -> io::Result<u64> {
+    let mut file = match File::open(path) {
+        // Retention has just deleted it.
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(0),
+        file => file?,
+    };
+    let (mut buffer, mut filled_len, mut whole_len) = (vec![0; ENTRY_LEN_MAX], 0, 0);
+    loop {
+        let read_len = file.read(&mut buffer[filled_len..])?;
+        if read_len == 0 {
+            return Ok(whole_len);
+        }
+        filled_len += read_len;
+        let scanned_len = scan(&buffer[..filled_len], probe, each);
+        buffer.copy_within(scanned_len..filled_len, 0);
+        filled_len -= scanned_len;
+        whole_len += scanned_len as u64;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_model::samples::id;
+    use trunkline_speech::search::{Query, entry};
+
+    use super::*;
+
+    #[test]
+    fn the_index_of_transcripts_pages_survives_a_torn_entry_and_forgets_what_is_removed() {
+        let dir = tempfile::tempdir().unwrap();
+        let (company, probe) = (id::<CompanyId>("cmp_a"), Query::parse("refund").unwrap().probe(None));
+        let add = |index: &TranscriptIndex, at, name: &str, len_max: usize| {
+            let entry = entry(at, name, 1, None, &[vec!["a refund"]]);
+            index.add(&company, at, &entry[..entry.len().min(len_max)], || true).unwrap();
+        };
+        let index = TranscriptIndex::new(dir.path().to_owned());
+        add(&index, 5, "old", usize::MAX);
+        add(&index, DAY_MS + 2, "erased", usize::MAX);
+        add(&index, DAY_MS + 3, "torn", 30);
+        let index = TranscriptIndex::new(dir.path().to_owned());
+        for (at, name) in [(DAY_MS + 4, "new"), (DAY_MS + 4, "new"), (DAY_MS + 1, "late")] {
+            add(&index, at, name, usize::MAX);
+        }
+        let page = |period, before: Option<&Candidate>| {
+            index.candidates(&company, &probe, period, before, 2).unwrap()
+        };
+        let names =
+            |page: &[Candidate]| page.iter().map(|it| it.contact_id.as_str()).collect::<Vec<_>>().join(" ");
+        let first = page(0..i64::MAX, None);
+        assert_eq!(
+            [names(&first), names(&page(0..i64::MAX, first.last())), names(&page(6..DAY_MS + 2, None))],
+            ["new erased", "late old", "late"]
+        );
+        assert_eq!(index.candidates(&id("cmp_b"), &probe, 0..i64::MAX, None, 2).unwrap(), []);
+
+        index.remove(&company, 0..i64::MAX, |it| it.contact_id == b"erased").unwrap();
+        index.remove_days(&company, DAY_MS).unwrap();
+        assert_eq!(names(&index.candidates(&company, &probe, 0..i64::MAX, None, 9).unwrap()), "new late");
+        assert!(!String::from_utf8_lossy(&fs::read(dir.path().join("cmp_a/1")).unwrap()).contains("erased"));
+    }
+}

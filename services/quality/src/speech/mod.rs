@@ -1,0 +1,95 @@
+//! Speech analytics (docs/speech-analytics.md, ADR 0055). `trunkline_speech` has the arithmetic.
+//!
+//! | job | file |
+//! |---|---|
+//! | take waiting recordings, and retry | `worker.rs` |
+//! | measure a recording; transcribe it | `analysis.rs`; `transcription.rs` |
+//! | ask the speech-to-text server; ask media | `server.rs`; `files.rs` |
+//! | the search index on disk; fill and prune it | `index.rs`; `indexer.rs` |
+//! | gRPC | `service.rs` |
+
+mod analysis;
+mod files;
+mod index;
+mod indexer;
+mod server;
+mod service;
+#[cfg(test)]
+mod tests;
+mod transcription;
+mod worker;
+
+use std::sync::Arc;
+
+use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_proto::media::v1::AudioSpan;
+use trunkline_proto::quality::v1::Transcript;
+use trunkline_quality_rules::speech::{RecordingKey, SpeechStage};
+use trunkline_runtime::id_generator::time_of;
+use trunkline_runtime::platform::Platform;
+use trunkline_speech::Span;
+
+use self::files::RecordingFiles;
+pub use self::index::{Candidate, TranscriptIndex};
+pub(crate) use self::indexer::prune;
+pub use self::server::SpeechConfig;
+pub(crate) use self::service::SpeechApi;
+use crate::context::Context;
+use crate::port::Port;
+
+const DAY_MS: i64 = 86_400_000;
+
+/// What the cells of a process share.
+pub(crate) struct Speech {
+    files: RecordingFiles,
+    index: Arc<TranscriptIndex>,
+}
+
+impl Speech {
+    pub fn new(platform: &Platform) -> Self {
+        let index = TranscriptIndex::new(platform.data_dir.join("quality").join("transcripts"));
+        Self { files: RecordingFiles::new(platform), index: Arc::new(index) }
+    }
+}
+
+/// Runs a cell's workers. Each has its own loop, so that a slow server delays nothing but transcripts. Never returns.
+pub(crate) async fn run(port: Port) {
+    let analysis = Box::pin(worker::work(port.clone(), SpeechStage::Analysis));
+    let transcription = Box::pin(worker::work(port.clone(), SpeechStage::Transcription));
+    tokio::join!(analysis, transcription, Box::pin(indexer::fill(port)));
+}
+
+/// When a recording's contact arrived. As in the recording store, its id tells.
+fn arrived_at(key: &RecordingKey) -> Timestamp {
+    time_of(key.contact_id.as_str()).unwrap_or_default()
+}
+
+/// The start of the first day of UTC whose recordings a company keeps; `None` when it keeps all.
+fn first_kept(day_count: u32, now: Timestamp) -> Option<Timestamp> {
+    (day_count > 0).then(|| Timestamp(now.0 - i64::from(day_count) * DAY_MS).floor_to(Millis(DAY_MS)))
+}
+
+/// Whether erasure or retention has taken a recording.
+fn is_deleted(context: &Context, key: &RecordingKey) -> bool {
+    let first = context.with_directory(|directory, now| {
+        first_kept(directory.last_company(&key.company_id, now)?.recordings_last_days(), now)
+    });
+    first.is_some_and(|first| arrived_at(key) < first)
+        || context.platform.keys.is_erased(key.company_id.as_str(), key.contact_id.as_str(), arrived_at(key))
+}
+
+/// The customer's lines and the agents'.
+fn speakers(transcript: &Transcript) -> [Vec<&str>; 2] {
+    [true, false].map(|customer| {
+        transcript.lines.iter().filter(|it| it.by_customer == customer).map(|it| it.text.as_str()).collect()
+    })
+}
+
+fn wire_spans(spans: &[Span]) -> Vec<AudioSpan> {
+    spans.iter().map(|it| AudioSpan { from_ms: it.from_ms, to_ms: it.to_ms }).collect()
+}
+
+/// Runs work that reads the disk or every sample of a recording on a thread of its own.
+async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, tonic::Status> {
+    tokio::task::spawn_blocking(work).await.map_err(|error| tonic::Status::internal(error.to_string()))
+}

@@ -1,0 +1,230 @@
+//! `SpeechService`: a call's transcript, the search, and a company's figures.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use futures::future::try_join_all;
+use tonic::{Request, Response, Status};
+use trunkline_model::facts::quality::SpeechPart;
+use trunkline_model::kernel::rows::Rows;
+use trunkline_model::vocabulary::{CompanyId, IdError, Timestamp};
+use trunkline_proto::convert::quality::speech_parts;
+use trunkline_proto::media::v1::RecordingFileKind;
+use trunkline_proto::quality::v1 as api;
+use trunkline_proto::quality::v1::speech_service_server::SpeechService;
+use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, each_result, waiting};
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::id_generator::time_prefix;
+use trunkline_speech::search::{QUERY_LEN_MAX, Query, QueryError};
+
+use super::worker::ANALYSIS_AGE_MAX;
+use super::{Candidate, arrived_at, blocking, indexer, is_deleted, speakers, transcription};
+use crate::cells::Cells;
+use crate::port::Port;
+
+const PAGE_LEN: usize = 20;
+/// The transcripts that one search reads at most.
+const CANDIDATE_COUNT_MAX: usize = 200;
+const LINE_COUNT_MAX: usize = 3;
+/// The waiting recordings of a cell that are counted at most.
+const WAITING_COUNT_MAX: usize = 100_000;
+
+pub(crate) struct SpeechApi(pub Cells);
+
+#[tonic::async_trait]
+impl SpeechService for SpeechApi {
+    async fn get_call_transcript(
+        &self,
+        request: Request<api::GetCallTranscriptRequest>,
+    ) -> Result<Response<api::GetCallTranscriptResponse>, Status> {
+        let request = request.into_inner();
+        let key = RecordingKey {
+            company_id: request.company_id.parse().map_err(malformed_id)?,
+            contact_id: request.contact_id.parse().map_err(malformed_id)?,
+            recording: request.recording.max(1),
+        };
+        let (port, wanted) = (self.0.of_company(&key.company_id)?, key.clone());
+        let context = port.context();
+        // The rows first: a transcript that is stored meanwhile is then still found.
+        let (timeline, result) = port.read(move |rows| (wanted.timeline(rows), wanted.result(rows))).await?;
+        let (analysis, transcript) = tokio::try_join!(
+            context.speech.files.get::<api::SpeechAnalysis>(&key, RecordingFileKind::Analysis),
+            context.speech.files.get::<api::Transcript>(&key, RecordingFileKind::Transcript),
+        )?;
+        if is_deleted(context, &key) || (timeline.is_none() && analysis.is_none()) {
+            return Err(status_of(
+                RejectionKind::NotFound,
+                "UNKNOWN_RECORDING",
+                "there is no such recording, or no longer",
+            ));
+        }
+        let expected = || {
+            let recent = context.platform.clock.now() < arrived_at(&key) + ANALYSIS_AGE_MAX;
+            recent && !context.config.speech.url.is_empty() && transcription::consent(context, &key).is_some()
+        };
+        let state = match &transcript {
+            Some(_) => api::TranscriptState::Ready,
+            None if result.map_or_else(expected, |it| it.waiting) => api::TranscriptState::Waiting,
+            None => api::TranscriptState::None,
+        };
+        Ok(Response::new(api::GetCallTranscriptResponse { state: state.into(), analysis, transcript }))
+    }
+
+    async fn search_transcripts(
+        &self,
+        request: Request<api::SearchTranscriptsRequest>,
+    ) -> Result<Response<api::SearchTranscriptsResponse>, Status> {
+        let request = request.into_inner();
+        let company_id: CompanyId = request.company_id.parse().map_err(malformed_id)?;
+        let query = Query::parse(&request.query).map_err(|error| match error {
+            QueryError::Empty => invalid("MALFORMED_QUERY", "query: expected at least one word".to_owned()),
+            QueryError::TooLong => {
+                invalid("MALFORMED_QUERY", format!("query: expected at most {QUERY_LEN_MAX} bytes"))
+            }
+        })?;
+        let (period, before) = (period(request.from_ms, request.to_ms)?, page_start(&request.page_token)?);
+        let port = self.0.of_company(&company_id)?;
+        let incomplete = !indexer::missing(&port, 1).await?.is_empty();
+        let probe = query.probe(indexer::index_key(port.context(), &company_id).await?);
+        let (index, searched) = (Arc::clone(&port.context().speech.index), company_id.clone());
+        let candidates = blocking(move || {
+            index.candidates(&searched, &probe, period, before.as_ref(), CANDIDATE_COUNT_MAX)
+        })
+        .await??;
+        let (mut hits, mut checked_count) = (Vec::new(), 0);
+        while hits.len() < PAGE_LEN && checked_count < candidates.len() {
+            let end = candidates.len().min(checked_count + PAGE_LEN - hits.len());
+            let checks: Vec<_> =
+                candidates[checked_count..end].iter().map(|it| hit(&port, &company_id, &query, it)).collect();
+            hits.extend(try_join_all(checks).await?.into_iter().flatten());
+            checked_count = end;
+        }
+        let more = checked_count < candidates.len() || checked_count == CANDIDATE_COUNT_MAX;
+        let last = candidates[..checked_count].last().filter(|_| more);
+        let next_page_token = last
+            .map(|it| format!("{}.{}.{}", it.arrived_at_ms, it.recording, it.contact_id))
+            .unwrap_or_default();
+        Ok(Response::new(api::SearchTranscriptsResponse { hits, next_page_token, incomplete }))
+    }
+
+    async fn get_speech_report(
+        &self,
+        request: Request<api::GetSpeechReportRequest>,
+    ) -> Result<Response<api::GetSpeechReportResponse>, Status> {
+        let request = request.into_inner();
+        let company_id: CompanyId = request.company_id.parse().map_err(malformed_id)?;
+        let (port, period) = (self.0.of_company(&company_id)?, period(request.from_ms, request.to_ms)?);
+        let context = port.context();
+        let consents = context.with_directory(|directory, now| {
+            directory.company(&company_id, now).is_some_and(|it| it.speech.transcribed)
+        });
+        let [first, end] = [period.start, period.end].map(|ms| format!("ctc_{}", time_prefix(Timestamp(ms))));
+        let report = port.read(move |rows| report(rows, &company_id, (&first, &end))).await?;
+        let transcribing = consents && !context.config.speech.url.is_empty();
+        Ok(Response::new(api::GetSpeechReportResponse { transcribing, ..report }))
+    }
+}
+
+/// Checks a candidate against its transcript.
+async fn hit(
+    port: &Port,
+    company_id: &CompanyId,
+    query: &Query,
+    candidate: &Candidate,
+) -> Result<Option<api::TranscriptHit>, Status> {
+    let Ok(contact_id) = candidate.contact_id.parse() else { return Ok(None) };
+    let (context, key) = (
+        port.context(),
+        RecordingKey { company_id: company_id.clone(), contact_id, recording: candidate.recording },
+    );
+    let transcript = context.speech.files.get::<api::Transcript>(&key, RecordingFileKind::Transcript).await?;
+    let Some(transcript) = transcript.filter(|_| !is_deleted(context, &key)) else { return Ok(None) };
+    let Some(found) = query.find(&speakers(&transcript)) else { return Ok(None) };
+    let (mut lines, mut counts) = (transcript.lines, [0; 2]);
+    lines.retain(|line| {
+        let speaker = usize::from(!line.by_customer);
+        counts[speaker] += 1;
+        found.contains(&(speaker, counts[speaker] - 1))
+    });
+    lines.truncate(LINE_COUNT_MAX);
+    // The gateway shows a hit to a team's supervisor by its agent, so a hit without one is left out.
+    let first = port.read(move |rows| Some(key.result(rows)?.parts.first()?.agent_id.to_string())).await?;
+    let Candidate { arrived_at_ms, contact_id, recording } = candidate.clone();
+    Ok(first.map(|agent_id| api::TranscriptHit { contact_id, recording, arrived_at_ms, agent_id, lines }))
+}
+
+fn report(rows: &dyn Rows, company_id: &CompanyId, ids: (&str, &str)) -> api::GetSpeechReportResponse {
+    let mut report = api::GetSpeechReportResponse::default();
+    let (mut agents, mut phrases) =
+        (BTreeMap::<_, SpeechPart>::new(), BTreeMap::<_, api::PhraseFigures>::new());
+    each_result(rows, company_id, ids, |result| {
+        report.analysed_count += u32::from(!result.parts.is_empty());
+        report.transcribed_count += u32::from(result.phrases.is_some());
+        for part in result.parts {
+            let add = |sum: &mut SpeechPart| {
+                (sum.measured_ms, sum.silence_ms) =
+                    (sum.measured_ms + part.measured_ms, sum.silence_ms + part.silence_ms);
+                (sum.agent_ms, sum.customer_ms) =
+                    (sum.agent_ms + part.agent_ms, sum.customer_ms + part.customer_ms);
+                sum.overtalk_ms = sum.overtalk_ms + part.overtalk_ms;
+            };
+            agents.entry(part.agent_id.clone()).and_modify(add).or_insert(part);
+        }
+        for it in result.phrases.unwrap_or_default() {
+            let sum = phrases.entry((it.phrase.clone(), it.forbidden)).or_default();
+            sum.checked_count += 1;
+            sum.found_count += u32::from(it.found);
+            let contact_id = result.key.contact_id.to_string();
+            if it.needs_review()
+                && sum.review_contact_ids.len() < PAGE_LEN
+                && sum.review_contact_ids.last() != Some(&contact_id)
+            {
+                sum.review_contact_ids.push(contact_id);
+            }
+        }
+    });
+    report.agents = speech_parts(&agents.into_values().collect::<Vec<_>>());
+    report.phrases = phrases
+        .into_iter()
+        .map(|((phrase, forbidden), sum)| api::PhraseFigures { phrase, forbidden, ..sum })
+        .collect();
+    let mut backlog = waiting(rows, SpeechStage::Transcription, "", WAITING_COUNT_MAX);
+    backlog.retain(|(key, _)| key.company_id == *company_id);
+    report.waiting_count = backlog.len() as u32;
+    report.waiting_since_ms = backlog.iter().map(|(_, since)| since.0).min().unwrap_or(0);
+    report
+}
+
+fn period(from_ms: i64, to_ms: i64) -> Result<std::ops::Range<i64>, Status> {
+    let period = from_ms..if to_ms == 0 { i64::MAX } else { to_ms };
+    if from_ms < 0 || period.is_empty() {
+        return Err(invalid("MALFORMED_PERIOD", "expected 0 <= from_ms < to_ms".to_owned()));
+    }
+    Ok(period)
+}
+
+fn page_start(token: &str) -> Result<Option<Candidate>, Status> {
+    let parsed = || {
+        let (arrived_at_ms, rest) = token.split_once('.')?;
+        let (recording, contact_id) = rest.split_once('.')?;
+        Some(Candidate {
+            arrived_at_ms: arrived_at_ms.parse().ok()?,
+            contact_id: contact_id.to_owned(),
+            recording: recording.parse().ok()?,
+        })
+    };
+    match parsed() {
+        None if !token.is_empty() => {
+            Err(invalid("MALFORMED_PAGE_TOKEN", "page_token is not one of a search".to_owned()))
+        }
+        start => Ok(start),
+    }
+}
+
+fn invalid(code: &'static str, why: String) -> Status {
+    status_of(RejectionKind::InvalidArgument, code, why)
+}
+
+fn malformed_id(error: IdError) -> Status {
+    invalid("MALFORMED_ID", error.to_string())
+}

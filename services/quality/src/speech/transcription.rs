@@ -1,0 +1,141 @@
+//! Transcribes a recording, masks card numbers in its text and audio, and looks for the company's phrases.
+
+use prost::Message as _;
+use tonic::Status;
+use trunkline_https::HttpClient;
+use trunkline_model::facts::quality::QualityFact;
+use trunkline_model::facts::{PhraseRule, SpeechSettings};
+use trunkline_proto::convert::quality::read_phrase_results;
+use trunkline_proto::media::v1::{AudioSpan, RecordingFileKind};
+use trunkline_proto::quality::v1::{PhraseResult, SpeechAnalysis, Transcript, TranscriptLine};
+use trunkline_quality_rules::evaluations::assign_targeted;
+use trunkline_quality_rules::speech::{PHRASE_TARGET, RecordingKey, may_pick};
+use trunkline_speech::{Audio, Line, Piece, Span, Speaker, find_phrase, mask_card_numbers};
+
+use super::analysis::{AgentPart, Conversation, not_audio};
+use super::{blocking, is_deleted, server, wire_spans};
+use crate::context::Context;
+use crate::port::Port;
+
+/// The settings of a recording's company, while it consents to transcripts.
+pub(super) fn consent(context: &Context, key: &RecordingKey) -> Option<SpeechSettings> {
+    context
+        .with_directory(|directory, now| Some(directory.company(&key.company_id, now)?.speech.clone()))
+        .filter(|it| it.transcribed)
+}
+
+/// Each step can be repeated: the stored transcript says what to silence, and what to record.
+pub(super) async fn transcribe(port: &Port, client: &HttpClient, key: &RecordingKey) -> Result<(), Status> {
+    let (context, kind) = (port.context(), RecordingFileKind::Transcript);
+    let files = &context.speech.files;
+    let transcript = match files.get::<Transcript>(key, kind).await? {
+        Some(stored) => stored,
+        None => {
+            let transcript = Box::pin(listen(port, client, key)).await?;
+            files.store(key, kind, transcript.encode_to_vec()).await?;
+            transcript
+        }
+    };
+    let Transcript { model, masked, phrases, .. } = transcript;
+    let masked_count = masked.len() as u32;
+    if masked_count > 0 {
+        let held = context.with_directory(|directory, now| {
+            directory.last_company(&key.company_id, now).is_some_and(|it| it.recordings_held)
+        });
+        files.redact(key, masked, held).await?;
+    }
+    let phrases = read_phrase_results(phrases).map_err(|error| Status::data_loss(error.to_string()))?;
+    let RecordingKey { company_id, contact_id, recording } = key.clone();
+    port.decide(move |it| {
+        for agent_id in phrases.iter().filter(|it| it.needs_review()).map(|it| &it.agent_id) {
+            if may_pick(it.rows(), agent_id, it.now) {
+                // A call that cannot be evaluated, such as one that goes on, still has its transcript.
+                drop(assign_targeted(it, &contact_id, Some(agent_id), PHRASE_TARGET));
+            }
+        }
+        it.record(QualityFact::TranscriptStored {
+            company_id,
+            contact_id,
+            recording,
+            model,
+            masked_count,
+            phrases,
+        });
+        Ok(())
+    })
+    .await
+}
+
+async fn listen(port: &Port, client: &HttpClient, key: &RecordingKey) -> Result<Transcript, Status> {
+    let context = port.context();
+    let (config, files) = (&context.config.speech, &context.speech.files);
+    let allowed = || {
+        let settings = consent(context, key).filter(|_| !is_deleted(context, key));
+        settings.ok_or_else(|| Status::aborted("the recording is erased, or consent is withdrawn"))
+    };
+    let analysis = files.get::<SpeechAnalysis>(key, RecordingFileKind::Analysis).await?;
+    let analysis = analysis.ok_or_else(|| Status::not_found("no media node has the recording"))?;
+    let (conversation, file) = (Conversation::read(port, key).await?, files.audio(key).await?);
+    let audio = Audio::from_wav(&file).ok_or_else(not_audio)?;
+    let spans =
+        |list: &[AudioSpan]| list.iter().map(|it| Span::new(it.from_ms, it.to_ms)).collect::<Vec<_>>();
+    let changes: Vec<i64> =
+        conversation.agents.iter().flat_map(|it| &it.spans).map(|it| it.from_ms).collect();
+    let mut pieces = Piece::pack(Speaker::Customer, &spans(&analysis.customer_speech), &[]);
+    pieces.extend(Piece::pack(Speaker::Agent, &spans(&analysis.agent_speech), &changes));
+    let mut lines = Vec::new();
+    for piece in pieces {
+        let segments = server::transcribe(client, config, &allowed()?.language, &audio.wav(&piece)).await;
+        lines.extend(piece.lines(
+            segments.map_err(|reason| Status::unavailable(format!("speech-to-text server: {reason}")))?,
+        ));
+    }
+    let (phrases, model) = (allowed()?.phrases, config.model.clone());
+    blocking(move || assemble(model, lines, &conversation.agents, &phrases)).await
+}
+
+fn assemble(model: String, mut heard: Vec<Line>, agents: &[AgentPart], rules: &[PhraseRule]) -> Transcript {
+    heard.sort_by_key(|it| it.span.from_ms);
+    let masked = wire_spans(&mask_card_numbers(&mut heard));
+    let line = |it: Line| {
+        let shared_ms = |agent: &AgentPart| {
+            agent.spans.iter().filter_map(|span| span.overlap(it.span)).map(Span::length_ms).sum::<i64>()
+        };
+        // In a conference the channel has several agents. The line goes to the one that came first.
+        let agent =
+            agents.iter().rev().max_by_key(|agent| shared_ms(agent)).filter(|agent| shared_ms(agent) > 0);
+        let by_customer = it.speaker == Speaker::Customer;
+        let agent_id = agent.filter(|_| !by_customer).map(|it| it.agent_id.to_string()).unwrap_or_default();
+        TranscriptLine {
+            from_ms: it.span.from_ms,
+            to_ms: it.span.to_ms,
+            by_customer,
+            agent_id,
+            text: it.text,
+            phrases: Vec::new(),
+        }
+    };
+    let (mut lines, mut phrases) = (heard.into_iter().map(line).collect::<Vec<_>>(), Vec::new());
+    for agent in agents {
+        let own: Vec<usize> =
+            (0..lines.len()).filter(|it| lines[*it].agent_id == agent.agent_id.as_str()).collect();
+        let applies = |rule: &&PhraseRule| {
+            rule.queues.is_empty() || agent.queue_id.as_ref().is_some_and(|it| rule.queues.contains(it))
+        };
+        for rule in rules.iter().filter(applies) {
+            let said: Vec<&str> = own.iter().map(|it| lines[*it].text.as_str()).collect();
+            let found = rule.texts.iter().find_map(|text| find_phrase(&said, text));
+            if let Some(index) = found {
+                lines[own[index]].phrases.push(rule.name.clone());
+            }
+            let (agent_id, phrase) = (agent.agent_id.to_string(), rule.name.clone());
+            phrases.push(PhraseResult {
+                agent_id,
+                phrase,
+                forbidden: rule.forbidden,
+                found: found.is_some(),
+            });
+        }
+    }
+    Transcript { model, lines, masked, phrases }
+}
