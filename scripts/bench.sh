@@ -93,6 +93,7 @@ bench() {
         local calls=${TRUNKLINE_DATA:-../shared/data}/outbound-calls/bank_marketing_calls.csv
         [[ ! -f $calls ]] || set -- "$@" --talk-times "$calls"
         exec cargo run --locked --release -p trunkline-bench-pacing -- "${@:2}" ;;
+    transcripts) exec cargo run --locked --release -p trunkline-bench-transcripts -- "${@:2}" ;;
     routing) run_release trunkline-bench-routing "${@:2}" ;;
     reports | fold) run_release trunkline-bench-reports --dir "$dir" "$@" ;;
     rate) run_release trunkline-bench-rating --dir "$dir" "${@:2}" ;;

@@ -185,6 +185,7 @@ const TOP: &[&str] = &[
     "loadtest/reports",
     "loadtest/routing",
     "loadtest/rtp",
+    "loadtest/transcripts",
 ];
 
 /// Inside the model: a module may use these and itself.
