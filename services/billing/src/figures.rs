@@ -1,13 +1,16 @@
-//! Follows the figures that reporting publishes. Only service credits and bonuses depend on them, so everything else continues
-//! when they cannot be read.
+//! Follows the figures that reporting and quality publish. Only service credits and bonuses depend on them, so everything else
+//! continues when they cannot be read.
 
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep_until};
-use trunkline_model::facts::{Delivered, LogFact as _, ReportFact};
+use trunkline_billing_rules::quality_publication;
+use trunkline_model::facts::quality::QualityFact;
+use trunkline_model::facts::{Delivered, Recorded, ReportFact};
 use trunkline_model::vocabulary::Cell;
+use trunkline_proto::convert::WireFact;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::{Pace, SharedLog};
+use trunkline_runtime::event_log::{LogError, Pace, SharedLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::host::sources::Mark;
 
@@ -21,19 +24,69 @@ const AGAIN_AFTER: Duration = Duration::from_secs(5);
 /// Publications written to the store in one batch.
 const RECORD_COUNT: usize = 256;
 
-/// A reader of the reports log of a cell, for the store.
-pub(crate) struct Figures {
+/// The readers of the two logs of a cell that have figures.
+pub(crate) struct Figures(FigureReader<ReportFact>, FigureReader<QualityFact>);
+
+/// A record of one of them.
+pub(crate) enum FigureRecord {
+    Reports(Delivered<ReportFact>),
+    Quality(Delivered<QualityFact>),
+}
+
+impl Figures {
+    /// Reads all publications after the store's positions.
+    pub async fn open(log: &SharedLog, cell: Cell, view: &SharedView, store: &Store) -> Self {
+        let reports = Box::pin(FigureReader::open(log, cell, view, store)).await;
+        Self(reports, Box::pin(FigureReader::open(log, cell, view, store)).await)
+    }
+
+    /// Waits for the next record, to be applied with [`Figures::take`]. Cancel-safe.
+    pub async fn next(&mut self) -> Option<FigureRecord> {
+        tokio::select! {
+            record = Box::pin(self.0.next()) => record.map(FigureRecord::Reports),
+            record = Box::pin(self.1.next()) => record.map(FigureRecord::Quality),
+        }
+    }
+
+    /// Applies a record.
+    pub async fn take(&mut self, record: FigureRecord) {
+        match record {
+            FigureRecord::Reports(record) => self.0.take(record).await,
+            FigureRecord::Quality(record) => self.1.take(record).await,
+        }
+    }
+}
+
+/// The facts of a log that has figures.
+trait FigureFact: WireFact {
+    /// The figures that it publishes, if any.
+    fn publication(self) -> Option<ReportFact>;
+}
+
+impl FigureFact for ReportFact {
+    fn publication(self) -> Option<ReportFact> {
+        Some(self)
+    }
+}
+
+impl FigureFact for QualityFact {
+    fn publication(self) -> Option<ReportFact> {
+        quality_publication(&self)
+    }
+}
+
+/// A reader of one log of a cell, for the store.
+struct FigureReader<F> {
     log: SharedLog,
     cell: Cell,
     view: SharedView,
     store: Store,
     /// The reader, or the time of the next attempt to open it.
-    reader: Result<FactReader<ReportFact>, Instant>,
+    reader: Result<FactReader<F>, Instant>,
 }
 
-impl Figures {
-    /// Reads all publications after the store's position.
-    pub async fn open(log: &SharedLog, cell: Cell, view: &SharedView, store: &Store) -> Self {
+impl<F: FigureFact> FigureReader<F> {
+    async fn open(log: &SharedLog, cell: Cell, view: &SharedView, store: &Store) -> Self {
         let (log, view, store) = (log.clone(), view.clone(), store.clone());
         let mut figures = Self { log, cell, view, store, reader: Err(Instant::now()) };
         figures.begin().await;
@@ -43,6 +96,8 @@ impl Figures {
     async fn begin(&mut self) {
         self.reader = match read(&self.log, self.cell, &self.view, &self.store).await {
             Ok(reader) => Ok(reader),
+            // A cluster that runs no quality may lack its log.
+            Err(Stopped::Log(LogError::UnknownPartition { .. })) => Err(Instant::now() + AGAIN_AFTER),
             Err(error) => Err(self.failed(&error)),
         };
     }
@@ -53,8 +108,7 @@ impl Figures {
         Instant::now() + AGAIN_AFTER
     }
 
-    /// Waits for the next publication, to be applied with [`Figures::take`]. Cancel-safe.
-    pub async fn next(&mut self) -> Option<Delivered<ReportFact>> {
+    async fn next(&mut self) -> Option<Delivered<F>> {
         match &mut self.reader {
             Ok(reader) => match reader.next().await {
                 Ok(delivered) => return Some(delivered),
@@ -68,8 +122,7 @@ impl Figures {
         None
     }
 
-    /// Applies a publication.
-    pub async fn take(&mut self, published: Delivered<ReportFact>) {
+    async fn take(&mut self, published: Delivered<F>) {
         let mark = self.reader.as_ref().ok().and_then(mark_of);
         if let Err(error) = learn(self.cell, &self.view, &self.store, mark, vec![published]).await {
             self.reader = Err(self.failed(&error.into()));
@@ -78,15 +131,15 @@ impl Figures {
 }
 
 /// Reads all publications after the store's position.
-async fn read(
+async fn read<F: FigureFact>(
     log: &SharedLog,
     cell: Cell,
     view: &SharedView,
     store: &Store,
-) -> Result<FactReader<ReportFact>, Stopped> {
-    let known = store.run(move |store| store.read_to("reports", ReportFact::LOG, cell)).await?;
-    let mut reader = reader(log, cell, known.map(|it| it.mark).as_ref()).await?;
-    if let Some(end) = log.end(ReportFact::LOG, cell).await? {
+) -> Result<FactReader<F>, Stopped> {
+    let known = store.run(move |store| store.read_to(F::LOG.as_str(), F::LOG, cell)).await?;
+    let mut reader = reader::<F>(log, cell, known.map(|it| it.mark).as_ref()).await?;
+    if let Some(end) = log.end(F::LOG, cell).await? {
         let mut records = Vec::new();
         while let Some(next) = reader.next_to(end).await? {
             records.push(next);
@@ -100,14 +153,17 @@ async fn read(
     Ok(reader)
 }
 
-async fn learn(
+async fn learn<F: FigureFact>(
     cell: Cell,
     view: &SharedView,
     store: &Store,
     mark: Option<Mark>,
-    records: Vec<Delivered<ReportFact>>,
+    records: Vec<Delivered<F>>,
 ) -> Result<(), StoreError> {
     let Some(mark) = mark else { return Ok(()) };
     let zone = view.lock().terms.time_zone().to_owned();
-    store.run(move |store| store.learn(cell, &records, &zone, &mark)).await
+    let facts = records.into_iter().flat_map(|it| it.outcome.facts);
+    let publications: Vec<_> =
+        facts.filter_map(|it| Some(Recorded { meta: it.meta, fact: it.fact.publication()? })).collect();
+    store.run(move |store| store.learn((F::LOG, cell), &publications, &zone, &mark)).await
 }

@@ -181,8 +181,10 @@ async fn outlived_recovery(
         return Ok(false);
     }
     let mut marks = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default().marks.0;
-    let figures = store.run(move |store| store.read_to("reports", LogName::Reports, cell)).await?;
-    marks.extend(figures.map(|it| ((LogName::Reports, cell), it.mark)));
+    for name in [LogName::Reports, LogName::Quality] {
+        let figures = store.run(move |store| store.read_to(name.as_str(), name, cell)).await?;
+        marks.extend(figures.map(|it| ((name, cell), it.mark)));
+    }
     marks.insert((BillingFact::LOG, cell), known.mark.clone());
     Ok(marks.iter().any(|((name, cell), mark)| {
         recoveries.iter().any(|it| it.outdates(*name, *cell, mark.position, &mark.fence))

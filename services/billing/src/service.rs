@@ -39,8 +39,11 @@ use trunkline_proto::billing::v1::{
 };
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
+use trunkline_runtime::owners::Owners;
 use trunkline_runtime::platform::Platform;
+use trunkline_runtime::tls::Identity;
 
 use crate::service::items::Pages;
 use crate::service::lines::{explained_lines, requested_language};
@@ -54,6 +57,8 @@ pub(crate) struct BillingApi {
     pages: Pages,
     /// The address of reporting; empty when unknown.
     reporting: String,
+    /// Quality, which has the agents' bonuses, and the log that tells whether it runs.
+    quality: Option<(Owners, SharedLog)>,
     /// The folder in which files are generated for sending.
     folder: PathBuf,
     /// The operator's fonts for scripts that the built-in ones of PDFs lack.
@@ -68,6 +73,7 @@ impl BillingApi {
             clock,
             pages: Pages::default(),
             reporting: String::new(),
+            quality: None,
             folder: std::env::temp_dir(),
             fonts: Arc::default(),
         }
@@ -76,7 +82,11 @@ impl BillingApi {
     /// Adds the process's context: its own folder and the other services' addresses.
     pub fn beside(self, platform: &Platform) -> Self {
         let folder = platform.data_dir.join("billing");
-        Self { reporting: platform.endpoints.reporting.clone(), folder, ..self }
+        let quality = Some((
+            Owners::by_lease(platform, Identity::Quality, "quality", DEADLINE_DEFAULT),
+            platform.log.clone(),
+        ));
+        Self { reporting: platform.endpoints.reporting.clone(), quality, folder, ..self }
     }
 
     /// Adds fonts for PDFs.

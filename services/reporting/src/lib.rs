@@ -119,15 +119,7 @@ pub async fn run(
     publisher::begin(&platform, &config, &shutdown, &address, figures, &component, &published);
     let (log, clock) = (platform.log.clone(), platform.clock.clone());
     let awaited = anew.then(|| catch_up.clone());
-    let reports = ReportingApi::new(
-        book.clone(),
-        log,
-        platform.keys.clone(),
-        clock,
-        config.clone(),
-        published,
-        awaited,
-    );
+    let reports = ReportingApi::new(book.clone(), log, &platform, clock, config.clone(), published, awaited);
     let source = Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
     let (exports, files) =
         exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;

@@ -61,6 +61,7 @@ pub use tariff::proration::Days;
 pub use tariff::quantity::{Charge, Free, Portion};
 pub use tariff::surcharge::{Surcharges, WHOLE};
 pub use tariff::usage::{Usage, UsageKind};
+pub use term_results::quality_publication;
 pub use terms::Terms;
 pub use trunkline_model::vocabulary::Month;
 pub use unpriced::{Count, Unpriced, UnpricedPart, unpriced_parts};

@@ -1,11 +1,12 @@
-//! A month's SLA results: the figures that reporting published, against the agreed targets.
+//! A month's SLA results: the figures that reporting and quality published, against the agreed targets.
 
 use std::collections::BTreeMap;
 
 use crate::tariff::adjustments::TermResult;
 use crate::terms::Terms;
-use trunkline_model::facts::{FiguresPublished, ReportFact, Tariff};
-use trunkline_model::vocabulary::{CompanyId, Month};
+use trunkline_model::facts::quality::{QualityFact, TermFigure};
+use trunkline_model::facts::{Figure, FiguresPublished, ReportFact, Tariff};
+use trunkline_model::vocabulary::{CompanyId, Month, Timestamp};
 
 /// The fold of the reports log: the figure of each term in the last revision of each company's month.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -21,6 +22,36 @@ pub(super) struct Service {
     pub kept: Vec<TermResult>,
     /// The terms for which reporting has published nothing yet.
     pub awaited: Vec<String>,
+}
+
+/// Follows the month in the period of quality's publications, whose revisions count apart from those of reporting.
+const OF_QUALITY: &str = " quality";
+
+/// Quality's results of a month, in the form of reporting's.
+pub fn quality_publication(fact: &QualityFact) -> Option<ReportFact> {
+    let QualityFact::QualityTermsPublished { company_id, month, revision, figures } = fact else {
+        return None;
+    };
+    let figure = |it: &TermFigure| Figure {
+        queue_id: None,
+        name: Figure::name_of_term(&it.term),
+        definition_version: 1,
+        numerator: it.numerator,
+        denominator: it.denominator,
+    };
+    Some(ReportFact::FiguresPublished(FiguresPublished {
+        company_id: company_id.clone(),
+        period: format!("{month}{OF_QUALITY}"),
+        time_zone: String::new(),
+        from: Timestamp(0),
+        to: Timestamp(i64::MAX),
+        revision: *revision,
+        figures: figures.iter().map(figure).collect(),
+        corrections: Vec::new(),
+        cause: None,
+        rules_version: 0,
+        rule_change: String::new(),
+    }))
 }
 
 impl TermResults {
@@ -44,13 +75,14 @@ impl TermResults {
     pub fn service(&self, terms: &Terms, company_id: &CompanyId, tariff: &Tariff, month: Month) -> Service {
         let mut service = Service::default();
         let Some((_, end)) = month.bounds(terms.time_zone()) else { return service };
-        let published = self.0.get(company_id).and_then(|it| it.get(&month.to_string()));
         for credit in &tariff.credits {
             let seen =
                 service.kept.iter().map(|it| &it.term).chain(&service.awaited).any(|it| *it == credit.term);
             let Some(agreed) = terms.agreed(company_id, &credit.term, end).filter(|_| !seen) else {
                 continue;
             };
+            let period = format!("{month}{}", if agreed.metric.of_quality() { OF_QUALITY } else { "" });
+            let published = self.0.get(company_id).and_then(|it| it.get(&period));
             match published.and_then(|(_, figures)| figures.get(&credit.term)) {
                 None => service.awaited.push(credit.term.clone()),
                 Some((_, 0)) => {}

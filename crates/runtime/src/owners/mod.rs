@@ -19,13 +19,15 @@ use tokio::time::Instant;
 use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::transport::Channel;
 use tonic::{Code, Request, Response, Status};
-use trunkline_model::vocabulary::Cell;
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 
 pub use self::channel::OwnerChannel;
 use crate::agent_state_client::AgentStateClient;
+use crate::event_log::{LogError, SharedLog};
 use crate::grpc::{self, RejectionKind, reason_of, status_of};
 use crate::host::placement::MEMBERS;
+use crate::platform::Platform;
 use crate::tls::Identity;
 
 /// The metadata key with which a request names the one cell that is to answer it.
@@ -56,6 +58,18 @@ pub fn not_owned() -> Status {
 /// Restricts a request to one cell.
 pub fn select_cell<T>(request: &mut Request<T>, cell: Cell) {
     request.metadata_mut().insert(CELL_KEY, MetadataValue::from(cell.0));
+}
+
+/// Whether the service that writes a log has ever owned the cell. A cluster need not run every service.
+///
+/// # Errors
+/// When the log cannot be read.
+pub async fn ever_owned(log: &SharedLog, name: LogName, cell: Cell) -> Result<bool, Status> {
+    match log.end(name, cell).await {
+        Ok(end) => Ok(end.is_some()),
+        Err(LogError::UnknownPartition { .. }) => Ok(false),
+        Err(error) => Err(status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string())),
+    }
 }
 
 /// The cell that a request is restricted to.
@@ -125,6 +139,12 @@ impl Owners {
     ) -> Self {
         let connect = move |address: &str| grpc::channel_to(service, address, deadline);
         Self::connecting(service, kind, configured, agent_state, connect)
+    }
+
+    /// The processes of a service that has no configured address, so that only its leases lead to it.
+    pub fn by_lease(platform: &Platform, service: Identity, kind: &'static str, deadline: Duration) -> Self {
+        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+        Self::new(service, kind, Vec::new(), Some(agent_state), deadline)
     }
 
     /// As [`Owners::new`], with the caller's way to connect.

@@ -161,6 +161,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["GetCallTranscript", "SearchTranscripts", "GetSpeechReport"]),
     ]),
     ("trunkline.quality.v1.EvaluationService", &[
+        (&[Reporting], &["ExportComments"]),
         (&[Gateway], &[
             "ListEvaluations", "GetEvaluation", "ListAssignments", "GetAssignment", "AssignEvaluation", "DrawSample",
             "PreviewScore", "SubmitEvaluation", "CancelEvaluation", "DecideAppeal", "AddCoachingNote", "RaiseAppeal",

@@ -1,12 +1,15 @@
-//! A company's revenue and agent cost. The agents' time comes from reporting.
+//! A company's revenue and agent cost. The agents' time comes from reporting, and their bonuses from quality.
 
 use tonic::{Code, Request, Status};
 use trunkline_billing_rules::{AgentTime, InvoiceError, MarginError, margin};
-use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, LogName, Millis, Timestamp};
 use trunkline_proto::billing::v1::{GetMarginRequest, GetMarginResponse, MarginHour};
+use trunkline_proto::quality::v1::ListBonusesRequest;
+use trunkline_proto::quality::v1::kpi_service_client::KpiServiceClient;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{ListTimesheetsRequest, TimesheetLine};
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, channel_to, status_of};
+use trunkline_runtime::owners::{ever_owned, select_cell};
 use trunkline_runtime::tls::Identity;
 
 use super::issued::company;
@@ -39,6 +42,7 @@ pub(super) async fn get(bills: &BillingApi, request: GetMarginRequest) -> Result
         Ok(margin.map(|it| (it, terms.time_zone().to_owned())).map_err(|error| not_known(&error)))
     });
     let (margin, time_zone) = margin.await?;
+    let bonus_micros = Box::pin(bonuses(bills, &company_id, month.to_string())).await?;
     let hours = margin.hours.iter().map(|(at, it)| MarginHour {
         from_ms: at.0,
         revenue_micros: it.revenue_micros,
@@ -52,10 +56,32 @@ pub(super) async fn get(bills: &BillingApi, request: GetMarginRequest) -> Result
         hours: hours.collect(),
         monthly_micros: margin.monthly_micros,
         revenue_micros: margin.revenue_micros,
-        cost_micros: margin.cost_micros,
+        cost_micros: margin.cost_micros + bonus_micros,
+        bonus_micros,
         idle_cost_micros: margin.idle_cost_micros,
         time_zone,
     })
+}
+
+/// The company's part of the bonuses of a month. A scorecard's bonus is in the currency of pay.
+async fn bonuses(bills: &BillingApi, company_id: &CompanyId, month: String) -> Result<i64, Status> {
+    let Some((owners, log)) = &bills.quality else { return Ok(0) };
+    let mut sum = 0;
+    // Every cell is asked, since the company may have been in another one then.
+    for cell in (0..log.cell_count()).map(Cell) {
+        if !ever_owned(log, LogName::Quality, cell).await? {
+            continue;
+        }
+        let ask = |channel, _| {
+            let mut request =
+                Request::new(ListBonusesRequest { month: month.clone(), company_id: company_id.to_string() });
+            select_cell(&mut request, cell);
+            async move { KpiServiceClient::new(channel).list_bonuses(request).await }
+        };
+        let bonuses = owners.ask(Some(cell), DEADLINE_DEFAULT, ask).await?.bonuses;
+        sum += bonuses.iter().filter_map(|it| Some(it.amount.as_ref()?.amount_micros)).sum::<i64>();
+    }
+    Ok(sum)
 }
 
 fn not_known(error: &MarginError) -> Status {

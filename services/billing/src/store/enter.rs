@@ -152,15 +152,15 @@ impl Store {
     /// When the database fails.
     pub fn learn(
         &self,
-        cell: Cell,
-        records: &[Delivered<ReportFact>],
+        (log, cell): (LogName, Cell),
+        publications: &[Recorded<ReportFact>],
         time_zone: &str,
         mark: &Mark,
     ) -> Result<(), StoreError> {
         self.write(|write| {
             let mut companies = Companies::open(write)?;
             let mut figures = write.open_table(FIGURES).map_err(failed("write"))?;
-            for recorded in records.iter().flat_map(|it| &it.outcome.facts) {
+            for recorded in publications {
                 let ReportFact::FiguresPublished(published) = &recorded.fact;
                 let mut of_terms = published.figures.clone();
                 of_terms.retain(|it| it.term().is_some());
@@ -179,15 +179,20 @@ impl Store {
                     FiguresPublished { figures: of_terms, corrections: Vec::new(), ..published.clone() };
                 let kept = Recorded { meta: recorded.meta.clone(), fact: ReportFact::FiguresPublished(kept) };
                 figures.insert(key, fact_row(&kept).as_slice()).map_err(failed("write"))?;
-                let bounds = Month::parse(&published.period).and_then(|it| it.bounds(time_zone));
+                let bounds = published
+                    .period
+                    .split(' ')
+                    .next()
+                    .and_then(Month::parse)
+                    .and_then(|it| it.bounds(time_zone));
                 let (from, to) = bounds.unwrap_or((published.from, published.to));
                 unsettle(write, known, from, to)?;
             }
             companies.save()?;
-            let marks = Marks(BTreeMap::from([((LogName::Reports, cell), mark.clone())]));
+            let marks = Marks(BTreeMap::from([((log, cell), mark.clone())]));
             let mut table = write.open_table(MARKS).map_err(failed("write"))?;
             let row = state_row(&(marks.to_bytes(), None::<(Option<Position>, EventId)>));
-            table.insert(mark_name("reports", cell).as_str(), row.as_slice()).map_err(failed("write"))?;
+            table.insert(mark_name(log.as_str(), cell).as_str(), row.as_slice()).map_err(failed("write"))?;
             Ok(())
         })
     }

@@ -54,7 +54,7 @@ impl Store {
                 ledger.fold(&fact_of::<BillingFact>(row.value()).map_err(bad_row(key.value().2))?);
             }
         }
-        let (first, last) = (month.quarter().0.to_string(), month.to_string());
+        let (first, last) = (month.quarter().0.to_string(), format!("{month}~"));
         let figures = read.open_table(FIGURES).map_err(failed("read"))?;
         let of_quarter = (known.number, first.as_str())..=(known.number, last.as_str());
         for row in figures.range(of_quarter).map_err(failed("read"))? {

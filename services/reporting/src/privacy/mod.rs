@@ -13,6 +13,7 @@ use tonic::{Request, Response, Status};
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::{ContactId, PhoneNumber};
 use trunkline_proto::channels::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
+use trunkline_proto::quality::v1::ExportCommentsRequest;
 use trunkline_proto::reporting::v1 as api;
 use trunkline_proto::reporting::v1::privacy_service_server::PrivacyService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -278,7 +279,11 @@ impl PrivacyService for PrivacyApi {
         };
         contacts.truncate(first + EXPORT_PAGE_LEN);
         for contact in contacts.split_off(first) {
-            page.contacts.push(self.exported(contact).await?);
+            let (contact_id, at_ms) = (contact.contact_id.clone(), contact.ended_at_ms);
+            let request = ExportCommentsRequest { company_id: company.company_id.to_string(), contact_id };
+            let mut exported = self.exported(contact).await?;
+            exported.values.extend(self.reports.quality.comments(company.cell, request, at_ms).await?);
+            page.contacts.push(exported);
         }
         Ok(Response::new(page))
     }

@@ -7,10 +7,9 @@ use tonic::{Request, Status};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::channels::v1::customer_data_service_client::CustomerDataServiceClient;
 use trunkline_proto::channels::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
-use trunkline_runtime::agent_state_client::AgentStateClient;
-use trunkline_runtime::event_log::{LogError, SharedLog};
-use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
-use trunkline_runtime::owners::Owners;
+use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
+use trunkline_runtime::owners::{Owners, ever_owned};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
@@ -32,19 +31,8 @@ fn timed<T>(message: T, time_max: Duration) -> Request<T> {
 
 impl ThreadClient {
     pub fn new(platform: &Platform) -> Self {
-        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
-        let owners =
-            Owners::new(Identity::Channels, "channels", Vec::new(), Some(agent_state), REQUEST_TIME_MAX);
+        let owners = Owners::by_lease(platform, Identity::Channels, "channels", REQUEST_TIME_MAX);
         Self { owners, log: platform.log.clone() }
-    }
-
-    /// Whether `channels` has ever owned the cell. A cluster without digital channels need not run it.
-    async fn ever_ran(&self, cell: Cell) -> Result<bool, Status> {
-        match self.log.end(LogName::Threads, cell).await {
-            Ok(end) => Ok(end.is_some()),
-            Err(LogError::UnknownPartition { .. }) => Ok(false),
-            Err(error) => Err(status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string())),
-        }
     }
 
     pub async fn export(
@@ -52,7 +40,7 @@ impl ThreadClient {
         cell: Cell,
         request: ExportCustomerRequest,
     ) -> Result<ExportCustomerResponse, Status> {
-        if !self.ever_ran(cell).await? {
+        if !ever_owned(&self.log, LogName::Threads, cell).await? {
             return Ok(ExportCustomerResponse::default());
         }
         let ask = |channel: Channel, time_max| {
@@ -66,7 +54,7 @@ impl ThreadClient {
 
     /// Returns how many threads were erased.
     pub async fn erase(&self, cell: Cell, request: EraseCustomerRequest) -> Result<u32, Status> {
-        if !self.ever_ran(cell).await? {
+        if !ever_owned(&self.log, LogName::Threads, cell).await? {
             return Ok(0);
         }
         let ask = |channel: Channel, time_max| {

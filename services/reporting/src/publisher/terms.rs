@@ -30,6 +30,8 @@ pub(super) fn figures(
     // Without a calendar there are no figures of the period either.
     let meters = TermMeter::all(definitions, &span.company_id, span.to - Millis(1));
     let mut meters = meters.unwrap_or_default();
+    // Quality publishes its own.
+    meters.retain(|it| !it.version().term.metric.of_quality());
     if meters.is_empty() {
         return Some(Vec::new());
     }

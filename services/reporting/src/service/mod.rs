@@ -9,6 +9,7 @@ mod filters;
 mod intraday;
 mod live;
 mod personal;
+mod quality;
 mod report;
 mod screen_pop;
 mod scripts;
@@ -39,9 +40,11 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::key_store::KeyStore;
+use trunkline_runtime::platform::Platform;
 
 pub use self::answers::record_answer;
 pub use self::audio_quality::measured_leg;
+use self::quality::QualityClient;
 pub use self::scripts::ScriptApi;
 use crate::ReportingConfig;
 use crate::book::ReportState;
@@ -63,6 +66,7 @@ pub struct ReportingApi {
     pub(crate) log: SharedLog,
     pub(crate) keys: KeyStore,
     pub(crate) clock: Clock,
+    pub(crate) quality: QualityClient,
     boards: live::Boards,
     backlogs: agent_desk::BacklogCache,
     config: ReportingConfig,
@@ -111,14 +115,26 @@ impl ReportingApi {
     pub fn new(
         book: SharedBook,
         log: SharedLog,
-        keys: KeyStore,
+        platform: &Platform,
         clock: Clock,
         config: ReportingConfig,
         published: Revisions,
         awaited: Option<CatchUp>,
     ) -> Self {
         let backlogs = agent_desk::BacklogCache::default();
-        Self { book, log, keys, clock, boards: live::Boards::default(), backlogs, config, published, awaited }
+        let (keys, quality) = (platform.keys.clone(), QualityClient::new(platform));
+        Self {
+            book,
+            log,
+            keys,
+            clock,
+            quality,
+            boards: live::Boards::default(),
+            backlogs,
+            config,
+            published,
+            awaited,
+        }
     }
 
     /// Runs work that reads the disk or waits for the book on a blocking thread.

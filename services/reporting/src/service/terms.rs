@@ -11,7 +11,7 @@ use super::report::bad_period;
 impl ReportingApi {
     pub(super) fn terms(&self, request: &ListTermsRequest) -> Result<ListTermsResponse, Status> {
         let now = if request.at_ms == 0 { self.clock.now() } else { Timestamp(request.at_ms) };
-        let (mut meters, at) = {
+        let (mut meters, at, company_id, cell) = {
             let book = self.book.lock();
             let company_id = self.known_company(&book, &request.company_id)?;
             let definitions = &book.reporting.definitions;
@@ -26,12 +26,17 @@ impl ReportingApi {
                 TermMeter::judging(definitions, &company_id, &judged, at)
                     .map_err(|error| bad_period(&error))?,
                 at,
+                company_id.clone(),
+                book.directory.last_company(&company_id, self.clock.now()).map(|it| it.cell),
             )
         };
         let from = meters.iter().map(TermMeter::needed_from).min().unwrap_or(at);
         let snapshot =
             self.snapshot(&request.company_id, (from - TermMeter::BEGAN_BEFORE_MAX, at + Millis(1)))?;
         snapshot.each(|stays| meters.iter_mut().for_each(|meter| meter.add_contact(stays)))?;
+        for meter in meters.iter_mut().filter(|it| it.version().term.metric.of_quality()) {
+            tokio::runtime::Handle::current().block_on(self.quality.measure(cell, &company_id, meter));
+        }
         let terms = meters.iter().map(|meter| term_answer(&meter.state())).collect();
         Ok(ListTermsResponse { terms, time_zone: self.time_zone() })
     }

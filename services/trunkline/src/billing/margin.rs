@@ -93,6 +93,12 @@ fn text(margin: &GetMarginResponse, by: By) -> String {
     let mut rows: Vec<Vec<String>> = by_time.into_iter().map(|(name, it)| row(name, it)).collect();
     let monthly = Sums { revenue_micros: margin.monthly_micros, ..Sums::default() };
     rows.push(row("fees, minimum, credits, passed-on costs".to_owned(), monthly));
+    if margin.bonus_micros != 0 {
+        rows.push(row(
+            "bonuses of agents".to_owned(),
+            Sums { cost_micros: margin.bonus_micros, ..Sums::default() },
+        ));
+    }
     let all = Sums { revenue_micros: margin.revenue_micros, cost_micros: margin.cost_micros, worked_ms };
     rows.push(row("all".to_owned(), all));
     let head = match by {
@@ -118,7 +124,7 @@ fn lines(margin: &GetMarginResponse, by: By) -> String {
     let whole = json!({
         "month": margin.month, "currency": margin.currency, "monthly_micros": margin.monthly_micros,
         "revenue_micros": margin.revenue_micros, "cost_micros": margin.cost_micros,
-        "idle_cost_micros": margin.idle_cost_micros,
+        "idle_cost_micros": margin.idle_cost_micros, "bonus_micros": margin.bonus_micros,
     });
     rows(margin, by).into_iter().map(line).chain([format!("{whole}\n")]).collect()
 }
@@ -151,6 +157,7 @@ mod tests {
             revenue_micros: 124_000_000,
             cost_micros: 18_500_001,
             idle_cost_micros: 4_000_000,
+            bonus_micros: 0,
             time_zone: "Europe/Berlin".into(),
         };
         expect![[r#"

@@ -118,6 +118,19 @@ pub fn of_contact(rows: &dyn Rows, contact_id: &ContactId) -> Vec<Evaluation> {
         .collect()
 }
 
+/// The sealed texts of a contact's evaluations and calibrations.
+pub fn comments(rows: &dyn Rows, company_id: &CompanyId, contact_id: &ContactId) -> Vec<String> {
+    let (mut evaluations, mut calibrations) =
+        (of_contact(rows, contact_id), calibrations::latest(rows, company_id, usize::MAX));
+    let of_evaluations =
+        evaluations.iter_mut().filter(|it| it.company_id == *company_id).flat_map(Evaluation::comments_mut);
+    let entries = calibrations
+        .iter_mut()
+        .filter(|it| it.contact_id == *contact_id)
+        .flat_map(|it| it.entries.values_mut());
+    of_evaluations.chain(entries.flat_map(Assessment::comments_mut)).map(std::mem::take).collect()
+}
+
 /// Whether a part of the contact is assigned or scored.
 pub fn is_evaluated(rows: &dyn Rows, contact_id: &ContactId) -> bool {
     !of_contact(rows, contact_id).is_empty()

@@ -340,6 +340,19 @@ impl TermMeter {
         counts.then_some((version, when))
     }
 
+    /// The bounds of the days that have begun, for a term that quality measures.
+    pub fn day_bounds(&self) -> Vec<Timestamp> {
+        let ends =
+            self.days.iter().filter(|day| day.from <= self.at).map(|day| day.to.min(self.at + Millis(1)));
+        [self.needed_from()].into_iter().chain(ends).collect()
+    }
+
+    /// Adds quality's numerator and denominator for each day of [`TermMeter::day_bounds`].
+    pub fn add_quality(&mut self, days: impl IntoIterator<Item = (u64, u64)>) {
+        self.tallies
+            .extend(days.into_iter().map(|sum| TermTally { sum, ..TermTally::default() }).enumerate());
+    }
+
     /// Merges another meter of the same term and instant.
     pub fn merge(&mut self, other: &TermMeter) {
         for (day, tally) in &other.tallies {
@@ -363,6 +376,10 @@ impl TermMeter {
             });
             sum = plus(sum, tally.sum);
             sum = plus(sum, (kept.count() as u64, tally.quarters.len() as u64));
+        }
+        // Its days have the denominator added to their numerators, since a day may be negative.
+        if self.version().term.metric == TermMetric::Nps {
+            sum.0 = sum.0.saturating_sub(sum.1);
         }
         match wait_ms_max {
             Some(longest) => Share { numerator: positive(longest), denominator: 1 },

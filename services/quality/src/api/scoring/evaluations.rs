@@ -9,7 +9,7 @@ use trunkline_quality_rules::evaluations::{self as rules, ContactPart, Evaluatio
 use trunkline_quality_rules::{Decision, Rejection};
 use trunkline_runtime::owners::with_cell_count;
 
-use super::{COMMENT_LEN_MAX, assessment, author, refused, views};
+use super::{COMMENT_LEN_MAX, assessment, author, open_texts, refused, views};
 use crate::api::{QualityApi, id, invalid, optional_id, text};
 use crate::port::Port;
 use crate::schedule;
@@ -256,6 +256,20 @@ impl EvaluationService for QualityApi {
         let evaluation =
             change(&port, it, move |decision, it| rules::coach(decision, it, &author, comment)).await?;
         Ok(Response::new(AddCoachingNoteResponse { evaluation }))
+    }
+
+    async fn export_comments(
+        &self,
+        request: Request<ExportCommentsRequest>,
+    ) -> Result<Response<ExportCommentsResponse>, Status> {
+        let ((company_id, port), contact_id) = (
+            self.company_port(&request.get_ref().company_id)?,
+            id::<ContactId>(&request.get_ref().contact_id)?,
+        );
+        let mut comments = port.read(move |rows| rules::comments(rows, &company_id, &contact_id)).await?;
+        open_texts(&port, comments.iter_mut().collect()).await?;
+        comments.retain(|it| !it.is_empty());
+        Ok(Response::new(ExportCommentsResponse { comments }))
     }
 
     async fn raise_appeal(

@@ -10,7 +10,7 @@ use trunkline_proto::quality::v1::*;
 use trunkline_quality_rules::figures::contests;
 use trunkline_quality_rules::figures::kpis::{self, KpiResult};
 use trunkline_quality_rules::{LocalMonth, evaluations};
-use trunkline_runtime::owners::with_cell_count;
+use trunkline_runtime::owners::{selected_cell, with_cell_count};
 
 use super::{author, refused, views};
 use crate::api::{QualityApi, id, invalid, text};
@@ -108,6 +108,9 @@ impl KpiService for QualityApi {
             let month = self.local_month(&request.get_ref().month)?.month;
             let (company_id, port) = match request.get_ref().company_id.as_str() {
                 "" => (None, self.selected_port(&request)?),
+                named if selected_cell(&request).is_some() => {
+                    (Some(id(named)?), self.selected_port(&request)?)
+                }
                 named => self.company_port(named).map(|(company_id, port)| (Some(company_id), port))?,
             };
             let earned = company_id.is_some();

@@ -90,6 +90,7 @@ function Summary({ of }: { of: Read }): ReactNode {
       </p>
       <p className="small quiet">
         {of.monthlyMicros !== '0' && t('margin.monthly', { monthly: money(of.monthlyMicros, of.currency) })}{' '}
+        {of.bonusMicros !== '0' && t('margin.bonuses', { bonuses: money(of.bonusMicros, of.currency) })}{' '}
         {of.idleCostMicros !== '0' && t('margin.idle', { idle: money(of.idleCostMicros, of.currency) })}
       </p>
     </>

@@ -1,0 +1,74 @@
+//! Asks the service `quality` for the figures of terms, and for comments about a person's contacts.
+
+use std::time::Duration;
+
+use tonic::Status;
+use trunkline_model::vocabulary::{Cell, CompanyId, LogName};
+use trunkline_proto::quality::v1::evaluation_service_client::EvaluationServiceClient;
+use trunkline_proto::quality::v1::figure_service_client::FigureServiceClient;
+use trunkline_proto::quality::v1::{ExportCommentsRequest, GetQualityTalliesRequest};
+use trunkline_proto::reporting::v1::PersonalValue;
+use trunkline_reporting_rules::TermMeter;
+use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime::owners::{Owners, ever_owned};
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::tls::Identity;
+
+const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
+
+/// The owners of the cells of `quality`.
+#[derive(Clone)]
+pub struct QualityClient {
+    owners: Owners,
+    log: SharedLog,
+}
+
+impl QualityClient {
+    pub fn new(platform: &Platform) -> Self {
+        Self {
+            owners: Owners::by_lease(platform, Identity::Quality, "quality", REQUEST_TIME_MAX),
+            log: platform.log.clone(),
+        }
+    }
+
+    /// Measures a term about quality. While quality does not answer, the term has no value and the others keep theirs.
+    pub async fn measure(&self, cell: Option<Cell>, company_id: &CompanyId, meter: &mut TermMeter) {
+        let term = &meter.version().term;
+        let request = GetQualityTalliesRequest {
+            company_id: company_id.to_string(),
+            metric: term.metric.as_str().to_owned(),
+            queue_ids: term.queues.iter().map(ToString::to_string).collect(),
+            bounds_ms: meter.day_bounds().iter().map(|it| it.0).collect(),
+        };
+        let ask = |channel, _| {
+            let request = request.clone();
+            async move { FigureServiceClient::new(channel).get_quality_tallies(request).await }
+        };
+        match Box::pin(self.owners.ask(cell, REQUEST_TIME_MAX, ask)).await {
+            Ok(answer) => meter.add_quality(answer.tallies.iter().map(|it| (it.numerator, it.denominator))),
+            Err(status) => {
+                tracing::warn!(%company_id, reason = status.message(), "a term about quality has no value")
+            }
+        }
+    }
+
+    /// What evaluators and the agent wrote about a contact.
+    pub async fn comments(
+        &self,
+        cell: Cell,
+        request: ExportCommentsRequest,
+        at_ms: i64,
+    ) -> Result<Vec<PersonalValue>, Status> {
+        if !ever_owned(&self.log, LogName::Quality, cell).await? {
+            return Ok(Vec::new());
+        }
+        let ask = |channel, _| {
+            let request = request.clone();
+            async move { EvaluationServiceClient::new(channel).export_comments(request).await }
+        };
+        let comments = Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await?.comments;
+        let value =
+            |value| PersonalValue { occurred_at_ms: at_ms, kind: "evaluation_comment".to_owned(), value };
+        Ok(comments.into_iter().map(value).collect())
+    }
+}
