@@ -29,6 +29,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use tonic::service::Routes;
 use trunkline_proto::reporting::v1::activity_span_service_server::ActivitySpanServiceServer;
+use trunkline_proto::reporting::v1::demand_service_server::DemandServiceServer;
 use trunkline_proto::reporting::v1::intraday_service_server::IntradayServiceServer;
 use trunkline_proto::reporting::v1::privacy_service_server::PrivacyServiceServer;
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
@@ -136,7 +137,8 @@ pub async fn run(
     let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
         .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
         .add_service(ActivitySpanServiceServer::new(reports.clone()))
-        .add_service(IntradayServiceServer::new(reports))
+        .add_service(DemandServiceServer::new(reports.clone()))
+        .add_service(IntradayServiceServer::new(reports.with_workforce(&platform)))
         .add_service(PrivacyServiceServer::new(privacy))
         .add_service(exports);
     let routes = platform.audit_direct_calls("reporting", routes, &shutdown);

@@ -44,7 +44,7 @@ pub use moves::signs_in_early;
 pub use periods::{Period, PeriodError, STEP_COUNT_MAX, Step, StepSpan};
 pub use planning::erlang::{ErlangA, ErlangC, ServedWithin, agents_needed, blocking, lines_needed};
 pub use planning::forecast::{COVERAGE, DAY_COUNT_MAX, DAY_COUNT_MIN, Forecast, ForecastInput, forecast};
-pub use planning::intraday::{DayForecast, FORECAST_WEEK_COUNT, IntervalLoad, time_on_duty};
+pub use planning::intraday::{IntervalLoad, time_on_duty};
 pub use planning::service_level::{Formula, Share, Tally};
 pub use planning::staffing::{Demand, Goal, Service, Staffing, StaffingError, staffing};
 pub use planning::today::{QueueToday, ServiceCounts, ServiceTarget, TREND_SPAN};

@@ -69,6 +69,7 @@ pub struct ReportingApi {
     pub(crate) quality: QualityClient,
     boards: live::Boards,
     backlogs: agent_desk::BacklogCache,
+    forecast_sources: intraday::demand::ForecastSources,
     config: ReportingConfig,
     published: Revisions,
     /// Set when the book started empty: it answers nothing until it has caught up.
@@ -124,6 +125,7 @@ impl ReportingApi {
         let backlogs = agent_desk::BacklogCache::default();
         let (keys, quality) = (platform.keys.clone(), QualityClient::new(platform));
         Self {
+            forecast_sources: Default::default(),
             book,
             log,
             keys,

@@ -1,16 +1,16 @@
 //! A day by quarter-hour: contacts forecast and offered, agents needed and present.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use tonic::Status;
 use trunkline_model::facts::Queue;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp};
 use trunkline_proto::reporting::v1::{GetIntradayRequest, GetIntradayResponse, IntradayInterval};
 use trunkline_reporting_rules::{
-    DayForecast, FORECAST_WEEK_COUNT, IntervalLoad, Period, Quarter, Scope, ServiceCounts, ServiceTarget,
-    Step, StepSpan, time_on_duty,
+    IntervalLoad, Period, Quarter, Scope, ServiceCounts, ServiceTarget, Step, StepSpan, time_on_duty,
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_workforce_rules::forecast::{AdjustmentRecord, Estimate, add_days};
 
 use super::counts_answer;
 use crate::service::live::serves;
@@ -37,6 +37,7 @@ struct QueueSelection {
 pub(super) fn answer(
     reports: &ReportingApi,
     request: &GetIntradayRequest,
+    adjustments: Option<Vec<AdjustmentRecord>>,
 ) -> Result<GetIntradayResponse, Status> {
     if request.added_agent_count.unsigned_abs() > ADDED_AGENT_COUNT_MAX {
         let message =
@@ -48,13 +49,9 @@ pub(super) fn answer(
     let day = day_of(&request.date, &zone, now)?;
     let selection = QueueSelection::of(reports, request, now.min(day.to - Millis(1)))?;
     let (intervals, counts, total) = selection.count(reports, &day)?;
-    let mut forecast = DayForecast::default();
-    for week in 1..=FORECAST_WEEK_COUNT as i64 {
-        let noon = day.from + Millis((12 - week * 7 * 24) * HOUR_MS);
-        let earlier = Period::holding(TermPeriod::Day, noon, &zone).map_err(|error| bad_period(&error))?;
-        let (intervals, counts, _) = selection.count(reports, &earlier)?;
-        forecast.add_day(&intervals, &counts);
-    }
+    let unadjusted = adjustments.is_none();
+    let (forecast, forecast_week_count) =
+        selection.forecast(reports, &day, adjustments.unwrap_or_default())?;
     let staffed =
         if request.without_staffing { Vec::new() } else { selection.staffed(reports, &intervals, now)? };
     let target_basis_points = selection.target.basis_points.unwrap_or(USUAL_BASIS_POINTS);
@@ -63,32 +60,34 @@ pub(super) fn answer(
     };
     let agent_count = selection.signed_in_count.saturating_add_signed(request.added_agent_count);
     let interval = |(index, (span, counts)): (usize, (&StepSpan, &ServiceCounts))| {
-        let forecast_numerator = forecast.offered_sum(span);
-        let expected =
-            IntervalLoad::new(forecast_numerator, forecast.week_count(), forecast.aht(), selection.threshold);
-        let offered =
-            IntervalLoad::new(counts.offered_count, 1, total.aht().or(forecast.aht()), selection.threshold);
+        let estimate = forecast.get(&span.from).copied().unwrap_or_default();
+        let aht = Some(Millis(estimate.handle_ms.round() as i64)).filter(|it| *it > Millis::ZERO);
+        let hundredths = |contacts: f64| (contacts * 100.0).round() as u64;
+        let load = |contacts: f64| IntervalLoad::new(hundredths(contacts), 100, aht, selection.threshold);
+        let offered = IntervalLoad::new(counts.offered_count, 1, total.aht().or(aht), selection.threshold);
+        let to_come = now < span.to;
         IntradayInterval {
             from_ms: span.from.0,
             counts: Some(counts_answer(counts)),
-            forecast_numerator,
-            forecast_hundredths: 0,
-            updated_hundredths: None,
-            forecast_agent_count: needed(expected),
+            forecast_numerator: (estimate.mean * f64::from(forecast_week_count)).round() as u64,
+            forecast_hundredths: hundredths(estimate.mean),
+            updated_hundredths: (to_come && day.from <= now && forecast_week_count > 0)
+                .then(|| hundredths(estimate.updated)),
+            forecast_agent_count: needed(load(estimate.mean)),
             needed_agent_count: needed(offered),
             staffed_ms: staffed.get(index).map_or(0, |it| it.0),
-            expected_basis_points: expected
-                .filter(|_| now < span.to)
+            expected_basis_points: load(estimate.updated)
+                .filter(|_| to_come)
                 .and_then(|it| it.service_level(agent_count)),
         }
     };
     Ok(GetIntradayResponse {
         intervals: intervals.iter().zip(&counts).enumerate().map(interval).collect(),
         total: Some(counts_answer(&total)),
-        unadjusted: true,
+        unadjusted,
         target_basis_points,
         threshold_ms: selection.threshold.0,
-        forecast_week_count: forecast.week_count(),
+        forecast_week_count,
         signed_in_agent_count: selection.signed_in_count,
     })
 }
@@ -176,6 +175,26 @@ impl QueueSelection {
             }
         })?;
         Ok((intervals, counts, total))
+    }
+
+    /// The forecast by the start of each quarter-hour, and the weeks of history behind it; zero without a forecast.
+    fn forecast(
+        &self,
+        reports: &ReportingApi,
+        day: &Period,
+        adjustments: Vec<AdjustmentRecord>,
+    ) -> Result<(BTreeMap<Timestamp, Estimate>, u32), Status> {
+        let now = reports.clock.now();
+        let (forecaster, first, count) =
+            reports.forecaster(&self.company_id, (day.from, day.to), adjustments)?;
+        let days = forecaster.days(first, count, &self.queues, now);
+        let run =
+            if now < day.from { forecaster.run_now(now) } else { forecaster.run_after(add_days(first, -1)) };
+        let day_count = days.iter().flat_map(|it| it.queues.keys()).map(|it| run.history_day_count(it)).max();
+        let quarters = days
+            .iter()
+            .flat_map(|day| day.quarters.iter().enumerate().map(|(nth, (at, _))| (*at, day.quarter(nth))));
+        Ok((quarters.collect(), day_count.map_or(0, |it| (it.unsigned_abs() / 7).max(2))))
     }
 
     /// The agents' time on duty in each quarter-hour.

@@ -2,6 +2,7 @@
 
 mod abandoned;
 mod day;
+pub(super) mod demand;
 mod today;
 
 use tonic::{Request, Response, Status};
@@ -18,7 +19,8 @@ impl IntradayService for ReportingApi {
         &self,
         request: Request<api::GetIntradayRequest>,
     ) -> Result<Response<api::GetIntradayResponse>, Status> {
-        self.blocking(move |it| day::answer(it, request.get_ref())).await
+        let adjustments = self.adjustments(&request.get_ref().company_id).await;
+        self.blocking(move |it| day::answer(it, request.get_ref(), adjustments)).await
     }
 
     async fn list_abandoned_contacts(
