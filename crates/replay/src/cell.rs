@@ -7,9 +7,9 @@ use trunkline_model::facts::{
 };
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{
-    self, AgentId, Channel, Clause, CompanyId, ContactEndCause, ContactId, DeviceId, Epoch, EventId, IdError,
-    LegId, Millis, NodeId, OfferId, Party, Position, QueueId, QueuePlan, SessionId, SkillId, SkillLevel,
-    Timestamp,
+    self, AgentId, Channel, Clause, CompanyId, ContactEndCause, ContactId, Destination, DeviceId, Epoch,
+    EventId, IdError, LegId, Millis, NodeId, OfferId, Party, Position, QueueId, SessionId, SkillId,
+    SkillLevel, Timestamp,
 };
 use trunkline_routing_rules::{ExpectedWait, Input, Output, ReservationRequest, Router};
 
@@ -40,7 +40,7 @@ pub(crate) struct Cell {
     now: Timestamp,
     company: CompanyId,
     node: NodeId,
-    queues: Vec<(QueueId, Vec<Clause>)>,
+    queues: Vec<facts::Queue>,
     agents: Vec<AgentId>,
     agent_places: BTreeMap<AgentId, usize>,
     talks: BTreeMap<usize, Talk>,
@@ -48,6 +48,21 @@ pub(crate) struct Cell {
     agents_position: u64,
     contacts_position: u64,
     token: u64,
+    /// The calls that routing has sent away, until the day takes them.
+    pub exits: Vec<QueueExit>,
+}
+
+/// A call that its queue sends away.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct QueueExit {
+    pub at: Timestamp,
+    pub call: usize,
+    /// The index of its next queue, with the number of that visit; `None` when it leaves routing.
+    pub next: Option<(usize, u32)>,
+}
+
+fn call_of(contact_id: &ContactId) -> Option<usize> {
+    contact_id.as_str().rsplit('_').next()?.parse().ok()
 }
 
 fn id<T>(make: impl Fn(&str) -> Result<T, IdError>, name: &str) -> T {
@@ -92,24 +107,44 @@ impl Cell {
         let skills = |names: &[String]| -> Vec<SkillId> {
             names.iter().filter_map(|name| named.get(name).cloned()).collect()
         };
-        let needs = |names: &[String]| skills(names).into_iter().map(Clause::has).collect();
-        let queues = day.queues.iter().enumerate();
-        let queues = queues.map(|(nth, it)| (numbered(QueueId::from_name, nth), needs(&it.skills)));
-        let agents: Vec<AgentId> =
-            (0..day.agents.len()).map(|nth| numbered(AgentId::from_name, nth)).collect();
+        let needs =
+            |names: &[String]| -> Vec<Clause> { skills(names).into_iter().map(Clause::has).collect() };
+        let queues = day.queues.iter().enumerate().map(|(nth, it)| facts::Queue {
+            required_skills: needs(&it.skills),
+            wrap_up_mode: WrapUpMode::None,
+            plan: day.plan.clone(),
+            ..facts::Queue::new(numbered(QueueId::from_name, nth), id(CompanyId::from_name, "replayed"))
+        });
+        let agents = day.agents.iter().enumerate().map(|(nth, it)| facts::Agent {
+            name: it.name.clone(),
+            skills: skills(&it.skills).into_iter().map(SkillLevel::whole).collect(),
+            ..facts::Agent::new(numbered(AgentId::from_name, nth), CELL)
+        });
+        Self::defined(Vec::new(), queues.collect(), agents.collect(), now)
+    }
+
+    /// Creates the partition from definitions of cell 0. A day's indexes refer to `queues` and `agents`.
+    pub(crate) fn defined(
+        others: Vec<DirectoryFact>,
+        queues: Vec<facts::Queue>,
+        agents: Vec<facts::Agent>,
+        now: Timestamp,
+    ) -> Self {
+        let agent_ids: Vec<AgentId> = agents.iter().map(|it| it.agent_id.clone()).collect();
         let mut cell = Self {
             router: Router::new(CELL),
             now,
             company: id(CompanyId::from_name, "replayed"),
             node: id(NodeId::from_name, "replayed"),
-            queues: queues.collect(),
-            agent_places: agents.iter().cloned().zip(0..).collect(),
-            agents,
+            queues,
+            agent_places: agent_ids.iter().cloned().zip(0..).collect(),
+            agents: agent_ids,
             talks: BTreeMap::new(),
             wrap_ups: BTreeMap::new(),
             agents_position: 0,
             contacts_position: 0,
             token: 0,
+            exits: Vec::new(),
         };
         let mut definitions = vec![DirectoryFact::RevisionApplied {
             revision: 1,
@@ -117,15 +152,9 @@ impl Cell {
             effective_at: Timestamp(i64::MIN),
             source_sha256: String::new(),
         }];
-        definitions
-            .extend(cell.queues.iter().map(|(queue_id, skills)| cell.queue(queue_id, skills, &day.plan)));
-        for (agent_id, agent) in cell.agents.iter().zip(&day.agents) {
-            definitions.push(DirectoryFact::AgentDefined(facts::Agent {
-                name: agent.name.clone(),
-                skills: skills(&agent.skills).into_iter().map(SkillLevel::whole).collect(),
-                ..facts::Agent::new(agent_id.clone(), CELL)
-            }));
-        }
+        definitions.extend(others);
+        definitions.extend(cell.queues.iter().cloned().map(DirectoryFact::QueueDefined));
+        definitions.extend(agents.into_iter().map(DirectoryFact::AgentDefined));
         let outcome = outcome(now, 0, definitions);
         let mut heard = Vec::new();
         cell.give(Input::Directory { position: Position(0), outcome }, &mut heard);
@@ -141,15 +170,6 @@ impl Cell {
         cell.give(Input::Taken { owner, epoch: EPOCH }, &mut heard);
         cell.give(Input::CaughtUp, &mut heard);
         cell
-    }
-
-    fn queue(&self, queue_id: &QueueId, skills: &[Clause], plan: &QueuePlan) -> DirectoryFact {
-        DirectoryFact::QueueDefined(facts::Queue {
-            required_skills: skills.to_vec(),
-            wrap_up_mode: WrapUpMode::None,
-            plan: plan.clone(),
-            ..facts::Queue::new(queue_id.clone(), self.company.clone())
-        })
     }
 
     /// The router's next timeout.
@@ -196,15 +216,37 @@ impl Cell {
     /// A call comes to its queue.
     pub(crate) fn comes(&mut self, at: Timestamp, call: usize, it: &Call, heard: &mut Vec<AnsweredCall>) {
         self.now = at;
-        let (queue_id, required_skills) = self.queues[it.queue].clone();
+        self.requests(call, it, (it.queue, 1), it.priority, heard);
+    }
+
+    /// A call goes on to another queue, and keeps the time that it has waited.
+    pub(crate) fn moves(
+        &mut self,
+        call: usize,
+        it: &Call,
+        next: (usize, u32),
+        heard: &mut Vec<AnsweredCall>,
+    ) {
+        self.requests(call, it, next, self.queues[next.0].priority, heard);
+    }
+
+    fn requests(
+        &mut self,
+        call: usize,
+        it: &Call,
+        (queue, visit): (usize, u32),
+        priority: i32,
+        heard: &mut Vec<AnsweredCall>,
+    ) {
+        let queue = &self.queues[queue];
         let fact = ContactFact::ContactQueueRequested {
             contact_id: contact_id(call),
-            company_id: self.company.clone(),
-            queue_id,
-            visit: 1,
-            priority: it.priority,
-            enqueued_at: at - it.head_start,
-            required_skills,
+            company_id: queue.company_id.clone(),
+            queue_id: queue.queue_id.clone(),
+            visit,
+            priority,
+            enqueued_at: it.at - it.head_start,
+            required_skills: queue.required_skills.clone(),
             node_id: self.node.clone(),
             caller_digest: None,
             owner: None,
@@ -322,8 +364,18 @@ impl Cell {
                         let (contact_id, offer_id) = (offer.contact_id, offer.offer_id);
                         inputs.extend(self.connect(contact_id, offer_id, offer.agent_id, offer.token, heard));
                     }
+                    Output::TurnAway(command) => {
+                        let to = |it: &facts::Queue| matches!(&command.way_out.to, Destination::Queue(to) if *to == it.queue_id);
+                        let next = self.queues.iter().position(to).map(|queue| (queue, command.visit + 1));
+                        let at = self.now;
+                        self.exits.extend(call_of(&command.contact_id).map(|call| QueueExit {
+                            at,
+                            call,
+                            next,
+                        }));
+                    }
                     // Nothing here is lost or late, so there is nothing to take back.
-                    Output::Append(_) | Output::Cancel(_) | Output::Release(_) | Output::TurnAway(_) => {}
+                    Output::Append(_) | Output::Cancel(_) | Output::Release(_) => {}
                 }
             }
         }
@@ -346,7 +398,7 @@ impl Cell {
                 node_id: wish.node_id,
                 routing_epoch: EPOCH,
                 expires_at: wish.expires_at,
-                channel: Channel::Voice,
+                channel: wish.channel,
             });
         }
         vec![self.agents_record(reserved), Input::ReservationsAnswered { answers }]
@@ -361,7 +413,7 @@ impl Cell {
         token: u64,
         heard: &mut Vec<AnsweredCall>,
     ) -> Vec<Input> {
-        let call = contact_id.as_str().rsplit('_').next().and_then(|name| name.parse().ok());
+        let call = call_of(&contact_id);
         let (Some(call), Some(agent)) = (call, self.agent_places.get(&agent_id).copied()) else {
             return Vec::new();
         };

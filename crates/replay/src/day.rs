@@ -6,7 +6,7 @@ use std::collections::BinaryHeap;
 use trunkline_model::vocabulary::{Millis, QueuePlan, Timestamp};
 use trunkline_routing_rules::ExpectedWait;
 
-use crate::cell::{AnsweredCall, Cell};
+use crate::cell::{AnsweredCall, Cell, QueueExit};
 
 /// A queue and the skills that serve it, by name.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -114,7 +114,16 @@ pub fn play(day: &Day) -> Vec<End> {
 }
 
 /// As `play`, and calls `tell` with the expected wait of each call that has to wait, on its arrival.
-pub fn play_and_tell(day: &Day, mut tell: impl FnMut(usize, ExpectedWait)) -> Vec<End> {
+pub fn play_and_tell(day: &Day, tell: impl FnMut(usize, ExpectedWait)) -> Vec<End> {
+    play_in(day, |first| Cell::new(day, first), tell)
+}
+
+/// Plays the calls and shifts of a day in the partition that `cell` makes at the time of the first event.
+pub(crate) fn play_in(
+    day: &Day,
+    cell: impl FnOnce(Timestamp) -> Cell,
+    mut tell: impl FnMut(usize, ExpectedWait),
+) -> Vec<End> {
     let mut ends = vec![End::Left; day.calls.len()];
     let mut events: BinaryHeap<Reverse<(Timestamp, Event)>> = BinaryHeap::new();
     for (agent, it) in day.agents.iter().enumerate() {
@@ -125,7 +134,7 @@ pub fn play_and_tell(day: &Day, mut tell: impl FnMut(usize, ExpectedWait)) -> Ve
     }
     events.extend(day.calls.iter().enumerate().map(|(call, it)| Reverse((it.at, Event::Comes { call }))));
     let Some(first) = events.peek().map(|Reverse((at, _))| *at) else { return ends };
-    let mut cell = Cell::new(day, first);
+    let mut cell = cell(first);
     let mut heard = Vec::new();
     while let Some(next) = events.peek().map(|Reverse((at, _))| *at) {
         // The router's own timers come first.
@@ -163,6 +172,16 @@ pub fn play_and_tell(day: &Day, mut tell: impl FnMut(usize, ExpectedWait)) -> Ve
                     if let Some(expected) = cell.expected(call) {
                         tell(call, expected);
                     }
+                }
+            }
+        }
+        while let Some(QueueExit { at, call, next }) = cell.exits.pop() {
+            match next {
+                _ if ends[call] != End::Left => {}
+                Some(next) => cell.moves(call, &day.calls[call], next, &mut heard),
+                None => {
+                    ends[call] = End::FlowedOut { waited: at.since(day.calls[call].at) };
+                    cell.gives_up(at, call, &mut heard);
                 }
             }
         }

@@ -7,6 +7,8 @@
 //! What a log lacks is assumed, and the output lists the assumptions. See [`log`] for what is inferred, [`patience`] for how long
 //! answered callers would have waited, [`bank`] and [`queue_log`] for the supported logs, and [`text`] for their encodings.
 //!
+//! [`what_if`] plays a roster with the operator's own definitions, and prices it.
+//!
 //! [`cdr`] reads the CDRs of other products, [`import`] turns them into facts, and [`costs`] reads what is passed on to clients.
 
 mod agents;
@@ -27,5 +29,6 @@ pub mod random;
 mod sampling;
 pub mod strategy;
 pub mod table;
+pub mod what_if;
 
 pub use day::{Agent, Call, Day, End, Queue, Shift, play, play_and_tell};

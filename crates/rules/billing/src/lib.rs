@@ -52,7 +52,7 @@ pub use measured::{MeasuredItem, MeasuredWork};
 pub use rating::{amount, rate};
 pub use release::{Release, ReleaseRejection, release};
 pub use segments::{invoiced_items, round_per_contact};
-pub use staff::Staff;
+pub use staff::{Pay, Staff};
 pub use tariff::adjustments::{ServiceBasis, TermResult};
 pub use tariff::bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill, bill_contacts};
 pub use tariff::breakdown::Breakdown;

@@ -72,13 +72,15 @@ impl Staff {
 }
 
 /// The rules with their surcharges on the operator's clock.
-pub(super) struct Pay<'a> {
+#[derive(Debug)]
+pub struct Pay<'a> {
     zone: &'a str,
     calendars: &'a BTreeMap<CalendarId, Calendar>,
     surcharges: BTreeMap<String, (&'a PayRule, Surcharges)>,
 }
 
 impl<'a> Pay<'a> {
+    /// Pay on the clock of this zone; surcharges may name these calendars.
     pub fn new(zone: &'a str, calendars: &'a BTreeMap<CalendarId, Calendar>) -> Self {
         Self { zone, calendars, surcharges: BTreeMap::new() }
     }

@@ -1,0 +1,112 @@
+//! Two companies with a queue each, for eight hours.
+
+use trunkline_model::facts::{Combined, Contract, Credit, Measure, PaidTime, PayRule, Price, Tariff};
+use trunkline_model::samples::{self, euros, id};
+use trunkline_model::vocabulary::{Destination, Step, Term, TermMetric, TermPeriod};
+
+use super::*;
+
+const NAMES: [&str; 2] = ["aurora", "boreal"];
+const DAY: Shift = Shift { from: Timestamp(0), until: Timestamp(32 * QUARTER_HOUR_MS) };
+
+fn floor() -> Floor {
+    let term =
+        Term { target_basis_points: 8_000, ..Term::new("fast", TermMetric::ServiceLevel, TermPeriod::Month) };
+    let queue = |name: &str| Queue {
+        required_skills: vec![Clause::has(id(&format!("skl_{name}")))],
+        ..Queue::new(id(&format!("que_{name}")), id(&format!("cmp_{name}")))
+    };
+    let pay = PayRule {
+        name: "staff".to_owned(),
+        price: euros("15"),
+        paid: PaidTime::SignedIn,
+        surcharges: Vec::new(),
+        surcharges_combined: Combined::Highest,
+    };
+    Floor {
+        operator: Operator { pay_rules: vec![pay], ..samples::operator() },
+        companies: NAMES.map(|it| Company { terms: vec![term.clone()], ..samples::company(it) }).to_vec(),
+        queues: NAMES.map(queue).to_vec(),
+    }
+}
+
+/// Two erlangs each.
+fn loads() -> Vec<QueueLoad> {
+    let quarters = (0..32).map(|nth| (Timestamp(nth * QUARTER_HOUR_MS), 10.0, 180_000.0)).collect();
+    vec![QueueLoad { quarters, rates: false, patience_ms: 300_000.0 }; 2]
+}
+
+fn agents(skills: &[&[&str]]) -> Vec<RosteredAgent> {
+    let agent = |(nth, skills): (usize, &&[&str])| {
+        let skills = skills.iter().map(|it| SkillLevel::whole(id(&format!("skl_{it}")))).collect();
+        RosteredAgent {
+            agent: Agent { skills, ..samples::agent(&nth.to_string()) },
+            on_queue: vec![DAY],
+            off_queue: Vec::new(),
+        }
+    };
+    skills.iter().enumerate().map(agent).collect()
+}
+
+fn tallies(floor: &Floor, run: &Run) -> [ServiceTally; 2] {
+    NAMES.map(|name| {
+        let mut tally = ServiceTally::default();
+        floor.tally(run, &mut tally, |company_id, _| company_id.as_str().ends_with(name));
+        tally
+    })
+}
+
+#[test]
+fn the_same_agents_serve_both_companies_better_with_both_skills() {
+    let floor = floor();
+    let (aurora, boreal, both): (&[&str], &[&str], &[&str]) = (&["aurora"], &["boreal"], &NAMES);
+    let separate = floor.play(&loads(), &agents(&[aurora, aurora, aurora, boreal, boreal, boreal]), 1);
+    let shared = floor.play(&loads(), &agents(&[both; 6]), 1);
+    assert_eq!((separate.calls.len(), &separate.calls), (640, &shared.calls));
+    for (separate, shared) in tallies(&floor, &separate).into_iter().zip(tallies(&floor, &shared)) {
+        assert!(
+            separate.offered == 320 && separate.basis_points() < shared.basis_points(),
+            "{separate:?} {shared:?}"
+        );
+    }
+}
+
+#[test]
+fn a_step_of_a_plan_sends_calls_to_the_other_queue() {
+    let mut floor = floor();
+    let team = agents(&[&["boreal"][..]; 8]);
+    assert_eq!(tallies(&floor, &floor.play(&loads(), &team, 1))[0].answered, 0);
+    let to = Some(Destination::Queue(id("que_boreal")));
+    floor.queues[0].plan.steps = vec![Step { after_ms: Millis(1_000), to, ..Step::default() }];
+    assert!(tallies(&floor, &floor.play(&loads(), &team, 1))[0].answered > 300);
+}
+
+#[test]
+fn a_run_is_priced_by_contract_credits_and_pay() {
+    let (floor, team) = (floor(), agents(&[&NAMES[..]; 4]));
+    let credit = Credit {
+        term: "fast".to_owned(),
+        bonus: false,
+        point_basis_points: 100,
+        whole_points: false,
+        prices: Vec::new(),
+        limit_basis_points: 1_000,
+        contact_count_max: 0,
+    };
+    let tariff = Tariff {
+        prices: vec![Price::new("calls", Measure::Contacts, euros("2"))],
+        credits: vec![credit],
+        ..Tariff::default()
+    };
+    let contract = Contract { tariff: Some(Box::new(tariff)), ..samples::contract("aurora") };
+    let run = floor.play(&loads(), &team, 1);
+    let (_, money) =
+        PriceList { contracts: vec![contract], ..PriceList::default() }.price(&floor, &team, &run).unwrap();
+    let revenue = i64::try_from(tallies(&floor, &run)[0].answered).unwrap() * 2_000_000;
+    // Four agents for four erlangs miss the target by far, so the credit is at its limit.
+    assert_eq!(
+        (money[0].revenue_micros, money[0].credit_micros, money[1].revenue_micros),
+        (revenue, revenue / 10, 0)
+    );
+    assert_eq!(money[0].cost_micros + money[1].cost_micros, 4 * 8 * 15_000_000);
+}
