@@ -7,12 +7,16 @@
 //! |---|---|
 //! | fold the log; decide, append and reply | `owner.rs` |
 //! | what requests read, and their way to the owner | `context.rs` |
+//! | forecasts, staffing and what-if | `forecast/` |
+//! | rosters, requests and adherence; the solver's runs | `roster/` |
 //! | the gRPC services | `api.rs` |
 
 mod api;
 mod config;
 mod context;
+mod forecast;
 mod owner;
+mod roster;
 
 use std::net::TcpListener;
 use std::sync::Arc;

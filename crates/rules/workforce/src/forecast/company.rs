@@ -13,7 +13,7 @@ use trunkline_model::vocabulary::{CalendarId, CompanyId, Millis, QueueId, Timest
 use super::adjustments::AdjustmentRecord;
 use super::day::{ForecastDay, QueueDay};
 use super::demand::{QueueHistory, add_days, local_slot, midnight, quarter_hours, weekday};
-use super::model::{DayUse, HISTORY_DAY_COUNT_MAX, Model, UnusualDay, history_day_count};
+use super::model::{DayUse, HISTORY_DAY_COUNT_MAX, Model, UnusualDay, handle_times, history_day_count};
 
 /// The relative deviation of a day's level where no history tells it.
 const DEVIATION_WITHOUT_HISTORY: f64 = 0.25;
@@ -175,6 +175,24 @@ impl CompanyForecaster {
             day
         };
         (0..count).map(|nth| day(add_days(first, nth))).collect()
+    }
+
+    /// A past day as it was, in the form of a forecast.
+    pub fn actual_day(&self, date: Date, queue_ids: &[QueueId]) -> ForecastDay {
+        let quarters = quarter_hours(date, &self.zone);
+        let actual = |(queue_id, series): (&QueueId, &QueueSeries)| {
+            let volume: Vec<f64> = series.offered(date, &quarters).into_iter().map(f64::from).collect();
+            // A quarter-hour has too few contacts for a handle time of its own.
+            let hours = handle_times(series.history.get(&date).into_iter());
+            let handle_ms = quarters.iter().map(|(_, slot)| hours[slot / 4]).collect();
+            let (updated, unadjusted) = (volume.clone(), volume.iter().sum());
+            (
+                queue_id.clone(),
+                QueueDay { volume, updated, handle_ms, unadjusted, deviation: 0.0, dispersion: 0.0 },
+            )
+        };
+        let queues = self.selected(queue_ids).map(actual).collect();
+        ForecastDay { date, quarters, queues }
     }
 
     /// Some queues, or all when none is named.

@@ -229,7 +229,8 @@ fn spread(weekdays: &[Vec<Day<'_>>; 7], usual: &[f64; 7], profiles: &[[f64; SLOT
     )
 }
 
-fn handle_times<'a>(days: impl Iterator<Item = &'a DayDemand>) -> [f64; 24] {
+/// By hour of the day, drawn towards the overall mean.
+pub(super) fn handle_times<'a>(days: impl Iterator<Item = &'a DayDemand>) -> [f64; 24] {
     let mut hours = [(0.0, 0.0); 24];
     for day in days {
         for (slot, (handle_ms, count)) in day.handle_ms.iter().zip(&day.handled).enumerate() {

@@ -1,0 +1,147 @@
+//! Fetches what a company's forecasts need.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use tonic::transport::Channel;
+use tonic::{Request, Status};
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::calendar::{parse_date, time_zone};
+use trunkline_model::vocabulary::{CompanyId, QueueId, Timestamp};
+use trunkline_proto::reporting::v1::demand_service_client::DemandServiceClient;
+use trunkline_proto::reporting::v1::{DemandDay, GetDemandRequest};
+use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
+use trunkline_workforce_rules::forecast::{
+    CompanyForecaster, DayDemand, QueueHistory, add_days, days_between, local_slot,
+};
+
+use crate::api::invalid;
+use crate::context::Context;
+
+/// It leaves a third of a long-running request's time for the computation.
+const HISTORY_TIME_MAX: Duration = Duration::from_secs(20);
+
+/// Successive days in the operator's zone.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct DaySpan {
+    pub first: Date,
+    pub count: i32,
+}
+
+impl DaySpan {
+    /// The days of a request: from `date` or today, `count` or `usual` of them, and at most `count_max`.
+    pub fn requested(
+        context: &Context,
+        date: &str,
+        count: u32,
+        (usual, count_max): (u32, u32),
+    ) -> Result<Self, Status> {
+        if count > count_max {
+            return Err(invalid("MALFORMED_PERIOD", format!("day_count: expected at most {count_max}")));
+        }
+        let first = if date.is_empty() { today(context)? } else { day("date", date)? };
+        Ok(Self { first, count: (if count == 0 { usual } else { count }).cast_signed() })
+    }
+
+    pub fn last(self) -> Date {
+        add_days(self.first, self.count - 1)
+    }
+
+    pub fn dates(self) -> impl Iterator<Item = Date> {
+        (0..self.count).map(move |nth| add_days(self.first, nth))
+    }
+
+    /// With `margin` more days at both ends.
+    pub fn widened(self, margin: i32) -> Self {
+        Self { first: add_days(self.first, -margin), count: self.count + 2 * margin }
+    }
+}
+
+/// A day of a request, in the field of that name.
+pub(super) fn day(field: &str, text: &str) -> Result<Date, Status> {
+    let date = parse_date(text).map_err(|why| invalid("MALFORMED_PERIOD", format!("{field}: {why}")))?;
+    if (1971..=2999).contains(&date.year()) {
+        Ok(date)
+    } else {
+        Err(invalid("MALFORMED_PERIOD", format!("{field}: expected a year from 1971 to 2999")))
+    }
+}
+
+pub(super) fn zone_name(directory: &Directory, now: Timestamp) -> String {
+    directory.operator(now).map_or_else(|| "UTC".to_owned(), |it| it.time_zone.clone())
+}
+
+pub(super) fn zone_of(directory: &Directory, now: Timestamp) -> Result<TimeZone, Status> {
+    time_zone(&zone_name(directory, now)).map_err(|why| Status::internal(why.to_string()))
+}
+
+pub(super) fn today(context: &Context) -> Result<Date, Status> {
+    Ok(local_slot(context.platform.clock.now(), &context.with_directory(zone_of)?).0)
+}
+
+pub(super) fn unknown_company() -> Status {
+    status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company")
+}
+
+/// Runs a computation beside the owner's thread.
+pub(super) async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Status> + Send + 'static,
+) -> Result<T, Status> {
+    tokio::task::spawn_blocking(work)
+        .await
+        .unwrap_or_else(|_| Err(Status::internal("the forecast could not be computed")))
+}
+
+/// What the forecasts of some days need.
+pub(super) async fn forecaster(
+    context: &Context,
+    company_id: &CompanyId,
+    span: DaySpan,
+) -> Result<CompanyForecaster, Status> {
+    let cell = context.read(|_, directory, now| {
+        directory.company(company_id, now).map(|it| it.cell).ok_or_else(unknown_company)
+    })?;
+    let (first, last) = CompanyForecaster::history_span(span.first, span.last(), today(context)?);
+    let request = GetDemandRequest {
+        company_id: company_id.to_string(),
+        first_date: first.to_string(),
+        day_count: days_between(first, last).unsigned_abs() + 1,
+    };
+    let ask = |channel: Channel, time_max| {
+        let mut request = Request::new(request.clone());
+        request.set_timeout(time_max);
+        let mut client = DemandServiceClient::new(channel).max_decoding_message_size(16 * MESSAGE_BYTES_MAX);
+        async move { client.get_demand(request).await }
+    };
+    let mut histories = BTreeMap::<QueueId, QueueHistory>::new();
+    for day in Box::pin(context.reporting.ask(Some(cell), HISTORY_TIME_MAX, ask)).await?.days {
+        let (queue_id, date, demand) =
+            read_day(day).ok_or_else(|| Status::internal("reporting sent a malformed day"))?;
+        histories.entry(queue_id).or_default().insert(date, demand);
+    }
+    context.read(|state, directory, now| {
+        let adjustments = state.adjustments.of(company_id).to_vec();
+        Ok(CompanyForecaster::new(
+            directory,
+            company_id,
+            now,
+            zone_of(directory, now)?,
+            histories,
+            adjustments,
+        ))
+    })
+}
+
+fn read_day(day: DemandDay) -> Option<(QueueId, Date, DayDemand)> {
+    let demand = DayDemand {
+        offered: day.offered_count.try_into().ok()?,
+        handled: day.handled_count.try_into().ok()?,
+        handle_ms: day.handle_ms.try_into().ok()?,
+        wrap_up_ms: day.wrap_up_ms,
+        wait_ms: day.wait_ms,
+        abandoned_count: day.abandoned_count,
+    };
+    Some((day.queue_id.parse().ok()?, parse_date(&day.date).ok()?, demand))
+}

@@ -1,0 +1,43 @@
+//! Forecasts, staffing and what-if. Each answer is computed from reporting's history and the adjustments in the log (ADR 0057).
+//!
+//! | job | file |
+//! |---|---|
+//! | fetch what a company's forecasts need | `history.rs` |
+//! | the work of some queues on some days, and the agents for it | `workload.rs` |
+//! | `ForecastService` | `api.rs`, `answers.rs` |
+//! | `WhatIfService` | `what_if.rs`, `scenario.rs` |
+
+mod answers;
+mod api;
+mod history;
+mod scenario;
+mod what_if;
+mod workload;
+
+use tonic::Status;
+use trunkline_model::vocabulary::{Millis, StaffGroupId, Timestamp};
+use trunkline_workforce_rules::forecast::{days_between, local_slot};
+
+pub(crate) use self::api::ForecastApi;
+use self::history::{DaySpan, blocking, zone_of};
+pub(crate) use self::what_if::WhatIfApi;
+use self::workload::Workload;
+use crate::context::Context;
+
+/// The agents that a staff group needs on queue in each quarter-hour of `from..to`.
+pub(crate) async fn agents_needed(
+    context: &Context,
+    staff_group_id: &StaffGroupId,
+    from: Timestamp,
+    to: Timestamp,
+) -> Result<Vec<u32>, Status> {
+    let zone = context.with_directory(zone_of)?;
+    let (first, last) = (local_slot(from, &zone).0, local_slot(to - Millis(1), &zone).0);
+    let span = DaySpan { first, count: days_between(first, last) + 1 };
+    let workload = Workload::of_group(context, staff_group_id, span).await?;
+    blocking(move || {
+        let needs = workload.need(&workload.forecast()?, |_| true)?.into_iter();
+        Ok(needs.filter(|(at, _)| (from..to).contains(at)).map(|(_, need)| need.agent_count).collect())
+    })
+    .await
+}

@@ -1,0 +1,407 @@
+//! Answers `WhatIfService`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use jiff::civil::Date;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tonic::{Request, Response, Status};
+use trunkline_model::facts::workforce::Shift;
+use trunkline_model::facts::{Operator, Queue};
+use trunkline_model::vocabulary::{CompanyId, StaffGroupId};
+use trunkline_proto::workforce::v1 as api;
+use trunkline_proto::workforce::v1::what_if_service_server::WhatIfService;
+use trunkline_replay::what_if::{CompanyMoney, Floor, PriceList, QueueLoad, RosteredAgent, ServiceTally};
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_workforce_rules::forecast::{DayDemand, StaffingRules, add_days, midnight};
+
+use super::history::{DaySpan, blocking, unknown_company};
+use super::scenario::{Changes, bounds, needed, unrostered};
+use super::workload::{CompanyDays, Workload, is_backlog};
+use crate::api::{id, invalid};
+use crate::context::Context;
+
+/// The days of a request by default, and at most.
+const DAY_COUNTS: (u32, u32) = (1, 7);
+const RUN_COUNT_USUAL: u32 = 3;
+const RUN_COUNT_MAX: u32 = 10;
+/// The contacts of all runs of one alternative, so that a request ends within its 30 s.
+const CONTACT_COUNT_MAX: f64 = 150_000.0;
+/// The requests that are computed at once. Each takes a core.
+const AT_ONCE_MAX: usize = 2;
+/// The mean patience of a queue's callers where none has given up yet.
+const PATIENCE_MS_USUAL: f64 = 600_000.0;
+
+pub(crate) struct WhatIfApi {
+    context: Arc<Context>,
+    running: Arc<Semaphore>,
+}
+
+#[tonic::async_trait]
+impl WhatIfService for WhatIfApi {
+    async fn run_what_if(
+        &self,
+        request: Request<api::RunWhatIfRequest>,
+    ) -> Result<Response<api::RunWhatIfResponse>, Status> {
+        let it = request.into_inner();
+        let comparison = self.compare(&it.staff_group_id, it.scenario.unwrap_or_default(), false).await?;
+        Ok(Response::new(api::RunWhatIfResponse { comparison: Some(comparison) }))
+    }
+
+    async fn price_what_if(
+        &self,
+        request: Request<api::PriceWhatIfRequest>,
+    ) -> Result<Response<api::PriceWhatIfResponse>, Status> {
+        let it = request.into_inner();
+        let comparison = self.compare(&it.staff_group_id, it.scenario.unwrap_or_default(), true).await?;
+        Ok(Response::new(api::PriceWhatIfResponse { comparison: Some(comparison) }))
+    }
+
+    async fn get_sharing_saving(
+        &self,
+        request: Request<api::GetSharingSavingRequest>,
+    ) -> Result<Response<api::GetSharingSavingResponse>, Status> {
+        let request = request.into_inner();
+        let company_ids =
+            request.company_ids.iter().map(|it| id(it)).collect::<Result<BTreeSet<CompanyId>, _>>()?;
+        if !(2..=10).contains(&company_ids.len()) {
+            return Err(invalid("MALFORMED_SCENARIO", "company_ids: expected 2 to 10 different companies"));
+        }
+        let span = DaySpan::requested(&self.context, &request.date, request.day_count, DAY_COUNTS)?;
+        let (queues, agents, operator) = self.context.read(|_, directory, now| {
+            company_ids
+                .iter()
+                .try_for_each(|it| directory.company(it, now).map(drop).ok_or_else(unknown_company))?;
+            let queues =
+                directory.queues(now).filter(|it| company_ids.contains(&it.company_id) && !is_backlog(it));
+            let operator = directory.operator(now).cloned().ok_or_else(unknown_company)?;
+            Ok((queues.cloned().collect(), directory.agents(now).cloned().collect(), operator))
+        })?;
+        let permit = self.permit()?;
+        let workload = Workload::of(&self.context, queues, agents, StaffingRules::default(), span).await?;
+        let answer = blocking(move || {
+            let _running = permit;
+            sharing_saving(&Simulation::new(workload, operator)?)
+        });
+        answer.await.map(Response::new)
+    }
+}
+
+impl WhatIfApi {
+    pub fn new(context: Arc<Context>) -> Self {
+        Self { context, running: Arc::new(Semaphore::new(AT_ONCE_MAX)) }
+    }
+
+    fn permit(&self) -> Result<OwnedSemaphorePermit, Status> {
+        let busy = |_| {
+            status_of(
+                RejectionKind::ResourceExhausted,
+                "WHAT_IF_BUSY",
+                "two scenarios are being played; try again",
+            )
+        };
+        Arc::clone(&self.running).try_acquire_owned().map_err(busy)
+    }
+
+    async fn compare(
+        &self,
+        staff_group_id: &str,
+        scenario: api::Scenario,
+        priced: bool,
+    ) -> Result<api::WhatIfComparison, Status> {
+        let (context, staff_group_id): (_, StaffGroupId) = (&self.context, id(staff_group_id)?);
+        if scenario.run_count > RUN_COUNT_MAX || scenario.volume_basis_points > 100_000 {
+            return Err(invalid(
+                "MALFORMED_SCENARIO",
+                "expected a run_count of at most 10, and volume_basis_points of at most 100,000",
+            ));
+        }
+        let span = DaySpan::requested(context, &scenario.date, scenario.day_count, DAY_COUNTS)?;
+        let changes = context.read(|_, directory, now| Changes::read(&scenario, directory, now))?;
+        let permit = self.permit()?;
+        let workload = Workload::of_group(context, &staff_group_id, span).await?;
+        let (from, to) = bounds(&workload);
+        let (rosters, operator, prices) = context.read(|state, directory, now| {
+            let shifts = |draft| {
+                state.rosters.shifts_of_group(&staff_group_id, from, to, draft).into_iter().cloned().collect()
+            };
+            let rosters: [Vec<Shift>; 2] = [shifts(false), shifts(scenario.drafted)];
+            // Imported days lie before the first contract; today's stands in for them.
+            let contracts = workload.companies.keys().flat_map(|it| {
+                let then = directory.contract_at(it, from);
+                if then.is_empty() { directory.contract_at(it, now) } else { then }
+            });
+            let calendars = directory.calendars(now).map(|it| (it.calendar_id.clone(), it.clone())).collect();
+            let prices =
+                PriceList { contracts: contracts.cloned().collect(), calendars, wrap_up_shares: Vec::new() };
+            Ok((
+                rosters,
+                directory.operator(now).cloned().ok_or_else(unknown_company)?,
+                priced.then_some(prices),
+            ))
+        })?;
+        blocking(move || {
+            let _running = permit;
+            comparison(&Simulation::new(workload, operator)?, &scenario, &changes, &rosters, prices)
+        })
+        .await
+    }
+}
+
+fn comparison(
+    simulation: &Simulation,
+    scenario: &api::Scenario,
+    changes: &Changes,
+    [published, proposed]: &[Vec<Shift>; 2],
+    prices: Option<PriceList>,
+) -> Result<api::WhatIfComparison, Status> {
+    let (workload, floor) = (&simulation.workload, simulation.floor(|_| true));
+    let volume = if scenario.volume_basis_points == 0 {
+        1.0
+    } else {
+        f64::from(scenario.volume_basis_points) / 10_000.0
+    };
+    let run_count = simulation.run_count(scenario.run_count, volume.max(1.0))?;
+    let needs = workload.need(&simulation.days, |it| !is_backlog(it))?;
+    let wrap_up_shares = floor
+        .queues
+        .iter()
+        .map(|it| simulation.ratio(it, |day| (day.wrap_up_ms, day.handle_ms.iter().sum())).unwrap_or(0.0));
+    let prices = prices.map(|it| PriceList { wrap_up_shares: wrap_up_shares.collect(), ..it });
+    let (mut before, mut after) =
+        (changes.rostered(workload, published), changes.rostered(workload, proposed));
+    changes.apply(workload, &floor, &mut after)?;
+    before.extend(needed(workload, &floor, &needs, &unrostered(workload, published))?);
+    after.extend(needed(workload, &floor, &needs, &unrostered(workload, proposed))?);
+    let [baseline, scenario] = [(before, 1.0), (after, volume)].map(|(agents, volume)| {
+        let mut totals = Totals::new(run_count);
+        totals.play(simulation, &floor, &agents, volume, prices.as_ref());
+        totals
+    });
+    let unplayed = workload.queues.iter().filter(|it| !floor.queues.contains(it));
+    Ok(api::WhatIfComparison {
+        baseline: Some(baseline.answer()),
+        scenario: Some(scenario.answer()),
+        unrostered_dates: unrostered(workload, published).iter().map(ToString::to_string).collect(),
+        unplayed_queue_ids: unplayed.map(|it| it.queue_id.to_string()).collect(),
+        currency: baseline.currency,
+        money_problem: baseline.money_problem,
+        run_count,
+    })
+}
+
+/// Erlang C proposes the agents, and the router verifies their service.
+fn sharing_saving(simulation: &Simulation) -> Result<api::GetSharingSavingResponse, Status> {
+    let (workload, run_count) = (&simulation.workload, simulation.run_count(0, 1.0)?);
+    let dates: Vec<Date> = workload.span.dates().collect();
+    let play = |totals: &mut Totals, only: Option<&CompanyId>| {
+        let wanted = |it: &Queue| only.is_none_or(|company_id| it.company_id == *company_id);
+        let floor = simulation.floor(wanted);
+        if let Some(company_id) = only.filter(|_| floor.queues.is_empty()) {
+            let message = format!(
+                "{company_id} has no forecast of calls or chats for these days: it has too little history"
+            );
+            return Err(status_of(RejectionKind::FailedPrecondition, "NO_FORECAST", message));
+        }
+        let agents = needed(workload, &floor, &workload.need(&simulation.days, wanted)?, &dates)?;
+        totals.play(simulation, &floor, &agents, 1.0, None);
+        Ok(u32::try_from(agents.len()).unwrap_or(u32::MAX))
+    };
+    let (mut separate, mut shared) = (Totals::new(run_count), Totals::new(run_count));
+    let each = workload.companies.keys().map(|it| play(&mut separate, Some(it)));
+    let separate_agent_count = each.sum::<Result<u32, Status>>()?;
+    let shared_agent_count = play(&mut shared, None)?;
+    Ok(api::GetSharingSavingResponse {
+        separate_agent_count,
+        shared_agent_count,
+        separate: Some(separate.answer()),
+        shared: Some(shared.answer()),
+    })
+}
+
+/// The contacts of the played days: past ones as they were, and the others as forecast.
+struct Simulation {
+    workload: Workload,
+    operator: Operator,
+    days: CompanyDays,
+}
+
+impl Simulation {
+    fn new(workload: Workload, operator: Operator) -> Result<Self, Status> {
+        let days = workload.actual_or_forecast()?;
+        Ok(Self { workload, operator, days })
+    }
+
+    /// The selected queues of calls and chats that have contacts or a forecast.
+    fn floor(&self, wanted: impl Fn(&Queue) -> bool) -> Floor {
+        let known = |it: &Queue| {
+            self.workload
+                .within(&self.days[&it.company_id])
+                .iter()
+                .any(|day| day.queues.contains_key(&it.queue_id))
+        };
+        let queues: Vec<Queue> = self
+            .workload
+            .queues
+            .iter()
+            .filter(|it| !is_backlog(it) && known(it) && wanted(it))
+            .cloned()
+            .collect();
+        let companies = self.workload.companies.values().map(|(company, _)| company);
+        let companies = companies
+            .filter(|company| queues.iter().any(|it| it.company_id == company.company_id))
+            .cloned()
+            .collect();
+        Floor { operator: self.operator.clone(), companies, queues }
+    }
+
+    /// The runs that were asked for, or as many as the limit of contacts allows.
+    fn run_count(&self, asked: u32, volume: f64) -> Result<u32, Status> {
+        let days = self.days.values().flat_map(|it| self.workload.within(it));
+        let contacts = days.map(|it| it.total().mean).sum::<f64>() * volume;
+        if contacts > CONTACT_COUNT_MAX {
+            let message = format!(
+                "these days have {contacts:.0} contacts, and at most {CONTACT_COUNT_MAX} can be played: choose fewer days"
+            );
+            return Err(invalid("TOO_MANY_CONTACTS", message));
+        }
+        Ok((if asked == 0 { RUN_COUNT_USUAL } else { asked })
+            .min((CONTACT_COUNT_MAX / contacts.max(1.0)) as u32))
+    }
+
+    /// The ratio of two sums over a queue's history; `None` when the second is zero.
+    fn ratio(&self, queue: &Queue, parts: impl Fn(&DayDemand) -> (i64, i64)) -> Option<f64> {
+        let history = &self.workload.companies[&queue.company_id].1.queues.get(&queue.queue_id)?.history;
+        let (above, below) = history.values().map(parts).fold((0, 0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
+        (below > 0).then(|| above as f64 / below as f64)
+    }
+
+    /// A forecast day varies as the `run`th latest real day of its kind did.
+    fn loads(&self, floor: &Floor, run: u32, volume: f64) -> Vec<QueueLoad> {
+        let (workload, today) = (&self.workload, self.workload.today());
+        let runs: BTreeMap<_, _> =
+            workload.companies.iter().map(|(it, (_, company))| (it, company.run_now(workload.now))).collect();
+        let load = |queue: &Queue| {
+            let patience_ms = self
+                .ratio(queue, |day| (day.wait_ms, day.abandoned_count.into()))
+                .unwrap_or(PATIENCE_MS_USUAL);
+            let mut load = QueueLoad { quarters: Vec::new(), rates: false, patience_ms };
+            for day in workload.within(&self.days[&queue.company_id]) {
+                let Some(forecast) = day.queues.get(&queue.queue_id) else { continue };
+                let variation = runs[&queue.company_id]
+                    .variation(&queue.queue_id, day, run as usize)
+                    .filter(|_| day.date >= today);
+                load.rates |= day.date >= today && variation.is_none();
+                load.quarters.extend(day.quarters.iter().enumerate().map(|(nth, (at, _))| {
+                    let factor = variation.as_ref().map_or(1.0, |it| it[nth]);
+                    (*at, forecast.updated[nth] * factor * volume, forecast.handle_ms[nth])
+                }));
+            }
+            load
+        };
+        floor.queues.iter().map(load).collect()
+    }
+}
+
+/// The sums of all runs of one alternative.
+#[derive(Default)]
+struct Totals {
+    run_count: u32,
+    companies: BTreeMap<CompanyId, CompanyTotals>,
+    days: BTreeMap<Date, ServiceTally>,
+    on_queue_ms: i64,
+    currency: String,
+    money_problem: String,
+}
+
+#[derive(Default)]
+struct CompanyTotals {
+    tally: ServiceTally,
+    /// The service level of each run.
+    levels: Vec<u32>,
+    target_basis_points: u32,
+    money: Vec<CompanyMoney>,
+}
+
+impl Totals {
+    fn new(run_count: u32) -> Self {
+        Self { run_count, ..Self::default() }
+    }
+
+    fn play(
+        &mut self,
+        simulation: &Simulation,
+        floor: &Floor,
+        agents: &[RosteredAgent],
+        volume: f64,
+        prices: Option<&PriceList>,
+    ) {
+        let Workload { span, zone, .. } = &simulation.workload;
+        self.on_queue_ms +=
+            agents.iter().flat_map(|it| &it.on_queue).map(|it| it.until.since(it.from).0).sum::<i64>();
+        for nth in 0..self.run_count {
+            let run = floor.play(&simulation.loads(floor, nth, volume), agents, nth.into());
+            for date in span.dates() {
+                let day = midnight(date, zone)..midnight(add_days(date, 1), zone);
+                floor.tally(&run, self.days.entry(date).or_default(), |_, at| day.contains(&at));
+            }
+            let mut money = Vec::new();
+            match prices.map(|it| it.price(floor, agents, &run)) {
+                Some(Ok((currency, amounts))) => (self.currency, money) = (currency.to_string(), amounts),
+                Some(Err(why)) => self.money_problem = why.to_string(),
+                None => {}
+            }
+            for (index, company) in floor.companies.iter().enumerate() {
+                let (totals, mut own) =
+                    (self.companies.entry(company.company_id.clone()).or_default(), ServiceTally::default());
+                for tally in [&mut totals.tally, &mut own] {
+                    floor.tally(&run, tally, |company_id, _| *company_id == company.company_id);
+                }
+                let queues = floor.queues.iter().filter(|it| it.company_id == company.company_id);
+                totals.target_basis_points =
+                    queues.map(|it| company.service_goal(it).basis_points).max().unwrap_or_default();
+                totals.levels.extend(own.basis_points());
+                totals.money.extend(money.get(index).copied());
+            }
+        }
+    }
+
+    fn answer(&self) -> api::WhatIfResult {
+        let runs = u64::from(self.run_count.max(1));
+        let mean = |sum: u64| (sum + runs / 2) / runs;
+        let company = |(company_id, it): (&CompanyId, &CompanyTotals)| api::WhatIfCompany {
+            company_id: company_id.to_string(),
+            offered_count: mean(it.tally.offered),
+            abandoned_count: mean(it.tally.abandoned),
+            service_level_basis_points: it.tally.basis_points(),
+            low_basis_points: it.levels.iter().copied().min().unwrap_or_default(),
+            high_basis_points: it.levels.iter().copied().max().unwrap_or_default(),
+            target_basis_points: it.target_basis_points,
+            answer_wait_ms: it.tally.answered_wait.0 / it.tally.answered.max(1).cast_signed(),
+            money: mean_money(&it.money),
+        };
+        let day = |(date, it): (&Date, &ServiceTally)| api::WhatIfDay {
+            date: date.to_string(),
+            offered_count: mean(it.offered),
+            service_level_basis_points: it.basis_points(),
+        };
+        api::WhatIfResult {
+            companies: self.companies.iter().map(company).collect(),
+            days: self.days.iter().map(day).collect(),
+            on_queue_ms: self.on_queue_ms,
+        }
+    }
+}
+
+fn mean_money(runs: &[CompanyMoney]) -> Option<api::WhatIfMoney> {
+    let mean =
+        |part: fn(&CompanyMoney) -> i64| runs.iter().map(part).sum::<i64>().checked_div(runs.len() as i64);
+    let (revenue_micros, credit_micros, cost_micros) =
+        (mean(|it| it.revenue_micros)?, mean(|it| it.credit_micros)?, mean(|it| it.cost_micros)?);
+    Some(api::WhatIfMoney {
+        revenue_micros,
+        credit_micros,
+        cost_micros,
+        margin_micros: revenue_micros - credit_micros - cost_micros,
+    })
+}
