@@ -27,6 +27,8 @@ async function clientPages(api: Api): Promise<View[]> {
     `/cmp_aurora/disputes/${disputes[0]?.disputeId}`,
     '/cmp_aurora/exports',
     '/cmp_aurora/agreement',
+    ['/cmp_aurora/agreement/approvals', 'article .acts button'],
+    ['/cmp_aurora/agreement/trial', '.heading button'],
     '/cmp_aurora/wall',
     '/cmp_borealis/calls',
   ];
@@ -49,6 +51,7 @@ const STAFF_PAGES: View[] = [
   '/setup/document',
   ['/setup/access', '.heading button'],
   '/setup/audit',
+  '/cmp_aurora/agreement/certifications',
   '/admin/billing',
   '/margin',
 ];

@@ -1,6 +1,46 @@
 // Made by tools/api.js from the gateway’s OpenAPI document.
 
 export interface paths {
+    "/v1/adherence": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the adherence and conformance of agents in a period, up to now.
+         * @description Lists the adherence and conformance of agents in a period, up to now.
+         */
+        get: operations["ListAdherence"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/adherence/excuses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Excuses the exceptions of agents in a span.
+         * @description Excuses the exceptions of agents in a span.
+         */
+        post: operations["ExcuseExceptions"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents": {
         parameters: {
             query?: never;
@@ -334,6 +374,66 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/absences": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Records approved leave, such as a sick day, and removes the shifts in it.
+         * @description Records approved leave, such as a sick day, and removes the shifts in it.
+         */
+        post: operations["RecordAbsence"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/adherence": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns an agent's own adherence today and in this month.
+         * @description Returns an agent's own adherence today and in this month.
+         */
+        get: operations["GetAgentAdherence"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/calendar-feed": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Issues a secret address for the agent's shifts as iCalendar, or revokes it. The former address stops working.
+         * @description Issues a secret address for the agent's shifts as iCalendar, or revokes it. The former address stops working.
+         */
+        post: operations["ChangeCalendarFeed"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/call": {
         parameters: {
             query?: never;
@@ -520,6 +620,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/contacts/{contact_id}:saveScriptAnswers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Validates and saves an agent's answers, and says which page follows. From the answer until the end of wrap-up.
+         * @description Validates and saves an agent's answers, and says which page follows. From the answer until the end of wrap-up.
+         */
+        post: operations["SaveScriptAnswers"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/contacts/{contact_id}:typing": {
         parameters: {
             query?: never;
@@ -620,6 +740,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/reasons": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the reasons from which an agent chooses for a contact that it served.
+         * @description Lists the reasons from which an agent chooses for a contact that it served.
+         */
+        get: operations["ListContactReasons"];
+        put?: never;
+        /**
+         * Names the reason for a contact, until a day after its end.
+         * @description Names the reason for a contact, until a day after its end.
+         */
+        post: operations["ChooseContactReason"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/contacts/{contact_id}/thread": {
         parameters: {
             query?: never;
@@ -660,6 +804,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/contests/{contest_id}:enter": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Enters or leaves a contest.
+         * @description Enters or leaves a contest.
+         */
+        post: operations["EnterContest"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/day": {
         parameters: {
             query?: never;
@@ -674,6 +838,106 @@ export interface paths {
         get: operations["GetAgentDay"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/evaluations/{evaluation_id}:appeal": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Objects to answers of an evaluation: once, within 14 days of its release.
+         * @description Objects to answers of an evaluation: once, within 14 days of its release.
+         */
+        post: operations["RaiseAppeal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/exams": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the exams of the companies in the agent's cell, with the agent's certification and last attempt.
+         * @description Lists the exams of the companies in the agent's cell, with the agent's certification and last attempt.
+         */
+        get: operations["ListExams"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/exams/{exam_id}:begin": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begins an attempt, or returns the one in progress.
+         * @description Begins an attempt, or returns the one in progress.
+         */
+        post: operations["BeginExam"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/exams/{exam_id}:submit": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Marks an attempt. A pass certifies the agent. Submitted again, an attempt keeps its first result.
+         * @description Marks an attempt. A pass certifies the agent. Submitted again, an attempt keeps its first result.
+         */
+        post: operations["SubmitExam"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/leave": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Asks for whole days of leave.
+         * @description Asks for whole days of leave.
+         */
+        post: operations["RequestLeave"];
         delete?: never;
         options?: never;
         head?: never;
@@ -700,6 +964,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/quality": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns an agent's KPI, evaluations and contests.
+         * @description Returns an agent's KPI, evaluations and contests.
+         */
+        get: operations["GetOwnQuality"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/queues": {
         parameters: {
             query?: never;
@@ -714,6 +998,106 @@ export interface paths {
         get: operations["ListAgentQueues"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/shift-requests/{request_id}/answer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Accepts or declines a swap or an offered shift, or withdraws the agent's own request.
+         * @description Accepts or declines a swap or an offered shift, or withdraws the agent's own request.
+         */
+        post: operations["AnswerShiftRequest"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/shift-requests/{request_id}/decision": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Approves or declines a request. Approval changes the published roster.
+         * @description Approves or declines a request. Approval changes the published roster.
+         */
+        post: operations["DecideShiftRequest"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/shifts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists an agent's published shifts and requests, from today on.
+         * @description Lists an agent's published shifts and requests, from today on.
+         */
+        get: operations["ListAgentShifts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/swap-options": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the swaps of a shift that break no rule.
+         * @description Lists the swaps of a shift that break no rule.
+         */
+        get: operations["ListSwapOptions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/swaps": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Asks a colleague to take or exchange a shift. A planner decides once the colleague has accepted.
+         * @description Asks a colleague to take or exchange a shift. A planner decides once the colleague has accepted.
+         */
+        post: operations["RequestSwap"];
         delete?: never;
         options?: never;
         head?: never;
@@ -772,6 +1156,26 @@ export interface paths {
          * @description Returns the saved draft, as the leader has it.
          */
         get: operations["GetWrapUpDraft"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/assignments": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the evaluations that wait for a score, a release or the decision of an appeal, oldest first.
+         * @description Lists the evaluations that wait for a score, a release or the decision of an appeal, oldest first.
+         */
+        get: operations["ListAssignments"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1040,6 +1444,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/bonuses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the bonuses that are paid for a month, or a company's part of those that were earned in it.
+         * @description Lists the bonuses that are paid for a month, or a company's part of those that were earned in it.
+         */
+        get: operations["ListBonuses"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/abandoned": {
         parameters: {
             query?: never;
@@ -1060,6 +1484,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/assignments:draw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Samples the contacts that ended since the last draw, without waiting for the end of the week.
+         * @description Samples the contacts that ended since the last draw, without waiting for the end of the week.
+         */
+        post: operations["DrawSample"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/balance": {
         parameters: {
             query?: never;
@@ -1072,6 +1516,26 @@ export interface paths {
          * @description Returns where the time of a month went: charged, free by rule, or suspended.
          */
         get: operations["GetWorkBalance"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/calibrations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the latest 200 calibrations, newest first, without forms and scores.
+         * @description Lists the latest 200 calibrations, newest first, without forms and scores.
+         */
+        get: operations["ListCalibrations"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1104,6 +1568,213 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/attempts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the attempts of a period, each with the evidence of its permit.
+         * @description Returns the attempts of a period, each with the evidence of its permit.
+         */
+        get: operations["DownloadAttempts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/compliance": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns abandon rates, calling hours and rule sets for each day of a period.
+         * @description Returns abandon rates, calling hours and rule sets for each day of a period.
+         */
+        get: operations["GetComplianceReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/day": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the attempts of a day by outcome and by quarter-hour.
+         * @description Returns the attempts of a day by outcome and by quarter-hour.
+         */
+        get: operations["GetCampaignDay"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/funnel": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the way from the rows of all lists to the results.
+         * @description Returns the way from the rows of all lists to the results.
+         */
+        get: operations["GetFunnel"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/leads": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Adds up to 1,000 leads at once, as a list of their own.
+         * @description Adds up to 1,000 leads at once, as a list of their own.
+         *     A repeated request changes nothing.
+         */
+        post: operations["AddLeads"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/lists": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the lists of a campaign, newest first, with the imports in progress.
+         * @description Lists the lists of a campaign, newest first, with the imports in progress.
+         */
+        get: operations["ListLeadLists"];
+        put?: never;
+        /**
+         * Begins to import an uploaded file; ListLeadLists shows the progress.
+         * @description Begins to import an uploaded file; ListLeadLists shows the progress.
+         *     The same file, read in the same way, is the same list and changes nothing.
+         */
+        post: operations["ImportList"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/results": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the client's rows in their order, with the results as further columns.
+         * @description Returns the client's rows in their order, with the results as further columns.
+         */
+        get: operations["DownloadListResults"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/rows": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the rows of a list in their order, each with its fate.
+         * @description Lists the rows of a list in their order, each with its fate.
+         */
+        get: operations["ListRows"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/uploads": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stores the next part of a file.
+         * @description Stores the next part of a file.
+         *     An upload is deleted with its import, or an hour after its last part.
+         */
+        post: operations["UploadListPart"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/uploads/{upload_id}/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Says how an uploaded file would be read, and changes nothing.
+         * @description Says how an uploaded file would be read, and changes nothing.
+         */
+        post: operations["PreviewList"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/cases": {
         parameters: {
             query?: never;
@@ -1118,6 +1789,66 @@ export interface paths {
         get: operations["ListCases"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/certifications": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the agents of the company's cell with their certifications, and the queues that are about to lose their last certified agent.
+         * @description Lists the agents of the company's cell with their certifications, and the queues that are about to lose their last certified agent.
+         */
+        get: operations["ListCertifications"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/certifications/{agent_id}:grant": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Certifies an agent without an exam, for the exam's validity.
+         * @description Certifies an agent without an exam, for the exam's validity.
+         */
+        post: operations["GrantCertification"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/certifications/{agent_id}:revoke": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends an agent's certification. Conversations in progress go on.
+         * @description Ends an agent's certification. Conversations in progress go on.
+         */
+        post: operations["RevokeCertification"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1188,6 +1919,227 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/contacts/{contact_id}/assignments": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Picks a contact for evaluation. Such a pick stays out of published figures.
+         * @description Picks a contact for evaluation. Such a pick stays out of published figures.
+         */
+        post: operations["AssignEvaluation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/assignments/{evaluation_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns an evaluation in any state, whole.
+         * @description Returns an evaluation in any state, whole.
+         */
+        get: operations["GetAssignment"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/assignments/{evaluation_id}:cancel": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Cancels an evaluation that is not released.
+         * @description Cancels an evaluation that is not released.
+         */
+        post: operations["CancelEvaluation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/assignments/{evaluation_id}:coach": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Adds a note that the agent reads and the client does not.
+         * @description Adds a note that the agent reads and the client does not.
+         */
+        post: operations["AddCoachingNote"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/assignments/{evaluation_id}:decide": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Decides an appeal. The first evaluator cannot.
+         * @description Decides an appeal. The first evaluator cannot.
+         */
+        post: operations["DecideAppeal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/assignments/{evaluation_id}:submit": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stores answers and comments, and may release the evaluation.
+         * @description Stores answers and comments, and may release the evaluation.
+         */
+        post: operations["SubmitEvaluation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/calibrations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Opens a calibration. Its author's answers are the reference.
+         * @description Opens a calibration. Its author's answers are the reference.
+         */
+        post: operations["OpenCalibration"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/calibrations/{calibration_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a calibration. Until it is closed, it has only the requester's own answers.
+         * @description Returns a calibration. Until it is closed, it has only the requester's own answers.
+         */
+        get: operations["GetCalibration"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/calibrations/{calibration_id}:close": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Closes a calibration that has its reference.
+         * @description Closes a calibration that has its reference.
+         */
+        post: operations["CloseCalibration"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/calibrations/{calibration_id}:score": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stores or replaces the requester's answers.
+         * @description Stores or replaces the requester's answers.
+         */
+        post: operations["ScoreCalibration"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/evaluations/{evaluation_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a released evaluation, without logins, coaching notes and the texts of its appeal. Where the operator hides
+         * @description Returns a released evaluation, without logins, coaching notes and the texts of its appeal. Where the operator hides
+         *     the names of agents, it has no comments.
+         */
+        get: operations["GetEvaluation"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/contacts/{contact_id}/recording": {
         parameters: {
             query?: never;
@@ -1201,6 +2153,26 @@ export interface paths {
          *     NOT_FOUND when there is none for the company and contact, or when it was deleted.
          */
         get: operations["GetRecording"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/recording/transcript": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the speech figures and the transcript of a recording, as far as they exist.
+         * @description Returns the speech figures and the transcript of a recording, as far as they exist.
+         */
+        get: operations["GetCallTranscript"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1223,6 +2195,30 @@ export interface paths {
         get: operations["GetTranscript"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contests": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the latest contests of a company, newest first.
+         * @description Lists the latest contests of a company, newest first.
+         */
+        get: operations["ListContests"];
+        put?: never;
+        /**
+         * Announces a contest of at most two weeks, at least four weeks after the last one.
+         * @description Announces a contest of at most two weeks, at least four weeks after the last one.
+         */
+        post: operations["OpenContest"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1353,6 +2349,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/evaluations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the released evaluations of a month's contacts, newest first, without answers and comments.
+         * @description Lists the released evaluations of a month's contacts, newest first, without answers and comments.
+         */
+        get: operations["ListEvaluations"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/events": {
         parameters: {
             query?: never;
@@ -1433,6 +2449,150 @@ export interface paths {
         get: operations["GetExportFile"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forecast": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the forecast of some days by quarter-hour, beside the contacts that were offered.
+         * @description Returns the forecast of some days by quarter-hour, beside the contacts that were offered.
+         */
+        get: operations["GetForecast"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forecast/accuracy": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns how good the forecasts of the last four weeks were.
+         * @description Returns how good the forecasts of the last four weeks were.
+         */
+        get: operations["GetForecastAccuracy"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forecast/adjustments": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the adjustments and promotions in force.
+         * @description Lists the adjustments and promotions in force.
+         */
+        get: operations["ListAdjustments"];
+        put?: never;
+        /**
+         * Adjusts the forecast, or excludes days from its history.
+         * @description Adjusts the forecast, or excludes days from its history.
+         */
+        post: operations["AdjustForecast"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forecast/adjustments/{adjustment_id}:withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Withdraws an adjustment or a promotion.
+         * @description Withdraws an adjustment or a promotion.
+         */
+        post: operations["WithdrawAdjustment"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forecast/promotions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Announces a promotion, or gives the client's own figures.
+         * @description Announces a promotion, or gives the client's own figures.
+         */
+        post: operations["AnnouncePromotion"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forecast/promotions/{adjustment_id}:withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Withdraws a promotion.
+         * @description Withdraws a promotion.
+         */
+        post: operations["WithdrawPromotion"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forms/{form_id}:score": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Computes the score of some answers. Stores nothing.
+         * @description Computes the score of some answers. Stores nothing.
+         */
+        post: operations["PreviewScore"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1741,6 +2901,166 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/proposals": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists a company's pending proposals and the last 100 others, newest first.
+         * @description Lists a company's pending proposals and the last 100 others, newest first.
+         */
+        get: operations["ListProposals"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/proposals/{proposal_id}:approve": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Puts a proposal in force, from its planned date or from now, whichever is later. Only a manager of the company may.
+         * @description Puts a proposal in force, from its planned date or from now, whichever is later. Only a manager of the company may.
+         */
+        post: operations["ApproveProposal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/proposals/{proposal_id}:override": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Puts a pending or rejected proposal in force without approval. The company sees the reason at once.
+         * @description Puts a pending or rejected proposal in force without approval. The company sees the reason at once.
+         */
+        post: operations["OverrideProposal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/proposals/{proposal_id}:reject": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Rejects a proposal. Only a manager of the company may.
+         * @description Rejects a proposal. Only a manager of the company may.
+         */
+        post: operations["RejectProposal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/proposals/{proposal_id}:withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes a pending or rejected proposal back. The same changes then make a new one.
+         * @description Takes a pending or rejected proposal back. The same changes then make a new one.
+         */
+        post: operations["WithdrawProposal"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/quality": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the figures of the contacts that ended in a month.
+         * @description Returns the figures of the contacts that ended in a month.
+         */
+        get: operations["GetQualityFigures"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/quality/contacts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the contacts that count against a figure, or that have a reason.
+         * @description Lists the contacts that count against a figure, or that have a reason.
+         */
+        get: operations["ListFigureContacts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/queue-charges": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the charges of a month by queue, from which a campaign's cost per result follows.
+         * @description Returns the charges of a month by queue, from which a campaign's cost per result follows.
+         */
+        get: operations["GetQueueCharges"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/report": {
         parameters: {
             query?: never;
@@ -1801,6 +3121,26 @@ export interface paths {
          *     What it has written is kept as long as any export.
          */
         delete: operations["DeleteSchedule"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/speech": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Sums a company's speech figures and phrases over a period, and says how many recordings wait.
+         * @description Sums a company's speech figures and phrases over a period, and says how many recordings wait.
+         */
+        get: operations["GetSpeechReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -1980,6 +3320,126 @@ export interface paths {
         get: operations["GetThreadHtml"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/transcripts:search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Searches a company's transcripts. The words travel in the body, so that no proxy logs them.
+         * @description Searches a company's transcripts. The words travel in the body, so that no proxy logs them.
+         */
+        post: operations["SearchTranscripts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/trial": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the trial with its exit criteria, defects and decisions.
+         * @description Returns the trial with its exit criteria, defects and decisions.
+         */
+        get: operations["GetTrial"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/trial:decide": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends or extends the trial, and freezes its figures. Only a manager of the company may.
+         * @description Ends or extends the trial, and freezes its figures. Only a manager of the company may.
+         */
+        post: operations["DecideTrial"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/trial/defects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Records a defect.
+         * @description Records a defect.
+         */
+        post: operations["RaiseDefect"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/trial/defects/{defect_id}:review": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Closes or reopens a defect. Only a manager of the company may.
+         * @description Closes or reopens a defect. Only a manager of the company may.
+         */
+        post: operations["ReviewDefect"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/trial/defects/{defect_id}:update": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Sets a defect's owner and due date, or marks it fixed.
+         * @description Sets a defect's owner and due date, or marks it fixed.
+         */
+        post: operations["UpdateDefect"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3102,6 +4562,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/kpis": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the KPIs of a month.
+         * @description Lists the KPIs of a month.
+         */
+        get: operations["ListKpis"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/leases": {
         parameters: {
             query?: never;
@@ -3498,6 +4978,310 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/sharing-saving": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns how many agents some companies save by sharing them.
+         * @description Returns how many agents some companies save by sharing them.
+         */
+        get: operations["GetSharingSaving"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the staff groups with their queues and agents.
+         * @description Lists the staff groups with their queues and agents.
+         */
+        get: operations["ListStaffGroups"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}:priceWhatIf": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * As RunWhatIf, with each company's revenue, credits, cost and margin.
+         * @description As RunWhatIf, with each company's revenue, credits, cost and margin.
+         */
+        post: operations["PriceWhatIf"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}:runWhatIf": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Plays the published roster and a scenario with the same contacts, and returns the service of each company.
+         * @description Plays the published roster and a scenario with the same contacts, and returns the service of each company.
+         */
+        post: operations["RunWhatIf"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/cover": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the agents who may work an extra shift within their rules.
+         * @description Lists the agents who may work an extra shift within their rules.
+         */
+        get: operations["ListCoverCandidates"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/need": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the agents that a staff group needs on queue, by quarter-hour.
+         * @description Returns the agents that a staff group needs on queue, by quarter-hour.
+         */
+        get: operations["GetStaffingNeed"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/offers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Offers agents an extra shift. It is published when the agent accepts.
+         * @description Offers agents an extra shift. It is published when the agent accepts.
+         */
+        post: operations["OfferShifts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/rosters/{week}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a week's shifts, the rules that they break, and the agents needed and scheduled.
+         * @description Returns a week's shifts, the rules that they break, and the agents needed and scheduled.
+         */
+        get: operations["GetWeekRoster"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/rosters/{week}/changes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Removes and adds shifts in the draft, which begins as a copy of the published roster.
+         * @description Removes and adds shifts in the draft, which begins as a copy of the published roster.
+         */
+        post: operations["ChangeShifts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/rosters/{week}/draft": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Discards the draft.
+         * @description Discards the draft.
+         */
+        delete: operations["DiscardDraft"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/rosters/{week}/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the draft, or else the published roster, as a CSV file that can be imported.
+         * @description Returns the draft, or else the published roster, as a CSV file that can be imported.
+         */
+        get: operations["DownloadRoster"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/rosters/{week}/import": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Replaces the draft by the shifts of a CSV file.
+         * @description Replaces the draft by the shifts of a CSV file.
+         */
+        post: operations["ImportRoster"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/rosters/{week}/publication": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Shows the draft to the agents. A draft that breaks a rule is refused.
+         * @description Shows the draft to the agents. A draft that breaks a rule is refused.
+         */
+        post: operations["PublishRoster"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/rosters/{week}/solver": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Starts to draft the week. GetWeekRoster shows the progress; the result replaces the draft.
+         * @description Starts to draft the week. GetWeekRoster shows the progress; the result replaces the draft.
+         */
+        post: operations["StartSolver"];
+        /**
+         * Stops the solver. The best roster so far becomes the draft.
+         * @description Stops the solver. The best roster so far becomes the draft.
+         */
+        delete: operations["StopSolver"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/shift-requests": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists a staff group's open requests, with what each would do to rules and cover.
+         * @description Lists a staff group's open requests, with what each would do to rules and cover.
+         */
+        get: operations["ListShiftRequests"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/staffing": {
         parameters: {
             query?: never;
@@ -3650,6 +5434,8 @@ export interface components {
              * @enum {string}
              */
             activity: "AGENT_ACTIVITY_UNSPECIFIED" | "AGENT_ACTIVITY_SIGNED_OUT" | "AGENT_ACTIVITY_NOT_READY" | "AGENT_ACTIVITY_READY" | "AGENT_ACTIVITY_RESERVED" | "AGENT_ACTIVITY_TALKING" | "AGENT_ACTIVITY_WRAP_UP" | "AGENT_ACTIVITY_ON_HOLD";
+            /** @description The campaign for which the agent stands by, `cpg_…`. The slot has no contact then. */
+            campaignId: string;
             /**
              * @description The channel of the contact.
              * @enum {string}
@@ -4275,7 +6061,7 @@ export interface components {
         };
         "trunkline.billing.v1.CountedSpan": {
             /** @enum {string} */
-            activity: "ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED";
+            activity: "ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_OVERFLOW";
             /** Format: int64 */
             fromMs: string;
             /** Format: int64 */
@@ -4369,6 +6155,10 @@ export interface components {
             /** Format: int64 */
             revenueMicros: string;
             timeZone: string;
+        };
+        "trunkline.billing.v1.GetQueueChargesResponse": {
+            charges: components["schemas"]["trunkline.billing.v1.QueueCharge"][];
+            month: string;
         };
         /** @description A running invoice. */
         "trunkline.billing.v1.GetRunningInvoiceResponse": {
@@ -4488,7 +6278,7 @@ export interface components {
             lineId?: string;
         };
         "trunkline.billing.v1.LineDetails": {
-            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED")[];
+            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_OVERFLOW")[];
             /** Format: int32 */
             addedBasisPoints: number;
             /** Format: uint64 */
@@ -4585,6 +6375,12 @@ export interface components {
         "trunkline.billing.v1.PreviewInvoiceResponse": {
             invoice?: components["schemas"]["trunkline.billing.v1.Invoice"];
             problems: string[];
+        };
+        "trunkline.billing.v1.QueueCharge": {
+            /** Format: int64 */
+            amountMicros: string;
+            currency: string;
+            queueId: string;
         };
         "trunkline.billing.v1.RatedItem": {
             agentId: string;
@@ -5338,6 +7134,323 @@ export interface components {
             reference: string;
             subject: string;
         };
+        /** @description Leads from a program. */
+        "trunkline.dialler.v1.AddLeadsRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description Country and roles. */
+            format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
+            /** @description The leads. Their columns are named as in a file, such as `phone`, `id` and `name`. */
+            leads?: components["schemas"]["trunkline.dialler.v1.LeadValues"][];
+            /** @description What the list is called; `API` when empty. */
+            title?: string;
+        };
+        /** @description What became of the leads. */
+        "trunkline.dialler.v1.AddLeadsResponse": {
+            /** @description Their list. */
+            list?: components["schemas"]["trunkline.dialler.v1.LeadList"];
+            /** @description One for each lead of the request, in its order. */
+            rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
+        };
+        /** @description A quarter-hour of a campaign. */
+        "trunkline.dialler.v1.CampaignInterval": {
+            /**
+             * Format: uint64
+             * @description Those that were answered and found no agent.
+             */
+            abandonedCount: string;
+            /**
+             * Format: uint64
+             * @description Attempts.
+             */
+            attemptCount: string;
+            /**
+             * Format: uint64
+             * @description Those in which a person talked to an agent.
+             */
+            connectedCount: string;
+            /**
+             * Format: int64
+             * @description Unix time at which it begins.
+             */
+            fromMs: string;
+            /**
+             * Format: int64
+             * @description The talk time of all.
+             */
+            talkMs: string;
+        };
+        /** @description The figures of a day or a period. */
+        "trunkline.dialler.v1.ComplianceFigures": {
+            /** @description Abandoned of connected and abandoned, in hundredths of a percent. */
+            abandonedBasisPoints: number;
+            /**
+             * Format: uint64
+             * @description Calls that were answered and found no agent. Each counts as a person.
+             */
+            abandonedCount: string;
+            /**
+             * Format: uint64
+             * @description Calls and notices that were placed.
+             */
+            attemptCount: string;
+            /**
+             * Format: uint64
+             * @description Calls in which a person talked to an agent.
+             */
+            connectedCount: string;
+            /**
+             * Format: uint64
+             * @description Attempts whose permit names a consent.
+             */
+            consentCount: string;
+            /** @description The earliest time of day at a called person's place, `HH:MM`. */
+            earliestLocalTime: string;
+            /** @description The latest. */
+            latestLocalTime: string;
+            /** @description The strictest limit of its permits; zero without one. */
+            limitBasisPoints: number;
+            /**
+             * Format: uint64
+             * @description Calls in which the agent met a machine.
+             */
+            machineCount: string;
+            /** @description The same by Ofcom's formula, which takes the share of machines off the abandoned calls. */
+            ofcomBasisPoints: number;
+            /** @description Its name. */
+            period: string;
+            /** @description The age of the oldest copy of a do-not-call registry that a permit relied on. */
+            registryAgeDayCountMax: number;
+            /**
+             * Format: int64
+             * @description The shortest ringing of an unanswered call; zero without one.
+             */
+            unansweredRingMsMin: string;
+        };
+        /** @description A step of a funnel. */
+        "trunkline.dialler.v1.FunnelStep": {
+            /**
+             * Format: uint64
+             * @description The leads that came this far.
+             */
+            count: string;
+            /** @description Where the others went: `merged`, `refused`, `not_tried`, `to_retry`, or the reason for which a lead was closed. */
+            losses: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
+            /** @description Which. */
+            name: string;
+        };
+        /** @description The settled attempts of a day, by the time of their permits. */
+        "trunkline.dialler.v1.GetCampaignDayResponse": {
+            /** @description The quarter-hours that have attempts, in order. */
+            intervals: components["schemas"]["trunkline.dialler.v1.CampaignInterval"][];
+            /** @description By outcome. */
+            outcomes: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
+        };
+        /** @description A compliance report. */
+        "trunkline.dialler.v1.GetComplianceReportResponse": {
+            /** @description The days that have attempts, in order. */
+            days: components["schemas"]["trunkline.dialler.v1.ComplianceFigures"][];
+            /** @description The attempts by outcome. */
+            outcomes: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
+            /** @description The period. */
+            period: string;
+            /** @description The leads that got a wrap-up code for the first time, by code. */
+            results: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
+            /** @description The rule sets that permitted attempts, `rul_…`. */
+            ruleSets: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
+            /** @description The whole period. */
+            total?: components["schemas"]["trunkline.dialler.v1.ComplianceFigures"];
+        };
+        /** @description The steps from rows to results. Each step is the one before, less its losses. */
+        "trunkline.dialler.v1.GetFunnelResponse": {
+            /** @description The reached leads by their last wrap-up code, most frequent first; the name is empty without a code. */
+            results: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
+            /**
+             * Format: uint64
+             * @description The rows of all imported lists.
+             */
+            rowCount: string;
+            /** @description `leads`, `callable`, `dialled` and `reached`, in this order. */
+            steps: components["schemas"]["trunkline.dialler.v1.FunnelStep"][];
+        };
+        /** @description Asks for an import. */
+        "trunkline.dialler.v1.ImportListRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description How to read it. */
+            format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
+            /** @description What the list is called, such as the name of its file: at most 200 characters, and no personal data. */
+            title?: string;
+            /** @description The upload. */
+            uploadId?: string;
+        };
+        /** @description The list. */
+        "trunkline.dialler.v1.ImportListResponse": {
+            /** @description As ListLeadLists shows it. */
+            list?: components["schemas"]["trunkline.dialler.v1.LeadList"];
+            /** @description Whether the campaign had this list already. */
+            repeatedImport: boolean;
+        };
+        /** @description A list. Once it is imported, its rows are the sum of the taken, merged and refused ones. */
+        "trunkline.dialler.v1.LeadList": {
+            /** @description The names of its columns. */
+            columns: string[];
+            /** @description Why the import failed. */
+            error: string;
+            /**
+             * Format: int64
+             * @description Unix time of the end of the import; zero before.
+             */
+            importedAtMs: string;
+            /** @description Its id, `lst_…`. */
+            listId: string;
+            /**
+             * Format: uint64
+             * @description Rows of a person who was a lead already.
+             */
+            mergedCount: string;
+            /**
+             * Format: uint64
+             * @description Rows that cannot be used.
+             */
+            refusedCount: string;
+            /**
+             * Format: uint64
+             * @description The rows below the header; while they are being counted, zero.
+             */
+            rowCount: string;
+            /** @description `importing`, `imported`, `failed` or `withdrawn`. Only the leads of an imported list are called. */
+            state: string;
+            /**
+             * Format: uint64
+             * @description Rows that became leads.
+             */
+            takenCount: string;
+            /** @description What it is called. */
+            title: string;
+        };
+        /** @description A row of a list. */
+        "trunkline.dialler.v1.LeadRow": {
+            /** @description As the client sent them; none once they are erased. */
+            cells: string[];
+            /** @description `taken`, `merged` or `refused`. */
+            fate: string;
+            /** @description The lead, `led_…`; empty for a refused row. */
+            leadId: string;
+            /**
+             * Format: uint64
+             * @description Its line in the file, from 1.
+             */
+            lineNumber: string;
+            /** @description In E.164 form; only in a preview. */
+            numbers: string[];
+            /** @description The word for why it was refused, or for a notice; empty when there is nothing to say. */
+            remark: string;
+            /** @description The same as an English sentence. */
+            remarkText: string;
+        };
+        /** @description The values of a lead. */
+        "trunkline.dialler.v1.LeadValues": {
+            /** @description By column. */
+            values?: Record<string, never>;
+        };
+        /** @description A column of a list. */
+        "trunkline.dialler.v1.ListColumn": {
+            /** @description As in the header; `column 1` and so on in a file without one. */
+            name: string;
+            /** @description `number`, `key`, `name`, `zone`, `region`, `consent`, `email` or `other`. */
+            role: string;
+        };
+        /** @description How a file is read. What is left empty is found out. */
+        "trunkline.dialler.v1.ListFormat": {
+            /** @description The roles of columns whose names do not tell them. */
+            columns: components["schemas"]["trunkline.dialler.v1.ListColumn"][];
+            /** @description The ISO 3166 code for numbers without a country code; that of the campaign's caller id when empty. */
+            country: string;
+            /** @description A code page such as `windows-1251`; UTF-8 when empty. A byte-order mark overrides it. */
+            encoding: string;
+            /** @description The sheet of a workbook; the first when empty. */
+            sheet: string;
+        };
+        /** @description The lists. */
+        "trunkline.dialler.v1.ListLeadListsResponse": {
+            /** @description The newest 200. */
+            lists: components["schemas"]["trunkline.dialler.v1.LeadList"][];
+        };
+        /** @description A page of rows. */
+        "trunkline.dialler.v1.ListRowsResponse": {
+            /** @description Whether further rows follow. */
+            more: boolean;
+            /** @description At most 100. */
+            rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
+        };
+        /** @description How often something occurs. */
+        "trunkline.dialler.v1.NamedCount": {
+            /**
+             * Format: uint64
+             * @description How often.
+             */
+            count: string;
+            /** @description An outcome, a reason, or a wrap-up code. */
+            name: string;
+        };
+        /** @description Asks how a file would be read. */
+        "trunkline.dialler.v1.PreviewListRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description How to read it. */
+            format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
+            /** @description The upload. */
+            uploadId?: string;
+        };
+        /** @description The beginning of a file as it would be imported. */
+        "trunkline.dialler.v1.PreviewListResponse": {
+            /** @description How it is read, with every column. */
+            format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
+            /** @description Why it cannot be imported like this; empty when it can. */
+            obstacle: string;
+            /** @description The first 20 rows. None is `merged` yet, and none has a lead. */
+            rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
+            /** @description The sheets of a workbook. */
+            sheets: string[];
+        };
+        /** @description A part of a file. */
+        "trunkline.dialler.v1.UploadListPartRequest": {
+            /**
+             * Format: uint64
+             * @description The size of the whole file: at most 500,000,000 bytes.
+             */
+            byteCount?: string;
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description At most 524,288 bytes. */
+            content?: string;
+            /**
+             * Format: uint64
+             * @description Where this part begins. A part may be sent again.
+             */
+            offset?: string;
+            /** @description Empty for the first part; then as its answer says. */
+            uploadId?: string;
+        };
+        /** @description The state of an upload. */
+        "trunkline.dialler.v1.UploadListPartResponse": {
+            /**
+             * Format: uint64
+             * @description The offset of the next part.
+             */
+            receivedByteCount: string;
+            /** @description Its id. */
+            uploadId: string;
+        };
         /** @description Acknowledges alerts. */
         "trunkline.directory.v1.AcknowledgeAlertsRequest": {
             /** @description The agents, `agt_…`, for a kind that is about agents; at most 10,000. An agent's next break is not covered. */
@@ -5353,7 +7466,7 @@ export interface components {
              * @description Their kind.
              * @enum {string}
              */
-            kind?: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING";
+            kind?: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING" | "ALERT_KIND_CERTIFICATIONS_ENDING";
             /** @description The queues, `que_…`, for a kind that is about queues; at most 10,000. */
             queueIds?: string[];
             /** @description Ends the acknowledgement instead. */
@@ -5406,7 +7519,7 @@ export interface components {
              * @description What the person may do.
              * @enum {string}
              */
-            role?: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
+            role?: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER" | "ROLE_EVALUATOR";
             /** @description The person at an identity provider, as `corp:00u1a2b3`; empty for none. */
             subject?: string;
             /** @description The teams that a supervisor is limited to, `tem_…`; empty for no limit. */
@@ -5416,6 +7529,29 @@ export interface components {
         "trunkline.directory.v1.AddPersonResponse": {
             /** @description As it is now. */
             person?: components["schemas"]["trunkline.directory.v1.PersonView"];
+        };
+        /** @description An agent's last certification for a company. */
+        "trunkline.directory.v1.AgentCertification": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The trainer who granted it; empty after an exam. */
+            author: string;
+            /**
+             * Format: int64
+             * @description Unix time of its end: the expiry, the revocation, or the end of the grace period of a newer exam.
+             */
+            endsAtMs: string;
+            /** @description The version of the exam that it is for. */
+            examVersion: number;
+            /**
+             * Format: int64
+             * @description Unix time at which it was granted; zero when the agent never had one.
+             */
+            grantedAtMs: string;
+            /** @description Whether it was revoked. */
+            revoked: boolean;
+            /** @description Whether it is valid now. */
+            valid: boolean;
         };
         /** @description Why an agent was left out. */
         "trunkline.directory.v1.AgentRefusal": {
@@ -5527,6 +7663,24 @@ export interface components {
              */
             revision: string;
         };
+        /** @description Approves a proposal. */
+        "trunkline.directory.v1.ApproveProposalRequest": {
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The `digest` of the proposal that the author has read. */
+            digest?: string;
+            /** @description The proposal, `prp_…`. */
+            proposalId?: string;
+            /** @description A comment; at most 500 bytes. */
+            reason?: string;
+        };
+        /** @description The approval is in the log. */
+        "trunkline.directory.v1.ApproveProposalResponse": {
+            /** @description The proposal as it is now. */
+            proposal?: components["schemas"]["trunkline.directory.v1.ProposalView"];
+        };
         "trunkline.directory.v1.Band": {
             aboveCount: number;
             /** Format: int64 */
@@ -5549,6 +7703,7 @@ export interface components {
             name: string;
             open: components["schemas"]["trunkline.directory.v1.OpeningSpan"][];
             openDates: components["schemas"]["trunkline.directory.v1.OpenDate"][];
+            specialDays: components["schemas"]["trunkline.directory.v1.SpecialDay"][];
             timeZone: string;
         };
         /** @description Why a cell is refused. */
@@ -5564,8 +7719,20 @@ export interface components {
             /** @description A value of the cell that would be accepted; may be empty. */
             suggestion: string;
         };
+        /** @description A queue whose skilled agents all lose their certification. */
+        "trunkline.directory.v1.CertificationWarning": {
+            /**
+             * Format: int64
+             * @description Unix time at which the last certification ends; zero when there is none now.
+             */
+            endsAtMs: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+        };
         /** @description One difference between the present configuration and the document. */
         "trunkline.directory.v1.Change": {
+            /** @description The company whose approval it waits for, `cmp_…`; empty for a change that applies. */
+            approverCompanyId: string;
             /** @description The difference in words: `offer_timeout 15 s → 20 s`. */
             detail: string;
             /** @description Whether a person should be asked before: it removes a company, a contract, or all API keys there were. */
@@ -5621,7 +7788,7 @@ export interface components {
              * @description What the person may do.
              * @enum {string}
              */
-            role?: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
+            role?: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER" | "ROLE_EVALUATOR";
             /** @description As in AddPersonRequest. */
             subject?: string;
             /** @description The teams that a supervisor is limited to, `tem_…`; empty for no limit. */
@@ -5691,6 +7858,8 @@ export interface components {
         "trunkline.directory.v1.Difference": {
             /** @description The definition after; empty when it is retired. */
             afterJson: string;
+            /** @description In a plan: the company whose approval it waits for, `cmp_…`; empty for a change that applies. */
+            approverCompanyId: string;
             /** @description The definition before, as in Definition; empty when it is added. */
             beforeJson: string;
             /**
@@ -5746,6 +7915,34 @@ export interface components {
              */
             previousJson: string;
         };
+        "trunkline.directory.v1.EvaluationForm": {
+            companyId: string;
+            formId: string;
+            groups: components["schemas"]["trunkline.directory.v1.EvaluationGroup"][];
+            passBasisPoints: number;
+            queueIds: string[];
+            sampleCount: number;
+            shares: boolean;
+            title: string;
+        };
+        "trunkline.directory.v1.EvaluationGroup": {
+            questions: components["schemas"]["trunkline.directory.v1.EvaluationQuestion"][];
+            title: string;
+            weight: number;
+        };
+        "trunkline.directory.v1.EvaluationQuestion": {
+            /** @enum {string} */
+            answer: "ANSWER_KIND_UNSPECIFIED" | "ANSWER_KIND_YES" | "ANSWER_KIND_NO" | "ANSWER_KIND_SCALE";
+            conditionKey: string;
+            conditionYes: boolean;
+            /** @enum {string} */
+            critical: "ERROR_CLASS_UNSPECIFIED" | "ERROR_CLASS_CUSTOMER" | "ERROR_CLASS_BUSINESS" | "ERROR_CLASS_COMPLIANCE";
+            fatal: boolean;
+            key: string;
+            optional: boolean;
+            pointCountMax: number;
+            text: string;
+        };
         "trunkline.directory.v1.Fee": {
             /** @enum {string} */
             due: "DUE_UNSPECIFIED" | "DUE_ONCE";
@@ -5794,6 +7991,20 @@ export interface components {
             /** @description The shares that are wanted in the end. */
             wanted: components["schemas"]["trunkline.directory.v1.SiteShare"][];
         };
+        /** @description Certifies an agent. */
+        "trunkline.directory.v1.GrantCertificationRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The certification is in the log. */
+        "trunkline.directory.v1.GrantCertificationResponse": {
+            /** @description The certification. */
+            certification?: components["schemas"]["trunkline.directory.v1.AgentCertification"];
+        };
         /** @description A person who is to choose a password. */
         "trunkline.directory.v1.InvitePersonRequest": {
             /** @description The login of the person. */
@@ -5818,6 +8029,19 @@ export interface components {
         "trunkline.directory.v1.ListApiKeysResponse": {
             /** @description All of them, by name. */
             keys: components["schemas"]["trunkline.directory.v1.ApiKeyView"][];
+        };
+        /** @description A company's certifications. */
+        "trunkline.directory.v1.ListCertificationsResponse": {
+            /** @description Every agent of the company's cell, by id. */
+            agents: components["schemas"]["trunkline.directory.v1.AgentCertification"][];
+            /** @description The title of the company's exam; empty when it has none. */
+            examTitle: string;
+            /** @description The exam's version. */
+            examVersion: number;
+            /** @description Whether only certified agents serve the company. */
+            required: boolean;
+            /** @description The queues that have no certified agent, or will have none within 14 days. */
+            warnings: components["schemas"]["trunkline.directory.v1.CertificationWarning"][];
         };
         /** @description One company's names. */
         "trunkline.directory.v1.ListCompanyNamesResponse": {
@@ -5854,6 +8078,13 @@ export interface components {
         "trunkline.directory.v1.ListPlannedRevisionsResponse": {
             /** @description One for each date. */
             revisions: components["schemas"]["trunkline.directory.v1.PlannedRevision"][];
+        };
+        /** @description A company's proposals. */
+        "trunkline.directory.v1.ListProposalsResponse": {
+            /** @description Newest first. */
+            proposals: components["schemas"]["trunkline.directory.v1.ProposalView"][];
+            /** @description What needs the company's approval now. */
+            scopes: ("APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS")[];
         };
         /** @description Revisions, newest first. */
         "trunkline.directory.v1.ListRevisionsResponse": {
@@ -5905,6 +8136,24 @@ export interface components {
             toMinute: number;
             weekday: number;
         };
+        /** @description Overrides an approval. */
+        "trunkline.directory.v1.OverrideProposalRequest": {
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The `digest` of the proposal that the author has read. */
+            digest?: string;
+            /** @description The proposal, `prp_…`. */
+            proposalId?: string;
+            /** @description Why. Required, at most 500 bytes. */
+            reason?: string;
+        };
+        /** @description The override is in the log. */
+        "trunkline.directory.v1.OverrideProposalResponse": {
+            /** @description The proposal as it is now. */
+            proposal?: components["schemas"]["trunkline.directory.v1.ProposalView"];
+        };
         /** @description A person who may sign in. */
         "trunkline.directory.v1.PersonView": {
             /** @description The agent that the person is, `agt_…`; empty for a person who serves no contacts. */
@@ -5930,7 +8179,7 @@ export interface components {
              * @description What the person may do.
              * @enum {string}
              */
-            role: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
+            role: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER" | "ROLE_EVALUATOR";
             /** @description The person at an identity provider, as `corp:00u1a2b3`; empty for a person who uses none. */
             subject: string;
             /** @description The teams that a supervisor is limited to, `tem_…`. */
@@ -6036,7 +8285,7 @@ export interface components {
             edits: components["schemas"]["trunkline.directory.v1.Edit"][];
         };
         "trunkline.directory.v1.Price": {
-            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED")[];
+            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_OVERFLOW")[];
             /** Format: int64 */
             afterMs: string;
             /** @enum {string} */
@@ -6051,7 +8300,7 @@ export interface components {
             /** Format: int64 */
             lengthMsMax: string;
             /** @enum {string} */
-            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED" | "MEASURE_AGENT_MESSAGES" | "MEASURE_CUSTOMER_MESSAGES" | "MEASURE_BOT_MESSAGES" | "MEASURE_CONVERSATIONS";
+            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED" | "MEASURE_AGENT_MESSAGES" | "MEASURE_CUSTOMER_MESSAGES" | "MEASURE_BOT_MESSAGES" | "MEASURE_CONVERSATIONS" | "MEASURE_ATTEMPTS" | "MEASURE_LEADS" | "MEASURE_REACHED" | "MEASURE_LEAD_RESULTS" | "MEASURE_OVERFLOW_CALLS";
             name: string;
             passedBasisPoints: number;
             perCount: number;
@@ -6077,6 +8326,84 @@ export interface components {
             lineNumber: number;
             /** @description The problem in words. */
             reason: string;
+        };
+        /** @description A proposal, as the company reads it. */
+        "trunkline.directory.v1.ProposalView": {
+            /** @description The author of the revision that made it. */
+            author: string;
+            /** @description The author's comment on that revision. */
+            comment: string;
+            /**
+             * Format: int64
+             * @description Unix time of the decision.
+             */
+            decidedAtMs: string;
+            /** @description The person or key that decided. */
+            decidedBy: string;
+            /** @description SHA-256 of its content, hex. */
+            digest: string;
+            /**
+             * Format: int64
+             * @description Unix time from which it is in force; zero unless it was approved or overridden.
+             */
+            effectiveAtMs: string;
+            /** @description The company's other changes that wait with them, without details. */
+            otherChanges: components["schemas"]["trunkline.directory.v1.Change"][];
+            /**
+             * @description How it ended; unspecified while it is pending.
+             * @enum {string}
+             */
+            outcome: "PROPOSAL_OUTCOME_UNSPECIFIED" | "PROPOSAL_OUTCOME_APPROVED" | "PROPOSAL_OUTCOME_REJECTED" | "PROPOSAL_OUTCOME_OVERRIDDEN" | "PROPOSAL_OUTCOME_WITHDRAWN" | "PROPOSAL_OUTCOME_SUPERSEDED";
+            /**
+             * Format: int64
+             * @description Unix time before which it does not apply; zero when it applies from its approval on.
+             */
+            plannedAtMs: string;
+            /** @description The proposal, `prp_…`. */
+            proposalId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which it was made.
+             */
+            proposedAtMs: string;
+            /** @description The reason for the decision. */
+            reason: string;
+            /** @description The parts that need the approval. */
+            scopes: ("APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS")[];
+            /** @description Old and new text of each part that needs the approval. */
+            texts: components["schemas"]["trunkline.directory.v1.ProposedText"][];
+        };
+        /** @description One part of a configuration before and after a proposal. */
+        "trunkline.directory.v1.ProposedText": {
+            /** @description The proposed text. */
+            after: string;
+            /** @description The present text, as a document has it; empty for none. Without hours, a flow is always open. */
+            before: string;
+            /** @description The id or number of the definition. */
+            key: string;
+            /**
+             * @description The kind of part.
+             * @enum {string}
+             */
+            scope: "APPROVAL_SCOPE_UNSPECIFIED" | "APPROVAL_SCOPE_SCRIPTS" | "APPROVAL_SCOPE_HOURS" | "APPROVAL_SCOPE_WRAP_UP_CODES" | "APPROVAL_SCOPE_FORMS" | "APPROVAL_SCOPE_APPROVALS";
+        };
+        /** @description Rejects a proposal. */
+        "trunkline.directory.v1.RejectProposalRequest": {
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The `digest` of the proposal that the author has read. */
+            digest?: string;
+            /** @description The proposal, `prp_…`. */
+            proposalId?: string;
+            /** @description Why. Required, at most 500 bytes. */
+            reason?: string;
+        };
+        /** @description The rejection is in the log. */
+        "trunkline.directory.v1.RejectProposalResponse": {
+            /** @description The proposal as it is now. */
+            proposal?: components["schemas"]["trunkline.directory.v1.ProposalView"];
         };
         /** @description The person is removed. */
         "trunkline.directory.v1.RemovePersonResponse": Record<string, never>;
@@ -6114,6 +8441,20 @@ export interface components {
         };
         /** @description The key is void. */
         "trunkline.directory.v1.RevokeApiKeyResponse": Record<string, never>;
+        /** @description Ends an agent's certification. */
+        "trunkline.directory.v1.RevokeCertificationRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The revocation is in the log. */
+        "trunkline.directory.v1.RevokeCertificationResponse": {
+            /** @description The certification. */
+            certification?: components["schemas"]["trunkline.directory.v1.AgentCertification"];
+        };
         /** @description A key to replace. */
         "trunkline.directory.v1.RotateApiKeyRequest": {
             /** @description As in AddPersonRequest. */
@@ -6132,6 +8473,48 @@ export interface components {
             key?: components["schemas"]["trunkline.directory.v1.ApiKeyView"];
             /** @description The key itself. Only its digest is stored. */
             secret: string;
+        };
+        "trunkline.directory.v1.Scorecard": {
+            bonus?: components["schemas"]["trunkline.common.v1.Money"];
+            evaluationCountMin: number;
+            parts: components["schemas"]["trunkline.directory.v1.ScorecardPart"][];
+            scorecardId: string;
+            teamIds: string[];
+            title: string;
+        };
+        "trunkline.directory.v1.ScorecardPart": {
+            floorHundredths: number;
+            /** @enum {string} */
+            metric: "KPI_METRIC_UNSPECIFIED" | "KPI_METRIC_QUALITY" | "KPI_METRIC_ADHERENCE" | "KPI_METRIC_MISSED_OFFERS" | "KPI_METRIC_RESULTS" | "KPI_METRIC_CSAT" | "KPI_METRIC_FIRST_CONTACT_RESOLUTION";
+            targetHundredths: number;
+            weight: number;
+            wrapUpCodes: string[];
+        };
+        "trunkline.directory.v1.ScriptBranch": {
+            atLeast: string;
+            atMost: string;
+            field: string;
+            is: string[];
+            to: string;
+        };
+        "trunkline.directory.v1.ScriptField": {
+            atLeast: string;
+            atMost: string;
+            field: string;
+            initial: string;
+            /** @enum {string} */
+            kind: "SCRIPT_FIELD_KIND_UNSPECIFIED" | "SCRIPT_FIELD_KIND_TEXT" | "SCRIPT_FIELD_KIND_LONG_TEXT" | "SCRIPT_FIELD_KIND_INTEGER" | "SCRIPT_FIELD_KIND_NUMBER" | "SCRIPT_FIELD_KIND_YES_NO" | "SCRIPT_FIELD_KIND_CHOICE" | "SCRIPT_FIELD_KIND_MULTIPLE_CHOICE" | "SCRIPT_FIELD_KIND_DATE" | "SCRIPT_FIELD_KIND_PHONE" | "SCRIPT_FIELD_KIND_EMAIL";
+            label: string;
+            options: string[];
+            required: boolean;
+        };
+        "trunkline.directory.v1.ScriptPage": {
+            branches: components["schemas"]["trunkline.directory.v1.ScriptBranch"][];
+            fields: components["schemas"]["trunkline.directory.v1.ScriptField"][];
+            next: string;
+            page: string;
+            text: string;
+            title: string;
         };
         /** @description A cell of a spreadsheet. */
         "trunkline.directory.v1.SheetCell": {
@@ -6178,6 +8561,10 @@ export interface components {
         "trunkline.directory.v1.SiteShare": {
             percent: number;
             site: string;
+        };
+        "trunkline.directory.v1.SpecialDay": {
+            date: string;
+            weekday: number;
         };
         "trunkline.directory.v1.Steps": {
             /** Format: int64 */
@@ -6265,6 +8652,24 @@ export interface components {
             url: string;
             webhookId: string;
         };
+        /** @description Withdraws a proposal. */
+        "trunkline.directory.v1.WithdrawProposalRequest": {
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The `digest` of the proposal that the author has read. */
+            digest?: string;
+            /** @description The proposal, `prp_…`. */
+            proposalId?: string;
+            /** @description A comment; at most 500 bytes. */
+            reason?: string;
+        };
+        /** @description The withdrawal is in the log. */
+        "trunkline.directory.v1.WithdrawProposalResponse": {
+            /** @description The proposal as it is now. */
+            proposal?: components["schemas"]["trunkline.directory.v1.ProposalView"];
+        };
         /** @description A planned revision to withdraw. */
         "trunkline.directory.v1.WithdrawRevisionRequest": {
             /** @description The author of the withdrawal. */
@@ -6317,7 +8722,7 @@ export interface components {
              * @description The cause.
              * @enum {string}
              */
-            kind: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING";
+            kind: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING" | "ALERT_KIND_CERTIFICATIONS_ENDING";
             /** @description The site of unreachable agents, `sit_…`; otherwise empty. */
             siteId: string;
             /** @description The queues or agents, the worst first. */
@@ -6474,6 +8879,12 @@ export interface components {
         };
         /** @description The phone was asked to answer. */
         "trunkline.media.v1.AnswerCallResponse": Record<string, never>;
+        "trunkline.media.v1.AudioSpan": {
+            /** Format: int64 */
+            fromMs: string;
+            /** Format: int64 */
+            toMs: string;
+        };
         /** @description A consultation, as the consulting agent sees it. */
         "trunkline.media.v1.CallConsultation": {
             /** @description The colleague, `agt_…`; empty for a number, and until an agent of a queue has answered. */
@@ -6878,6 +9289,1147 @@ export interface components {
             /** @description The call. */
             call?: components["schemas"]["trunkline.media.v1.AgentCall"];
         };
+        /** @description A coaching note. */
+        "trunkline.quality.v1.AddCoachingNoteRequest": {
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The note. */
+            comment?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The evaluation, `evl_…`. */
+            evaluationId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.AddCoachingNoteResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
+        /** @description The figures of the contacts that one agent was the last to handle, and of its evaluations. */
+        "trunkline.quality.v1.AgentFigures": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: uint64
+             * @description The calls that it served.
+             */
+            callCount: string;
+            /** @description The figures. */
+            figures: components["schemas"]["trunkline.quality.v1.QualityFigure"][];
+            /**
+             * Format: uint64
+             * @description The callers that reached the survey.
+             */
+            surveyedCount: string;
+        };
+        /** @description An agent's objection to answers, and its decision. */
+        "trunkline.quality.v1.Appeal": {
+            /** @description All answers after the decision; empty before it. */
+            answers: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
+            /** @description The login of the evaluator that decided it. */
+            author: string;
+            /** @description The grounds of the decision. */
+            decision: string;
+            /** @description The score before the appeal. */
+            firstScore?: components["schemas"]["trunkline.quality.v1.Score"];
+            /** @description The agent's grounds. */
+            grounds: string;
+            /** @description The questions. */
+            keys: string[];
+        };
+        /** @description A question of an attempt. */
+        "trunkline.quality.v1.AskedQuestion": {
+            /** @description Whether several options are right. */
+            multiple: boolean;
+            /** @description Its options, shuffled. */
+            options: string[];
+            /** @description The question. */
+            text: string;
+        };
+        "trunkline.quality.v1.Assessment": {
+            answers: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
+            feedback: string;
+            marks: components["schemas"]["trunkline.quality.v1.EvaluationMark"][];
+        };
+        /** @description Names a contact that has ended. */
+        "trunkline.quality.v1.AssignEvaluationRequest": {
+            /** @description The agent whose part is scored, `agt_…`; the last one in charge when empty. */
+            agentId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.AssignEvaluationResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
+        /** @description Begins an attempt. */
+        "trunkline.quality.v1.BeginExamRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The exam, `exm_…`. */
+            examId?: string;
+        };
+        /** @description An attempt in progress. */
+        "trunkline.quality.v1.BeginExamResponse": {
+            /** @description The agent's attempt at the company's exams, from 1. */
+            attemptNumber: number;
+            /**
+             * Format: int64
+             * @description Unix time after which answers are refused.
+             */
+            deadlineAtMs: string;
+            /** @description The questions that were drawn. */
+            questions: components["schemas"]["trunkline.quality.v1.AskedQuestion"][];
+        };
+        /** @description An amount for payroll. */
+        "trunkline.quality.v1.Bonus": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The amount. */
+            amount?: components["schemas"]["trunkline.common.v1.Money"];
+            /** @description The month in which it was earned. */
+            month: string;
+            /** @description The revision of that month's KPI. After the first, the amount is a difference. */
+            revision: number;
+            /** @description The agent's number in the personnel records. */
+            staffNumber: string;
+        };
+        /** @description One contact that several people score. */
+        "trunkline.quality.v1.Calibration": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The login of the evaluator whose answers are the reference. */
+            author: string;
+            /** @description The calibration, `clb_…`. */
+            calibrationId: string;
+            /** @description Whether it takes no more scores, and shows all of them. */
+            closed: boolean;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description The participants' answers. */
+            entries: components["schemas"]["trunkline.quality.v1.CalibrationEntry"][];
+            /** @description The form. */
+            form?: components["schemas"]["trunkline.directory.v1.EvaluationForm"];
+            /** @description The version of the form. */
+            formVersion: number;
+            /**
+             * Format: int64
+             * @description Unix time at which it was opened.
+             */
+            openedAtMs: string;
+            /** @description How many people have scored it. */
+            participantCount: number;
+            /** @description The agreement on each question of the form; empty until it is closed. */
+            questions: components["schemas"]["trunkline.quality.v1.QuestionAgreement"][];
+            /** @description How many recordings the contact has. */
+            recordingCount: number;
+            /** @description The thread of a digital contact, `thr_…`. */
+            threadId: string;
+        };
+        /** @description One participant's answers. */
+        "trunkline.quality.v1.CalibrationEntry": {
+            /** @description The share of questions that are answered as in the reference; absent until the calibration is closed. */
+            agreementBasisPoints: number;
+            /** @description The answers and comments. */
+            assessment?: components["schemas"]["trunkline.quality.v1.Assessment"];
+            /** @description The login of the author. */
+            author: string;
+            /** @description The score. */
+            score?: components["schemas"]["trunkline.quality.v1.Score"];
+        };
+        /** @description Names an evaluation. */
+        "trunkline.quality.v1.CancelEvaluationRequest": {
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The evaluation, `evl_…`. */
+            evaluationId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.CancelEvaluationResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
+        /** @description A reason for a contact. */
+        "trunkline.quality.v1.ChooseContactReasonRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description One of the listed reasons. */
+            reason?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ChooseContactReasonResponse": Record<string, never>;
+        /** @description Names a calibration. */
+        "trunkline.quality.v1.CloseCalibrationRequest": {
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The calibration, `clb_…`. */
+            calibrationId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.CloseCalibrationResponse": {
+            /** @description The calibration. */
+            calibration?: components["schemas"]["trunkline.quality.v1.Calibration"];
+        };
+        /** @description A note for the agent. */
+        "trunkline.quality.v1.CoachingNote": {
+            /**
+             * Format: int64
+             * @description Unix time at which it was added.
+             */
+            addedAtMs: string;
+            /** @description The login of the author. */
+            author: string;
+            /** @description The note. */
+            comment: string;
+        };
+        "trunkline.quality.v1.CompanyWork": {
+            companyId: string;
+            /** Format: int64 */
+            connectedMs: string;
+        };
+        "trunkline.quality.v1.Contest": {
+            contestId: string;
+            /** Format: int64 */
+            fromMs: string;
+            /** @enum {string} */
+            metric: "KPI_METRIC_UNSPECIFIED" | "KPI_METRIC_QUALITY" | "KPI_METRIC_ADHERENCE" | "KPI_METRIC_MISSED_OFFERS" | "KPI_METRIC_RESULTS" | "KPI_METRIC_CSAT" | "KPI_METRIC_FIRST_CONTACT_RESOLUTION";
+            qualityFloorBasisPoints: number;
+            title: string;
+            /** Format: int64 */
+            toMs: string;
+            wrapUpCodes: string[];
+        };
+        /** @description An entrant's place. */
+        "trunkline.quality.v1.ContestPlace": {
+            /** @description The agent's name. */
+            name: string;
+            /** @description From 1. Equal values share a place. */
+            place: number;
+            /**
+             * Format: uint64
+             * @description The value, in hundredths of a percent or of a count.
+             */
+            valueHundredths: string;
+        };
+        /** @description A contest with its top three. */
+        "trunkline.quality.v1.ContestStanding": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contest. */
+            contest?: components["schemas"]["trunkline.quality.v1.Contest"];
+            /** @description Whether the requesting agent entered it. */
+            entered: boolean;
+            /** @description How many agents entered it. */
+            entrantCount: number;
+            /** @description The requesting agent's place; absent without one. */
+            own?: components["schemas"]["trunkline.quality.v1.ContestPlace"];
+            /** @description The first three entrants. */
+            top: components["schemas"]["trunkline.quality.v1.ContestPlace"][];
+        };
+        /** @description The decision of an appeal. */
+        "trunkline.quality.v1.DecideAppealRequest": {
+            /** @description The answers that change. Only appealed questions can, and those that depend on them. */
+            answers?: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The grounds of the decision. */
+            comment?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The evaluation, `evl_…`. */
+            evaluationId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.DecideAppealResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
+        /** @description Decides about the present trial. */
+        "trunkline.quality.v1.DecideTrialRequest": {
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description A comment; at most 2,000 bytes. */
+            comment?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description For an extension: the new last day, `YYYY-MM-DD`. */
+            lastDate?: string;
+            /** @description The trial, `trl_…`. */
+            trialId?: string;
+            /**
+             * @description The decision.
+             * @enum {string}
+             */
+            verdict?: "TRIAL_VERDICT_UNSPECIFIED" | "TRIAL_VERDICT_GO_ON" | "TRIAL_VERDICT_EXTEND" | "TRIAL_VERDICT_STOP";
+        };
+        /** @description The decision is in the log. */
+        "trunkline.quality.v1.DecideTrialResponse": {
+            /** @description The decision with its figures. */
+            decision?: components["schemas"]["trunkline.quality.v1.TrialDecisionView"];
+        };
+        /** @description A step in a defect's history. */
+        "trunkline.quality.v1.DefectEntry": {
+            /** @description The author. */
+            author: string;
+            /**
+             * Format: int64
+             * @description Its Unix time.
+             */
+            changedAtMs: string;
+            /** @description The author's comment. */
+            comment: string;
+            /**
+             * @description The status after it.
+             * @enum {string}
+             */
+            status: "DEFECT_STATUS_UNSPECIFIED" | "DEFECT_STATUS_OPEN" | "DEFECT_STATUS_FIXED" | "DEFECT_STATUS_CLOSED";
+        };
+        "trunkline.quality.v1.DefectExample": {
+            comment: string;
+            contactId: string;
+        };
+        /** @description A defect. */
+        "trunkline.quality.v1.DefectView": {
+            /** @description The defect, `dfc_…`. */
+            defectId: string;
+            /** @description The day by which it is to be fixed, `YYYY-MM-DD`; may be empty. */
+            dueDate: string;
+            /** @description Its history, from the raising on. */
+            entries: components["schemas"]["trunkline.quality.v1.DefectEntry"][];
+            /** @description The contacts that show it. */
+            examples: components["schemas"]["trunkline.quality.v1.DefectExample"][];
+            /** @description Whether it is open after its due date. */
+            overdue: boolean;
+            /** @description The operator's person in charge; may be empty. */
+            owner: string;
+            /**
+             * @description How grave it is.
+             * @enum {string}
+             */
+            severity: "DEFECT_SEVERITY_UNSPECIFIED" | "DEFECT_SEVERITY_BLOCKING" | "DEFECT_SEVERITY_MAJOR" | "DEFECT_SEVERITY_MINOR";
+            /**
+             * @description Its status.
+             * @enum {string}
+             */
+            status: "DEFECT_STATUS_UNSPECIFIED" | "DEFECT_STATUS_OPEN" | "DEFECT_STATUS_FIXED" | "DEFECT_STATUS_CLOSED";
+            /** @description What is wrong, without customers' data; at most 200 bytes. */
+            title: string;
+        };
+        /** @description Names a company. */
+        "trunkline.quality.v1.DrawSampleRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.DrawSampleResponse": {
+            /** @description How many evaluations were assigned. */
+            evaluationCount: number;
+        };
+        /** @description Names a contest. */
+        "trunkline.quality.v1.EnterContestRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contest, `cst_…`. */
+            contestId?: string;
+            /** @description Whether the agent takes part from now on. */
+            entered?: boolean;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.EnterContestResponse": Record<string, never>;
+        /** @description The evaluation of one agent's part in a contact. */
+        "trunkline.quality.v1.Evaluation": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The appeal, if there is one. */
+            appeal?: components["schemas"]["trunkline.quality.v1.Appeal"];
+            /**
+             * Format: int64
+             * @description Unix time until which the agent can appeal; zero before the release.
+             */
+            appealUntilMs: string;
+            /** @description The evaluator's answers and comments. Absent in lists. */
+            assessment?: components["schemas"]["trunkline.quality.v1.Assessment"];
+            /** @description The evaluator's login. */
+            author: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /**
+             * Format: int64
+             * @description Unix time of the contact's end.
+             */
+            endedAtMs: string;
+            /** @description The evaluation, `evl_…`. */
+            evaluationId: string;
+            /** @description The form, in the version that the evaluation began with. Absent in lists. */
+            form?: components["schemas"]["trunkline.directory.v1.EvaluationForm"];
+            /** @description The number of that version. */
+            formVersion: number;
+            /** @description The coaching notes, oldest first. */
+            notes: components["schemas"]["trunkline.quality.v1.CoachingNote"][];
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /** @description How many recordings the contact has. */
+            recordingCount: number;
+            /** @description The score that counts; absent before the first submission. */
+            score?: components["schemas"]["trunkline.quality.v1.Score"];
+            /**
+             * @description Its state.
+             * @enum {string}
+             */
+            state: "EVALUATION_STATE_UNSPECIFIED" | "EVALUATION_STATE_ASSIGNED" | "EVALUATION_STATE_SUBMITTED" | "EVALUATION_STATE_RELEASED" | "EVALUATION_STATE_APPEALED" | "EVALUATION_STATE_CANCELLED";
+            /** @description Why the contact was picked: `manual`, `low_rating` or `phrase`; empty for a random sample. */
+            target: string;
+            /** @description The thread of a digital contact, `thr_…`. */
+            threadId: string;
+        };
+        "trunkline.quality.v1.EvaluationMark": {
+            comment: string;
+            key: string;
+            /** Format: int64 */
+            offsetMs: string;
+            recording: number;
+        };
+        /** @description The answer to one question. */
+        "trunkline.quality.v1.ExamAnswer": {
+            /** @description The chosen options, from 0; none for no answer. */
+            optionIndex?: number[];
+        };
+        /** @description The result of an attempt. One that ran out of time has no right answer. */
+        "trunkline.quality.v1.ExamResult": {
+            /** @description Whether the pass mark was reached. */
+            passed: boolean;
+            /** @description How many were asked; zero when the attempt ran out of time. */
+            questionCount: number;
+            /** @description How many questions were answered right. */
+            rightCount: number;
+        };
+        /** @description An exam, as an agent sees it. */
+        "trunkline.quality.v1.ExamView": {
+            /**
+             * Format: int64
+             * @description Unix time at which the agent's certification ends; zero without a valid one.
+             */
+            certifiedUntilMs: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the attempt in progress ends; zero without one.
+             */
+            deadlineAtMs: string;
+            /** @description The exam, `exm_…`. */
+            examId: string;
+            /** @description The result of the last attempt, if it has ended. */
+            lastResult?: components["schemas"]["trunkline.quality.v1.ExamResult"];
+            /**
+             * Format: int64
+             * @description Unix time from which the next attempt may begin; zero for now.
+             */
+            nextAttemptAtMs: string;
+            /** @description The share of right answers that passes. */
+            passBasisPoints: number;
+            /** @description How many questions an attempt has; zero when only trainers certify. */
+            questionCount: number;
+            /** @description Whether only certified agents serve the company. */
+            required: boolean;
+            /**
+             * Format: int64
+             * @description How long an attempt may take.
+             */
+            timeLimitMs: string;
+            /** @description Its title. */
+            title: string;
+        };
+        /** @description A contact behind a figure. */
+        "trunkline.quality.v1.FigureContact": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /**
+             * Format: int64
+             * @description Unix time of its end.
+             */
+            endedAtMs: string;
+            /** @description The evaluation, for the figures that rest on evaluations. */
+            evaluationId: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetAssignmentResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetCalibrationResponse": {
+            /** @description The calibration. */
+            calibration?: components["schemas"]["trunkline.quality.v1.Calibration"];
+        };
+        /** @description What is known about the speech in a recording. */
+        "trunkline.quality.v1.GetCallTranscriptResponse": {
+            /** @description Absent until the recording is analysed, and once it is deleted. */
+            analysis?: components["schemas"]["trunkline.quality.v1.SpeechAnalysis"];
+            /**
+             * @description Whether it has a transcript.
+             * @enum {string}
+             */
+            state: "TRANSCRIPT_STATE_UNSPECIFIED" | "TRANSCRIPT_STATE_READY" | "TRANSCRIPT_STATE_WAITING" | "TRANSCRIPT_STATE_NONE";
+            /** @description Present when the state is READY. */
+            transcript?: components["schemas"]["trunkline.quality.v1.Transcript"];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetEvaluationResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetOwnQualityResponse": {
+            /** @description The current contests of the companies that the agent served in the last four weeks. */
+            contests: components["schemas"]["trunkline.quality.v1.ContestStanding"][];
+            /** @description The released evaluations of the month's contacts, whole, newest first. */
+            evaluations: components["schemas"]["trunkline.quality.v1.Evaluation"][];
+            /** @description The KPI; absent without a scorecard. */
+            kpi?: components["schemas"]["trunkline.quality.v1.Kpi"];
+            /** @description The month. */
+            month: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetQualityFiguresResponse": {
+            /** @description The figures of each agent. */
+            agents: components["schemas"]["trunkline.quality.v1.AgentFigures"][];
+            /**
+             * Format: uint64
+             * @description The calls among them.
+             */
+            callCount: string;
+            /**
+             * Format: uint64
+             * @description The sampled evaluations that were cancelled.
+             */
+            cancelledCount: string;
+            /** @description The figures. Targeted picks are left out. */
+            figures: components["schemas"]["trunkline.quality.v1.QualityFigure"][];
+            /**
+             * Format: int64
+             * @description Unix time until which first-contact resolution can still change.
+             */
+            finalAtMs: string;
+            /** @description The month. */
+            month: string;
+            /**
+             * Format: uint64
+             * @description The sampled evaluations that are not released yet.
+             */
+            openCount: string;
+            /**
+             * Format: uint64
+             * @description The callers that gave a rating.
+             */
+            ratedCount: string;
+            /** @description The reasons for contact, most frequent first; empty where no agent chose one. */
+            reasons: components["schemas"]["trunkline.quality.v1.ReasonCount"][];
+            /**
+             * Format: uint64
+             * @description The contacts that an agent served.
+             */
+            servedCount: string;
+            /**
+             * Format: uint64
+             * @description The callers that reached the survey.
+             */
+            surveyedCount: string;
+        };
+        /** @description A company's speech figures. */
+        "trunkline.quality.v1.GetSpeechReportResponse": {
+            /** @description The sums of each agent. */
+            agents: components["schemas"]["trunkline.quality.v1.SpeechPart"][];
+            /** @description The recordings that were analysed. */
+            analysedCount: number;
+            /** @description Whether the figures are still being read from the log. */
+            incomplete: boolean;
+            /** @description The phrases, by name. */
+            phrases: components["schemas"]["trunkline.quality.v1.PhraseFigures"][];
+            /** @description Those with a transcript. */
+            transcribedCount: number;
+            /** @description Whether the company has consented and the operator has a speech-to-text server. */
+            transcribing: boolean;
+            /** @description The company's recordings that wait now, whatever the period. */
+            waitingCount: number;
+            /**
+             * Format: int64
+             * @description Unix time at which the oldest of them ended; zero when none waits.
+             */
+            waitingSinceMs: string;
+        };
+        /** @description A trial. All fields are empty when the company has had none. */
+        "trunkline.quality.v1.GetTrialResponse": {
+            /** @description The exit criteria: as they are now, or as the final decision froze them. */
+            criteria: components["schemas"]["trunkline.quality.v1.TrialCriterion"][];
+            /** @description Its decisions, oldest first. */
+            decisions: components["schemas"]["trunkline.quality.v1.TrialDecisionView"][];
+            /** @description Its defects, oldest first. */
+            defects: components["schemas"]["trunkline.quality.v1.DefectView"][];
+            /** @description Whether it takes no more decisions and defects. */
+            ended: boolean;
+            /** @description Its first day, `YYYY-MM-DD`. */
+            firstDate: string;
+            /** @description Its last day, with extensions. */
+            lastDate: string;
+            /** @description The trial, `trl_…`. */
+            trialId: string;
+        };
+        /** @description The points of the questions of a group that apply. */
+        "trunkline.quality.v1.GroupScore": {
+            /** @description The points earned. */
+            pointCount: number;
+            /** @description The points possible. */
+            pointCountMax: number;
+        };
+        /** @description An agent's KPI for a month, and how it came about. */
+        "trunkline.quality.v1.Kpi": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The month's bonus; absent without one. */
+            bonus?: components["schemas"]["trunkline.common.v1.Money"];
+            /** @description The weighted mean of the parts that were measured, from 0 to 10,000; absent without a KPI. */
+            kpiHundredths: number;
+            /** @description One for each part of the scorecard, in its order. */
+            parts: components["schemas"]["trunkline.quality.v1.KpiPartResult"][];
+            /** @description What it was computed from. Its revision is zero while the month is provisional. */
+            statement?: components["schemas"]["trunkline.quality.v1.KpiStatement"];
+        };
+        "trunkline.quality.v1.KpiMeasure": {
+            /** Format: uint64 */
+            denominator: string;
+            /** Format: uint64 */
+            numerator: string;
+        };
+        /** @description The result of a part of a KPI. */
+        "trunkline.quality.v1.KpiPartResult": {
+            /** @description What it earns, from 0 to 10,000. */
+            pointHundredths: number;
+            /**
+             * Format: uint64
+             * @description The value, in hundredths of a percent or of a count; absent when there was nothing to measure.
+             */
+            valueHundredths: string;
+        };
+        "trunkline.quality.v1.KpiStatement": {
+            measures: components["schemas"]["trunkline.quality.v1.KpiMeasure"][];
+            month: string;
+            payable?: components["schemas"]["trunkline.common.v1.Money"];
+            payrollMonth: string;
+            qualityMonthCount: number;
+            revision: number;
+            scorecard?: components["schemas"]["trunkline.directory.v1.Scorecard"];
+            work: components["schemas"]["trunkline.quality.v1.CompanyWork"][];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ListAssignmentsResponse": {
+            /** @description At most 500 evaluations of each company. */
+            evaluations: components["schemas"]["trunkline.quality.v1.Evaluation"][];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ListBonusesResponse": {
+            /** @description The bonuses. A month has them from the ninth day of the next one. */
+            bonuses: components["schemas"]["trunkline.quality.v1.Bonus"][];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ListCalibrationsResponse": {
+            /** @description The calibrations. */
+            calibrations: components["schemas"]["trunkline.quality.v1.Calibration"][];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ListContactReasonsResponse": {
+            /** @description The reason that was chosen; empty for none. */
+            chosen: string;
+            /** @description The reasons, as `Booking/Change`; empty when the company has no list. */
+            reasons: string[];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ListContestsResponse": {
+            /** @description The latest six contests. */
+            contests: components["schemas"]["trunkline.quality.v1.ContestStanding"][];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ListEvaluationsResponse": {
+            /** @description At most 200 evaluations. */
+            evaluations: components["schemas"]["trunkline.quality.v1.Evaluation"][];
+            /** @description Asks for the next page; empty on the last one. */
+            nextPageToken: string;
+        };
+        /** @description An agent's exams. */
+        "trunkline.quality.v1.ListExamsResponse": {
+            /** @description By company. */
+            exams: components["schemas"]["trunkline.quality.v1.ExamView"][];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ListFigureContactsResponse": {
+            /**
+             * Format: uint64
+             * @description How many there are in all.
+             */
+            contactCount: string;
+            /** @description The latest 500 contacts, newest first. */
+            contacts: components["schemas"]["trunkline.quality.v1.FigureContact"][];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ListKpisResponse": {
+            /** @description The KPIs of the agents that have a scorecard and served a contact. */
+            kpis: components["schemas"]["trunkline.quality.v1.Kpi"][];
+        };
+        /** @description Names a contact that has ended. */
+        "trunkline.quality.v1.OpenCalibrationRequest": {
+            /** @description The agent whose part is scored, `agt_…`; the last one in charge when empty. */
+            agentId?: string;
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.OpenCalibrationResponse": {
+            /** @description The calibration. */
+            calibration?: components["schemas"]["trunkline.quality.v1.Calibration"];
+        };
+        /** @description A contest. */
+        "trunkline.quality.v1.OpenContestRequest": {
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * Format: int64
+             * @description Unix time of its start; now when it is earlier.
+             */
+            fromMs?: string;
+            /**
+             * @description Quality, results, CSAT or first-contact resolution.
+             * @enum {string}
+             */
+            metric?: "KPI_METRIC_UNSPECIFIED" | "KPI_METRIC_QUALITY" | "KPI_METRIC_ADHERENCE" | "KPI_METRIC_MISSED_OFFERS" | "KPI_METRIC_RESULTS" | "KPI_METRIC_CSAT" | "KPI_METRIC_FIRST_CONTACT_RESOLUTION";
+            /** @description An entrant whose mean score of the last four weeks is lower gets no place. */
+            qualityFloorBasisPoints?: number;
+            /** @description The title. */
+            title?: string;
+            /**
+             * Format: int64
+             * @description Unix time of its end.
+             */
+            toMs?: string;
+            /** @description The wrap-up codes that count as results. */
+            wrapUpCodes?: string[];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.OpenContestResponse": {
+            /** @description The contest. */
+            contest?: components["schemas"]["trunkline.quality.v1.Contest"];
+        };
+        /** @description How often agents said a phrase. */
+        "trunkline.quality.v1.PhraseFigures": {
+            /** @description The agents' parts of calls in which it was looked for. */
+            checkedCount: number;
+            /** @description Whether agents must not say it. Otherwise they must. */
+            forbidden: boolean;
+            /** @description Those in which it was found. */
+            foundCount: number;
+            /** @description The name of the phrase. */
+            phrase: string;
+            /** @description The newest 20 contacts that lack the required phrase or have the forbidden one, `ctc_…`. */
+            reviewContactIds: string[];
+        };
+        "trunkline.quality.v1.PhraseResult": {
+            agentId: string;
+            forbidden: boolean;
+            found: boolean;
+            phrase: string;
+        };
+        /** @description Answers to a form. */
+        "trunkline.quality.v1.PreviewScoreRequest": {
+            /** @description The answers so far. */
+            answers?: components["schemas"]["trunkline.quality.v1.QuestionAnswer"][];
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The form, `frm_…`. */
+            formId?: string;
+            /** @description The version of the form. */
+            formVersion?: number;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.PreviewScoreResponse": {
+            /** @description The questions that are asked after these answers. */
+            askedKeys: string[];
+            /** @description The score, with unanswered questions left out. */
+            score?: components["schemas"]["trunkline.quality.v1.Score"];
+        };
+        /** @description One figure. */
+        "trunkline.quality.v1.QualityFigure": {
+            /**
+             * Format: int32
+             * @description The value; absent when there was nothing to measure. NPS runs from -10,000 to 10,000.
+             */
+            basisPoints: number;
+            /** @description The upper end of that interval. */
+            highBasisPoints: number;
+            /** @description The lower end of the 95 % Wilson interval; absent for the mean score and NPS. */
+            lowBasisPoints: number;
+            /**
+             * @description `quality_score`, `customer_accuracy`, `business_accuracy`, `compliance_accuracy`, `csat`, `nps` or
+             *     `first_contact_resolution`.
+             */
+            metric: string;
+            /**
+             * Format: uint64
+             * @description The evaluations, contacts or ratings that it rests on.
+             */
+            sampleCount: string;
+        };
+        /** @description How many participants answered a question as the reference did. */
+        "trunkline.quality.v1.QuestionAgreement": {
+            /** @description Their number, without the reference's author. */
+            agreeingCount: number;
+            /** @description The question's key. */
+            key: string;
+        };
+        "trunkline.quality.v1.QuestionAnswer": {
+            key: string;
+            pointCount: number;
+        };
+        /** @description An appeal. */
+        "trunkline.quality.v1.RaiseAppealRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The grounds. */
+            comment?: string;
+            /** @description The evaluation, `evl_…`. */
+            evaluationId?: string;
+            /** @description The questions. */
+            keys?: string[];
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.RaiseAppealResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
+        /** @description Records a defect. */
+        "trunkline.quality.v1.RaiseDefectRequest": {
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description An id of the client's choice, `dfc_…`, so that a retry makes no second defect; may be empty. */
+            defectId?: string;
+            /** @description The day by which it is to be fixed, `YYYY-MM-DD`; may be empty. */
+            dueDate?: string;
+            /** @description The contacts that show it; at most 20. */
+            examples?: components["schemas"]["trunkline.quality.v1.DefectExample"][];
+            /** @description The operator's person in charge; may be empty. */
+            owner?: string;
+            /**
+             * @description How grave it is.
+             * @enum {string}
+             */
+            severity?: "DEFECT_SEVERITY_UNSPECIFIED" | "DEFECT_SEVERITY_BLOCKING" | "DEFECT_SEVERITY_MAJOR" | "DEFECT_SEVERITY_MINOR";
+            /** @description What is wrong, without customers' data; at most 200 bytes. */
+            title?: string;
+        };
+        /** @description The defect is in the log. */
+        "trunkline.quality.v1.RaiseDefectResponse": {
+            /** @description The defect as it is now. */
+            defect?: components["schemas"]["trunkline.quality.v1.DefectView"];
+        };
+        /** @description How many contacts had a reason. */
+        "trunkline.quality.v1.ReasonCount": {
+            /**
+             * Format: uint64
+             * @description The number of contacts.
+             */
+            contactCount: string;
+            /** @description The reason; `other`; or empty where the agent chose none. */
+            reason: string;
+        };
+        /** @description Closes or reopens a defect. */
+        "trunkline.quality.v1.ReviewDefectRequest": {
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description A comment; at most 2,000 bytes. */
+            comment?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The defect, `dfc_…`. */
+            defectId?: string;
+            /**
+             * @description Closed or open.
+             * @enum {string}
+             */
+            status?: "DEFECT_STATUS_UNSPECIFIED" | "DEFECT_STATUS_OPEN" | "DEFECT_STATUS_FIXED" | "DEFECT_STATUS_CLOSED";
+        };
+        /** @description The change is in the log. */
+        "trunkline.quality.v1.ReviewDefectResponse": {
+            /** @description The defect as it is now. */
+            defect?: components["schemas"]["trunkline.quality.v1.DefectView"];
+        };
+        /** @description What some answers amount to. */
+        "trunkline.quality.v1.Score": {
+            /** @description The score, rounded half-up; zero after a fatal error. Absent when no question applies. */
+            basisPoints: number;
+            /** @description The score without the rule for fatal errors. */
+            beforeFatalBasisPoints: number;
+            /** @description The share of the points of critical questions; absent when none applies. */
+            criticalBasisPoints: number;
+            /** @description The classes of the critical errors. */
+            errors: ("ERROR_CLASS_UNSPECIFIED" | "ERROR_CLASS_CUSTOMER" | "ERROR_CLASS_BUSINESS" | "ERROR_CLASS_COMPLIANCE")[];
+            /** @description Whether a fatal question failed. */
+            fatal: boolean;
+            /** @description The points of each group of the form, in order. */
+            groups: components["schemas"]["trunkline.quality.v1.GroupScore"][];
+            /** @description Whether the exact score reaches the form's pass mark. */
+            passed: boolean;
+        };
+        /** @description A participant's answers. */
+        "trunkline.quality.v1.ScoreCalibrationRequest": {
+            /** @description An answer to every question that is asked, and comments. */
+            assessment?: components["schemas"]["trunkline.quality.v1.Assessment"];
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The calibration, `clb_…`. */
+            calibrationId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.ScoreCalibrationResponse": {
+            /** @description The calibration. */
+            calibration?: components["schemas"]["trunkline.quality.v1.Calibration"];
+        };
+        /** @description A search in transcripts. */
+        "trunkline.quality.v1.SearchTranscriptsRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * Format: int64
+             * @description Unix time from which contacts arrived; zero for no bound.
+             */
+            fromMs?: string;
+            /** @description `next_page_token` of the previous page; empty for the first page. */
+            pageToken?: string;
+            /**
+             * @description Words that must all occur, and phrases in quotes; at most 200 bytes. A word of five letters or more also finds longer words
+             *     that begin with it.
+             */
+            query?: string;
+            /**
+             * Format: int64
+             * @description Unix time before which they arrived; zero for no bound.
+             */
+            toMs?: string;
+        };
+        /** @description One page of results. */
+        "trunkline.quality.v1.SearchTranscriptsResponse": {
+            /** @description At most 20 recordings, newest first. */
+            hits: components["schemas"]["trunkline.quality.v1.TranscriptHit"][];
+            /** @description Whether the index is still being built, so that transcripts may be missing. */
+            incomplete: boolean;
+            /** @description The token for the next page; empty at the end. A page may be empty and still have one. */
+            nextPageToken: string;
+        };
+        /** @description Who spoke when in a recording. It is stored beside the recording. */
+        "trunkline.quality.v1.SpeechAnalysis": {
+            /** @description The speech on the agents' channel. */
+            agentSpeech: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+            /** @description The customer's speech. */
+            customerSpeech: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+            /** @description Where the customer was on hold. */
+            holds: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+            /** @description Where both spoke. */
+            overtalk: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+            /** @description The figures of each agent. */
+            parts: components["schemas"]["trunkline.quality.v1.SpeechPart"][];
+            /** @description Where the recording was paused. */
+            pauses: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+            /**
+             * Format: int64
+             * @description The length of the recording.
+             */
+            recordedMs: string;
+        };
+        "trunkline.quality.v1.SpeechPart": {
+            agentId: string;
+            /** Format: int64 */
+            agentMs: string;
+            /** Format: int64 */
+            customerMs: string;
+            /** Format: int64 */
+            measuredMs: string;
+            /** Format: int64 */
+            overtalkMs: string;
+            /** Format: int64 */
+            silenceMs: string;
+        };
+        /** @description An evaluator's answers and comments. */
+        "trunkline.quality.v1.SubmitEvaluationRequest": {
+            /** @description The answers and comments. A release needs an answer to every question that is asked. */
+            assessment?: components["schemas"]["trunkline.quality.v1.Assessment"];
+            /** @description The login of the author. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The evaluation, `evl_…`. */
+            evaluationId?: string;
+            /** @description Whether the evaluation is released, and no longer changes. */
+            released?: boolean;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.SubmitEvaluationResponse": {
+            /** @description The evaluation. */
+            evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
+        };
+        /** @description Answers the questions of an attempt. */
+        "trunkline.quality.v1.SubmitExamRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description One for each question, in their order. */
+            answers?: components["schemas"]["trunkline.quality.v1.ExamAnswer"][];
+            /** @description The agent's attempt at the company's exams, from 1. */
+            attemptNumber?: number;
+            /** @description The exam, `exm_…`. */
+            examId?: string;
+        };
+        /** @description The result of an attempt. */
+        "trunkline.quality.v1.SubmitExamResponse": {
+            /** @description The result. */
+            result?: components["schemas"]["trunkline.quality.v1.ExamResult"];
+        };
+        /** @description The text of a recording, with card numbers masked. It is stored beside the recording. */
+        "trunkline.quality.v1.Transcript": {
+            /** @description What was said, in order of time. */
+            lines: components["schemas"]["trunkline.quality.v1.TranscriptLine"][];
+            /** @description The spans that are silenced in the audio. */
+            masked: components["schemas"]["trunkline.media.v1.AudioSpan"][];
+            /** @description The model that the server was asked for. */
+            model: string;
+            /** @description Each phrase of the company, for each agent to whom it applies. */
+            phrases: components["schemas"]["trunkline.quality.v1.PhraseResult"][];
+        };
+        /** @description A recording whose transcript matches. */
+        "trunkline.quality.v1.TranscriptHit": {
+            /** @description The first agent in the recording, `agt_…`; may be empty. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the contact arrived.
+             */
+            arrivedAtMs: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description The first three lines that match. */
+            lines: components["schemas"]["trunkline.quality.v1.TranscriptLine"][];
+            /** @description The number of the recording within the contact. */
+            recording: number;
+        };
+        /** @description What one party said at a stretch. */
+        "trunkline.quality.v1.TranscriptLine": {
+            /** @description The agent who was connected, `agt_…`; empty for the customer, and when there was none. */
+            agentId: string;
+            /** @description Whether the customer spoke. Otherwise an agent did, or another party that the customer heard. */
+            byCustomer: boolean;
+            /**
+             * Format: int64
+             * @description Its start, from the start of the recording.
+             */
+            fromMs: string;
+            /** @description The names of the phrases that begin in it. */
+            phrases: string[];
+            /** @description The words. */
+            text: string;
+            /**
+             * Format: int64
+             * @description Its end.
+             */
+            toMs: string;
+        };
+        "trunkline.quality.v1.TrialCriterion": {
+            /** @enum {string} */
+            kind: "CRITERION_KIND_UNSPECIFIED" | "CRITERION_KIND_TERM" | "CRITERION_KIND_EVALUATIONS" | "CRITERION_KIND_BLOCKING_DEFECTS";
+            measured: boolean;
+            met: boolean;
+            moreIsBetter: boolean;
+            /** Format: uint64 */
+            targetNumber: string;
+            term: string;
+            unit: string;
+            /** Format: uint64 */
+            valueNumber: string;
+        };
+        /** @description A decision about a trial. */
+        "trunkline.quality.v1.TrialDecisionView": {
+            /** @description The author. */
+            author: string;
+            /** @description The author's comment. */
+            comment: string;
+            /** @description The figures on which it rested. */
+            criteria: components["schemas"]["trunkline.quality.v1.TrialCriterion"][];
+            /**
+             * Format: int64
+             * @description Its Unix time.
+             */
+            decidedAtMs: string;
+            /** @description The trial's last day after it. */
+            lastDate: string;
+            /**
+             * @description The decision.
+             * @enum {string}
+             */
+            verdict: "TRIAL_VERDICT_UNSPECIFIED" | "TRIAL_VERDICT_GO_ON" | "TRIAL_VERDICT_EXTEND" | "TRIAL_VERDICT_STOP";
+        };
+        /** @description Changes a defect that is not closed. */
+        "trunkline.quality.v1.UpdateDefectRequest": {
+            /** @description The author. Required; the gateway fills it in for a person. */
+            author?: string;
+            /** @description A comment; at most 2,000 bytes. */
+            comment?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The defect, `dfc_…`. */
+            defectId?: string;
+            /** @description Its new due date, `YYYY-MM-DD`; unchanged when empty. */
+            dueDate?: string;
+            /** @description Marks it fixed. */
+            fixed?: boolean;
+            /** @description Its new owner; unchanged when empty. */
+            owner?: string;
+        };
+        /** @description The change is in the log. */
+        "trunkline.quality.v1.UpdateDefectResponse": {
+            /** @description The defect as it is now. */
+            defect?: components["schemas"]["trunkline.quality.v1.DefectView"];
+        };
         /** @description A contact whose caller gave up. */
         "trunkline.reporting.v1.AbandonedContact": {
             /** @description The contact. */
@@ -7071,7 +10623,7 @@ export interface components {
             notes: components["schemas"]["trunkline.reporting.v1.Note"][];
             /** @description The number of offers, including those that failed. */
             offerCount: number;
-            /** @description How it began: `inbound`, `callback` or `manual_outbound`. */
+            /** @description How it began: `inbound`, `callback`, `manual_outbound` or `campaign`. */
             origin: string;
             /** @description The last queue in which it waited, `que_…`. */
             queueId: string;
@@ -7079,6 +10631,8 @@ export interface components {
             queueSegments: components["schemas"]["trunkline.reporting.v1.QueueSegment"][];
             /** @description The response and resolution times that have ended with a reply or a completion; empty for a call. */
             responses: components["schemas"]["trunkline.reporting.v1.ResponseTime"][];
+            /** @description The answers to its scripts. */
+            scriptAnswers: components["schemas"]["trunkline.reporting.v1.ScriptAnswers"][];
             /** @description The SIP Call-ID of the caller's leg. */
             sipCallId: string;
             /** @description The final SIP status when the INVITE was never answered; zero otherwise. */
@@ -7125,7 +10679,7 @@ export interface components {
             period?: string;
             /** @description The time zone of the period and of times in the file, an IANA name; the operator's when empty. */
             timeZone?: string;
-            /** @description The table: `contacts`, `intervals`, `timesheets` or `terms`. */
+            /** @description The table: `contacts`, `intervals`, `timesheets`, `terms` or `answers`. */
             what?: string;
         };
         /** @description The export. */
@@ -7156,7 +10710,7 @@ export interface components {
             target?: string;
             /** @description The time zone, an IANA name; the operator's when empty. */
             timeZone?: string;
-            /** @description The table: `contacts`, `intervals`, `timesheets` or `terms`. */
+            /** @description The table: `contacts`, `intervals`, `timesheets`, `terms` or `answers`. */
             what?: string;
         };
         /** @description The regular export. */
@@ -7170,10 +10724,16 @@ export interface components {
         "trunkline.reporting.v1.DeleteScheduleResponse": Record<string, never>;
         /** @description What agents say and ask. */
         "trunkline.reporting.v1.DeskScript": {
+            /** @description Its pages, if it has branches and forms. The contact has the answers. */
+            pages: components["schemas"]["trunkline.directory.v1.ScriptPage"][];
+            /** @description Its id, `scr_…`. */
+            scriptId: string;
             /** @description The text: plain, or with headings, lists, emphasis and links as in Markdown. */
             text: string;
             /** @description The title. */
             title: string;
+            /** @description The pages that lead to the present one or to the end, in order. */
+            visitedPages: string[];
         };
         /** @description Asks to erase a person, or every customer of a company. */
         "trunkline.reporting.v1.ErasePersonalDataRequest": {
@@ -7296,7 +10856,7 @@ export interface components {
         "trunkline.reporting.v1.ExportedContact": {
             /** @description The record, with the agents' notes. */
             contact?: components["schemas"]["trunkline.reporting.v1.ContactRecord"];
-            /** @description The call recordings that were made; GetRecording returns each, numbered from 1, while it is kept. */
+            /** @description The call recordings that were made; GetRecording and GetCallTranscript return each, numbered from 1, while it is kept. */
             recordingCount: number;
             /** @description The personal values of its facts, in order of time. */
             values: components["schemas"]["trunkline.reporting.v1.PersonalValue"][];
@@ -7581,7 +11141,7 @@ export interface components {
             recordingState: "RECORDING_STATE_UNSPECIFIED" | "RECORDING_STATE_RECORDING" | "RECORDING_STATE_PAUSED";
             /** @description The CRM page to open when the agent answers; empty when the queue has no screen pop, or a value for it is missing. */
             screenPopUrl: string;
-            /** @description The scripts for the queue, in the order of the configuration. */
+            /** @description The scripts for the queue, and those that have answers, as they were when the contact was connected. */
             scripts: components["schemas"]["trunkline.reporting.v1.DeskScript"][];
             /** @description Whether the agent must say what the contact came to before wrap-up ends. */
             wrapUpCodeRequired: boolean;
@@ -7590,7 +11150,7 @@ export interface components {
         };
         /** @description A day by quarter-hour. */
         "trunkline.reporting.v1.GetIntradayResponse": {
-            /** @description The earlier weeks whose same weekday makes the forecast, 2 to 8; zero without a forecast. */
+            /** @description The weeks of history that the forecast learns from, 2 to 8; zero without a forecast. */
             forecastWeekCount: number;
             /** @description Every quarter-hour of the day, in order. */
             intervals: components["schemas"]["trunkline.reporting.v1.IntradayInterval"][];
@@ -7605,6 +11165,8 @@ export interface components {
             thresholdMs: string;
             /** @description The sum of the quarter-hours. */
             total?: components["schemas"]["trunkline.reporting.v1.ServiceCounts"];
+            /** @description Whether the forecast lacks adjustments and promotions, because the service workforce did not answer. */
+            unadjusted: boolean;
         };
         /** @description Live counts. */
         "trunkline.reporting.v1.GetLiveBoardResponse": {
@@ -7835,7 +11397,12 @@ export interface components {
             forecastAgentCount: number;
             /**
              * Format: uint64
-             * @description The contacts that are forecast, times `forecast_week_count`.
+             * @description The contacts that are forecast, in hundredths.
+             */
+            forecastHundredths: string;
+            /**
+             * Format: uint64
+             * @description The contacts that are forecast, times `forecast_week_count`, rounded.
              */
             forecastNumerator: string;
             /**
@@ -7851,6 +11418,11 @@ export interface components {
              *     of the quarter-hour, it is the number of agents present.
              */
             staffedMs: string;
+            /**
+             * Format: uint64
+             * @description Only for the rest of today: the forecast, corrected by today's contacts so far. `expected_basis_points` uses it.
+             */
+            updatedHundredths: string;
         };
         /** @description One day, week, month or quarter of a term, judged by the version in force at its end. */
         "trunkline.reporting.v1.JudgedPeriod": {
@@ -7925,7 +11497,7 @@ export interface components {
              * @description Only contacts that arrived at or after this Unix time; zero for all.
              */
             fromMs?: string;
-            /** @description Only contacts of this origin: `inbound`, `callback` or `manual_outbound`. */
+            /** @description Only contacts of this origin: `inbound`, `callback`, `manual_outbound` or `campaign`. */
             origin?: string;
             /** @description Only contacts with this outcome: `answered`, `abandoned`, `left`, `live`, or a cause such as `completed`. */
             outcome?: string;
@@ -8231,6 +11803,30 @@ export interface components {
             /** @description `first_response`, `next_response` or `resolution`. */
             kind: string;
         };
+        /** @description An agent's answers up to one page. */
+        "trunkline.reporting.v1.SaveScriptAnswersRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description All answers so far. Those of pages that do not lead to `page` are dropped. */
+            answers?: components["schemas"]["trunkline.reporting.v1.ScriptAnswer"][];
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description Whether the agent stays on the page. Its valid answers are then saved, and the others left out. */
+            draft?: boolean;
+            /** @description The page that the agent is on. */
+            page?: string;
+            /** @description The script, `scr_…`. */
+            scriptId?: string;
+        };
+        /** @description The result of saving. */
+        "trunkline.reporting.v1.SaveScriptAnswersResponse": {
+            /** @description The answers that are missing or invalid. Nothing is saved then. */
+            problems: components["schemas"]["trunkline.reporting.v1.ScriptAnswerProblem"][];
+            /** @description What is saved now; absent when there are problems. */
+            saved?: components["schemas"]["trunkline.reporting.v1.ScriptAnswers"];
+            /** @description The pages that lead to the present one or to the end, in order. */
+            visitedPages: string[];
+        };
         /** @description A regular export. */
         "trunkline.reporting.v1.Schedule": {
             /** @description The local time. */
@@ -8264,6 +11860,40 @@ export interface components {
             timeZone: string;
             /** @description The table. */
             what: string;
+        };
+        /** @description The answer to one field. */
+        "trunkline.reporting.v1.ScriptAnswer": {
+            /** @description The field's name. */
+            field: string;
+            /** @description The value, as text. */
+            value: string;
+        };
+        /** @description Why an answer is not accepted. */
+        "trunkline.reporting.v1.ScriptAnswerProblem": {
+            /** @description `missing`, `malformed`, `out_of_range` or `too_long`. */
+            code: string;
+            /** @description The field. */
+            field: string;
+            /** @description The field's page. */
+            page: string;
+            /** @description What is expected, in English. */
+            reason: string;
+        };
+        /** @description The answers to one script in one contact. */
+        "trunkline.reporting.v1.ScriptAnswers": {
+            /** @description The answers, in the script's order; none after erasure. */
+            answers: components["schemas"]["trunkline.reporting.v1.ScriptAnswer"][];
+            /** @description Whether an agent reached its end. */
+            completed: boolean;
+            /** @description The page at which it stands; empty once it is completed. */
+            page: string;
+            /**
+             * Format: int64
+             * @description Unix time at which they were last saved.
+             */
+            savedAtMs: string;
+            /** @description The script, `scr_…`. */
+            scriptId: string;
         };
         /** @description Counts and sums of contacts, from which service level, abandon rate, ASA and AHT follow. */
         "trunkline.reporting.v1.ServiceCounts": {
@@ -8443,7 +12073,7 @@ export interface components {
         };
         /** @description The time of one agent in one activity for one company. */
         "trunkline.reporting.v1.TimesheetLine": {
-            /** @description The activity: talk, hold, written (work on chats, e-mails and tasks), ring, wrap_up, paused or idle. */
+            /** @description The activity: talk, hold, written (work on chats, e-mails and tasks), ring, wrap_up, stand_by, paused or idle. */
             activity: string;
             /** @description The agent, `agt_…`. */
             agentId: string;
@@ -8679,7 +12309,8 @@ export interface components {
             queueId: string;
             /**
              * @description Why the contact waits: `offered`, `asked`, `leaves`, `queue_paused`, `node_lost`, `kept_back`, `hard_quota`,
-             *     `waits_for_agent`, `nobody_can`, `nobody_signed_in`, `nobody_ready`, `all_busy`, `no_device` or `missed`.
+             *     `not_lent`, `waits_for_agent`, `not_certified`,
+             *     `nobody_can`, `nobody_signed_in`, `nobody_ready`, `all_busy`, `no_device` or `missed`.
              */
             reason: string;
             /** @description The events that would end the wait, one sentence each. */
@@ -8919,6 +12550,1021 @@ export interface components {
             /** @description Whether a complete list begins here: the client forgets all earlier queues. Otherwise these are changes. */
             whole: boolean;
         };
+        /** @description A span in which an agent did not do what was planned. */
+        "trunkline.workforce.v1.AdherenceException": {
+            /**
+             * @description What the agent did at its end.
+             * @enum {string}
+             */
+            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            /** @description All of it is excused. */
+            excused: boolean;
+            /**
+             * Format: int64
+             * @description Unix time of the start.
+             */
+            fromMs: string;
+            /** @description It lasts until now. */
+            ongoing: boolean;
+            /**
+             * @description What was planned at its end.
+             * @enum {string}
+             */
+            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            /** @description The not-ready reason. */
+            reason: string;
+            /**
+             * Format: int64
+             * @description Unix time of the end.
+             */
+            toMs: string;
+        };
+        /** @description Adjusts a forecast. */
+        "trunkline.workforce.v1.AdjustForecastRequest": {
+            /** @description The adjustment. */
+            adjustment?: components["schemas"]["trunkline.workforce.v1.AdjustmentInput"];
+            /** @description The person or key that asks; the gateway fills it in. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The adjustment is recorded. */
+        "trunkline.workforce.v1.AdjustForecastResponse": {
+            /** @description The adjustment, `adj_…`. */
+            adjustmentId: string;
+        };
+        /** @description What a person wants to change. */
+        "trunkline.workforce.v1.AdjustmentInput": {
+            /** @description An id of the sender's choice, `adj_…`, so that a retry changes nothing; generated when empty. */
+            adjustmentId?: string;
+            /** @description The contacts of the whole span, for the kinds EXTRA and TOTAL; at most 10,000,000. */
+            contactCount?: number;
+            /** @description The volume's factor, for kind FACTOR: 12,000 is 20 % more; at most 1,000,000. */
+            factorBasisPoints?: number;
+            /** @description The first day in the operator's time zone, as `2026-12-24`. */
+            firstDate?: string;
+            /** @description The start on the first day, in minutes after midnight: a multiple of 15. */
+            fromMinute?: number;
+            /**
+             * Format: int64
+             * @description The handle time during the span; zero to keep the forecast one. A queue without history needs it.
+             */
+            handleMs?: string;
+            /**
+             * @description What changes.
+             * @enum {string}
+             */
+            kind?: "ADJUSTMENT_KIND_UNSPECIFIED" | "ADJUSTMENT_KIND_FACTOR" | "ADJUSTMENT_KIND_EXTRA" | "ADJUSTMENT_KIND_TOTAL" | "ADJUSTMENT_KIND_EXCLUSION";
+            /** @description The last day, at most 92 days later; the first day when empty. */
+            lastDate?: string;
+            /** @description The queues, `que_…`; all of the company when empty. */
+            queueIds?: string[];
+            /** @description Why, in at most 200 characters and without personal data. */
+            reason?: string;
+            /** @description The end on the last day; midnight when zero. */
+            toMinute?: number;
+        };
+        /** @description An agent's figures. Adherence is 1 - (exception_ms - excused_ms) / planned_ms; conformance is on_queue_ms / planned_on_queue_ms. */
+        "trunkline.workforce.v1.AgentAdherence": {
+            /**
+             * @description What the agent does then.
+             * @enum {string}
+             */
+            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description The time in exceptions, excused or not.
+             */
+            exceptionMs: string;
+            /** @description The exceptions, for a period of at most 25 hours. */
+            exceptions: components["schemas"]["trunkline.workforce.v1.AdherenceException"][];
+            /**
+             * Format: int64
+             * @description The excused part of it.
+             */
+            excusedMs: string;
+            /**
+             * Format: int64
+             * @description The time on queue.
+             */
+            onQueueMs: string;
+            /**
+             * @description What is planned at the end of the period.
+             * @enum {string}
+             */
+            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            /**
+             * Format: int64
+             * @description The time in shifts, and time on queue outside them if that counts.
+             */
+            plannedMs: string;
+            /**
+             * Format: int64
+             * @description The time that was planned on queue.
+             */
+            plannedOnQueueMs: string;
+        };
+        /** @description An agent's hours in a week. */
+        "trunkline.workforce.v1.AgentWeek": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Its hours by contract; zero for none.
+             */
+            contractMs: string;
+            /**
+             * Format: int64
+             * @description The work in its shifts.
+             */
+            workMs: string;
+        };
+        /** @description Announces a promotion. */
+        "trunkline.workforce.v1.AnnouncePromotionRequest": {
+            /** @description The person or key that asks; the gateway fills it in. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The promotion; not of kind EXCLUSION. */
+            promotion?: components["schemas"]["trunkline.workforce.v1.AdjustmentInput"];
+        };
+        /** @description The promotion is recorded. */
+        "trunkline.workforce.v1.AnnouncePromotionResponse": {
+            /** @description The adjustment, `adj_…`. */
+            adjustmentId: string;
+        };
+        /** @description The request of AnswerShiftRequest. */
+        "trunkline.workforce.v1.AnswerShiftRequestRequest": {
+            /** @description Accept it. Otherwise it is declined or withdrawn. */
+            accepted?: boolean;
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /** @description The request, `abs_…` or `swp_…`. */
+            requestId?: string;
+        };
+        /** @description The answer of AnswerShiftRequest. */
+        "trunkline.workforce.v1.AnswerShiftRequestResponse": Record<string, never>;
+        /** @description The request of ChangeCalendarFeed. */
+        "trunkline.workforce.v1.ChangeCalendarFeedRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Issue no new address. */
+            revoked?: boolean;
+        };
+        /** @description The answer of ChangeCalendarFeed. */
+        "trunkline.workforce.v1.ChangeCalendarFeedResponse": {
+            /** @description The path of the feed at the gateway. It is shown only this once. */
+            path: string;
+        };
+        /** @description The request of ChangeShifts. */
+        "trunkline.workforce.v1.ChangeShiftsRequest": {
+            /** @description The shifts to add. One without a break gets the breaks that the agent's rules need. */
+            added?: components["schemas"]["trunkline.workforce.v1.Shift"][];
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /** @description The shifts to remove, by agent and start. */
+            removed?: components["schemas"]["trunkline.workforce.v1.Shift"][];
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+            /** @description Any date of the week, as `2027-03-24`. */
+            week?: string;
+        };
+        /** @description The answer of ChangeShifts. */
+        "trunkline.workforce.v1.ChangeShiftsResponse": {
+            /** @description The rules that the draft breaks now; at most 200. */
+            violations: components["schemas"]["trunkline.workforce.v1.RuleViolation"][];
+        };
+        /** @description The other side of a swap. */
+        "trunkline.workforce.v1.Colleague": {
+            /** @description The colleague, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start of the shift that the colleague gives in return; zero for none.
+             */
+            fromMs: string;
+            /** @description The colleague's name. */
+            name: string;
+            /**
+             * Format: int64
+             * @description Unix time of its end.
+             */
+            toMs: string;
+        };
+        /** @description The request of DecideShiftRequest. */
+        "trunkline.workforce.v1.DecideShiftRequestRequest": {
+            /** @description The agent who asked, or who was offered the shift. */
+            agentId?: string;
+            /** @description Approve it. Otherwise it is declined, which also cancels approved leave. */
+            approved?: boolean;
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /** @description The request, `abs_…` or `swp_…`. */
+            requestId?: string;
+        };
+        /** @description The answer of DecideShiftRequest. */
+        "trunkline.workforce.v1.DecideShiftRequestResponse": Record<string, never>;
+        /** @description The answer of DiscardDraft. */
+        "trunkline.workforce.v1.DiscardDraftResponse": Record<string, never>;
+        /** @description The request of ExcuseExceptions. */
+        "trunkline.workforce.v1.ExcuseExceptionsRequest": {
+            /** @description The agents; at most 2,000. */
+            agentIds?: string[];
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start.
+             */
+            fromMs?: string;
+            /**
+             * @description The reason.
+             * @enum {string}
+             */
+            reason?: "EXCUSE_REASON_UNSPECIFIED" | "EXCUSE_REASON_TECHNICAL" | "EXCUSE_REASON_OTHER_WORK" | "EXCUSE_REASON_PERSONAL";
+            /**
+             * Format: int64
+             * @description Unix time of the end, at most a day later.
+             */
+            toMs?: string;
+        };
+        /** @description The answer of ExcuseExceptions. */
+        "trunkline.workforce.v1.ExcuseExceptionsResponse": Record<string, never>;
+        /** @description Additional agents for some hours of each played day. */
+        "trunkline.workforce.v1.ExtraShift": {
+            /** @description How many, at most 1,000. */
+            agentCount?: number;
+            /** @description Only on this day; on each when empty. */
+            date?: string;
+            /** @description The start, in minutes after local midnight. */
+            fromMinute?: number;
+            /** @description The agent whose skills and pay they have, `agt_…`; when empty, they serve every queue of the group. */
+            likeAgentId?: string;
+            /** @description The end, at most 1440. */
+            toMinute?: number;
+        };
+        /** @description The errors of the forecasts with one lead, each from the history and the adjustments that were known then. */
+        "trunkline.workforce.v1.ForecastAccuracy": {
+            /**
+             * Format: int32
+             * @description By how much the forecasts were too high; negative when too low.
+             */
+            biasBasisPoints: number;
+            /** @description The days that were scored. */
+            dayCount: number;
+            /** @description The WAPE of day totals. */
+            dayWapeBasisPoints: number;
+            /** @description The WAPE of a half-hour's handle time, given its contacts. */
+            handleWapeBasisPoints: number;
+            /** @description The days whose total was within its range. */
+            inRangeDayCount: number;
+            /** @description How many days ahead the forecasts were. */
+            leadDayCount: number;
+            /** @description The WAPE of day totals without adjustments. */
+            unadjustedDayWapeBasisPoints: number;
+            /** @description The weighted absolute percentage error (WAPE) of half-hours. */
+            wapeBasisPoints: number;
+        };
+        "trunkline.workforce.v1.ForecastAdjustment": {
+            adjustmentId: string;
+            author: string;
+            companyId: string;
+            contactCount: number;
+            factorBasisPoints: number;
+            /** Format: int64 */
+            fromMs: string;
+            /** Format: int64 */
+            handleMs: string;
+            /** @enum {string} */
+            kind: "ADJUSTMENT_KIND_UNSPECIFIED" | "ADJUSTMENT_KIND_FACTOR" | "ADJUSTMENT_KIND_EXTRA" | "ADJUSTMENT_KIND_TOTAL" | "ADJUSTMENT_KIND_EXCLUSION";
+            promotion: boolean;
+            queueIds: string[];
+            reason: string;
+            /** Format: int64 */
+            toMs: string;
+        };
+        /** @description One day. A past day has the forecast of the evening before it. */
+        "trunkline.workforce.v1.ForecastDay": {
+            /** @description The day, as `2026-12-24`. */
+            date: string;
+            /** @description Whether any of the queues has a forecast for it. */
+            forecast: boolean;
+            /**
+             * Format: uint64
+             * @description The contacts that are forecast, with adjustments, in hundredths.
+             */
+            forecastHundredths: string;
+            /**
+             * Format: int64
+             * @description The forecast average handle time.
+             */
+            handleMs: string;
+            /**
+             * Format: uint64
+             * @description The upper end of that range.
+             */
+            highHundredths: string;
+            /** @description Its quarter-hours: 92 or 100 when the clocks change. */
+            intervals: components["schemas"]["trunkline.workforce.v1.ForecastInterval"][];
+            /** @description The weekday that a special day behaves like, 1 for Monday; zero for an ordinary day. */
+            likeWeekday: number;
+            /**
+             * Format: uint64
+             * @description The lower end of the range that holds the total on four days of five.
+             */
+            lowHundredths: string;
+            /**
+             * Format: uint64
+             * @description The contacts that were offered so far.
+             */
+            offeredCount: string;
+            /**
+             * Format: uint64
+             * @description The same without adjustments.
+             */
+            unadjustedHundredths: string;
+            /**
+             * Format: uint64
+             * @description Only for today: the contacts so far plus the updated rest of the day.
+             */
+            updatedHundredths: string;
+        };
+        /** @description One quarter-hour. */
+        "trunkline.workforce.v1.ForecastInterval": {
+            /**
+             * Format: uint64
+             * @description The contacts that are forecast, in hundredths.
+             */
+            forecastHundredths: string;
+            /**
+             * Format: int64
+             * @description Unix time of its start.
+             */
+            fromMs: string;
+            /**
+             * Format: int64
+             * @description The forecast average handle time.
+             */
+            handleMs: string;
+            /**
+             * Format: uint64
+             * @description The upper end of that range.
+             */
+            highHundredths: string;
+            /**
+             * Format: uint64
+             * @description The lower end of the range that holds four quarter-hours of five.
+             */
+            lowHundredths: string;
+            /**
+             * Format: uint64
+             * @description The contacts that were offered; absent before it begins.
+             */
+            offeredCount: string;
+            /**
+             * Format: uint64
+             * @description Only for the rest of today: the forecast, corrected by today's contacts so far.
+             */
+            updatedHundredths: string;
+        };
+        /** @description The answer of GetAgentAdherence. */
+        "trunkline.workforce.v1.GetAgentAdherenceResponse": {
+            /** @description This month's. */
+            month?: components["schemas"]["trunkline.workforce.v1.AgentAdherence"];
+            /** @description Today's figures; absent without planned time. */
+            today?: components["schemas"]["trunkline.workforce.v1.AgentAdherence"];
+        };
+        /** @description The track record. */
+        "trunkline.workforce.v1.GetForecastAccuracyResponse": {
+            /** @description One entry for each lead that has a day to score: 1, 7 and 14 days. */
+            leads: components["schemas"]["trunkline.workforce.v1.ForecastAccuracy"][];
+        };
+        /** @description A forecast. */
+        "trunkline.workforce.v1.GetForecastResponse": {
+            /** @description The days, in order. */
+            days: components["schemas"]["trunkline.workforce.v1.ForecastDay"][];
+            /** @description The days of history that a forecast needs. */
+            historyDayCountMin: number;
+            /** @description The client's promotions that are not over before the first day. */
+            promotions: components["schemas"]["trunkline.workforce.v1.ForecastAdjustment"][];
+            /** @description The queues with too little history. Only an adjustment of kind TOTAL gives them a forecast. */
+            shortHistories: components["schemas"]["trunkline.workforce.v1.ShortHistory"][];
+            /** @description The IANA time zone of the days. */
+            timeZone: string;
+            /** @description Days of the history that a planner may want to exclude. */
+            unusualDays: components["schemas"]["trunkline.workforce.v1.UnusualDay"][];
+        };
+        /** @description The calls and chats of some companies with separate and with shared agents. */
+        "trunkline.workforce.v1.GetSharingSavingResponse": {
+            /** @description The separate agents, played through the router. */
+            separate?: components["schemas"]["trunkline.workforce.v1.WhatIfResult"];
+            /** @description The sum of each company's agents in its busiest quarter-hour. */
+            separateAgentCount: number;
+            /** @description The shared agents, played with the same contacts. */
+            shared?: components["schemas"]["trunkline.workforce.v1.WhatIfResult"];
+            /** @description The shared agents in the busiest quarter-hour. */
+            sharedAgentCount: number;
+        };
+        /** @description The agents needed. */
+        "trunkline.workforce.v1.GetStaffingNeedResponse": {
+            /** @description The days, in order. */
+            days: components["schemas"]["trunkline.workforce.v1.StaffingDay"][];
+            /** @description The queues that are left out because they have too little history. */
+            shortHistories: components["schemas"]["trunkline.workforce.v1.ShortHistory"][];
+            /** @description The IANA time zone of the days. */
+            timeZone: string;
+        };
+        /** @description The answer of GetWeekRoster. */
+        "trunkline.workforce.v1.GetWeekRosterResponse": {
+            /** @description The agents of the staff group, and others with a shift. */
+            agents: components["schemas"]["trunkline.workforce.v1.AgentWeek"][];
+            /** @description The shifts are those of a draft. */
+            drafted: boolean;
+            /** @description The approved leave of these agents. */
+            leave: components["schemas"]["trunkline.workforce.v1.LeaveSpan"][];
+            /** @description Unix times of the eight midnights from Monday to Monday. */
+            midnightMs: string[];
+            /**
+             * Format: uint64
+             * @description The moves that it tried; zero for a draft by hand.
+             */
+            moveCount: string;
+            /** @description The agents needed in each; empty without a forecast. */
+            neededCount: number[];
+            /** @description Why there is no forecast. */
+            needProblem: string;
+            /**
+             * Format: int64
+             * @description Unix time of the last publication; zero for none.
+             */
+            publishedAtMs: string;
+            /** @description The agents on queue in each quarter-hour from Monday's midnight on. */
+            scheduledCount: number[];
+            /**
+             * Format: uint64
+             * @description The seed from which the solver made the draft.
+             */
+            seedNumber: string;
+            /** @description The shifts that start in the week. */
+            shifts: components["schemas"]["trunkline.workforce.v1.Shift"][];
+            /** @description The ten largest shortfalls that are not over, largest first. */
+            shortfalls: components["schemas"]["trunkline.workforce.v1.Shortfall"][];
+            /** @description The solver's run for this week, if any. */
+            solver?: components["schemas"]["trunkline.workforce.v1.SolverStatus"];
+            /** @description The IANA time zone of days and weeks. */
+            timeZone: string;
+            /** @description The broken rules; at most 200. */
+            violations: components["schemas"]["trunkline.workforce.v1.RuleViolation"][];
+            /** @description The Monday. */
+            week: string;
+        };
+        /** @description The request of ImportRoster. */
+        "trunkline.workforce.v1.ImportRosterRequest": {
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /** @description The file, with the columns agent, date, start and end, and optionally breaks, training and pinned. */
+            content?: string;
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+            /** @description Any date of the week, as `2027-03-24`. */
+            week?: string;
+        };
+        /** @description The answer of ImportRoster. */
+        "trunkline.workforce.v1.ImportRosterResponse": {
+            /** @description The shifts that were read. */
+            shiftCount: number;
+            /** @description The rules that the draft breaks now; at most 200. */
+            violations: components["schemas"]["trunkline.workforce.v1.RuleViolation"][];
+        };
+        /** @description Approved leave. */
+        "trunkline.workforce.v1.LeaveSpan": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start.
+             */
+            fromMs: string;
+            /**
+             * Format: int64
+             * @description Unix time of the end.
+             */
+            toMs: string;
+        };
+        /** @description The answer of ListAdherence. */
+        "trunkline.workforce.v1.ListAdherenceResponse": {
+            /** @description The agents with planned time. */
+            agents: components["schemas"]["trunkline.workforce.v1.AgentAdherence"][];
+            /** @description The operator's target. */
+            targetBasisPoints: number;
+            /**
+             * Format: int64
+             * @description Exceptions up to this long are ignored.
+             */
+            toleranceMs: string;
+            /**
+             * Format: int64
+             * @description Unix time up to which they were judged.
+             */
+            untilMs: string;
+        };
+        /** @description Adjustments and promotions. */
+        "trunkline.workforce.v1.ListAdjustmentsResponse": {
+            /** @description Those that are not withdrawn, in the order in which they were made and apply. */
+            adjustments: components["schemas"]["trunkline.workforce.v1.ForecastAdjustment"][];
+        };
+        /** @description The answer of ListAgentShifts. */
+        "trunkline.workforce.v1.ListAgentShiftsResponse": {
+            /** @description The agent has a calendar feed. */
+            feedIssued: boolean;
+            /** @description The requests that are not over. */
+            requests: components["schemas"]["trunkline.workforce.v1.ShiftRequest"][];
+            /** @description The shifts of today and the next 62 days. */
+            shifts: components["schemas"]["trunkline.workforce.v1.Shift"][];
+            /** @description The IANA time zone of days and weeks. */
+            timeZone: string;
+        };
+        /** @description The answer of ListCoverCandidates. */
+        "trunkline.workforce.v1.ListCoverCandidatesResponse": {
+            /** @description The agents, those with the fewest hours first. */
+            agents: components["schemas"]["trunkline.workforce.v1.AgentWeek"][];
+        };
+        /** @description The answer of ListShiftRequests. */
+        "trunkline.workforce.v1.ListShiftRequestsResponse": {
+            /** @description The requests, earliest first. */
+            requests: components["schemas"]["trunkline.workforce.v1.ShiftRequest"][];
+        };
+        /** @description The staff groups. */
+        "trunkline.workforce.v1.ListStaffGroupsResponse": {
+            /** @description The groups, in the order of the configuration. */
+            staffGroups: components["schemas"]["trunkline.workforce.v1.StaffGroupView"][];
+            /** @description The IANA time zone of their days. */
+            timeZone: string;
+        };
+        /** @description The answer of ListSwapOptions. */
+        "trunkline.workforce.v1.ListSwapOptionsResponse": {
+            /** @description At most 100, those of the same day first. */
+            options: components["schemas"]["trunkline.workforce.v1.Colleague"][];
+        };
+        /** @description The request of OfferShifts. */
+        "trunkline.workforce.v1.OfferShiftsRequest": {
+            /** @description The agents. */
+            agentIds?: string[];
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start.
+             */
+            fromMs?: string;
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+            /**
+             * Format: int64
+             * @description Unix time of the end.
+             */
+            toMs?: string;
+        };
+        /** @description The answer of OfferShifts. */
+        "trunkline.workforce.v1.OfferShiftsResponse": Record<string, never>;
+        "trunkline.workforce.v1.PlannedActivity": {
+            /** Format: int64 */
+            fromMs: string;
+            /** @enum {string} */
+            kind: "PLANNED_KIND_UNSPECIFIED" | "PLANNED_KIND_BREAK" | "PLANNED_KIND_TRAINING";
+            /** Format: int64 */
+            toMs: string;
+        };
+        /** @description Asks what a scenario changes and costs. */
+        "trunkline.workforce.v1.PriceWhatIfRequest": {
+            /** @description The scenario. */
+            scenario?: components["schemas"]["trunkline.workforce.v1.Scenario"];
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+        };
+        /** @description What a scenario changes and costs. */
+        "trunkline.workforce.v1.PriceWhatIfResponse": {
+            /** @description The results, with money. */
+            comparison?: components["schemas"]["trunkline.workforce.v1.WhatIfComparison"];
+        };
+        /** @description The request of PublishRoster. */
+        "trunkline.workforce.v1.PublishRosterRequest": {
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+            /** @description Any date of the week, as `2027-03-24`. */
+            week?: string;
+        };
+        /** @description The answer of PublishRoster. */
+        "trunkline.workforce.v1.PublishRosterResponse": Record<string, never>;
+        /** @description The request of RecordAbsence. */
+        "trunkline.workforce.v1.RecordAbsenceRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /** @description The first day, as `2027-03-24`. */
+            firstDate?: string;
+            /** @description The last day; at most a year later. */
+            lastDate?: string;
+        };
+        /** @description The answer of RecordAbsence. */
+        "trunkline.workforce.v1.RecordAbsenceResponse": {
+            /** @description The request, `abs_…` or `swp_…`. */
+            requestId: string;
+        };
+        /** @description The request of RequestLeave. */
+        "trunkline.workforce.v1.RequestLeaveRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /** @description The first day, as `2027-03-24`. */
+            firstDate?: string;
+            /** @description The last day; at most a year later. */
+            lastDate?: string;
+        };
+        /** @description The answer of RequestLeave. */
+        "trunkline.workforce.v1.RequestLeaveResponse": {
+            /** @description The request, `abs_…` or `swp_…`. */
+            requestId: string;
+        };
+        /** @description The request of RequestSwap. */
+        "trunkline.workforce.v1.RequestSwapRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start of the agent's shift.
+             */
+            fromMs?: string;
+            /** @description The colleague. */
+            otherAgentId?: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start of the colleague's shift; zero to take none in return.
+             */
+            otherFromMs?: string;
+        };
+        /** @description The answer of RequestSwap. */
+        "trunkline.workforce.v1.RequestSwapResponse": {
+            /** @description The request, `abs_…` or `swp_…`. */
+            requestId: string;
+        };
+        /** @description A rule that a shift breaks. */
+        "trunkline.workforce.v1.RuleViolation": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The measured value and the limit, in English. */
+            detail: string;
+            /**
+             * Format: int64
+             * @description Unix time of the shift's start.
+             */
+            fromMs: string;
+            /**
+             * @description The rule.
+             * @enum {string}
+             */
+            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES";
+        };
+        /** @description Asks what a scenario changes. */
+        "trunkline.workforce.v1.RunWhatIfRequest": {
+            /** @description The scenario. */
+            scenario?: components["schemas"]["trunkline.workforce.v1.Scenario"];
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+        };
+        /** @description What a scenario changes. */
+        "trunkline.workforce.v1.RunWhatIfResponse": {
+            /** @description The results, without money. */
+            comparison?: components["schemas"]["trunkline.workforce.v1.WhatIfComparison"];
+        };
+        /** @description Days to play, and what differs from the published roster. */
+        "trunkline.workforce.v1.Scenario": {
+            /** @description Agents whose shifts are left out, `agt_…`. */
+            absentAgentIds?: string[];
+            /** @description The first day in the operator's time zone, as `2026-12-24`; today when empty. */
+            date?: string;
+            /** @description The number of days, at most 7; 1 when zero. */
+            dayCount?: number;
+            /** @description Plays a week's draft where it has one. */
+            drafted?: boolean;
+            /** @description Additional shifts; at most 100. */
+            extraShifts?: components["schemas"]["trunkline.workforce.v1.ExtraShift"][];
+            /** @description How often the days are played with other random numbers, at most 10; 3 when zero. */
+            runCount?: number;
+            /** @description Changes of skills; at most 1,000. */
+            skillChanges?: components["schemas"]["trunkline.workforce.v1.SkillChange"][];
+            /** @description The volume as a share of the past or forecast one, at most 100,000; unchanged when zero. */
+            volumeBasisPoints?: number;
+        };
+        "trunkline.workforce.v1.Shift": {
+            activities: components["schemas"]["trunkline.workforce.v1.PlannedActivity"][];
+            agentId: string;
+            /** Format: int64 */
+            fromMs: string;
+            pinned: boolean;
+            /** Format: int64 */
+            toMs: string;
+        };
+        /** @description Leave, a swap or an offered shift. */
+        "trunkline.workforce.v1.ShiftRequest": {
+            /** @description The agent who asks, or who is offered the shift. */
+            agentId: string;
+            /** @description That agent's name. */
+            agentName: string;
+            /** @description The other side of a swap. */
+            colleague?: components["schemas"]["trunkline.workforce.v1.Colleague"];
+            /**
+             * Format: int64
+             * @description Unix time of the start of the leave or the shift.
+             */
+            fromMs: string;
+            /**
+             * @description Its kind.
+             * @enum {string}
+             */
+            kind: "SHIFT_REQUEST_KIND_UNSPECIFIED" | "SHIFT_REQUEST_KIND_LEAVE" | "SHIFT_REQUEST_KIND_SWAP" | "SHIFT_REQUEST_KIND_OFFER";
+            /** @description The request, `abs_…` or `swp_…`. */
+            requestId: string;
+            /** @description For planners: the largest shortfall that leave would cause or deepen. */
+            shortfall?: components["schemas"]["trunkline.workforce.v1.Shortfall"];
+            /**
+             * @description Its status.
+             * @enum {string}
+             */
+            status: "REQUEST_STATUS_UNSPECIFIED" | "REQUEST_STATUS_REQUESTED" | "REQUEST_STATUS_ACCEPTED" | "REQUEST_STATUS_APPROVED" | "REQUEST_STATUS_DECLINED" | "REQUEST_STATUS_WITHDRAWN";
+            /**
+             * Format: int64
+             * @description Unix time of its end.
+             */
+            toMs: string;
+            /** @description For planners: the rules that approval would break. */
+            violations: components["schemas"]["trunkline.workforce.v1.RuleViolation"][];
+        };
+        /** @description Quarter-hours in a row with fewer agents than needed. */
+        "trunkline.workforce.v1.Shortfall": {
+            /** @description The most agents that are missing. */
+            agentCount: number;
+            /**
+             * Format: int64
+             * @description Unix time of the start.
+             */
+            fromMs: string;
+            /**
+             * @description The rule that keeps most agents from covering it; unspecified when a further shift would break none.
+             * @enum {string}
+             */
+            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES";
+            /**
+             * Format: int64
+             * @description Unix time of the end.
+             */
+            toMs: string;
+        };
+        /** @description A queue with too little history. */
+        "trunkline.workforce.v1.ShortHistory": {
+            /** @description The days of history that it has. */
+            dayCount: number;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+        };
+        /** @description A change of one agent's skills. */
+        "trunkline.workforce.v1.SkillChange": {
+            /** @description The agent, `agt_…`; every agent of the group when empty. */
+            agentId?: string;
+            /** @description Its level, 1 to 10; zero takes the skill away. */
+            level?: number;
+            /** @description The skill, `skl_…`. */
+            skillId?: string;
+        };
+        /** @description The last run of the solver in this process. */
+        "trunkline.workforce.v1.SolverStatus": {
+            /** @description The share of its moves that it has tried. */
+            doneBasisPoints: number;
+            /** @description Why it ended without a draft. */
+            problem: string;
+            /** @description It has not ended. */
+            running: boolean;
+        };
+        /** @description A staff group. */
+        "trunkline.workforce.v1.StaffGroupView": {
+            /** @description Its agents, `agt_…`. */
+            agentIds: string[];
+            /** @description The companies of its queues, `cmp_…`. */
+            companyIds: string[];
+            /** @description Its name. */
+            name: string;
+            /** @description Its queues, `que_…`. */
+            queueIds: string[];
+            /** @description The staff group, `stg_…`. */
+            staffGroupId: string;
+        };
+        /** @description One day of a staff group. */
+        "trunkline.workforce.v1.StaffingDay": {
+            /** @description The day, as `2026-12-24`. */
+            date: string;
+            /**
+             * Format: uint64
+             * @description The contacts that are forecast, in hundredths.
+             */
+            forecastHundredths: string;
+            /** @description Its quarter-hours. */
+            intervals: components["schemas"]["trunkline.workforce.v1.StaffingInterval"][];
+            /**
+             * Format: int64
+             * @description The agents' time on queue that the day needs.
+             */
+            neededMs: string;
+            /**
+             * Format: uint64
+             * @description The contacts that were offered so far.
+             */
+            offeredCount: string;
+        };
+        /** @description One quarter-hour of a staff group. */
+        "trunkline.workforce.v1.StaffingInterval": {
+            /** @description The agents needed on queue, with shrinkage. */
+            agentCount: number;
+            /** @description Of these, the agents who are there only for e-mails and tasks. */
+            backlogAgentCount: number;
+            /**
+             * Format: uint64
+             * @description The contacts that are forecast, in hundredths.
+             */
+            forecastHundredths: string;
+            /**
+             * Format: int64
+             * @description Unix time of its start.
+             */
+            fromMs: string;
+        };
+        /** @description The request of StartSolver. */
+        "trunkline.workforce.v1.StartSolverRequest": {
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /**
+             * Format: uint64
+             * @description The moves to try, at most 1,000,000,000; zero for a number that suits the staff group.
+             */
+            moveCount?: string;
+            /**
+             * Format: uint64
+             * @description The same inputs, seed and moves give the same roster.
+             */
+            seedNumber?: string;
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+            /** @description Any date of the week, as `2027-03-24`. */
+            week?: string;
+        };
+        /** @description The answer of StartSolver. */
+        "trunkline.workforce.v1.StartSolverResponse": Record<string, never>;
+        /** @description The answer of StopSolver. */
+        "trunkline.workforce.v1.StopSolverResponse": Record<string, never>;
+        /** @description A day far from what is usual for its weekday. */
+        "trunkline.workforce.v1.UnusualDay": {
+            /** @description The day, as `2026-12-24`. */
+            date: string;
+            /** @description Whether usually busy hours had no contact at all, as with a dead line. */
+            interrupted: boolean;
+            /**
+             * Format: uint64
+             * @description The contacts that were offered.
+             */
+            offeredCount: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /**
+             * Format: uint64
+             * @description The weekday's median.
+             */
+            usualCount: string;
+        };
+        /** @description One company in one alternative. */
+        "trunkline.workforce.v1.WhatIfCompany": {
+            /**
+             * Format: uint64
+             * @description Of these, those whose caller gave up.
+             */
+            abandonedCount: string;
+            /**
+             * Format: int64
+             * @description The average speed of answer.
+             */
+            answerWaitMs: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The service level of the best run. */
+            highBasisPoints: number;
+            /** @description The service level of the worst run. */
+            lowBasisPoints: number;
+            /** @description Absent without money. */
+            money?: components["schemas"]["trunkline.workforce.v1.WhatIfMoney"];
+            /**
+             * Format: uint64
+             * @description The contacts that were offered.
+             */
+            offeredCount: string;
+            /** @description The service level by the agreed definition; absent without contacts. */
+            serviceLevelBasisPoints: number;
+            /** @description The agreed service level, or 80 %. */
+            targetBasisPoints: number;
+        };
+        /** @description The published roster beside a scenario. */
+        "trunkline.workforce.v1.WhatIfComparison": {
+            /** @description The published roster. */
+            baseline?: components["schemas"]["trunkline.workforce.v1.WhatIfResult"];
+            /** @description The currency of all amounts; empty without money. */
+            currency: string;
+            /** @description Why amounts are missing although they were asked for; empty otherwise. */
+            moneyProblem: string;
+            /** @description How often the days were played. */
+            runCount: number;
+            /** @description The scenario. */
+            scenario?: components["schemas"]["trunkline.workforce.v1.WhatIfResult"];
+            /** @description Queues without a forecast, and queues of e-mails and tasks, which are backlog. */
+            unplayedQueueIds: string[];
+            /** @description Days without a published shift. The baseline has the agents needed instead, who serve every queue. */
+            unrosteredDates: string[];
+        };
+        /** @description One day of all companies. */
+        "trunkline.workforce.v1.WhatIfDay": {
+            /** @description The day, as `2026-12-24`. */
+            date: string;
+            /**
+             * Format: uint64
+             * @description The contacts that were offered.
+             */
+            offeredCount: string;
+            /** @description The service level; absent without contacts. */
+            serviceLevelBasisPoints: number;
+        };
+        /** @description The money of the played days, without monthly fees, allowances and minimums. */
+        "trunkline.workforce.v1.WhatIfMoney": {
+            /**
+             * Format: int64
+             * @description The agents' pay, divided among the companies by their work.
+             */
+            costMicros: string;
+            /**
+             * Format: int64
+             * @description The service credits if a whole period went like these days; negative for a bonus.
+             */
+            creditMicros: string;
+            /**
+             * Format: int64
+             * @description Revenue less credits and cost.
+             */
+            marginMicros: string;
+            /**
+             * Format: int64
+             * @description What the contract charges for the work.
+             */
+            revenueMicros: string;
+        };
+        /** @description The means of all runs of one alternative. */
+        "trunkline.workforce.v1.WhatIfResult": {
+            /** @description The companies, by id. */
+            companies: components["schemas"]["trunkline.workforce.v1.WhatIfCompany"][];
+            /** @description The days, in order. */
+            days: components["schemas"]["trunkline.workforce.v1.WhatIfDay"][];
+            /**
+             * Format: int64
+             * @description The agents' time on queue.
+             */
+            onQueueMs: string;
+        };
+        /** @description Withdraws an adjustment. */
+        "trunkline.workforce.v1.WithdrawAdjustmentRequest": {
+            /** @description The adjustment, `adj_…`. */
+            adjustmentId?: string;
+            /** @description The person or key that asks; the gateway fills it in. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The adjustment is withdrawn. */
+        "trunkline.workforce.v1.WithdrawAdjustmentResponse": Record<string, never>;
+        /** @description Withdraws a promotion. */
+        "trunkline.workforce.v1.WithdrawPromotionRequest": {
+            /** @description The adjustment, `adj_…`. */
+            adjustmentId?: string;
+            /** @description The person or key that asks; the gateway fills it in. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+        };
+        /** @description The promotion is withdrawn. */
+        "trunkline.workforce.v1.WithdrawPromotionResponse": Record<string, never>;
     };
     responses: never;
     parameters: never;
@@ -8928,6 +13574,77 @@ export interface components {
 }
 export type $defs = Record<string, never>;
 export interface operations {
+    ListAdherence: {
+        parameters: {
+            query?: {
+                /** @description Only these agents. */
+                agentIds?: string[];
+                /** @description Unix time of the start; zero for today's midnight. */
+                fromMs?: string;
+                /** @description Only agents with a shift in this staff group's roster. */
+                staffGroupId?: string;
+                /** @description Unix time of the end, at most 32 days later; zero for now. */
+                toMs?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of ListAdherence. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ListAdherenceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ExcuseExceptions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.ExcuseExceptionsRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of ExcuseExceptions. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ExcuseExceptionsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListAgents: {
         parameters: {
             query?: {
@@ -9505,6 +14222,110 @@ export interface operations {
             };
         };
     };
+    RecordAbsence: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.RecordAbsenceRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of RecordAbsence. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.RecordAbsenceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetAgentAdherence: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of GetAgentAdherence. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.GetAgentAdherenceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeCalendarFeed: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.ChangeCalendarFeedRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of ChangeCalendarFeed. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ChangeCalendarFeedResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetCall: {
         parameters: {
             query?: never;
@@ -9855,6 +14676,44 @@ export interface operations {
             };
         };
     };
+    SaveScriptAnswers: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.reporting.v1.SaveScriptAnswersRequest"];
+            };
+        };
+        responses: {
+            /** @description The result of saving. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.SaveScriptAnswersResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     SignalAgentTyping: {
         parameters: {
             query?: never;
@@ -10047,6 +14906,78 @@ export interface operations {
             };
         };
     };
+    ListContactReasons: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListContactReasonsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChooseContactReason: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.ChooseContactReasonRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ChooseContactReasonResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetDeskThread: {
         parameters: {
             query?: {
@@ -10120,6 +15051,44 @@ export interface operations {
             };
         };
     };
+    EnterContest: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contest, `cst_…`. */
+                contest_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.EnterContestRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.EnterContestResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetAgentDay: {
         parameters: {
             query?: never;
@@ -10139,6 +15108,188 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.GetAgentDayResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RaiseAppeal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.RaiseAppealRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.RaiseAppealResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListExams: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An agent's exams. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListExamsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    BeginExam: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The exam, `exm_…`. */
+                exam_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.BeginExamRequest"];
+            };
+        };
+        responses: {
+            /** @description An attempt in progress. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.BeginExamResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubmitExam: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The exam, `exm_…`. */
+                exam_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.SubmitExamRequest"];
+            };
+        };
+        responses: {
+            /** @description The result of an attempt. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.SubmitExamResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RequestLeave: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.RequestLeaveRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of RequestLeave. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.RequestLeaveResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -10184,6 +15335,41 @@ export interface operations {
             };
         };
     };
+    GetOwnQuality: {
+        parameters: {
+            query?: {
+                /** @description The month, as `2026-12`; the running one when empty. */
+                month?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetOwnQualityResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListAgentQueues: {
         parameters: {
             query?: never;
@@ -10201,6 +15387,185 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.ListAgentQueuesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AnswerShiftRequest: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The request, `abs_…` or `swp_…`. */
+                request_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.AnswerShiftRequestRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of AnswerShiftRequest. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.AnswerShiftRequestResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DecideShiftRequest: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent who asked, or who was offered the shift. */
+                agent_id: string;
+                /** @description The request, `abs_…` or `swp_…`. */
+                request_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.DecideShiftRequestRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of DecideShiftRequest. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.DecideShiftRequestResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListAgentShifts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of ListAgentShifts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ListAgentShiftsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListSwapOptions: {
+        parameters: {
+            query?: {
+                /** @description Unix time of the start of the agent's shift. */
+                fromMs?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of ListSwapOptions. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ListSwapOptionsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RequestSwap: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.RequestSwapRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of RequestSwap. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.RequestSwapResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -10301,6 +15666,38 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.agent_state.v1.GetWrapUpDraftResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListAssignments: {
+        parameters: {
+            query?: {
+                /** @description Only those of this company, `cmp_…`. */
+                companyId?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListAssignmentsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -10751,6 +16148,40 @@ export interface operations {
             };
         };
     };
+    ListBonuses: {
+        parameters: {
+            query?: {
+                /** @description Asks for this company's part of the bonuses earned in the month, by agents' time with its contacts, `cmp_…`. */
+                companyId?: string;
+                /** @description The month, as `2026-12`. */
+                month?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListBonusesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListAbandonedContacts: {
         parameters: {
             query?: never;
@@ -10783,6 +16214,42 @@ export interface operations {
             };
         };
     };
+    DrawSample: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.DrawSampleRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.DrawSampleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetWorkBalance: {
         parameters: {
             query?: {
@@ -10802,6 +16269,38 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.billing.v1.GetWorkBalanceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCalibrations: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListCalibrationsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -10886,6 +16385,421 @@ export interface operations {
             };
         };
     };
+    DownloadAttempts: {
+        parameters: {
+            query?: {
+                /** @description `csv`, `csv_spreadsheet` or `xlsx`; `csv` when empty. */
+                format?: string;
+                /** @description `2027-03`, `2027-03-15`, or two of these with `..` between: at most 366 days. The current month when empty. */
+                period?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A part of a file. Over REST, the parts are the body of the answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetComplianceReport: {
+        parameters: {
+            query?: {
+                /** @description `2027-03`, `2027-03-15`, or two of these with `..` between: at most 366 days. The current month when empty. */
+                period?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A compliance report. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetComplianceReportResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetCampaignDay: {
+        parameters: {
+            query?: {
+                /** @description `YYYY-MM-DD`; today when empty. */
+                day?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The settled attempts of a day, by the time of their permits. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetCampaignDayResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetFunnel: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The steps from rows to results. Each step is the one before, less its losses. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetFunnelResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AddLeads: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.AddLeadsRequest"];
+            };
+        };
+        responses: {
+            /** @description What became of the leads. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.AddLeadsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListLeadLists: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The lists. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ListLeadListsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ImportList: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.ImportListRequest"];
+            };
+        };
+        responses: {
+            /** @description The list. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ImportListResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DownloadListResults: {
+        parameters: {
+            query?: {
+                /** @description `csv`, `csv_spreadsheet` or `xlsx`; `csv` when empty. */
+                format?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The list, `lst_…`. */
+                list_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A part of a file. Over REST, the parts are the body of the answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListRows: {
+        parameters: {
+            query?: {
+                /** @description Only rows below this line. */
+                afterLineNumber?: string;
+                /** @description Only `taken`, `merged` or `refused` rows; all when empty. */
+                fate?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The list, `lst_…`. */
+                list_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of rows. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ListRowsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    UploadListPart: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.UploadListPartRequest"];
+            };
+        };
+        responses: {
+            /** @description The state of an upload. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.UploadListPartResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PreviewList: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The upload. */
+                upload_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.PreviewListRequest"];
+            };
+        };
+        responses: {
+            /** @description The beginning of a file as it would be imported. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.PreviewListResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListCases: {
         parameters: {
             query?: {
@@ -10923,6 +16837,114 @@ export interface operations {
             };
         };
     };
+    ListCertifications: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A company's certifications. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListCertificationsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GrantCertification: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.GrantCertificationRequest"];
+            };
+        };
+        responses: {
+            /** @description The certification is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GrantCertificationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RevokeCertification: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.RevokeCertificationRequest"];
+            };
+        };
+        responses: {
+            /** @description The revocation is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.RevokeCertificationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListContacts: {
         parameters: {
             query?: {
@@ -10945,7 +16967,7 @@ export interface operations {
                 flowOutReason?: string;
                 /** @description Only contacts that arrived at or after this Unix time; zero for all. */
                 fromMs?: string;
-                /** @description Only contacts of this origin: `inbound`, `callback` or `manual_outbound`. */
+                /** @description Only contacts of this origin: `inbound`, `callback`, `manual_outbound` or `campaign`. */
                 origin?: string;
                 /** @description Only contacts with this outcome: `answered`, `abandoned`, `left`, `live`, or a cause such as `completed`. */
                 outcome?: string;
@@ -11106,6 +17128,433 @@ export interface operations {
             };
         };
     };
+    AssignEvaluation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.AssignEvaluationRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.AssignEvaluationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetAssignment: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetAssignmentResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CancelEvaluation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.CancelEvaluationRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.CancelEvaluationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AddCoachingNote: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.AddCoachingNoteRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.AddCoachingNoteResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DecideAppeal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.DecideAppealRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.DecideAppealResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SubmitEvaluation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.SubmitEvaluationRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.SubmitEvaluationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    OpenCalibration: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.OpenCalibrationRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.OpenCalibrationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetCalibration: {
+        parameters: {
+            query?: {
+                /** @description The login of the author. */
+                author?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The calibration, `clb_…`. */
+                calibration_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetCalibrationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CloseCalibration: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The calibration, `clb_…`. */
+                calibration_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.CloseCalibrationRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.CloseCalibrationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ScoreCalibration: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The calibration, `clb_…`. */
+                calibration_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.ScoreCalibrationRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ScoreCalibrationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetEvaluation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetEvaluationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetRecording: {
         parameters: {
             query?: {
@@ -11143,6 +17592,43 @@ export interface operations {
             };
         };
     };
+    GetCallTranscript: {
+        parameters: {
+            query?: {
+                /** @description The number of the recording within the contact, from 1; zero for the first. */
+                recording?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What is known about the speech in a recording. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetCallTranscriptResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetTranscript: {
         parameters: {
             query?: {
@@ -11167,6 +17653,74 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.channels.v1.GetTranscriptResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListContests: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListContestsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    OpenContest: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.OpenContestRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.OpenContestResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -11410,6 +17964,45 @@ export interface operations {
             };
         };
     };
+    ListEvaluations: {
+        parameters: {
+            query?: {
+                /** @description Only those of this agent, `agt_…`. */
+                agentId?: string;
+                /** @description The month, as `2026-12`; the running one when empty. */
+                month?: string;
+                /** @description The `next_page_token` of the page before. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListEvaluationsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListEvents: {
         parameters: {
             query?: {
@@ -11572,6 +18165,298 @@ export interface operations {
                 };
                 content: {
                     "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetForecast: {
+        parameters: {
+            query?: {
+                /** @description The first day in the operator's time zone, as `2026-12-24`; today when empty. */
+                date?: string;
+                /** @description The number of days, at most 42; 7 when zero. */
+                dayCount?: number;
+                /** @description The queues, `que_…`; all of the company when empty. */
+                queueIds?: string[];
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A forecast. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.GetForecastResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetForecastAccuracy: {
+        parameters: {
+            query?: {
+                /** @description The queues, `que_…`; all of the company when empty. */
+                queueIds?: string[];
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The track record. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.GetForecastAccuracyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListAdjustments: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Adjustments and promotions. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ListAdjustmentsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AdjustForecast: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.AdjustForecastRequest"];
+            };
+        };
+        responses: {
+            /** @description The adjustment is recorded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.AdjustForecastResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WithdrawAdjustment: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The adjustment, `adj_…`. */
+                adjustment_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.WithdrawAdjustmentRequest"];
+            };
+        };
+        responses: {
+            /** @description The adjustment is withdrawn. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.WithdrawAdjustmentResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AnnouncePromotion: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.AnnouncePromotionRequest"];
+            };
+        };
+        responses: {
+            /** @description The promotion is recorded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.AnnouncePromotionResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WithdrawPromotion: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The adjustment, `adj_…`. */
+                adjustment_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.WithdrawPromotionRequest"];
+            };
+        };
+        responses: {
+            /** @description The promotion is withdrawn. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.WithdrawPromotionResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PreviewScore: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The form, `frm_…`. */
+                form_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.PreviewScoreRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.PreviewScoreResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -12123,6 +19008,298 @@ export interface operations {
             };
         };
     };
+    ListProposals: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A company's proposals. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListProposalsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ApproveProposal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The proposal, `prp_…`. */
+                proposal_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ApproveProposalRequest"];
+            };
+        };
+        responses: {
+            /** @description The approval is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ApproveProposalResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    OverrideProposal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The proposal, `prp_…`. */
+                proposal_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.OverrideProposalRequest"];
+            };
+        };
+        responses: {
+            /** @description The override is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.OverrideProposalResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RejectProposal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The proposal, `prp_…`. */
+                proposal_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.RejectProposalRequest"];
+            };
+        };
+        responses: {
+            /** @description The rejection is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.RejectProposalResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WithdrawProposal: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The proposal, `prp_…`. */
+                proposal_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.WithdrawProposalRequest"];
+            };
+        };
+        responses: {
+            /** @description The withdrawal is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.WithdrawProposalResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetQualityFigures: {
+        parameters: {
+            query?: {
+                /** @description The month, as `2026-12`; the running one when empty. */
+                month?: string;
+                /** @description Only contacts of these queues. */
+                queueIds?: string[];
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetQualityFiguresResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListFigureContacts: {
+        parameters: {
+            query?: {
+                /** @description The figure; empty for the contacts that have `reason`. */
+                metric?: string;
+                /** @description The month, as `2026-12`; the running one when empty. */
+                month?: string;
+                /** @description The reason; empty for contacts without one. */
+                reason?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListFigureContactsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetQueueCharges: {
+        parameters: {
+            query?: {
+                month?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetQueueChargesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetReport: {
         parameters: {
             query?: {
@@ -12262,6 +19439,43 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.DeleteScheduleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetSpeechReport: {
+        parameters: {
+            query?: {
+                /** @description Unix time from which contacts arrived. */
+                fromMs?: string;
+                /** @description Unix time before which they arrived; zero for no bound. */
+                toMs?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A company's speech figures. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetSpeechReportResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -12599,6 +19813,225 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.channels.v1.GetThreadHtmlResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SearchTranscripts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.SearchTranscriptsRequest"];
+            };
+        };
+        responses: {
+            /** @description One page of results. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.SearchTranscriptsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetTrial: {
+        parameters: {
+            query?: {
+                /** @description An earlier trial, `trl_…`; the present or else the last one when empty. */
+                trialId?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A trial. All fields are empty when the company has had none. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetTrialResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DecideTrial: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.DecideTrialRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.DecideTrialResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RaiseDefect: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.RaiseDefectRequest"];
+            };
+        };
+        responses: {
+            /** @description The defect is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.RaiseDefectResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ReviewDefect: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The defect, `dfc_…`. */
+                defect_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.ReviewDefectRequest"];
+            };
+        };
+        responses: {
+            /** @description The change is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ReviewDefectResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    UpdateDefect: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The defect, `dfc_…`. */
+                defect_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.UpdateDefectRequest"];
+            };
+        };
+        responses: {
+            /** @description The change is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.UpdateDefectResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -14555,6 +21988,40 @@ export interface operations {
             };
         };
     };
+    ListKpis: {
+        parameters: {
+            query?: {
+                /** @description Only those of these agents. */
+                agentIds?: string[];
+                /** @description The month, as `2026-12`; the running one when empty. */
+                month?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.ListKpisResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListLeases: {
         parameters: {
             query?: {
@@ -15249,6 +22716,584 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.GetReportingStateResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetSharingSaving: {
+        parameters: {
+            query?: {
+                /** @description The companies, `cmp_…`; 2 to 10. */
+                companyIds?: string[];
+                /** @description The first day in the operator's time zone, as `2026-12-24`; today when empty. */
+                date?: string;
+                /** @description The number of days, at most 7; 1 when zero. */
+                dayCount?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The calls and chats of some companies with separate and with shared agents. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.GetSharingSavingResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListStaffGroups: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The staff groups. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ListStaffGroupsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PriceWhatIf: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.PriceWhatIfRequest"];
+            };
+        };
+        responses: {
+            /** @description What a scenario changes and costs. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.PriceWhatIfResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RunWhatIf: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.RunWhatIfRequest"];
+            };
+        };
+        responses: {
+            /** @description What a scenario changes. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.RunWhatIfResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCoverCandidates: {
+        parameters: {
+            query?: {
+                /** @description Unix time of the start. */
+                fromMs?: string;
+                /** @description Unix time of the end. */
+                toMs?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of ListCoverCandidates. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ListCoverCandidatesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetStaffingNeed: {
+        parameters: {
+            query?: {
+                /** @description The first day in the operator's time zone, as `2026-12-24`; today when empty. */
+                date?: string;
+                /** @description The number of days, at most 42; 7 when zero. */
+                dayCount?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The agents needed. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.GetStaffingNeedResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    OfferShifts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.OfferShiftsRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of OfferShifts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.OfferShiftsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetWeekRoster: {
+        parameters: {
+            query?: {
+                /** @description Only this agent's shifts; the counts stay those of all. */
+                agentId?: string;
+                /** @description Return the published roster although there is a draft. */
+                published?: boolean;
+            };
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of GetWeekRoster. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.GetWeekRosterResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeShifts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.ChangeShiftsRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of ChangeShifts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ChangeShiftsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DiscardDraft: {
+        parameters: {
+            query?: {
+                /** @description The person or key that asked for it. */
+                author?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of DiscardDraft. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.DiscardDraftResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DownloadRoster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of DownloadRoster. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ImportRoster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.ImportRosterRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of ImportRoster. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ImportRosterResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PublishRoster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.PublishRosterRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of PublishRoster. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.PublishRosterResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    StartSolver: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.StartSolverRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of StartSolver. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.StartSolverResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    StopSolver: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of StopSolver. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.StopSolverResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListShiftRequests: {
+        parameters: {
+            query?: {
+                /** @description Only this agent's requests. */
+                agentId?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of ListShiftRequests. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ListShiftRequestsResponse"];
                 };
             };
             /** @description What went wrong. */

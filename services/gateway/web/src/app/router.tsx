@@ -216,6 +216,12 @@ const desk = createRoute({
   component: lazyRouteComponent(() => import('../pages/desk/Desk'), 'Desk'),
 });
 
+const exams = createRoute({
+  getParentRoute: () => root,
+  path: '/exams',
+  component: lazyRouteComponent(() => import('../pages/oversight/Exams'), 'Exams'),
+});
+
 const myDay = createRoute({
   getParentRoute: () => root,
   path: '/my-day',
@@ -289,6 +295,21 @@ const agreement = createRoute({
   validateSearch: values('on'),
   component: lazyRouteComponent(() => import('../pages/client/agreement/Agreement'), 'Agreement'),
 });
+const approvals = createRoute({
+  getParentRoute: () => company,
+  path: '/agreement/approvals',
+  component: lazyRouteComponent(() => import('../pages/oversight/Approvals'), 'Approvals'),
+});
+const trial = createRoute({
+  getParentRoute: () => company,
+  path: '/agreement/trial',
+  component: lazyRouteComponent(() => import('../pages/oversight/TrialPage'), 'TrialPage'),
+});
+const certifications = createRoute({
+  getParentRoute: () => company,
+  path: '/agreement/certifications',
+  component: lazyRouteComponent(() => import('../pages/oversight/Certifications'), 'Certifications'),
+});
 const invoices = createRoute({
   getParentRoute: () => company,
   path: '/invoices',
@@ -319,6 +340,9 @@ const ofClient = [
   day,
   exports,
   agreement,
+  approvals,
+  trial,
+  certifications,
   calls,
   call,
   invoices,
@@ -332,6 +356,7 @@ export const router = createRouter({
     home,
     welcome,
     desk,
+    exams,
     myDay,
     operator.addChildren([floor, wallboard, queue, intraday, audioQuality]),
     administrator.addChildren([...movedPages, setup.addChildren(ofSetup), billing, margin]),

@@ -5,11 +5,17 @@ import type { MessageFormatElement } from 'react-intl';
 import type dialler from './dialler/en.json';
 import type en from './en.json';
 import type more from './more/en.json';
+import type oversight from './oversight/en.json';
 import type setup from './setup/en.json';
 import type staff from './staff/en.json';
 
 export type MessageId =
-  keyof typeof en | keyof typeof more | keyof typeof staff | keyof typeof setup | keyof typeof dialler;
+  | keyof typeof en
+  | keyof typeof more
+  | keyof typeof oversight
+  | keyof typeof staff
+  | keyof typeof setup
+  | keyof typeof dialler;
 /** Parsed when the portal is built (tools/messages.js), so that no browser has to. */
 export type Messages = Record<MessageId, MessageFormatElement[]>;
 
@@ -23,6 +29,7 @@ const loaders = {
   en: {
     first: () => import('./en.json'),
     more: () => import('./more/en.json'),
+    oversight: () => import('./oversight/en.json'),
     staff: () => import('./staff/en.json'),
     setup: () => import('./setup/en.json'),
     dialler: () => import('./dialler/en.json'),
@@ -30,6 +37,7 @@ const loaders = {
   ru: {
     first: () => import('./ru.json'),
     more: () => import('./more/ru.json'),
+    oversight: () => import('./oversight/ru.json'),
     staff: () => import('./staff/ru.json'),
     setup: () => import('./setup/ru.json'),
     dialler: () => import('./dialler/ru.json'),

@@ -42,6 +42,7 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
             {t('nav.myDay')}
           </Link>
         )}
+        {session && roleOf(session) === 'agent' && <Link to="/exams">{t('nav.exams')}</Link>}
         {session && known && <ClientPages session={session} company={known.companyId} />}
       </nav>
       {known && (

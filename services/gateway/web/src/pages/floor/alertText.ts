@@ -18,7 +18,7 @@ export function useAlertText(
 ): (alert: Alert) => { title: string; detail: string; client?: string | undefined } {
   const t = useText();
   const name = useNames();
-  const { percent, shortPercent } = useFormats();
+  const { date, percent, shortPercent } = useFormats();
   const queues = useQueues().all;
   const queueOf = (subject: AlertSubject) => queues?.find((it) => it.queueId === subject.queueId);
   const firstNames = (subjects: AlertSubject[], nameOf: (subject: AlertSubject) => string) => {
@@ -57,6 +57,10 @@ export function useAlertText(
     const detail = () => {
       if (kind === 'ALERT_KIND_LONG_WAIT') return t('alert.longest', { time, count: queue?.readyAgentCount ?? 0 });
       if (kind === 'ALERT_KIND_INBOX_FAILING') return t('alert.inboxFailing', { time });
+      if (kind === 'ALERT_KIND_CERTIFICATIONS_ENDING')
+        return worst.sinceMs === '0'
+          ? t('certifications.noneLeft')
+          : t('certifications.lastEnds', { day: date(worst.sinceMs) });
       if (kind === 'ALERT_KIND_QUEUE_STOPPED') return [queue?.switched?.author, queue?.switched?.reason].join(': ');
       const [level, target] = [
         percent(worst.levelBasisPoints / 10_000),

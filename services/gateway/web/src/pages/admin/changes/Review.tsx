@@ -30,13 +30,16 @@ export function ReviewButton(): ReactNode {
 function useDeltas(): Delta[] {
   const t = useText();
   const { label } = useWords();
-  const { edits, item, check } = useSetup();
+  const { edits, item, check, name } = useSetup();
   const planned = new Map((check.current ? check.plan?.differences : [])?.map((it) => [idOf(it), it]));
   const deltas: Delta[] = [];
   for (const edit of edits.values()) {
     const { companyId = '', saved = {}, value = {} } = item(edit.kind, edit.key) ?? {};
     const taken = planned.get(idOf(edit))?.fieldsTakenOver.map(label).join(', ');
-    const note = taken && t('setup.review.takenOver', { keys: taken });
+    const approver = planned.get(idOf(edit))?.approverCompanyId;
+    const note = approver
+      ? t('approvals.waitsFor', { client: name(approver) })
+      : taken && t('setup.review.takenOver', { keys: taken });
     deltas.push({ kind: edit.kind, key: edit.key, change: edit.change, companyId, before: saved, after: value, note });
     planned.delete(idOf(edit));
   }

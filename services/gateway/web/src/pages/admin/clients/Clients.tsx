@@ -18,6 +18,7 @@ import { Editable, ItemActions, Tag } from '../lists/ItemParts';
 import { ItemList } from '../lists/ListPage';
 import { NewItem } from '../lists/NewItem';
 import { ClientFields, Terms, WrapUpCodes } from './ClientFields';
+import { OversightFields } from './OversightFields';
 
 export function Clients(): ReactNode {
   const t = useText();
@@ -118,6 +119,7 @@ function Client({ of }: { of: Item }): ReactNode {
             />
             <WrapUpCodes />
             <ClientFields />
+            <OversightFields />
           </Editable>
         </div>
         {of.change !== 'removed' && (

@@ -37,9 +37,12 @@ export function ChangeList({ of }: { of: Change[] }): ReactNode {
           <h3>{t(word, { count: changes.length })}</h3>
           <ul className={`changes ${kind}`}>
             {changes.map((change) => (
-              <li key={`${change.subjectKind} ${change.subjectKey}`}>
+              <li key={`${change.subjectKind} ${change.subjectKey} ${change.detail}`}>
                 <b>{name(change.subjectKey)}</b>{' '}
                 <span className="quiet">{t('change.subject', { kind: change.subjectKind })}</span>
+                {change.approverCompanyId && (
+                  <p className="small missed">{t('approvals.waitsFor', { client: name(change.approverCompanyId) })}</p>
+                )}
                 {/* `offer_timeout 15 s → 20 s; …` */}
                 {change.detail && (
                   <p className="small" lang="en">

@@ -21,6 +21,7 @@ import { Verdict } from './Verdict';
 const MonthTerms = lazy(() => import('./MonthTerms'));
 const QueuesToday = lazy(() => import('./QueuesToday'));
 const WorthKnowing = lazy(() => import('./WorthKnowing'));
+const ApprovalNotice = lazy(() => import('../../oversight/ApprovalNotice'));
 const SentToYou = lazy(() => import('./SentToYou'));
 
 /** The client's first page: whether the contract is kept, today, now, and what the month costs so far. */
@@ -62,6 +63,7 @@ export function Overview(): ReactNode {
         <InvoiceSoFar company={company} />
         {whole && (
           <Suspense>
+            <ApprovalNotice company={company} />
             <WorthKnowing company={company} />
             <SentToYou company={company} />
           </Suspense>

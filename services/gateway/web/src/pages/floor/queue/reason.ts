@@ -10,6 +10,7 @@ const REASONS = {
   kept_back: 'why.keptBack',
   hard_quota: 'why.hardQuota',
   waits_for_agent: 'why.waitsForAgent',
+  not_certified: 'certifications.lacking',
   nobody_can: 'why.nobodyCan',
   nobody_signed_in: 'why.nobodySignedIn',
   nobody_ready: 'why.nobodyReady',
