@@ -122,6 +122,8 @@ enum Command {
     Load(load::LoadArgs),
     /// Compute how many lines or agents a load needs, by Erlang B, C or A.
     Erlang(reports::erlang::ErlangArgs),
+    /// Forecast calls and handle time from a call log, with the track record of the forecast.
+    Forecast(reports::forecast::ForecastArgs),
     /// Print shell completions.
     Completions {
         /// The shell.
@@ -212,6 +214,7 @@ fn main() -> ExitCode {
             Command::Leads(command) => campaigns::leads::run(command).await,
             Command::Load(args) => load::run(args).await,
             Command::Erlang(args) => reports::erlang::run(&args),
+            Command::Forecast(args) => reports::forecast::run(&args),
             Command::Completions { shell } => {
                 clap_complete::generate(shell, &mut Cli::command(), "trunkline", &mut std::io::stdout());
                 Ok(())

@@ -2,6 +2,7 @@
 
 pub(crate) mod agents;
 pub(crate) mod erlang;
+pub(crate) mod forecast;
 pub(crate) mod import;
 pub(crate) mod queues;
 pub(crate) mod replay_day;
