@@ -17,6 +17,7 @@ mod page;
 mod problem;
 mod provider_webhook;
 mod server;
+mod shift_feed;
 mod surface;
 mod upstream;
 mod web_chat;
@@ -317,6 +318,7 @@ fn router(gateway: Arc<Gateway>) -> Router {
         .route("/call/{flow_id}/button", get(call_button::describe).post(call_button::connect))
         .merge(web_chat::routes())
         .route("/inboxes/{inbox_id}/webhook", get(provider_webhook::receive).post(provider_webhook::receive))
+        .route("/shifts/{token}/calendar.ics", get(shift_feed::get))
         .route("/mail-frame", get(page::mail_frame))
         .route("/openapi.json", get(api::rest::openapi))
         .route("/session", get(auth::session::get).post(auth::session::post).delete(auth::session::delete))

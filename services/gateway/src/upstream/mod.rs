@@ -7,6 +7,7 @@ mod exports;
 mod floor;
 mod inboxes;
 pub(crate) mod media_nodes;
+mod shift_feed;
 mod visitors;
 
 use std::collections::BTreeMap;

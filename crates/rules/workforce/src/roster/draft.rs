@@ -2,7 +2,7 @@
 //!
 //! The solver chooses shifts whose breaks divide the work evenly. A second pass moves each break to where it is missed least.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::facts::WorkRules;
 use trunkline_model::facts::workforce::{RequestStatus, Shift};
@@ -54,6 +54,9 @@ pub struct SolverInput {
     kept: Vec<Shift>,
     /// The published shifts that may stay as they are, by person and day.
     reusable: BTreeMap<(usize, usize), (Choice, Shift)>,
+    /// What an approved request can change while the solver runs.
+    published: BTreeSet<Shift>,
+    leave: Vec<Vec<(Timestamp, Timestamp)>>,
 }
 
 impl Planner<'_> {
@@ -145,6 +148,8 @@ impl Planner<'_> {
             agents: Vec::new(),
             kept,
             reusable: BTreeMap::new(),
+            published: self.roster(week).published.clone(),
+            leave: limits.iter().map(|it| it.1.leave.clone()).collect(),
         };
         for (agent_id, limits) in &limits {
             let rule_set = rule_sets.iter().position(|it| **it == limits.rules).unwrap_or(0);
@@ -257,6 +262,13 @@ impl SolverInput {
     /// A number of moves that suits the size of the staff group.
     pub fn move_count(&self) -> u64 {
         (self.agents.len() as u64 * 50_000).clamp(500_000, 15_000_000)
+    }
+
+    /// Whether the published shifts and the approved leave are still those of the input.
+    pub fn is_current(&self, planner: &Planner<'_>) -> bool {
+        let (from, to) = (self.week.midnight(0), self.week.midnight(8));
+        let leave = self.agents.iter().map(|it| planner.leave(&it.0, RequestStatus::Approved, from, to));
+        planner.roster(&self.week).published == self.published && leave.eq(self.leave.iter().cloned())
     }
 
     /// Drafts the week, and returns its shifts and the moves tried. `go_on` is that of [`trunkline_solver::solve`].

@@ -1,0 +1,107 @@
+//! The gRPC services of rosters, requests and adherence.
+
+mod adherence;
+mod requests;
+mod solver;
+mod views;
+mod weeks;
+
+use std::sync::Arc;
+
+use tonic::Status;
+use tonic::service::Routes;
+use trunkline_model::facts::workforce::WorkforceFact;
+use trunkline_model::vocabulary::{IdError, Timestamp};
+use trunkline_proto::workforce::v1::adherence_service_server::AdherenceServiceServer;
+use trunkline_proto::workforce::v1::roster_service_server::RosterServiceServer;
+use trunkline_proto::workforce::v1::shift_request_service_server::ShiftRequestServiceServer;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
+
+use self::solver::SolverRuns;
+use crate::api::{id, invalid};
+use crate::context::Context;
+
+/// The first instant of the year 2200.
+const INSTANT_MAX: i64 = 7_258_118_400_000;
+
+#[derive(Clone)]
+struct RosterApi {
+    context: Arc<Context>,
+    runs: Arc<SolverRuns>,
+}
+
+pub(crate) fn add_routes(routes: Routes, context: &Arc<Context>) -> Routes {
+    let api = RosterApi { context: Arc::clone(context), runs: Arc::default() };
+    routes
+        .add_service(RosterServiceServer::new(api.clone()))
+        .add_service(ShiftRequestServiceServer::new(api.clone()))
+        .add_service(AdherenceServiceServer::new(api))
+}
+
+impl RosterApi {
+    /// Reads on a blocking thread, because checking a large staff group takes a while.
+    async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&Planner<'_>) -> Result<T, Rejection> + Send + 'static,
+    ) -> Result<T, Status> {
+        let context = Arc::clone(&self.context);
+        let work = move || {
+            context.read(|state, directory, now| {
+                read(&Planner::new(&state.rosters, directory, now)).map_err(refused)
+            })
+        };
+        tokio::task::spawn_blocking(work).await.map_err(|error| Status::internal(error.to_string()))?
+    }
+
+    async fn decide(
+        &self,
+        decide: impl FnOnce(&Planner<'_>) -> Result<Vec<WorkforceFact>, Rejection> + Send + 'static,
+    ) -> Result<(), Status> {
+        self.context
+            .decide(move |state, directory, now| {
+                decide(&Planner::new(&state.rosters, directory, now)).map_err(refused)
+            })
+            .await
+    }
+
+    fn week(&self, staff_group_id: &str, date: &str) -> Result<Week, Status> {
+        let staff_group_id = id(staff_group_id)?;
+        self.context.read(|state, directory, now| {
+            Planner::new(&state.rosters, directory, now).week(&staff_group_id, date).map_err(refused)
+        })
+    }
+
+    /// The agents needed in each quarter-hour of a week's first `day_count` days.
+    async fn needed(&self, week: &Week, day_count: i32) -> Result<Vec<u32>, Status> {
+        let (from, to) = (week.midnight(0), week.midnight(day_count));
+        Box::pin(crate::forecast::agents_needed(&self.context, &week.staff_group_id, from, to)).await
+    }
+
+    /// A new id of some kind.
+    fn mint<T>(&self, from_name: fn(&str) -> Result<T, IdError>) -> Result<T, Status> {
+        from_name(&self.context.platform.mint.name()).map_err(|error| Status::internal(error.to_string()))
+    }
+}
+
+fn instant(field: &str, ms: i64) -> Result<Timestamp, Status> {
+    let plausible = (1..INSTANT_MAX).contains(&ms);
+    plausible
+        .then_some(Timestamp(ms))
+        .ok_or_else(|| invalid("MALFORMED_PERIOD", format!("{field} is no Unix time in milliseconds")))
+}
+
+fn refused(rejection: Rejection) -> Status {
+    let (kind, reason) = match &rejection {
+        Rejection::UnknownStaffGroup(_) => (RejectionKind::NotFound, "UNKNOWN_STAFF_GROUP"),
+        Rejection::UnknownAgent(_) => (RejectionKind::NotFound, "UNKNOWN_AGENT"),
+        Rejection::UnknownRequest => (RejectionKind::NotFound, "UNKNOWN_REQUEST"),
+        Rejection::Malformed(_) => (RejectionKind::InvalidArgument, "MALFORMED_ROSTER"),
+        Rejection::ShiftGone(_) => (RejectionKind::Conflict, "SHIFT_GONE"),
+        Rejection::NoDraft => (RejectionKind::FailedPrecondition, "NO_DRAFT"),
+        Rejection::RulesBroken(_) => (RejectionKind::FailedPrecondition, "RULES_BROKEN"),
+        Rejection::NotPossible(_) => (RejectionKind::FailedPrecondition, "NOT_POSSIBLE"),
+        Rejection::Unsolvable(_) => (RejectionKind::FailedPrecondition, "UNSOLVABLE"),
+    };
+    status_of(kind, reason, rejection.to_string())
+}

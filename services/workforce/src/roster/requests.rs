@@ -1,0 +1,248 @@
+//! `ShiftRequestService`: agents' own shifts, leave, swaps and calendar feeds.
+
+use std::collections::BTreeMap;
+
+use sha2::{Digest, Sha256};
+use tonic::{Request, Response, Status};
+use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
+use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, StaffGroupId, SwapId, Timestamp};
+use trunkline_proto::convert::workforce::shifts;
+use trunkline_proto::workforce::v1 as wire;
+use trunkline_proto::workforce::v1::shift_request_service_server::ShiftRequestService;
+use trunkline_workforce_rules::roster::{DAY, Planner, Rejection, RequestId, Week, calendar};
+
+use super::{RosterApi, instant, refused, views};
+use crate::api::id;
+
+/// How far ahead an agent's shifts are listed.
+const AHEAD: Millis = Millis(63 * DAY.0);
+/// The most weeks of a list of requests for which the cover is computed.
+const WEEK_COUNT_MAX: usize = 6;
+
+type Answer<T> = Result<Response<T>, Status>;
+
+#[tonic::async_trait]
+impl ShiftRequestService for RosterApi {
+    async fn list_agent_shifts(
+        &self,
+        request: Request<wire::ListAgentShiftsRequest>,
+    ) -> Answer<wire::ListAgentShiftsResponse> {
+        let agent_id: AgentId = id(&request.get_ref().agent_id)?;
+        self.read(move |planner| agent_view(planner, &agent_id)).await.map(Response::new)
+    }
+
+    async fn list_swap_options(
+        &self,
+        request: Request<wire::ListSwapOptionsRequest>,
+    ) -> Answer<wire::ListSwapOptionsResponse> {
+        let (agent_id, from) =
+            (id::<AgentId>(&request.get_ref().agent_id)?, instant("from_ms", request.get_ref().from_ms)?);
+        let options = self.read(move |planner| {
+            let options = planner.swap_options(&agent_id, from)?;
+            Ok(options
+                .into_iter()
+                .map(|(other_id, shift)| views::colleague(planner, other_id, shift))
+                .collect())
+        });
+        Ok(Response::new(wire::ListSwapOptionsResponse { options: options.await? }))
+    }
+
+    async fn request_leave(
+        &self,
+        request: Request<wire::RequestLeaveRequest>,
+    ) -> Answer<wire::RequestLeaveResponse> {
+        let wire::RequestLeaveRequest { agent_id, first_date, last_date, author } = request.into_inner();
+        let request_id = self.add_leave(&agent_id, [first_date, last_date], false, author).await?;
+        Ok(Response::new(wire::RequestLeaveResponse { request_id }))
+    }
+
+    async fn record_absence(
+        &self,
+        request: Request<wire::RecordAbsenceRequest>,
+    ) -> Answer<wire::RecordAbsenceResponse> {
+        let wire::RecordAbsenceRequest { agent_id, first_date, last_date, author } = request.into_inner();
+        let request_id = self.add_leave(&agent_id, [first_date, last_date], true, author).await?;
+        Ok(Response::new(wire::RecordAbsenceResponse { request_id }))
+    }
+
+    async fn request_swap(
+        &self,
+        request: Request<wire::RequestSwapRequest>,
+    ) -> Answer<wire::RequestSwapResponse> {
+        let wire::RequestSwapRequest { agent_id, from_ms, other_agent_id, other_from_ms, author } =
+            request.into_inner();
+        let (agent_id, other_id): (AgentId, AgentId) = (id(&agent_id)?, id(&other_agent_id)?);
+        let (from, other_from) =
+            (instant("from_ms", from_ms)?, (other_from_ms != 0).then_some(Timestamp(other_from_ms)));
+        let swap_id = self.mint(SwapId::from_name)?;
+        let request_id = swap_id.to_string();
+        self.decide(move |planner| {
+            planner.request_swap(swap_id, (&agent_id, from), (&other_id, other_from), &author)
+        })
+        .await?;
+        Ok(Response::new(wire::RequestSwapResponse { request_id }))
+    }
+
+    async fn answer_shift_request(
+        &self,
+        request: Request<wire::AnswerShiftRequestRequest>,
+    ) -> Answer<wire::AnswerShiftRequestResponse> {
+        let wire::AnswerShiftRequestRequest { agent_id, request_id, accepted, author } = request.into_inner();
+        let (agent_id, request_id): (AgentId, RequestId) =
+            (id(&agent_id)?, request_id.parse().map_err(refused)?);
+        self.decide(move |planner| planner.answer(&agent_id, &request_id, accepted, &author)).await?;
+        Ok(Response::new(wire::AnswerShiftRequestResponse {}))
+    }
+
+    async fn decide_shift_request(
+        &self,
+        request: Request<wire::DecideShiftRequestRequest>,
+    ) -> Answer<wire::DecideShiftRequestResponse> {
+        let wire::DecideShiftRequestRequest { agent_id, request_id, approved, author } = request.into_inner();
+        let (agent_id, request_id): (AgentId, RequestId) =
+            (id(&agent_id)?, request_id.parse().map_err(refused)?);
+        self.decide(move |planner| planner.decide(&agent_id, &request_id, approved, &author)).await?;
+        Ok(Response::new(wire::DecideShiftRequestResponse {}))
+    }
+
+    async fn change_calendar_feed(
+        &self,
+        request: Request<wire::ChangeCalendarFeedRequest>,
+    ) -> Answer<wire::ChangeCalendarFeedResponse> {
+        let agent_id: AgentId = id(&request.get_ref().agent_id)?;
+        let mint = &self.context.platform.mint;
+        let token =
+            (!request.get_ref().revoked).then(|| format!("{:016x}{:016x}", mint.random(), mint.random()));
+        let token_digest = token.as_deref().map(digest).unwrap_or_default();
+        self.decide(move |planner| {
+            known(planner, &agent_id)?;
+            Ok(vec![WorkforceFact::CalendarFeedChanged { agent_id, token_digest }])
+        })
+        .await?;
+        let path = token.map(|token| format!("/shifts/{token}/calendar.ics")).unwrap_or_default();
+        Ok(Response::new(wire::ChangeCalendarFeedResponse { path }))
+    }
+
+    async fn get_calendar_feed(
+        &self,
+        request: Request<wire::GetCalendarFeedRequest>,
+    ) -> Answer<wire::GetCalendarFeedResponse> {
+        let wanted = digest(&request.get_ref().token);
+        let content = self.read(move |planner| {
+            let agent_id = planner.rosters.feeds.iter().find(|(_, digest)| **digest == wanted).map(|it| it.0);
+            let agent_id =
+                agent_id.filter(|it| known(planner, it).is_ok()).ok_or(Rejection::UnknownRequest)?;
+            Ok(calendar::feed(planner, agent_id))
+        });
+        Ok(Response::new(wire::GetCalendarFeedResponse { content: content.await? }))
+    }
+
+    async fn list_shift_requests(
+        &self,
+        request: Request<wire::ListShiftRequestsRequest>,
+    ) -> Answer<wire::ListShiftRequestsResponse> {
+        let request = request.into_inner();
+        let staff_group_id: StaffGroupId = id(&request.staff_group_id)?;
+        let (mut requests, weeks) =
+            self.read(move |planner| open_requests(planner, &staff_group_id, &request.agent_id)).await?;
+        for week in weeks.into_values().take(WEEK_COUNT_MAX) {
+            // Without a forecast, requests are decided without it.
+            let Ok(needed) = self.needed(&week, 7).await else { continue };
+            let with_cover = self.read(move |planner| {
+                let leave = i32::from(wire::ShiftRequestKind::Leave);
+                for it in requests.iter_mut().filter(|it| it.kind == leave && it.shortfall.is_none()) {
+                    let Ok(agent_id) = it.agent_id.parse() else { continue };
+                    let short = planner.shortfall_without(
+                        &week,
+                        &needed,
+                        &agent_id,
+                        Timestamp(it.from_ms),
+                        Timestamp(it.to_ms),
+                    );
+                    it.shortfall = short.map(|it| views::shortfall(&it, None));
+                }
+                Ok(requests)
+            });
+            requests = with_cover.await?;
+        }
+        Ok(Response::new(wire::ListShiftRequestsResponse { requests }))
+    }
+}
+
+impl RosterApi {
+    async fn add_leave(
+        &self,
+        agent_id: &str,
+        [first, last]: [String; 2],
+        approved: bool,
+        author: String,
+    ) -> Result<String, Status> {
+        let (agent_id, absence_id) = (id::<AgentId>(agent_id)?, self.mint(AbsenceId::from_name)?);
+        let request_id = absence_id.to_string();
+        self.decide(move |planner| {
+            planner.request_leave(absence_id, &agent_id, [&first, &last], approved, &author)
+        })
+        .await?;
+        Ok(request_id)
+    }
+}
+
+fn known(planner: &Planner<'_>, agent_id: &AgentId) -> Result<(), Rejection> {
+    planner
+        .directory
+        .agent(agent_id, planner.now)
+        .map(drop)
+        .ok_or_else(|| Rejection::UnknownAgent(agent_id.clone()))
+}
+
+fn digest(token: &str) -> String {
+    hex::encode(Sha256::digest(token))
+}
+
+fn agent_view(planner: &Planner<'_>, agent_id: &AgentId) -> Result<wire::ListAgentShiftsResponse, Rejection> {
+    known(planner, agent_id)?;
+    let (rosters, today) = (planner.rosters, planner.today_and_month().0);
+    let leave = rosters.absences.iter().filter(|(_, it)| it.agent_id == *agent_id && it.to > today);
+    let swaps = rosters.swaps.iter().filter(|(_, it)| {
+        let shift = it.terms.shift();
+        shift.to > today && (shift.agent_id == *agent_id || it.terms.addressee() == agent_id)
+    });
+    let leave = leave.map(|(absence_id, it)| views::leave(planner, absence_id, it));
+    let mut requests: Vec<_> =
+        leave.chain(swaps.map(|(swap_id, it)| views::swap(planner, swap_id, it))).collect();
+    requests.sort_by_key(|it| it.from_ms);
+    Ok(wire::ListAgentShiftsResponse {
+        time_zone: planner.zone_name(),
+        shifts: shifts(rosters.shifts_of(agent_id, today, today + AHEAD).map(|it| &it.shift)),
+        requests,
+        feed_issued: rosters.feeds.contains_key(agent_id),
+    })
+}
+
+/// A staff group's open requests, and the weeks in which their leave would remove shifts, by start.
+fn open_requests(
+    planner: &Planner<'_>,
+    staff_group_id: &StaffGroupId,
+    only: &str,
+) -> Result<(Vec<wire::ShiftRequest>, BTreeMap<Timestamp, Week>), Rejection> {
+    let mut members = planner.members(&planner.week_at(staff_group_id, planner.now)?);
+    members.retain(|it| only.is_empty() || it.as_str() == only);
+    let (mut requests, mut weeks) = (Vec::new(), BTreeMap::new());
+    for (absence_id, it) in &planner.rosters.absences {
+        if it.status == RequestStatus::Requested && it.to > planner.now && members.contains(&it.agent_id) {
+            requests.push(views::leave(planner, absence_id, it));
+            for version in planner.rosters.shifts_of(&it.agent_id, it.from, it.to) {
+                let week = planner.week_at(staff_group_id, version.shift.from)?;
+                weeks.insert(week.midnight(0), week);
+            }
+        }
+    }
+    for (swap_id, it) in &planner.rosters.swaps {
+        if planner.is_open(it) && members.contains(&it.terms.shift().agent_id) {
+            let violations = views::violations(planner.swap_violations(&it.terms));
+            requests.push(wire::ShiftRequest { violations, ..views::swap(planner, swap_id, it) });
+        }
+    }
+    requests.sort_by_key(|it| it.from_ms);
+    Ok((requests, weeks))
+}

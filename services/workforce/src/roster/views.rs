@@ -1,0 +1,107 @@
+//! The wire form of what planners and agents see.
+
+use trunkline_model::facts::workforce::Shift;
+use trunkline_model::vocabulary::{AbsenceId, AgentId, SwapId};
+use trunkline_proto::convert::workforce::request_status_number;
+use trunkline_proto::workforce::v1 as wire;
+use trunkline_workforce_rules::roster::{
+    Absence, Planner, Rule, Shortfall, Swap, SwapTerms, Violation, Week,
+};
+
+/// The most violations in an answer.
+const VIOLATION_COUNT_MAX: usize = 200;
+
+fn rule(rule: Rule) -> i32 {
+    use wire::RosterRule as Wire;
+    let rule = match rule {
+        Rule::Overlap => Wire::Overlap,
+        Rule::Rest => Wire::Rest,
+        Rule::DayHours => Wire::DayHours,
+        Rule::WeekHours => Wire::WeekHours,
+        Rule::ContractHours => Wire::ContractHours,
+        Rule::WorkDays => Wire::WorkDays,
+        Rule::DaysOff => Wire::DaysOff,
+        Rule::Weekends => Wire::Weekends,
+        Rule::Breaks => Wire::Breaks,
+        Rule::Absence => Wire::Absence,
+        Rule::Certification => Wire::Certification,
+        Rule::Membership => Wire::Membership,
+        Rule::Templates => Wire::Templates,
+    };
+    rule.into()
+}
+
+pub(super) fn violations(violations: Vec<Violation>) -> Vec<wire::RuleViolation> {
+    let view = |it: Violation| wire::RuleViolation {
+        agent_id: it.agent_id.to_string(),
+        from_ms: it.from.0,
+        rule: rule(it.rule),
+        detail: it.detail,
+    };
+    violations.into_iter().take(VIOLATION_COUNT_MAX).map(view).collect()
+}
+
+pub(super) fn shortfall(it: &Shortfall, binding: Option<Rule>) -> wire::Shortfall {
+    wire::Shortfall {
+        from_ms: it.from.0,
+        to_ms: it.to.0,
+        agent_count: it.agent_count,
+        rule: binding.map_or(0, rule),
+    }
+}
+
+pub(super) fn agent_week(
+    planner: &Planner<'_>,
+    week: &Week,
+    agent_id: &AgentId,
+    draft: bool,
+) -> wire::AgentWeek {
+    let (work, contract) = planner.hours(week, agent_id, draft);
+    wire::AgentWeek { agent_id: agent_id.to_string(), work_ms: work.0, contract_ms: contract.0 }
+}
+
+fn name(planner: &Planner<'_>, agent_id: &AgentId) -> String {
+    planner
+        .directory
+        .last_agent(agent_id, planner.now)
+        .map_or_else(|| agent_id.to_string(), |it| it.name.clone())
+}
+
+pub(super) fn colleague(planner: &Planner<'_>, agent_id: &AgentId, shift: Option<&Shift>) -> wire::Colleague {
+    let (from_ms, to_ms) = shift.map_or((0, 0), |it| (it.from.0, it.to.0));
+    wire::Colleague { agent_id: agent_id.to_string(), name: name(planner, agent_id), from_ms, to_ms }
+}
+
+pub(super) fn leave(planner: &Planner<'_>, absence_id: &AbsenceId, it: &Absence) -> wire::ShiftRequest {
+    wire::ShiftRequest {
+        request_id: absence_id.to_string(),
+        kind: wire::ShiftRequestKind::Leave.into(),
+        status: request_status_number(it.status),
+        agent_id: it.agent_id.to_string(),
+        agent_name: name(planner, &it.agent_id),
+        from_ms: it.from.0,
+        to_ms: it.to.0,
+        ..wire::ShiftRequest::default()
+    }
+}
+
+pub(super) fn swap(planner: &Planner<'_>, swap_id: &SwapId, it: &Swap) -> wire::ShiftRequest {
+    let (kind, colleague) = match &it.terms {
+        SwapTerms::Exchange { other_agent_id, taken, .. } => {
+            (wire::ShiftRequestKind::Swap, Some(colleague(planner, other_agent_id, taken.as_ref())))
+        }
+        SwapTerms::Extra { .. } => (wire::ShiftRequestKind::Offer, None),
+    };
+    let shift = it.terms.shift();
+    wire::ShiftRequest {
+        request_id: swap_id.to_string(),
+        kind: kind.into(),
+        status: request_status_number(it.status),
+        agent_id: shift.agent_id.to_string(),
+        agent_name: name(planner, &shift.agent_id),
+        from_ms: shift.from.0,
+        to_ms: shift.to.0,
+        colleague,
+        ..wire::ShiftRequest::default()
+    }
+}

@@ -1,0 +1,300 @@
+//! `RosterService`: what planners do with a week.
+
+use futures::stream::{Iter, iter};
+use tonic::{Request, Response, Status};
+use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
+use trunkline_model::vocabulary::{AgentId, StaffGroupId, SwapId};
+use trunkline_proto::convert::workforce::{read_shifts, shifts};
+use trunkline_proto::workforce::v1 as wire;
+use trunkline_proto::workforce::v1::roster_service_server::RosterService;
+use trunkline_replay::table::text::{Text, encoding};
+use trunkline_workforce_rules::roster::sheet::{self, SheetRow};
+use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
+
+use super::{RosterApi, instant, views};
+use crate::api::{id, invalid};
+
+/// The most shortfalls in an answer.
+const SHORTFALL_COUNT_MAX: usize = 10;
+/// The most agents who are offered one shift.
+const OFFER_COUNT_MAX: usize = 200;
+/// The rows in which the headings are sought.
+const TITLE_ROW_COUNT_MAX: usize = 20;
+/// The most rows that are read, with those of days off.
+const ROW_COUNT_MAX: usize = 20_000;
+
+type Answer<T> = Result<Response<T>, Status>;
+
+#[tonic::async_trait]
+impl RosterService for RosterApi {
+    type DownloadRosterStream = Iter<std::array::IntoIter<Result<wire::DownloadRosterResponse, Status>, 1>>;
+
+    async fn get_week_roster(
+        &self,
+        request: Request<wire::GetWeekRosterRequest>,
+    ) -> Answer<wire::GetWeekRosterResponse> {
+        let request = request.into_inner();
+        let week = self.week(&request.staff_group_id, &request.week)?;
+        let only: Option<AgentId> =
+            (!request.agent_id.is_empty()).then(|| id(&request.agent_id)).transpose()?;
+        // A roster is shown without a forecast too.
+        let (needed, need_problem) = match self.needed(&week, 7).await {
+            Ok(needed) => (needed, String::new()),
+            Err(status) => (Vec::new(), status.message().to_owned()),
+        };
+        // Read first: a run that has ended has its draft in what is read next.
+        let solver = self.runs.status(&week);
+        let view = self
+            .read(move |planner| Ok(week_view(planner, &week, !request.published, only.as_ref(), needed)))
+            .await?;
+        Ok(Response::new(wire::GetWeekRosterResponse { need_problem, solver, ..view }))
+    }
+
+    async fn change_shifts(
+        &self,
+        request: Request<wire::ChangeShiftsRequest>,
+    ) -> Answer<wire::ChangeShiftsResponse> {
+        let wire::ChangeShiftsRequest { staff_group_id, week, removed, added, author } = request.into_inner();
+        let week = self.editable(&staff_group_id, &week)?;
+        let [removed, added] = [removed, added]
+            .map(|it| read_shifts(it).map_err(|error| invalid("MALFORMED_ROSTER", error.to_string())));
+        let (removed, added, changed) = (removed?, added?, week.clone());
+        self.decide(move |planner| Ok(vec![planner.change(&changed, &removed, added, author)?])).await?;
+        Ok(Response::new(wire::ChangeShiftsResponse { violations: self.draft_violations(week).await? }))
+    }
+
+    async fn import_roster(
+        &self,
+        request: Request<wire::ImportRosterRequest>,
+    ) -> Answer<wire::ImportRosterResponse> {
+        let wire::ImportRosterRequest { staff_group_id, week, content, author } = request.into_inner();
+        let week = self.editable(&staff_group_id, &week)?;
+        let imported = week.clone();
+        let rows = tokio::task::spawn_blocking(move || rows(&content))
+            .await
+            .map_err(|error| Status::internal(error.to_string()))?;
+        let shifts = self
+            .read(move |planner| sheet::read(planner, &imported, &rows.map_err(Rejection::Malformed)?))
+            .await?;
+        let (staff_group_id, shift_count) = (week.staff_group_id.clone(), shifts.len() as u32);
+        let fact = WorkforceFact::RosterDrafted {
+            staff_group_id,
+            week: week.monday.to_string(),
+            shifts,
+            seed_number: 0,
+            move_count: 0,
+            author,
+        };
+        self.decide(move |_| Ok(vec![fact])).await?;
+        Ok(Response::new(wire::ImportRosterResponse {
+            shift_count,
+            violations: self.draft_violations(week).await?,
+        }))
+    }
+
+    async fn download_roster(
+        &self,
+        request: Request<wire::DownloadRosterRequest>,
+    ) -> Answer<Self::DownloadRosterStream> {
+        let week = self.week(&request.get_ref().staff_group_id, &request.get_ref().week)?;
+        let file_name = format!("roster-{}-{}.csv", week.staff_group_id, week.monday);
+        let content = self.read(move |planner| Ok(sheet::write(planner, &week))).await?.into();
+        let file = wire::DownloadRosterResponse {
+            content,
+            content_type: "text/csv; charset=utf-8".to_owned(),
+            file_name,
+        };
+        Ok(Response::new(iter([Ok(file)])))
+    }
+
+    async fn publish_roster(
+        &self,
+        request: Request<wire::PublishRosterRequest>,
+    ) -> Answer<wire::PublishRosterResponse> {
+        let wire::PublishRosterRequest { staff_group_id, week, author } = request.into_inner();
+        let week = self.editable(&staff_group_id, &week)?;
+        self.decide(move |planner| Ok(vec![planner.publish(&week, author)?])).await?;
+        Ok(Response::new(wire::PublishRosterResponse {}))
+    }
+
+    async fn discard_draft(
+        &self,
+        request: Request<wire::DiscardDraftRequest>,
+    ) -> Answer<wire::DiscardDraftResponse> {
+        let wire::DiscardDraftRequest { staff_group_id, week, author } = request.into_inner();
+        let week = self.editable(&staff_group_id, &week)?;
+        self.decide(move |planner| {
+            planner.roster(&week).draft.as_ref().ok_or(Rejection::NoDraft)?;
+            Ok(vec![WorkforceFact::DraftDiscarded {
+                week: week.monday.to_string(),
+                staff_group_id: week.staff_group_id,
+                author,
+            }])
+        })
+        .await?;
+        Ok(Response::new(wire::DiscardDraftResponse {}))
+    }
+
+    async fn start_solver(
+        &self,
+        request: Request<wire::StartSolverRequest>,
+    ) -> Answer<wire::StartSolverResponse> {
+        self.start_run(request.into_inner()).await?;
+        Ok(Response::new(wire::StartSolverResponse {}))
+    }
+
+    async fn stop_solver(
+        &self,
+        request: Request<wire::StopSolverRequest>,
+    ) -> Answer<wire::StopSolverResponse> {
+        self.runs.stop(&self.week(&request.get_ref().staff_group_id, &request.get_ref().week)?);
+        Ok(Response::new(wire::StopSolverResponse {}))
+    }
+
+    async fn list_cover_candidates(
+        &self,
+        request: Request<wire::ListCoverCandidatesRequest>,
+    ) -> Answer<wire::ListCoverCandidatesResponse> {
+        let request = request.into_inner();
+        let staff_group_id: StaffGroupId = id(&request.staff_group_id)?;
+        let (from, to) = (instant("from_ms", request.from_ms)?, instant("to_ms", request.to_ms)?);
+        let agents = self.read(move |planner| {
+            let week = planner.week_at(&staff_group_id, from)?;
+            Ok(planner
+                .candidates(&week, from, to)?
+                .into_iter()
+                .map(|it| views::agent_week(planner, &week, it, false))
+                .collect())
+        });
+        Ok(Response::new(wire::ListCoverCandidatesResponse { agents: agents.await? }))
+    }
+
+    async fn offer_shifts(
+        &self,
+        request: Request<wire::OfferShiftsRequest>,
+    ) -> Answer<wire::OfferShiftsResponse> {
+        let wire::OfferShiftsRequest { staff_group_id, from_ms, to_ms, agent_ids, author } =
+            request.into_inner();
+        let staff_group_id: StaffGroupId = id(&staff_group_id)?;
+        let span = (instant("from_ms", from_ms)?, instant("to_ms", to_ms)?);
+        if !(1..=OFFER_COUNT_MAX).contains(&agent_ids.len()) {
+            return Err(invalid("MALFORMED_ROSTER", format!("agent_ids has 1 to {OFFER_COUNT_MAX} agents")));
+        }
+        let mut offers = std::collections::BTreeMap::new();
+        for agent_id in &agent_ids {
+            offers.insert(id::<AgentId>(agent_id)?, self.mint(SwapId::from_name)?);
+        }
+        self.decide(move |planner| {
+            let week = planner.week_at(&staff_group_id, span.0)?;
+            offers
+                .into_iter()
+                .map(|(agent_id, swap_id)| planner.offer(swap_id, &week, &agent_id, span, &author))
+                .collect()
+        })
+        .await?;
+        Ok(Response::new(wire::OfferShiftsResponse {}))
+    }
+}
+
+impl RosterApi {
+    fn editable(&self, staff_group_id: &str, date: &str) -> Result<Week, Status> {
+        let week = self.week(staff_group_id, date)?;
+        self.runs.check_idle(&week)?;
+        Ok(week)
+    }
+
+    async fn draft_violations(&self, week: Week) -> Result<Vec<wire::RuleViolation>, Status> {
+        self.read(move |planner| Ok(views::violations(planner.violations(&week, true)))).await
+    }
+}
+
+fn week_view(
+    planner: &Planner<'_>,
+    week: &Week,
+    draft: bool,
+    only: Option<&AgentId>,
+    needed: Vec<u32>,
+) -> wire::GetWeekRosterResponse {
+    let (roster, shown) = (planner.roster(week), |agent_id: &AgentId| only.is_none_or(|it| it == agent_id));
+    let mut agents = planner.members(week);
+    agents.extend(roster.shifts(draft).iter().map(|it| &it.agent_id));
+    agents.retain(|it| shown(it));
+    let leave = agents.iter().flat_map(|agent_id| {
+        let spans = planner.leave(agent_id, RequestStatus::Approved, week.midnight(0), week.midnight(7));
+        spans.into_iter().map(move |(from, to)| wire::LeaveSpan {
+            agent_id: agent_id.to_string(),
+            from_ms: from.0,
+            to_ms: to.0,
+        })
+    });
+    let mut violations = planner.violations(week, draft);
+    violations.retain(|it| shown(&it.agent_id));
+    let scheduled = planner.scheduled(week, draft);
+    let shortfalls = planner.shortfalls(week, &needed, &scheduled).into_iter().take(SHORTFALL_COUNT_MAX);
+    let drafted = roster.draft.as_ref().filter(|_| draft);
+    wire::GetWeekRosterResponse {
+        week: week.monday.to_string(),
+        time_zone: planner.zone_name(),
+        midnight_ms: (0..=7).map(|day| week.midnight(day).0).collect(),
+        drafted: drafted.is_some(),
+        published_at_ms: roster.published_at.map_or(0, |it| it.0),
+        shifts: shifts(roster.shifts(draft).iter().filter(|it| shown(&it.agent_id))),
+        agents: agents.iter().map(|it| views::agent_week(planner, week, it, draft)).collect(),
+        leave: leave.collect(),
+        violations: views::violations(violations),
+        scheduled_count: scheduled.iter().map(|it| it.unsigned_abs()).collect(),
+        shortfalls: shortfalls
+            .map(|it| views::shortfall(&it, planner.binding_rule(week, draft, it.peak_at)))
+            .collect(),
+        needed_count: needed,
+        seed_number: drafted.map_or(0, |it| it.seed),
+        move_count: drafted.map_or(0, |it| it.move_count),
+        ..wire::GetWeekRosterResponse::default()
+    }
+}
+
+/// The rows of the first sheet and separator that give the headings. Text that is not Unicode is read as Windows-1252: ids,
+/// dates and times are the same in every code page, and a name that is misread matches no agent.
+fn rows(bytes: &[u8]) -> Result<Vec<SheetRow>, String> {
+    if bytes.starts_with(&[0x1f, 0x8b]) {
+        return Err("this is a compressed file: unpack it".to_owned());
+    }
+    let sheets =
+        Text::sheets_of("", bytes, None).or_else(|_| Text::sheets_of("", bytes, encoding("windows-1252")));
+    for text in sheets.map_err(|fault| fault.reason)? {
+        for separator in Text::SEPARATORS {
+            let heading = |(_, cells): SheetRow| cells.is_ok_and(|it| sheet::headings(&it).is_some());
+            if text.rows(separator).take(TITLE_ROW_COUNT_MAX).any(heading) {
+                let rows: Vec<SheetRow> = text.rows(separator).take(ROW_COUNT_MAX + 1).collect();
+                return if rows.len() > ROW_COUNT_MAX {
+                    Err(format!("the table has more than {ROW_COUNT_MAX} rows"))
+                } else {
+                    Ok(rows)
+                };
+            }
+        }
+    }
+    Ok(Vec::new())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_gives_the_same_cells_however_it_was_saved() {
+        let plain = "agent,date,start,end\nJörg,2027-03-22,08:00,12:00\n";
+        let saved = "Week 12;;;\r\n\r\nAgent;Date;Start;End\r\nJörg;2027-03-22;08:00;12:00\r\n";
+        let utf16: Vec<u8> = format!("\u{feff}{}", plain.replace(',', "\t"))
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect();
+        let latin: Vec<u8> = saved.chars().map(|it| it as u8).collect();
+        for bytes in [plain.into(), format!("\u{feff}{saved}").into_bytes(), utf16, latin] {
+            assert_eq!(
+                rows(&bytes).unwrap().pop().unwrap().1.unwrap(),
+                ["Jörg", "2027-03-22", "08:00", "12:00"]
+            );
+        }
+    }
+}
