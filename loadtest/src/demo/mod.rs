@@ -4,6 +4,7 @@ mod campaigns;
 mod chats;
 mod history;
 mod links;
+mod oversight;
 mod roster;
 mod simulation;
 mod speech;
@@ -72,6 +73,7 @@ async fn prepare(
         document = chats::with_chats(&document, site_address);
         document = campaigns::with_campaigns(&document);
     }
+    document = oversight::with_oversight(&document);
     clear(&options.dir)?;
     std::fs::create_dir_all(&options.dir)?;
     options.document = options.dir.join("operator.yaml");
@@ -81,6 +83,8 @@ async fn prepare(
         0 => add_history(&cluster, &options).await?,
         _ => vec![("history", "none: calls are imported into an embedded log only".to_owned())],
     };
+    oversight::start(&cluster).await?;
+    summary.push(("approvals", "Aurora has a script to approve, and a trial with two defects".to_owned()));
     let document = options.document.display().to_string();
     let (cluster, simulation) = if keep_calling {
         let simulation = Simulation::start(endpoints, &cluster, &options.prompt_dir, options.seed).await?;
