@@ -1,0 +1,45 @@
+// A client approves a script and judges its trial, and an agent passes the client's exam.
+import { expectAccessible } from './support/axe';
+import { submit } from './support/dialog';
+import { expect, test } from './support/fixtures';
+import { HELIO, today } from './support/scene';
+
+const VIEW = { width: 390, colorScheme: 'light' } as const;
+
+test('a manager approves a script and decides the trial, and an agent passes the exam', async ({ cluster, signIn }) => {
+  const keys = `name: Helio Mobile
+    approvals: [scripts]
+    trial: { id: trl_first, from: ${today()}, to: ${today()} }
+    exam: { id: exm_helio, title: Tariffs, questions: [{ text: Which is free, right: [Roaming], wrong: [Data] }] }`;
+  await cluster.apply(cluster.document.replace('name: Helio Mobile', keys));
+  await cluster.apply(cluster.document.replace('**customer number**', '**contract number**'));
+
+  const page = await signIn('manager');
+  await page.getByRole('link', { name: '1 change waits for approval' }).click();
+  await expect(page.locator('del')).toContainText('customer number');
+  await expect(page.locator('ins')).toContainText('contract number');
+  await page.getByRole('button', { name: 'Approve: Scripts' }).click();
+  await submit(page, 'Approve');
+  await expect(page.locator('h1')).toHaveText('No change waits for approval');
+  expect(await cluster.run('get')).toContain('contract number');
+
+  await page.getByRole('link', { name: 'Trial' }).click();
+  await page.getByRole('button', { name: 'Raise a defect' }).click();
+  await page.getByLabel('Severity').selectOption('Blocking');
+  await submit(page, 'Raise a defect', { 'What is wrong': 'Old prices' });
+  await expect(page.locator('h1')).toHaveText('1 of 2 exit criteria are met');
+  await page.getByRole('button', { name: 'Close: Old prices' }).click();
+  await submit(page, 'Close');
+  await page.getByRole('button', { name: 'Go on' }).click();
+  await submit(page, 'Go on');
+  await expect(page.getByRole('heading', { name: /The service goes on/ })).toBeVisible();
+
+  const agent = await signIn('agent', '/exams');
+  await agent.getByRole('button', { name: 'Begin the exam' }).click();
+  await agent.getByLabel('Roaming').check();
+  await expectAccessible(agent, VIEW);
+  await agent.getByRole('button', { name: 'Submit the answers' }).click();
+  await expect(agent.getByText(/You are certified until/)).toBeVisible();
+  const supervisor = await signIn('supervisor', `/${HELIO}/agreement/certifications`);
+  await expect(supervisor.locator('h1')).toHaveText('1 agent is certified');
+});
