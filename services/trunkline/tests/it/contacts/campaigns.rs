@@ -111,6 +111,31 @@ async fn an_agentless_call_speaks_the_leads_value_and_takes_an_opt_out() {
 }
 
 #[tokio::test]
+async fn a_preview_call_rings_the_agent_first_and_the_lead_second() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) = campaign(&dir, "mode: preview", 2).await;
+    let mut agent = at_work(&cluster).await;
+    let dial = || {
+        let taken = until("a lead", || {
+            cluster.post("/v1/agents/agt_1/previews", &json!({ "campaignId": "cpg_alpha" }))
+        });
+        let path = format!("/v1/agents/agt_1/previews/{}/dial", text(&taken["lead"], "leadId"));
+        until("a node for the call", || cluster.post(&path, &json!({})));
+    };
+    dial();
+    agent.answers().await;
+    let called = carrier.answers().await;
+    assert!(called.value("from").unwrap().contains(ALPHA), "{called:?}");
+    carrier.talks_and_hangs_up(&called, &mut agent).await;
+    has_fact(&cluster, "campaigns", "AttemptSettled");
+    dial();
+    agent.answers().await;
+    is_busy(&carrier).await;
+    is_hung_up_on(&agent).await;
+    ends_with(cluster, &[("busy", "1"), ("connected", "1")], 1);
+}
+
+#[tokio::test]
 async fn a_progressive_agent_keeps_its_line_and_leaves_it_for_an_inbound_caller() {
     let dir = TempDir::new().unwrap();
     let (cluster, mut carrier) = campaign(&dir, "mode: progressive, retry: { busy: 1s }", 2).await;
