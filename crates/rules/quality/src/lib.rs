@@ -12,6 +12,8 @@ mod fold;
 mod periods;
 mod rejection;
 pub mod speech;
+#[cfg(test)]
+mod tests;
 pub mod trials;
 
 pub use contacts::{ContactSummary, contact};

@@ -150,13 +150,15 @@ async fn each_role_does_its_own_work_and_services_hear_who_it_was() {
     for role in Role::ALL {
         cookies.push(portal(&cookie(&sign_in(&scene, role.as_str(), PASSWORD).await)));
     }
-    let [administrator, supervisor, agent, manager, reader] = cookies.try_into().unwrap();
+    let [administrator, supervisor, agent, manager, reader, evaluator] = cookies.try_into().unwrap();
     let apply = r#"{"document":"x","author":"somebody else"}"#;
     let boreal = "/v1/companies/cmp_boreal/live";
     for (cookie, method, target, body, status) in [
         (&administrator, "POST", "/v1/directory:apply", apply, 200),
         (&supervisor, "POST", "/v1/directory:apply", apply, 403),
         (&supervisor, "GET", boreal, "", 200),
+        (&evaluator, "GET", boreal, "", 200),
+        (&evaluator, "POST", "/v1/agents/agt_anna:force", "{}", 403),
         (&agent, "GET", boreal, "", 404),
         (&agent, "POST", "/v1/agents/agt_anna:signIn", "{}", 200),
         (&agent, "POST", "/v1/agents/agt_bert:signIn", "{}", 404),

@@ -83,6 +83,13 @@ pub fn definitions() -> Vec<DirectoryFact> {
         key(BOREAL, Some(company("boreal").company_id)),
     ];
     facts.extend(Role::ALL.map(|role| DirectoryFact::PersonDefined(person(role.as_str(), role))));
+    for role in Role::ALL.into_iter().filter(|it| it.limitable()) {
+        let limited = person(&format!("limited-{}", role.as_str()), role);
+        facts.push(DirectoryFact::PersonDefined(Person {
+            companies: vec![company("aurora").company_id],
+            ..limited
+        }));
+    }
     facts
         .push(DirectoryFact::PassKeyMinted { secret: "0123456789abcdef".repeat(4), minted_at: Timestamp(0) });
     facts
