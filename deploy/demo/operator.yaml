@@ -25,6 +25,16 @@ operator:
       price: 15.50 EUR per hour
       surcharges: [{ name: night, added: 25%, hours: [daily 20:00-24:00, daily 00:00-06:00] }]
     - { name: specialists, price: 19.00 EUR per hour, paid: productive }
+  # One KPI for each agent and month, and the bonus that follows from it.
+  scorecards:
+    - id: scd_standard
+      title: Standard
+      evaluations_min: 2
+      bonus: 300 EUR
+      parts:
+        - { metric: quality, floor: 70 %, target: 90 % }
+        - { metric: missed_offers, floor: 10 %, target: 0 % }
+        - { metric: results, wrap_up_codes: [booked], floor: 50, target: 250 }
 
 skills:
   - { id: skl_german, name: German }
@@ -69,6 +79,31 @@ companies:
       - { code: booked, meaning: Trip booked }
       - { code: changed, meaning: Booking changed }
       - { code: question, meaning: Question answered }
+    contact_reasons:
+      - { topic: Booking, reasons: [New trip, Change, Cancellation] }
+      - { topic: Travel, reasons: [Luggage, Documents] }
+    evaluation_forms:
+      - id: frm_aurora-voice
+        title: Aurora voice
+        pass: 85 %
+        groups:
+          - title: Opening
+            weight: 2
+            questions:
+              - { key: greeting, text: Used the client's greeting }
+              - { key: verified, text: Verified the caller, critical: compliance }
+          - title: Handling
+            weight: 3
+            questions:
+              - { key: listened, text: Listened and understood, answer: scale, points: 5 }
+              - { key: price, text: Quoted the full price, critical: customer }
+              - { key: hold, text: Asked before putting on hold, optional: true }
+              - { key: alternative, text: Offered an alternative if sold out, optional: true, critical: business }
+          - title: Payment and close
+            weight: 5
+            questions:
+              - { key: card, text: Paused the recording for the card, optional: true, critical: compliance, fatal: true }
+              - { key: summary, text: Summed up the booking, answer: scale, points: 3 }
     scripts:
       - id: scr_aurora-greeting
         title: Greeting
@@ -263,6 +298,7 @@ blocklist:
 people:
   - { login: ada, name: Ada, role: administrator, password: &demo "$argon2id$v=19$m=19456,t=2,p=1$tZeVeX2kHDse/pWeYerSqw$UutWGx98lkojNy6RrZn3UTBwcrS40MaLxYurxidkFo4" }
   - { login: sven, name: Sven, role: supervisor, password: *demo }
+  - { login: vera, name: Vera, role: evaluator, password: *demo }
   - { login: anna, name: Anna, role: agent, agent: agt_anna, password: *demo }
   - { login: ines@aurora.example, name: Ines, role: manager, companies: [cmp_aurora], password: *demo }
   - { login: rolf@aurora.example, name: Rolf, role: reader, companies: [cmp_aurora], password: *demo }

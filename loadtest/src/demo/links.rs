@@ -7,10 +7,11 @@ use trunkline_rig::http::text;
 use crate::plan::OPERATOR_KEY;
 
 /// The people of `deploy/demo/operator.yaml`, one of each role. The client's manager comes first: her overview is the page to begin with.
-const PEOPLE: [(&str, &str); 5] = [
+const PEOPLE: [(&str, &str); 6] = [
     ("manager", "ines@aurora.example"),
     ("reader", "rolf@aurora.example"),
     ("supervisor", "sven"),
+    ("evaluator", "vera"),
     ("agent", "anna"),
     ("administrator", "ada"),
 ];

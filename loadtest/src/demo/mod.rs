@@ -5,6 +5,7 @@ mod chats;
 mod history;
 mod links;
 mod oversight;
+mod quality;
 mod roster;
 mod simulation;
 mod speech;
@@ -45,7 +46,8 @@ pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
     let calls = async {
         match simulation {
             Some((calls, chats)) => {
-                futures::future::join(Box::pin(calls.run()), Box::pin(chats.run())).await;
+                let scoring = Box::pin(quality::keep_scoring(&cluster));
+futures::future::join3(Box::pin(calls.run()), Box::pin(chats.run()), scoring).await;
             }
             None => std::future::pending().await,
         }
@@ -157,11 +159,13 @@ async fn add_history(cluster: &Cluster, options: &Options) -> Result<Vec<(&'stat
     };
     let issued: Vec<String> = invoices.iter().map(named).collect();
     dispute(cluster, &invoices[0]).await?;
+    let evaluations = Box::pin(quality::add_evaluations(cluster, options.seed)).await?;
     Ok(vec![
         ("history", format!("{call_count} sample calls since {}", weeks.first)),
         ("bad day", format!("{}: Aurora's agents started late", weeks.bad_day)),
         ("invoices", format!("{month}: {}", issued.join(", "))),
         ("disputes", "Aurora has two: one was credited, one waits for an answer".to_owned()),
+        ("evaluations", evaluations),
     ])
 }
 

@@ -40,7 +40,7 @@ pub struct Sample {
 }
 
 impl Sample {
-    /// Draws from the contacts of `latest` that no draw has covered. `None` when nothing of it is left.
+    /// Draws from the contacts of `latest` that no draw has covered. `None` when there is none.
     pub fn draw(
         rows: &dyn Rows,
         forms: &[EvaluationForm],
@@ -61,13 +61,14 @@ impl Sample {
             part_counts,
             chosen: BTreeMap::new(),
         };
+        let mut served = false;
         each_served(rows, company_id.as_str(), &period, |contact| {
-            // A call without a recording cannot be scored.
-            let Some(ended_at) =
-                contact.ended_at.filter(|_| contact.channel != Channel::Voice || contact.recording_count > 0)
-            else {
-                return;
-            };
+            served = true;
+            // A call without a recording cannot be scored. That of an imported call is in the system that it came from.
+            let recorded = contact.channel != Channel::Voice
+                || contact.recording_count > 0
+                || contact.contact_id.imported();
+            let Some(ended_at) = contact.ended_at.filter(|_| recorded) else { return };
             let low = contact.csat.is_some_and(|it| it <= 2) || contact.nps.is_some_and(|it| it <= 6);
             for (index, (agent_id, queue_id)) in contact.parts().into_iter().enumerate() {
                 let Some(form) = form_of(forms, queue_id).filter(|it| it.sample_count > 0) else { continue };
@@ -86,7 +87,7 @@ impl Sample {
                 sample.consider(form, part, "", form.sample_count as usize);
             }
         });
-        Some(sample)
+        served.then_some(sample)
     }
 
     fn consider(&mut self, form: &EvaluationForm, part: ContactPart, target: &'static str, count: usize) {
