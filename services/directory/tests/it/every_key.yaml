@@ -3,7 +3,7 @@ operator:
   id: opr_meridian
   name: Meridian
   time_zone: America/New_York
-  not_ready_reasons: [{ reason: lunch, limit: 45m }]
+  not_ready_reasons: [{ reason: lunch, limit: 45m }, { reason: coaching }]
   waiting_count_max: 900
   trunks:
     - id: trk_main
@@ -12,6 +12,9 @@ operator:
       user: meridian
       registers: yes
       weight: 3
+      lines: 60
+      inbound_lines: 10
+      calls_per_second: 5
       number_plan: { country: 1, sends: national, incoming: [{ from: "9", to: "" }], outgoing: [{ from: "1", to: "91" }] }
   number_zones: [{ numbers: "+1415", time_zone: America/Los_Angeles }]
   rule_sets:
@@ -25,6 +28,13 @@ operator:
   agent_names: hidden
   callers_for_readers: shown
   alerts: { wait: 45s, service_level: 85.5 %, margin: 1 %, contacts_min: 4, break: 20m }
+  scorecards:
+    - { id: scd_late, title: Late, teams: [tem_late], evaluations_min: 2, bonus: 300 EUR,
+        parts: [{ metric: quality, floor: 70 %, target: 90.5 % }, { metric: results, weight: 10, floor: 30, target: 50, wrap_up_codes: [sold] }] }
+  rosters:
+    work_rules: [{ id: wrk_germany, preset: germany, days_off_min: 2, weekends_max: 3 }]
+    shift_templates: [{ starts: 07:00-09:00, every: 30m, length: 8h45m, breaks: [15m, 30m], staff_groups: [stg_bank] }]
+    adherence: { tolerance: 2m, target: 92 %, count_outside_shift: true, break_reasons: [lunch], training_reasons: [coaching] }
   staff_groups:
     - { id: stg_bank, name: Bank, queues: [que_loans], teams: [tem_late], calendar: cal_bank, service_level: 85 %, occupancy_max: 90 %,
         shrinkage: 7.5 % }
@@ -63,6 +73,21 @@ companies:
     quota_agents: 5
     agents_max: 9
     lending: { to: [cmp_load], service_level: 85 %, keep_free: 2 }
+    contact_reasons: [{ topic: Loans, reasons: [New, Late] }]
+    evaluation_forms:
+      - id: frm_loans
+        title: Loans
+        queues: [que_loans]
+        weights: shares
+        pass: 85 %
+        sample: 3
+        groups:
+          - title: Manners
+            weight: 30
+            questions:
+              - { key: rude, text: Was rude, answer: "no", points: 2, critical: customer, fatal: true }
+              - { key: sorry, text: Apologised, if_yes: rude, optional: true }
+              - { key: tone, text: Tone, if_no: rude, answer: scale, points: 5 }
     waiting_count_max: 70
     retention: { personal: 90d, contacts: 400d, recordings: 30d, hold: yes }
     invoicing:
@@ -162,7 +187,7 @@ companies:
           - { name: pin, digits: { prompt: pin, least: 4, most: 6, secret: true } }
           - { name: crm, lookup: { url: "https://crm.delphi.example/callers", wait: 1s } }
           - { name: open, hours: cal_bank, on: [{ is: closed, to: { end: closed } }] }
-      - { id: flw_survey, queue: que_rest, steps: [{ name: thanks, say: thanks, to: { end: "" } }] }
+      - { id: flw_survey, queue: que_rest, steps: [{ name: rate, rating: { scale: nps, prompt: thanks, wait: 9s, tries: 1 } }, { name: thanks, say: thanks, to: { end: "" } }] }
     numbers: [{ number: "+302105550100", flow: flw_main }]
     inboxes:
       - id: inb_site
@@ -273,6 +298,8 @@ agents:
     sip_password: olive tree
     team_company: cmp_delphi
     pay: staff
+    work_rules: wrk_germany
+    weekly_hours: 38h30m
     channels: [{ channel: voice }, { channel: email, capacity: 3, interrupted_by: [voice] }]
   - { id: agt_far, name: Far, sip_user: far, sip_password: far away }
 api_keys:

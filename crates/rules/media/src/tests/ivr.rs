@@ -326,3 +326,38 @@ fn steps_that_go_round_end_in_the_queue() {
         std::iter::from_fn(|| trunkline_model::kernel::Engine::poll(&mut contact)).collect();
     assert!(matches!(outputs.last(), Some(Output::Music { .. })), "{:?}", outputs.last());
 }
+
+#[test]
+fn a_rating_takes_ten_and_asks_again_for_what_is_not_on_its_scale() {
+    use trunkline_model::facts::ContactFact;
+    use trunkline_model::kernel::Engine;
+
+    for (scale, keys, expected) in [
+        (RatingScale::Csat, "5", Some(5)),
+        (RatingScale::Csat, "04", Some(4)),
+        (RatingScale::Csat, "69", None),
+        (RatingScale::Nps, "0", Some(0)),
+        (RatingScale::Nps, "10", Some(10)),
+        (RatingScale::Nps, "1", Some(1)),
+        (RatingScale::Nps, "1#", Some(1)),
+        (RatingScale::Nps, "119", Some(9)),
+        (RatingScale::Nps, "", None),
+    ] {
+        let steps =
+            vec![step("rate", StepAction::Rating { asking: asking("rate"), scale }, Vec::new(), own_queue())];
+        let mut script =
+            vec![(0, crate::tests::invited(Plan::Serve(Box::new(Service { steps, ..with_steps() }))))];
+        script.extend(keys.chars().zip(1..).map(|(pressed, nth)| key(nth * 200, &pressed.to_string())));
+        script.push((2_500, Input::Tick));
+        let mut contact = Contact::default();
+        script.into_iter().for_each(|(at, input)| contact.handle(Timestamp(at), input));
+        let mut facts = std::iter::from_fn(|| contact.poll()).flat_map(|output| match output {
+            Output::Record { facts, .. } => facts,
+            _ => Vec::new(),
+        });
+        let rating = facts.find_map(|it| {
+            if let ContactFact::ContactRated { rating, .. } = it { Some(rating) } else { None }
+        });
+        assert_eq!(rating, expected, "{scale:?} {keys}");
+    }
+}

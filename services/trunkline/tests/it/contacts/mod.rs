@@ -6,6 +6,7 @@ mod digital;
 mod load;
 mod outbound;
 mod oversight;
+mod quality;
 mod queue_exits;
 mod queue_full;
 mod queue_plan;
