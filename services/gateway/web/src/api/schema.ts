@@ -700,6 +700,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/lead": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the lead of a campaign's call that the agent has.
+         * @description Returns the lead of a campaign's call that the agent has.
+         */
+        get: operations["GetDeskLead"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/lead/mark": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Says that a machine answered, or that the person wants a later call or none.
+         * @description Says that a machine answered, or that the person wants a later call or none.
+         */
+        post: operations["MarkAttempt"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/contacts/{contact_id}/messages/{number}/file": {
         parameters: {
             query?: never;
@@ -958,6 +998,66 @@ export interface paths {
         get: operations["GetListening"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/preview-campaigns": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the running preview campaigns that the agent may work on.
+         * @description Lists the running preview campaigns that the agent may work on.
+         */
+        get: operations["ListPreviewCampaigns"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/previews": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Gives the agent a campaign's next lead for five minutes. The lead before it is skipped.
+         * @description Gives the agent a campaign's next lead for five minutes. The lead before it is skipped.
+         */
+        post: operations["TakePreview"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/previews/{lead_id}/dial": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Calls that lead. The rules are checked again, and the agent's phone rings first.
+         * @description Calls that lead. The rules are checked again, and the agent's phone rings first.
+         */
+        post: operations["DialPreview"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1464,6 +1564,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/campaigns": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the campaigns of all companies.
+         * @description Lists the campaigns of all companies.
+         */
+        get: operations["ListAllCampaigns"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/abandoned": {
         parameters: {
             query?: never;
@@ -1562,6 +1682,26 @@ export interface paths {
          * @description Arranges a callback at a certain time, by one agent or by any free agent.
          */
         post: operations["ScheduleCallback"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists a company's campaigns with their status.
+         * @description Lists a company's campaigns with their status.
+         */
+        get: operations["ListCampaigns"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -1669,6 +1809,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/leads/withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes leads of a campaign back.
+         * @description Takes leads of a campaign back.
+         */
+        post: operations["WithdrawLead"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/campaigns/{campaign_id}/lists": {
         parameters: {
             query?: never;
@@ -1728,6 +1888,66 @@ export interface paths {
         get: operations["ListRows"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/lists/{list_id}/withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes a list back.
+         * @description Takes a list back.
+         */
+        post: operations["WithdrawList"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns what a campaign does now, and the one reason why it does not dial faster.
+         * @description Returns what a campaign does now, and the one reason why it does not dial faster.
+         */
+        get: operations["GetCampaignStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/campaigns/{campaign_id}/switch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Starts or pauses a campaign. Calls under way go on.
+         * @description Starts or pauses a campaign. Calls under way go on.
+         */
+        post: operations["SwitchCampaign"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1849,6 +2069,26 @@ export interface paths {
          * @description Ends an agent's certification. Conversations in progress go on.
          */
         post: operations["RevokeCertification"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/consents": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Records that a person gave or withdrew consent.
+         * @description Records that a person gave or withdrew consent.
+         */
+        post: operations["RecordConsent"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2329,6 +2569,50 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/do-not-call": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists that list.
+         * @description Lists that list.
+         */
+        get: operations["ListSuppressions"];
+        put?: never;
+        /**
+         * Puts numbers on the company's do-not-call list. No permit follows the response.
+         * @description Puts numbers on the company's do-not-call list. No permit follows the response.
+         */
+        post: operations["SuppressNumbers"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/do-not-call/lift": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes a number off it.
+         * @description Takes a number off it.
+         */
+        post: operations["LiftSuppression"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/erasures": {
         parameters: {
             query?: never;
@@ -2779,6 +3063,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/leads/explain": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Says why a number was or was not called at an instant, in each campaign that has it.
+         * @description Says why a number was or was not called at an instant, in each campaign that has it.
+         */
+        post: operations["ExplainLead"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/live": {
         parameters: {
             query?: never;
@@ -3055,6 +3359,26 @@ export interface paths {
         get: operations["GetQueueCharges"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/registries/{registry}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Loads a part of the company's copy of a do-not-call registry.
+         * @description Loads a part of the company's copy of a do-not-call registry.
+         */
+        post: operations["LoadRegistry"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4978,6 +5302,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/rule-sets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the rule sets in effect, and the presets.
+         * @description Lists the rule sets in effect, and the presets.
+         */
+        get: operations["ListRuleSets"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/sharing-saving": {
         parameters: {
             query?: never;
@@ -6142,6 +6486,8 @@ export interface components {
             invoice?: components["schemas"]["trunkline.billing.v1.Invoice"];
         };
         "trunkline.billing.v1.GetMarginResponse": {
+            /** Format: int64 */
+            bonusMicros: string;
             companyId: string;
             /** Format: int64 */
             costMicros: string;
@@ -6495,6 +6841,28 @@ export interface components {
             reason: string;
             /** Format: uint64 */
             workCount: string;
+        };
+        "trunkline.campaigns.v1.PermitEvidence": {
+            /** Format: uint64 */
+            abandonedCount: string;
+            agentRequired: boolean;
+            attemptNumber: number;
+            /** @enum {string} */
+            cause: "ATTEMPT_CAUSE_UNSPECIFIED" | "ATTEMPT_CAUSE_CALLBACK" | "ATTEMPT_CAUSE_RETRY" | "ATTEMPT_CAUSE_NEW_LEAD";
+            /** Format: uint64 */
+            connectedCount: string;
+            /** Format: int64 */
+            consentAtMs: string;
+            /** Format: uint64 */
+            directoryRevision: string;
+            limitBasisPoints: number;
+            localTimes: string[];
+            period: string;
+            /** Format: int64 */
+            registryDatedAtMs: string;
+            ruleSets: string[];
+            /** Format: uint64 */
+            uncoveredCount: string;
         };
         /** @description An internal note. */
         "trunkline.channels.v1.AddNoteRequest": {
@@ -7154,6 +7522,27 @@ export interface components {
             /** @description One for each lead of the request, in its order. */
             rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
         };
+        /** @description An attempt with the evidence of its permit. */
+        "trunkline.dialler.v1.AttemptView": {
+            /** @description The attempt, `att_…`. */
+            attemptId: string;
+            /** @description The contact of the attempt, `ctc_…`. */
+            contactId: string;
+            /** @description What was true at the permit. */
+            evidence?: components["schemas"]["trunkline.campaigns.v1.PermitEvidence"];
+            /**
+             * @description How it ended; not set while it is under way.
+             * @enum {string}
+             */
+            outcome: "ATTEMPT_OUTCOME_UNSPECIFIED" | "ATTEMPT_OUTCOME_CONNECTED" | "ATTEMPT_OUTCOME_ANSWERED" | "ATTEMPT_OUTCOME_SENT" | "ATTEMPT_OUTCOME_MACHINE" | "ATTEMPT_OUTCOME_ABANDONED" | "ATTEMPT_OUTCOME_BUSY" | "ATTEMPT_OUTCOME_UNANSWERED" | "ATTEMPT_OUTCOME_WRONG_NUMBER" | "ATTEMPT_OUTCOME_DECLINED" | "ATTEMPT_OUTCOME_UNWANTED" | "ATTEMPT_OUTCOME_BLOCKED" | "ATTEMPT_OUTCOME_FAILED" | "ATTEMPT_OUTCOME_NOT_PLACED" | "ATTEMPT_OUTCOME_UNKNOWN";
+            /**
+             * Format: int64
+             * @description Unix time of the permit.
+             */
+            permittedAtMs: string;
+            /** @description The agent's code; may be empty. */
+            wrapUpCode: string;
+        };
         /** @description A quarter-hour of a campaign. */
         "trunkline.dialler.v1.CampaignInterval": {
             /**
@@ -7181,6 +7570,94 @@ export interface components {
              * @description The talk time of all.
              */
             talkMs: string;
+        };
+        /** @description What a campaign does now. */
+        "trunkline.dialler.v1.CampaignStatus": {
+            /**
+             * Format: uint64
+             * @description The calls of today's budget that were abandoned.
+             */
+            abandonedCount: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the last open calling hours end; 0 if none end.
+             */
+            closesAtMs: string;
+            /**
+             * Format: uint64
+             * @description The calls of today's budget that reached an agent, counted after their wrap-up.
+             */
+            connectedCount: string;
+            /**
+             * @description The one reason why it does not dial faster: `paused`, `alarm`, `leads`, `hours`, `rules`, `nodes`, `failures`,
+             *     `lines`, `rate`, `queue`, `budget` or `agents`.
+             */
+            constraint: string;
+            /**
+             * Format: int64
+             * @description Unix time of these figures.
+             */
+            countedAtMs: string;
+            /** @description The alarm (`wrong_numbers`, `blocked`), or the rule, the hours or the failure in English; may be empty. */
+            detail: string;
+            /**
+             * Format: uint64
+             * @description The leads whose turn has come and whose hours are open, counted up to 10,000. Only GetCampaignStatus counts them.
+             */
+            dueCount: string;
+            /**
+             * Format: uint64
+             * @description The agents that stand by.
+             */
+            freeAgentCount: string;
+            /** @description The abandon limit: the campaign's, or a stricter one of a rule set. */
+            limitBasisPoints: number;
+            /**
+             * Format: uint64
+             * @description The lines in use.
+             */
+            lineCount: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the next closed calling hours open; 0 if none are closed.
+             */
+            opensAtMs: string;
+            /**
+             * Format: uint64
+             * @description The calls that ring.
+             */
+            ringingCount: string;
+            /** @description Whether it is started. */
+            running: boolean;
+            /**
+             * Format: uint64
+             * @description The conversations.
+             */
+            talkingCount: string;
+            /**
+             * Format: uint64
+             * @description The calls under way beyond the waiting agents.
+             */
+            uncoveredCount: string;
+            /**
+             * Format: uint64
+             * @description How many such calls the budget allows.
+             */
+            uncoveredCountMax: string;
+            /**
+             * Format: uint64
+             * @description The agents in wrap-up.
+             */
+            wrapUpCount: string;
+        };
+        /** @description A campaign with its status. */
+        "trunkline.dialler.v1.CampaignView": {
+            /** @description Its definition. */
+            campaign?: components["schemas"]["trunkline.directory.v1.Campaign"];
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description What it does now. In the list of all companies it may be absent: GetCampaignStatus has it. */
+            status?: components["schemas"]["trunkline.dialler.v1.CampaignStatus"];
         };
         /** @description The figures of a day or a period. */
         "trunkline.dialler.v1.ComplianceFigures": {
@@ -7229,6 +7706,48 @@ export interface components {
              */
             unansweredRingMsMin: string;
         };
+        /** @description Calls the lead that the agent holds. */
+        "trunkline.dialler.v1.DialPreviewRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The lead, `led_…`. */
+            leadId?: string;
+        };
+        /** @description The call has begun. */
+        "trunkline.dialler.v1.DialPreviewResponse": {
+            /** @description The contact of the attempt, `ctc_…`. */
+            contactId: string;
+        };
+        /** @description Names a person by exactly one of `number`, `key` and `lead_id`. */
+        "trunkline.dialler.v1.ExplainLeadRequest": {
+            /**
+             * Format: int64
+             * @description Unix time to answer for; 0 for now.
+             */
+            atMs?: string;
+            /** @description Only this campaign, `cpg_…`; empty for all. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The client's key for the person. */
+            key?: string;
+            /** @description The lead, `led_…`. */
+            leadId?: string;
+            /** @description The number with `+` and its country code, or an e-mail address. */
+            number?: string;
+        };
+        /** @description Why a person was or was not called. */
+        "trunkline.dialler.v1.ExplainLeadResponse": {
+            /**
+             * Format: int64
+             * @description Unix time that is answered for.
+             */
+            atMs: string;
+            /** @description The person's leads, newest first, at most 20; none when no list has the person. */
+            leads: components["schemas"]["trunkline.dialler.v1.LeadExplanation"][];
+            /** @description The number's present entry in the do-not-call list, if it has one. */
+            suppression?: components["schemas"]["trunkline.dialler.v1.SuppressedNumber"];
+        };
         /** @description A step of a funnel. */
         "trunkline.dialler.v1.FunnelStep": {
             /**
@@ -7248,6 +7767,11 @@ export interface components {
             /** @description By outcome. */
             outcomes: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
         };
+        /** @description What a campaign does now. */
+        "trunkline.dialler.v1.GetCampaignStatusResponse": {
+            /** @description The campaign with its status. */
+            campaign?: components["schemas"]["trunkline.dialler.v1.CampaignView"];
+        };
         /** @description A compliance report. */
         "trunkline.dialler.v1.GetComplianceReportResponse": {
             /** @description The days that have attempts, in order. */
@@ -7262,6 +7786,15 @@ export interface components {
             ruleSets: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
             /** @description The whole period. */
             total?: components["schemas"]["trunkline.dialler.v1.ComplianceFigures"];
+        };
+        /** @description The lead of a call. */
+        "trunkline.dialler.v1.GetDeskLeadResponse": {
+            /** @description Its attempts, newest first. */
+            attempts: components["schemas"]["trunkline.dialler.v1.AttemptView"][];
+            /** @description The lead. */
+            lead?: components["schemas"]["trunkline.dialler.v1.LeadView"];
+            /** @description What the portal calls its campaign; may be empty. */
+            title: string;
         };
         /** @description The steps from rows to results. Each step is the one before, less its losses. */
         "trunkline.dialler.v1.GetFunnelResponse": {
@@ -7294,6 +7827,41 @@ export interface components {
             list?: components["schemas"]["trunkline.dialler.v1.LeadList"];
             /** @description Whether the campaign had this list already. */
             repeatedImport: boolean;
+        };
+        /** @description One cell of a lead's row. */
+        "trunkline.dialler.v1.LeadCell": {
+            /** @description Its heading. */
+            column: string;
+            /** @description Its value. */
+            text: string;
+        };
+        /** @description The verdict on one lead. */
+        "trunkline.dialler.v1.LeadExplanation": {
+            /**
+             * Format: uint64
+             * @description With `yes` for the present: the leads that come first, counted up to 10,000.
+             */
+            aheadCount: string;
+            /** @description `yes`, `not_before`, `not_now` (until something changes) or `never`. */
+            answer: string;
+            /** @description Its attempts up to that instant, newest first. */
+            attempts: components["schemas"]["trunkline.dialler.v1.AttemptView"][];
+            /**
+             * @description With `never`: why.
+             * @enum {string}
+             */
+            closeReason: "CLOSE_REASON_UNSPECIFIED" | "CLOSE_REASON_RESULT" | "CLOSE_REASON_DELIVERED" | "CLOSE_REASON_OUT_OF_ATTEMPTS" | "CLOSE_REASON_WRONG_NUMBER" | "CLOSE_REASON_SUPPRESSED" | "CLOSE_REASON_REGISTERED" | "CLOSE_REASON_NO_CONSENT" | "CLOSE_REASON_WITHDRAWN" | "CLOSE_REASON_ERASED";
+            /** @description Every check, also those that passed. */
+            findings: components["schemas"]["trunkline.dialler.v1.RuleFinding"][];
+            /** @description The lead. */
+            lead?: components["schemas"]["trunkline.dialler.v1.LeadView"];
+            /**
+             * Format: int64
+             * @description With `not_before`: Unix time from which it may be called.
+             */
+            nextAtMs: string;
+            /** @description The answer in English. With `yes`, also why the lead was not called all the same. */
+            summary: string;
         };
         /** @description A list. Once it is imported, its rows are the sum of the taken, merged and refused ones. */
         "trunkline.dialler.v1.LeadList": {
@@ -7358,6 +7926,61 @@ export interface components {
             /** @description By column. */
             values?: Record<string, never>;
         };
+        /** @description A person on a list. */
+        "trunkline.dialler.v1.LeadView": {
+            /** @description Its attempts that count. */
+            attemptCount: number;
+            /**
+             * Format: int64
+             * @description Unix time of an agreed callback; 0 if there is none.
+             */
+            callbackAtMs: string;
+            /** @description The campaign, `cpg_…`. */
+            campaignId: string;
+            /** @description Its row. */
+            cells: components["schemas"]["trunkline.dialler.v1.LeadCell"][];
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The lead, `led_…`. */
+            leadId: string;
+            /**
+             * Format: uint64
+             * @description The line of its row.
+             */
+            lineNumber: string;
+            /** @description The list, `lst_…`. */
+            listId: string;
+            /** @description The cells that hold a name. */
+            name: string;
+            /** @description Its numbers or addresses; none after an erasure. */
+            numbers: string[];
+            /** @description Where the person may be (ISO 3166). */
+            regions: string[];
+            /** @description The zones that its row or its numbers give. */
+            timeZones: string[];
+        };
+        /** @description Takes a number off the do-not-call list. */
+        "trunkline.dialler.v1.LiftSuppressionRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The number with `+` and its country code, or an e-mail address. */
+            number?: string;
+        };
+        /** @description The number is not on the list. */
+        "trunkline.dialler.v1.LiftSuppressionResponse": {
+            /** @description Whether it was before. */
+            lifted: boolean;
+        };
+        /** @description All campaigns. */
+        "trunkline.dialler.v1.ListAllCampaignsResponse": {
+            /** @description By company. */
+            campaigns: components["schemas"]["trunkline.dialler.v1.CampaignView"][];
+        };
+        /** @description A company's campaigns. */
+        "trunkline.dialler.v1.ListCampaignsResponse": {
+            /** @description In the order of the configuration. */
+            campaigns: components["schemas"]["trunkline.dialler.v1.CampaignView"][];
+        };
         /** @description A column of a list. */
         "trunkline.dialler.v1.ListColumn": {
             /** @description As in the header; `column 1` and so on in a file without one. */
@@ -7381,6 +8004,11 @@ export interface components {
             /** @description The newest 200. */
             lists: components["schemas"]["trunkline.dialler.v1.LeadList"][];
         };
+        /** @description An agent's preview campaigns. */
+        "trunkline.dialler.v1.ListPreviewCampaignsResponse": {
+            /** @description By company. */
+            campaigns: components["schemas"]["trunkline.dialler.v1.PreviewCampaign"][];
+        };
         /** @description A page of rows. */
         "trunkline.dialler.v1.ListRowsResponse": {
             /** @description Whether further rows follow. */
@@ -7388,6 +8016,57 @@ export interface components {
             /** @description At most 100. */
             rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
         };
+        /** @description The rule sets. */
+        "trunkline.dialler.v1.ListRuleSetsResponse": {
+            /** @description The presets; `rul_uk` is `preset: uk`. All need a lawyer's check. */
+            presets: components["schemas"]["trunkline.directory.v1.RuleSet"][];
+            /** @description Those in effect. */
+            ruleSets: components["schemas"]["trunkline.directory.v1.RuleSet"][];
+        };
+        /** @description A page of the do-not-call list. */
+        "trunkline.dialler.v1.ListSuppressionsResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description At most 200, in no meaningful order. */
+            suppressions: components["schemas"]["trunkline.dialler.v1.SuppressedNumber"][];
+        };
+        /** @description A part of a copy. All parts of a copy have the same date, and a part may be repeated. */
+        "trunkline.dialler.v1.LoadRegistryRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the copy was made.
+             */
+            datedAtMs?: string;
+            /** @description Whether the copy is complete with this part. */
+            last?: boolean;
+            /** @description At most 10,000, with `+` and the country code. One that is malformed refuses the part. */
+            numbers?: string[];
+            /** @description The registry, as a rule set names it. */
+            registry?: string;
+        };
+        /** @description The part is durable. */
+        "trunkline.dialler.v1.LoadRegistryResponse": Record<string, never>;
+        /** @description An agent's key. */
+        "trunkline.dialler.v1.MarkAttemptRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact of the attempt, `ctc_…`. */
+            contactId?: string;
+            /**
+             * Format: int64
+             * @description For a later call: Unix time of it, within 366 days.
+             */
+            dueAtMs?: string;
+            /**
+             * @description Which key.
+             * @enum {string}
+             */
+            mark?: "ATTEMPT_MARK_UNSPECIFIED" | "ATTEMPT_MARK_MACHINE" | "ATTEMPT_MARK_CALL_LATER" | "ATTEMPT_MARK_NEVER_AGAIN";
+        };
+        /** @description The mark is durable. */
+        "trunkline.dialler.v1.MarkAttemptResponse": Record<string, never>;
         /** @description How often something occurs. */
         "trunkline.dialler.v1.NamedCount": {
             /**
@@ -7397,6 +8076,17 @@ export interface components {
             count: string;
             /** @description An outcome, a reason, or a wrap-up code. */
             name: string;
+        };
+        /** @description A running preview campaign. */
+        "trunkline.dialler.v1.PreviewCampaign": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description Whether a lead's turn has come. */
+            due: boolean;
+            /** @description What the portal calls it; may be empty. */
+            title: string;
         };
         /** @description Asks how a file would be read. */
         "trunkline.dialler.v1.PreviewListRequest": {
@@ -7419,6 +8109,103 @@ export interface components {
             rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
             /** @description The sheets of a workbook. */
             sheets: string[];
+        };
+        /** @description A consent, or its withdrawal. */
+        "trunkline.dialler.v1.RecordConsentRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the person gave or withdrew it; 0 for now.
+             */
+            givenAtMs?: string;
+            /** @description Whether it was given. */
+            granted?: boolean;
+            /** @description The number with `+` and its country code, or an e-mail address. */
+            number?: string;
+            /** @description Where the proof is kept, such as `web form 4711`: at most 200 bytes, and no personal data. */
+            proof?: string;
+        };
+        /** @description The consent is recorded. */
+        "trunkline.dialler.v1.RecordConsentResponse": Record<string, never>;
+        /** @description One reason for or against a call. */
+        "trunkline.dialler.v1.RuleFinding": {
+            /**
+             * Format: int64
+             * @description Unix time at which it allows the call again; or else that of the consent, the suppression, the registry copy or the
+             *     end of the hours; or 0.
+             */
+            atMs: string;
+            /** @description Whether it allows the call. */
+            passed: boolean;
+            /**
+             * @description What it is about: `lead`, `campaign`, `do_not_call`, `registry`, `number`, `consent`, `attempts`, `turn`, `lock`,
+             *     `limit`, `agent_waiting`, `hours`, `coverage`, `mode`, `ring`, `caller_id`, `opt_out_key` or `registry_age`.
+             */
+            rule: string;
+            /** @description The rule set that asks for it, `rul_…`; may be empty. */
+            ruleSetId: string;
+            /** @description The finding in English, with the lead's local times. */
+            text: string;
+            /** @description For `attempts` and `limit`: how many are used. */
+            usedCount: number;
+            /** @description For `attempts` and `limit`: how many are allowed. */
+            usedCountMax: number;
+        };
+        /** @description An entry of a do-not-call list. */
+        "trunkline.dialler.v1.SuppressedNumber": {
+            /** @description The number; empty after its erasure or retention. The entry still holds. */
+            number: string;
+            /**
+             * @description What put it there.
+             * @enum {string}
+             */
+            source: "SUPPRESSION_SOURCE_UNSPECIFIED" | "SUPPRESSION_SOURCE_CLIENT" | "SUPPRESSION_SOURCE_AGENT" | "SUPPRESSION_SOURCE_OPT_OUT" | "SUPPRESSION_SOURCE_NETWORK";
+            /**
+             * Format: int64
+             * @description Unix time of that.
+             */
+            suppressedAtMs: string;
+        };
+        /** @description Numbers that the company must not call. */
+        "trunkline.dialler.v1.SuppressNumbersRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description At most 1,000, with `+` and the country code, or e-mail addresses. One that is malformed refuses all. */
+            numbers?: string[];
+        };
+        /** @description The numbers are on the list. */
+        "trunkline.dialler.v1.SuppressNumbersResponse": {
+            /** @description How many were not before. */
+            addedCount: number;
+        };
+        /** @description Starts or pauses a campaign. */
+        "trunkline.dialler.v1.SwitchCampaignRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description Whether it is to dial. */
+            running?: boolean;
+        };
+        /** @description The switch is durable. */
+        "trunkline.dialler.v1.SwitchCampaignResponse": Record<string, never>;
+        /** @description Asks for the next lead. */
+        "trunkline.dialler.v1.TakePreviewRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+        };
+        /** @description The next lead. */
+        "trunkline.dialler.v1.TakePreviewResponse": {
+            /**
+             * Format: int64
+             * @description Unix time until which no other agent gets it.
+             */
+            heldUntilMs: string;
+            /** @description Absent when no lead may be called now. */
+            lead?: components["schemas"]["trunkline.dialler.v1.LeadView"];
         };
         /** @description A part of a file. */
         "trunkline.dialler.v1.UploadListPartRequest": {
@@ -7451,6 +8238,35 @@ export interface components {
             /** @description Its id. */
             uploadId: string;
         };
+        /** @description Names a person by exactly one of `number`, `key` and `lead_id`. */
+        "trunkline.dialler.v1.WithdrawLeadRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The client's key for the person. */
+            key?: string;
+            /** @description The lead, `led_…`. */
+            leadId?: string;
+            /** @description The number with `+` and its country code, or an e-mail address. */
+            number?: string;
+        };
+        /** @description The leads get no further permit. */
+        "trunkline.dialler.v1.WithdrawLeadResponse": {
+            /** @description How many were still to be called. */
+            withdrawnCount: number;
+        };
+        /** @description Takes a list back. */
+        "trunkline.dialler.v1.WithdrawListRequest": {
+            /** @description The campaign, `cpg_…`. */
+            campaignId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The list, `lst_…`. */
+            listId?: string;
+        };
+        /** @description No lead of the list gets a further permit. */
+        "trunkline.dialler.v1.WithdrawListResponse": Record<string, never>;
         /** @description Acknowledges alerts. */
         "trunkline.directory.v1.AcknowledgeAlertsRequest": {
             /** @description The agents, `agt_…`, for a kind that is about agents; at most 10,000. An agent's next break is not covered. */
@@ -7705,6 +8521,48 @@ export interface components {
             openDates: components["schemas"]["trunkline.directory.v1.OpenDate"][];
             specialDays: components["schemas"]["trunkline.directory.v1.SpecialDay"][];
             timeZone: string;
+        };
+        "trunkline.directory.v1.CallLimit": {
+            /** @enum {string} */
+            event: "LIMITED_EVENT_UNSPECIFIED" | "LIMITED_EVENT_ATTEMPTS" | "LIMITED_EVENT_CONVERSATIONS" | "LIMITED_EVENT_MESSAGES" | "LIMITED_EVENT_REFUSALS";
+            eventCountMax: number;
+            /** @enum {string} */
+            scope: "LIMIT_SCOPE_UNSPECIFIED" | "LIMIT_SCOPE_PERSON" | "LIMIT_SCOPE_LEAD";
+            wholeDays: boolean;
+            /** Format: int64 */
+            withinMs: string;
+        };
+        "trunkline.directory.v1.Campaign": {
+            abandonLimitBasisPoints: number;
+            abandonPrompt: string;
+            attemptCountMax: number;
+            callerId: string;
+            campaignId: string;
+            closingCodes: string[];
+            flowId: string;
+            hours: components["schemas"]["trunkline.directory.v1.OpeningSpan"][];
+            inboxId: string;
+            keepFreeCount: number;
+            lineCountMax: number;
+            /** @enum {string} */
+            mode: "DIAL_MODE_UNSPECIFIED" | "DIAL_MODE_AGENTLESS" | "DIAL_MODE_PREVIEW" | "DIAL_MODE_PROGRESSIVE" | "DIAL_MODE_PREDICTIVE";
+            optOutKey: string;
+            optOutPrompt: string;
+            perSecondCountMax: number;
+            /** @enum {string} */
+            purpose: "CAMPAIGN_PURPOSE_UNSPECIFIED" | "CAMPAIGN_PURPOSE_SALES" | "CAMPAIGN_PURPOSE_SURVEY" | "CAMPAIGN_PURPOSE_NOTICE" | "CAMPAIGN_PURPOSE_DEBT";
+            queueId: string;
+            refusalCodes: string[];
+            retry?: components["schemas"]["trunkline.directory.v1.RetryDelays"];
+            /** Format: int64 */
+            ringMs: string;
+            subject: string;
+            successCodes: string[];
+            text: string;
+            timeZone: string;
+            title: string;
+            trunkId: string;
+            waitingCountMax: number;
         };
         /** @description Why a cell is refused. */
         "trunkline.directory.v1.CellProblem": {
@@ -8407,6 +9265,22 @@ export interface components {
         };
         /** @description The person is removed. */
         "trunkline.directory.v1.RemovePersonResponse": Record<string, never>;
+        "trunkline.directory.v1.RetryDelays": {
+            /** Format: int64 */
+            abandonedMs: string;
+            /** Format: int64 */
+            busyMs: string;
+            /** Format: int64 */
+            connectedMs: string;
+            /** Format: int64 */
+            declinedMs: string;
+            /** Format: int64 */
+            failedMs: string;
+            /** Format: int64 */
+            machineMs: string;
+            /** Format: int64 */
+            unansweredMs: string;
+        };
         /** @description One revision. */
         "trunkline.directory.v1.Revision": {
             /**
@@ -8473,6 +9347,36 @@ export interface components {
             key?: components["schemas"]["trunkline.directory.v1.ApiKeyView"];
             /** @description The key itself. Only its digest is stored. */
             secret: string;
+        };
+        "trunkline.directory.v1.RuleSet": {
+            abandonLimitBasisPoints: number;
+            /** Format: int64 */
+            agentAfterAbandonedMs: string;
+            /** Format: int64 */
+            agentAfterMachineMs: string;
+            consentModes: ("DIAL_MODE_UNSPECIFIED" | "DIAL_MODE_AGENTLESS" | "DIAL_MODE_PREVIEW" | "DIAL_MODE_PROGRESSIVE" | "DIAL_MODE_PREDICTIVE")[];
+            firstDate: string;
+            holidayFromMinute: number;
+            holidays: string[];
+            holidayToMinute: number;
+            hours: components["schemas"]["trunkline.directory.v1.OpeningSpan"][];
+            lastDate: string;
+            limits: components["schemas"]["trunkline.directory.v1.CallLimit"][];
+            modes: ("DIAL_MODE_UNSPECIFIED" | "DIAL_MODE_AGENTLESS" | "DIAL_MODE_PREVIEW" | "DIAL_MODE_PROGRESSIVE" | "DIAL_MODE_PREDICTIVE")[];
+            optOutKeyRequired: boolean;
+            prefixes: string[];
+            purposes: ("CAMPAIGN_PURPOSE_UNSPECIFIED" | "CAMPAIGN_PURPOSE_SALES" | "CAMPAIGN_PURPOSE_SURVEY" | "CAMPAIGN_PURPOSE_NOTICE" | "CAMPAIGN_PURPOSE_DEBT")[];
+            regions: string[];
+            registry: string;
+            /** Format: int64 */
+            registryAgeMsMax: string;
+            review: string;
+            /** Format: int64 */
+            ringMsMin: string;
+            ruleSetId: string;
+            source: string;
+            timeZones: string[];
+            title: string;
         };
         "trunkline.directory.v1.Scorecard": {
             bonus?: components["schemas"]["trunkline.common.v1.Money"];
@@ -9865,8 +10769,6 @@ export interface components {
             agents: components["schemas"]["trunkline.quality.v1.SpeechPart"][];
             /** @description The recordings that were analysed. */
             analysedCount: number;
-            /** @description Whether the figures are still being read from the log. */
-            incomplete: boolean;
             /** @description The phrases, by name. */
             phrases: components["schemas"]["trunkline.quality.v1.PhraseFigures"][];
             /** @description Those with a transcript. */
@@ -9877,7 +10779,7 @@ export interface components {
             waitingCount: number;
             /**
              * Format: int64
-             * @description Unix time at which the oldest of them ended; zero when none waits.
+             * @description Unix time since which the oldest of them waits; zero when none waits.
              */
             waitingSinceMs: string;
         };
@@ -10339,7 +11241,7 @@ export interface components {
         };
         /** @description A recording whose transcript matches. */
         "trunkline.quality.v1.TranscriptHit": {
-            /** @description The first agent in the recording, `agt_…`; may be empty. */
+            /** @description The first agent in the recording, `agt_…`. */
             agentId: string;
             /**
              * Format: int64
@@ -10765,6 +11667,8 @@ export interface components {
             erasureId: string;
             /** @description Whether it erased every customer of the company. */
             everyone: boolean;
+            /** @description The leads of one person that were erased. */
+            leadCount: number;
             /** @description The threads that it erased. */
             threadCount: number;
         };
@@ -10876,6 +11780,8 @@ export interface components {
         "trunkline.reporting.v1.ExportPersonalDataResponse": {
             /** @description At most 50 contacts, newest first. */
             contacts: components["schemas"]["trunkline.reporting.v1.ExportedContact"][];
+            /** @description On the first page: the leads with their rows and attempts, as a JSON array; empty when there are none. */
+            leadsJson: string;
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
             /** @description On the first page: the threads with their messages, as a JSON array; empty when there are none. */
@@ -11059,6 +11965,8 @@ export interface components {
             contactCount: string;
             /** @description The newest 100 contacts. */
             contacts: components["schemas"]["trunkline.reporting.v1.ContactRecord"][];
+            /** @description The leads on the lists of campaigns. */
+            leadCount: number;
             /** @description The agents' notes on all contacts. */
             noteCount: number;
             /** @description The contacts that are in progress or wait for a callback. They prevent erasure. */
@@ -11684,7 +12592,7 @@ export interface components {
         "trunkline.reporting.v1.PersonalValue": {
             /**
              * @description `caller`, `forwarded_by`, `callback_number`, `external_number`, `digits`, `ivr_result`, `reference`, `subject`, `link`,
-             *     `sip_call_id` or `sip_dialog`.
+             *     `sip_call_id`, `sip_dialog` or `evaluation_comment`.
              */
             kind: string;
             /**
@@ -14824,6 +15732,78 @@ export interface operations {
             };
         };
     };
+    GetDeskLead: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact of the attempt, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The lead of a call. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetDeskLeadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MarkAttempt: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact of the attempt, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.MarkAttemptRequest"];
+            };
+        };
+        responses: {
+            /** @description The mark is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.MarkAttemptResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetDeskFile: {
         parameters: {
             query?: {
@@ -15322,6 +16302,112 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.GetListeningResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListPreviewCampaigns: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An agent's preview campaigns. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ListPreviewCampaignsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TakePreview: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.TakePreviewRequest"];
+            };
+        };
+        responses: {
+            /** @description The next lead. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.TakePreviewResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DialPreview: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The lead, `led_…`. */
+                lead_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.DialPreviewRequest"];
+            };
+        };
+        responses: {
+            /** @description The call has begun. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.DialPreviewResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -16182,6 +17268,35 @@ export interface operations {
             };
         };
     };
+    ListAllCampaigns: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All campaigns. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ListAllCampaignsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListAbandonedContacts: {
         parameters: {
             query?: never;
@@ -16385,6 +17500,38 @@ export interface operations {
             };
         };
     };
+    ListCampaigns: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A company's campaigns. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ListCampaignsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     DownloadAttempts: {
         parameters: {
             query?: {
@@ -16570,6 +17717,44 @@ export interface operations {
             };
         };
     };
+    WithdrawLead: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.WithdrawLeadRequest"];
+            };
+        };
+        responses: {
+            /** @description The leads get no further permit. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.WithdrawLeadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListLeadLists: {
         parameters: {
             query?: never;
@@ -16709,6 +17894,118 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.dialler.v1.ListRowsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WithdrawList: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The list, `lst_…`. */
+                list_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.WithdrawListRequest"];
+            };
+        };
+        responses: {
+            /** @description No lead of the list gets a further permit. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.WithdrawListResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetCampaignStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What a campaign does now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.GetCampaignStatusResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SwitchCampaign: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The campaign, `cpg_…`. */
+                campaign_id: string;
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.SwitchCampaignRequest"];
+            };
+        };
+        responses: {
+            /** @description The switch is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.SwitchCampaignResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -16932,6 +18229,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.directory.v1.RevokeCertificationResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RecordConsent: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.RecordConsentRequest"];
+            };
+        };
+        responses: {
+            /** @description The consent is recorded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.RecordConsentResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -17932,6 +19265,113 @@ export interface operations {
             };
         };
     };
+    ListSuppressions: {
+        parameters: {
+            query?: {
+                /** @description `next_page_token` of the previous page; empty for the first. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of the do-not-call list. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ListSuppressionsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SuppressNumbers: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.SuppressNumbersRequest"];
+            };
+        };
+        responses: {
+            /** @description The numbers are on the list. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.SuppressNumbersResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    LiftSuppression: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.LiftSuppressionRequest"];
+            };
+        };
+        responses: {
+            /** @description The number is not on the list. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.LiftSuppressionResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListErasures: {
         parameters: {
             query?: never;
@@ -18804,6 +20244,42 @@ export interface operations {
             };
         };
     };
+    ExplainLead: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.ExplainLeadRequest"];
+            };
+        };
+        responses: {
+            /** @description Why a person was or was not called. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ExplainLeadResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetLiveBoard: {
         parameters: {
             query?: never;
@@ -19287,6 +20763,44 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.billing.v1.GetQueueChargesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    LoadRegistry: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The registry, as a rule set names it. */
+                registry: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.dialler.v1.LoadRegistryRequest"];
+            };
+        };
+        responses: {
+            /** @description The part is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.LoadRegistryResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -22716,6 +24230,35 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.GetReportingStateResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListRuleSets: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The rule sets. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.dialler.v1.ListRuleSetsResponse"];
                 };
             };
             /** @description What went wrong. */
