@@ -11,4 +11,5 @@ mod queue_exits;
 mod queue_full;
 mod queue_plan;
 mod rings;
+mod speech;
 mod voicemail;
