@@ -117,6 +117,24 @@ companies:
         text: |
           1. Read the new dates back.
           2. Say what the change costs *before* you book it.
+      - id: scr_aurora-insurance
+        title: Travel insurance
+        queues: [que_aurora-bookings]
+        pages:
+          - name: offer
+            text: Shall I add **travel insurance** to your booking?
+            fields: [{ name: wanted, label: Wants insurance, kind: yes_no, required: true }]
+            branches: [{ field: wanted, is: [yes], to: order }, { field: wanted, is: [no], to: reason }]
+          - name: reason
+            fields: [{ name: why_not, label: Why not, kind: choice, options: [Has one, Too expensive, Other] }]
+            next: end
+          - name: order
+            title: Order
+            fields:
+              - { name: travellers, label: Travellers, kind: integer, at_least: 1, at_most: 9, required: true }
+              - { name: email, label: Send the policy to, kind: email, required: true }
+          - name: summary
+            text: "That is insurance for {{travellers}}. The policy goes to {{email}}."
     queues:
       - id: que_aurora-bookings
         name: Aurora bookings
