@@ -26,6 +26,11 @@ operator:
       surcharges: [{ name: night, added: 25%, hours: [daily 20:00-24:00, daily 00:00-06:00] }]
     - { name: specialists, price: 19.00 EUR per hour, paid: productive }
   # One KPI for each agent and month, and the bonus that follows from it.
+  staff_groups:
+    - id: stg_service
+      name: Customer service
+      queues: [que_aurora-bookings, que_aurora-changes, que_borealis-claims, que_cygnus-support]
+      calendar: cal_holidays
   scorecards:
     - id: scd_standard
       title: Standard
@@ -56,6 +61,7 @@ calendars:
       [2026-01-01, 2026-05-01, 2026-10-03, 2026-11-01, 2026-12-25, 2026-12-26,
        2027-01-01, 2027-05-01, 2027-10-03, 2027-11-01, 2027-12-25, 2027-12-26,
        2028-01-01, 2028-05-01, 2028-10-03, 2028-11-01, 2028-12-25, 2028-12-26]
+    special_days: [2026-12-31 like sat, 2027-01-01 like sun, 2027-12-31 like sat, 2028-01-01 like sun]
 
 companies:
   # Pays per minute of talk in 6/6 s, less for more, and more in the evening and on holidays. Poor service costs Northwind 2 % a point.

@@ -17,6 +17,7 @@ async function clientPages(api: Api): Promise<View[]> {
   return [
     '/cmp_aurora',
     '/cmp_aurora/live',
+    ['/cmp_aurora/forecast', '.heading button.main'],
     `/cmp_aurora/reports?from=${from}&to=${to}`,
     [`/cmp_aurora/calls?from=${to}&to=${to}&outcome=abandoned`, '.range button'],
     `/cmp_aurora/days/${to}`,
@@ -39,6 +40,8 @@ const STAFF_PAGES: View[] = [
   '/wallboard',
   '/queues/que_aurora-bookings',
   '/intraday',
+  '/schedule/forecast',
+  '/schedule/what-if',
   '/desk?agent=agt_anna',
   '/my-day?agent=agt_hugo',
   '/setup/agents?id=agt_anna',

@@ -86,6 +86,18 @@ const intraday = createRoute({
   validateSearch: values('client', 'add'),
   component: lazyRouteComponent(() => import('../pages/floor/Intraday'), 'Intraday'),
 });
+const plannerForecast = createRoute({
+  getParentRoute: () => operator,
+  path: '/schedule/forecast',
+  validateSearch: values('client', 'queue', 'week'),
+  component: lazyRouteComponent(() => import('../pages/forecast/Forecast'), 'PlannerForecast'),
+});
+const whatIf = createRoute({
+  getParentRoute: () => operator,
+  path: '/schedule/what-if',
+  validateSearch: values('group', 'day'),
+  component: lazyRouteComponent(() => import('../pages/forecast/WhatIf'), 'WhatIf'),
+});
 const audioQuality = createRoute({
   getParentRoute: () => operator,
   path: '/audio-quality',
@@ -247,6 +259,12 @@ const reports = createRoute({
   validateSearch: values('from', 'to', 'step', 'queue', 'agent', 'asof'),
   component: lazyRouteComponent(() => import('../pages/client/reports/Reports'), 'Reports'),
 });
+const forecast = createRoute({
+  getParentRoute: () => company,
+  path: '/forecast',
+  validateSearch: values('queue', 'week'),
+  component: lazyRouteComponent(() => import('../pages/forecast/Forecast'), 'ClientForecast'),
+});
 const day = createRoute({
   getParentRoute: () => company,
   path: '/days/$day',
@@ -337,6 +355,7 @@ const ofClient = [
   live,
   wall,
   reports,
+  forecast,
   day,
   exports,
   agreement,
@@ -358,7 +377,7 @@ export const router = createRouter({
     desk,
     exams,
     myDay,
-    operator.addChildren([floor, wallboard, queue, intraday, audioQuality]),
+    operator.addChildren([floor, wallboard, queue, intraday, plannerForecast, whatIf, audioQuality]),
     administrator.addChildren([...movedPages, setup.addChildren(ofSetup), billing, margin]),
     company.addChildren(ofClient),
   ]),

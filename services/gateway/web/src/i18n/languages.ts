@@ -4,6 +4,7 @@ import type { MessageFormatElement } from 'react-intl';
 
 import type dialler from './dialler/en.json';
 import type en from './en.json';
+import type forecast from './forecast/en.json';
 import type more from './more/en.json';
 import type oversight from './oversight/en.json';
 import type setup from './setup/en.json';
@@ -12,6 +13,7 @@ import type staff from './staff/en.json';
 export type MessageId =
   | keyof typeof en
   | keyof typeof more
+  | keyof typeof forecast
   | keyof typeof oversight
   | keyof typeof staff
   | keyof typeof setup
@@ -29,6 +31,7 @@ const loaders = {
   en: {
     first: () => import('./en.json'),
     more: () => import('./more/en.json'),
+    forecast: () => import('./forecast/en.json'),
     oversight: () => import('./oversight/en.json'),
     staff: () => import('./staff/en.json'),
     setup: () => import('./setup/en.json'),
@@ -37,6 +40,7 @@ const loaders = {
   ru: {
     first: () => import('./ru.json'),
     more: () => import('./more/ru.json'),
+    forecast: () => import('./forecast/ru.json'),
     oversight: () => import('./oversight/ru.json'),
     staff: () => import('./staff/ru.json'),
     setup: () => import('./setup/ru.json'),

@@ -14,7 +14,7 @@ type Query = NonNullable<paths['/v1/companies/{company_id}/intraday']['get']['pa
 
 const ABANDONED_MS = 5000;
 
-/** Each answer reads nine days of contacts, so `everyMs` is long; zero asks once. */
+/** Each answer reads a day of contacts and computes a forecast, so `everyMs` is long; zero asks once. */
 export const intradayQuery = (company: string, query: Query, everyMs: number) =>
   queryOptions({
     queryKey: ['intraday', company, query],

@@ -73,6 +73,7 @@ const CLIENT_PAGES = [
   ['/$company', 'nav.overview', 'reports'],
   ['/$company/live', 'nav.live', 'reports'],
   ['/$company/reports', 'nav.reports', 'reports'],
+  ['/$company/forecast', 'nav.forecast', 'forecast'],
   ['/$company/calls', 'nav.calls', 'contacts'],
   ['/$company/invoices', 'nav.invoices', 'invoices'],
   ['/$company/disputes', 'nav.disputes', 'invoices'],

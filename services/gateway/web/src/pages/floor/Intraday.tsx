@@ -1,5 +1,5 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { useNavigate, useSearch } from '@tanstack/react-router';
+import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import { intradayQuery } from '../../api/reports/intraday';
@@ -55,6 +55,9 @@ export function Intraday(): ReactNode {
               </option>
             ))}
           </select>
+          <Link to="/schedule/forecast" search={{ client: company?.companyId }}>
+            {t('nav.forecast')}
+          </Link>
         </div>
       </div>
       {company && <Day key={company.companyId} company={company.companyId} added={added} />}
@@ -85,6 +88,7 @@ function Day({ company, added }: { company: string; added: number }): ReactNode 
             : t('intraday.enough', { here })}
         </p>
       )}
+      {day.unadjusted && <p className="late">{t('intraday.unadjusted')}</p>}
       {quarters.length > 0 && (
         <>
           <IntervalCharts quarters={quarters} now={now} agentCount={here} />
@@ -114,6 +118,10 @@ function Quarters({ of, now, here, target }: { of: Quarter[]; now: number; here:
     return [
       { id: 'time', title: t('intervals.from'), cell: (it) => time(it.from) },
       figure('forecast', t('intervals.forecast'), (it) => shown(it.forecast, (count) => number(Math.round(count)))),
+      {
+        ...figure('updated', t('intraday.updated'), (it) => shown(it.updated, (count) => number(Math.round(count)))),
+        wide: true,
+      },
       figure('offered', t('column.calls'), (it) => (it.from > now ? '–' : number(it.offered))),
       figure('needed', t('intervals.needed'), (it) => number(ahead(it) ? Math.max(it.planned, it.needed) : it.needed)),
       figure('present', t('intervals.present'), (it) =>

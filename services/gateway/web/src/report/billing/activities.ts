@@ -8,6 +8,7 @@ const ACTIVITIES: Record<string, MessageId> = {
   ACTIVITY_CONSULTATION: 'activity.consultation',
   ACTIVITY_WRAP_UP: 'activity.wrapUp',
   ACTIVITY_OUTSIDE: 'activity.external',
+  ACTIVITY_OVERFLOW: 'activity.overflow',
   ACTIVITY_AUTOMATED: 'activity.automated',
   ACTIVITY_LOST: 'activity.lost',
   ACTIVITY_IDLE: 'activity.idle',

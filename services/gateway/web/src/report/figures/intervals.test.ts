@@ -11,7 +11,7 @@ function day(...given) {
     return {
       fromMs: String(index * QUARTER),
       counts: { offeredCount: offered, serviceLevel: { numerator: offered - late, denominator: offered } },
-      forecastNumerator: String(forecast * 2),
+      forecastHundredths: String(forecast * 100),
       neededAgentCount: needed,
       staffedMs: String(present * QUARTER),
     };

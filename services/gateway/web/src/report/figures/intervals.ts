@@ -12,6 +12,8 @@ export interface Quarter extends ServiceFigures {
   from: number;
   /** Contacts; `undefined` without a forecast. */
   forecast: number | undefined;
+  /** For the rest of today: the forecast, corrected by today's contacts so far. */
+  updated: number | undefined;
   /** Agents that the forecast contacts need. */
   planned: number;
   /** Agents that the offered contacts needed. */
@@ -29,7 +31,8 @@ export function quartersOf(day: Intraday, now: number): Quarter[] {
     const elapsed = Math.min(QUARTER_MS, now - from);
     return Object.assign(figuresOf(it.counts), {
       from,
-      forecast: day.forecastWeekCount > 0 ? Number(it.forecastNumerator) / day.forecastWeekCount : undefined,
+      forecast: day.forecastWeekCount > 0 ? Number(it.forecastHundredths) / 100 : undefined,
+      updated: it.updatedHundredths === undefined ? undefined : Number(it.updatedHundredths) / 100,
       planned: it.forecastAgentCount,
       needed: it.neededAgentCount,
       present: elapsed > 0 ? Number(it.staffedMs) / elapsed : 0,

@@ -23,6 +23,7 @@ import {
 } from '../fields/Fields';
 import { More, Rows, Section } from '../fields/Groups';
 import { Part, useBound } from '../fields/scope';
+import { LendingFields } from '../forms/SharingFields';
 import { QueuesField } from '../forms/SmallForms';
 
 /** Each metric with a usual target. */
@@ -131,6 +132,7 @@ export function ClientFields(): ReactNode {
       <More title={t('setup.client.invoicing')} keys="invoicing">
         <Invoicing />
       </More>
+      <LendingFields />
       <More
         title={t('setup.client.limits')}
         keys="retention guaranteed_agents quota_agents agents_max waiting_count_max"

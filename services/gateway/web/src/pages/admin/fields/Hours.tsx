@@ -120,6 +120,36 @@ export function DatesField({ k, add, timed }: { k: string; add: string; timed?: 
   );
 }
 
+/** Days that the forecast takes for another weekday, as `2026-12-24 like sat`. */
+export function LikeDaysField({ k }: { k: string }): ReactNode {
+  const t = useText();
+  const { weekdayName } = useFormats();
+  return (
+    <Entries k={k} add={t('setup.hours.addLike')} blank=" like sun">
+      {(entry, change, name) => {
+        const [date = '', like = ''] = entry.split(' like ');
+        return (
+          <>
+            <DayField aria-label={name} value={date} onChange={(day = '') => change(`${day} like ${like}`)} />
+            <span className="quiet">{t('setup.hours.like')}</span>
+            <select
+              aria-label={`${name}: ${t('setup.hours.like')}`}
+              value={like}
+              onChange={({ target }) => change(`${date} like ${target.value}`)}
+            >
+              {WEEKDAYS.map((word, day) => (
+                <option key={word} value={word}>
+                  {weekdayName(day + 1, 'long')}
+                </option>
+              ))}
+            </select>
+          </>
+        );
+      }}
+    </Entries>
+  );
+}
+
 export function SingleDateField(props: FieldProps): ReactNode {
   const bound = useBound(props.k);
   const label = useWords().label(props.k);

@@ -26,7 +26,15 @@ import { QueuesField } from './SmallForms';
 
 const TIMED = ['per minute', 'per hour'];
 const COUNTED = ['each', 'per 100', 'per 1000'];
-const OF_CONTACTS = ['contact_time', 'team_time', 'automated_time', 'contacts', 'results', 'messages'];
+const OF_CONTACTS = [
+  'contact_time',
+  'team_time',
+  'automated_time',
+  'contacts',
+  'results',
+  'messages',
+  'overflow_calls',
+];
 const OF_MESSAGES = ['agent_messages', 'customer_messages', 'bot_messages', 'conversations'];
 const OF_CAMPAIGNS = ['attempts', 'leads', 'reached', 'lead_results'];
 const MEASURES = [...OF_CONTACTS, ...OF_MESSAGES, ...OF_CAMPAIGNS, 'passed_costs'];
@@ -37,6 +45,7 @@ const ACTIVITIES = [
   'consultation',
   'wrap_up',
   'outside',
+  'overflow',
   'automated',
   'idle',
   'paused',

@@ -10,6 +10,7 @@ import { Rows, Section } from '../fields/Groups';
 import { MoneyField } from '../fields/Money';
 import { Part, useBound } from '../fields/scope';
 import { AlertFields } from './QueueForm';
+import { StaffGroups } from './SharingFields';
 
 /** An id that no row of a list has. */
 function useNewId(k: string, stem: string): string {
@@ -79,6 +80,7 @@ export function OperatorForm(): ReactNode {
           <SpanField k="break" unit="minutes" />
         </Part>
       </Section>
+      <StaffGroups />
       <Rows
         k="sellers"
         add={t('setup.sellers.add')}

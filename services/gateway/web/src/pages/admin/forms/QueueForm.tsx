@@ -22,6 +22,7 @@ import { More, Rows, Section } from '../fields/Groups';
 import { Part, useBound, usePlace } from '../fields/scope';
 import { agentsOf, SkillsField } from '../fields/Skills';
 import { PromptField } from '../prompts/PromptField';
+import { ClientCentreFields } from './SharingFields';
 
 const CAUSES = ['waited_too_long', 'queue_full', 'nobody_ready', 'nobody_signed_in', 'nobody_can'];
 
@@ -88,6 +89,7 @@ export function QueueForm(): ReactNode {
           </>
         )}
       </Rows>
+      {!item.value.channel && <ClientCentreFields />}
       <More title={t('setup.alerts')} keys="alerts service_level_threshold">
         <SpanField k="service_level_threshold" hint={t('setup.queue.asClient')} />
         <AlertFields />

@@ -6,7 +6,7 @@ import type { ReactNode } from 'react';
 import { useText } from '../../../i18n/text';
 import { LongText, optionsOf, Problems, ReferenceField, TextField, useChoices, ZoneField } from '../fields/Fields';
 import { ChipsField } from '../fields/Groups';
-import { DatesField, WeekField } from '../fields/Hours';
+import { DatesField, LikeDaysField, WeekField } from '../fields/Hours';
 import { useBound, usePlace } from '../fields/scope';
 
 /** A team or a skill. */
@@ -72,6 +72,7 @@ export function HoursFields(): ReactNode {
       <WeekField k="open" required />
       <DatesField k="closed_dates" add={t('setup.hours.addHoliday')} />
       <DatesField k="open_dates" add={t('setup.hours.addSpecial')} timed />
+      <LikeDaysField k="special_days" />
     </>
   );
 }

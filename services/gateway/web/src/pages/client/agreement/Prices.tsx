@@ -23,6 +23,7 @@ const MEASURES: Record<Price['measure'], MessageId | null> = {
   MEASURE_CONTACTS: 'price.contacts',
   MEASURE_RESULTS: 'price.results',
   MEASURE_MESSAGES: 'price.messages',
+  MEASURE_OVERFLOW_CALLS: 'price.overflowCalls',
   MEASURE_PASSED: 'price.passed',
   MEASURE_AGENT_MESSAGES: 'price.agentMessages',
   MEASURE_CUSTOMER_MESSAGES: 'price.customerMessages',

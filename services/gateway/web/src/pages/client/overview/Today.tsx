@@ -33,7 +33,7 @@ export function Today({ company, first }: Props): ReactNode {
   const Heading = first ? 'h1' : 'h2';
   const date = today.toString();
   const read = useQuery(reportQuery(company, { period: date, timeZone: formats.zone, step: 'quarter_hour' }));
-  // The forecast of a day does not change during it.
+  // Asked once: only an adjustment changes the forecast of a day during it.
   const forecast = useQuery(intradayQuery(company, { date, timeZone: formats.zone, withoutStaffing: true }, 0)).data;
   const report = read.data;
   const day = tallyOf(report?.total);
@@ -59,9 +59,9 @@ export function Today({ company, first }: Props): ReactNode {
 }
 
 /** The forecast contacts of each quarter-hour, up to the last that has any. */
-function contactsOf({ intervals, forecastWeekCount }: Intraday): number[] {
-  const last = intervals.findLastIndex((it) => it.forecastNumerator !== '0');
-  return intervals.slice(0, last + 1).map((it) => Number(it.forecastNumerator) / forecastWeekCount);
+function contactsOf({ intervals }: Intraday): number[] {
+  const last = intervals.findLastIndex((it) => it.forecastHundredths !== '0');
+  return intervals.slice(0, last + 1).map((it) => Number(it.forecastHundredths) / 100);
 }
 
 function Verdict({ of }: { of: Tally }): ReactNode {

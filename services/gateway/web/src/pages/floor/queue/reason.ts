@@ -9,6 +9,7 @@ const REASONS = {
   node_lost: 'why.nodeLost',
   kept_back: 'why.keptBack',
   hard_quota: 'why.hardQuota',
+  not_lent: 'why.notLent',
   waits_for_agent: 'why.waitsForAgent',
   not_certified: 'certifications.lacking',
   nobody_can: 'why.nobodyCan',
