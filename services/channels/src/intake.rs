@@ -157,6 +157,30 @@ impl Port {
         }
     }
 
+    /// Queues a campaign's notice. `content.sender_address` is the customer's, to which all replies of the thread go.
+    pub async fn send_notice(
+        &self,
+        inbox: &Inbox,
+        dedup_id: &str,
+        content: MessageContent,
+    ) -> Result<(), PortError> {
+        let digests = self.content().digests(&inbox.company_id, &inbox.inbox_id).await?;
+        let dedup_digest = digests.of("notice", dedup_id);
+        if self.read(|index| index.added_before(&dedup_digest))?.is_some() {
+            return Ok(());
+        }
+        let _customers = self.customers().read().await;
+        let address = address::of_sender(inbox.kind(), &content.sender_address);
+        let customer_id = self.content().customer(&inbox.company_id, &address).await?;
+        let signs =
+            ThreadSigns { customer_id, reference_digests: Vec::new(), case_number: None, automatic: false };
+        let thread = self.thread_for(inbox, signs).await?;
+        let stored = Box::pin(self.store_outgoing(&thread, &digests, content, Vec::new())).await?;
+        let (thread_id, message) = (thread.thread_id.clone(), NewMessage { dedup_digest, ..stored });
+        let queued = self.decide(move |it| it.notice(&thread_id, message)).await;
+        self.purge_if_erased(&thread, queued).await
+    }
+
     async fn thread_for(&self, inbox: &Inbox, signs: ThreadSigns) -> Result<ThreadRecord, PortError> {
         let now = self.platform().clock.now();
         if let Some(thread) = self.read(|index| index.thread_for(inbox, &signs, now))? {

@@ -18,10 +18,12 @@ mod engine;
 mod fold;
 mod index;
 pub mod list;
+mod other_calls;
 mod records;
 mod rejection;
 #[cfg(test)]
 mod tests;
+mod values;
 mod verdict;
 
 pub use decision::{
@@ -31,9 +33,11 @@ pub use decision::{
 pub use engine::{Dialler, Input, Output};
 pub use fold::{fold_agents, fold_campaigns, fold_contacts, hex};
 pub use index::Index;
+pub use other_calls::{OtherCall, fold_other_calls};
 pub use records::{
     AttemptRecord, CampaignSwitch, LeadClass, LeadRecord, LeadState, LeadTally, ListRecord, Place, RowRecord,
     Settlement, Suppression,
 };
 pub use rejection::Rejection;
+pub use values::LeadValues;
 pub use verdict::{Answer, CampaignAt, Rule, RuleCheck, Verdict, verdict};

@@ -13,7 +13,9 @@ use trunkline_proto::directory::v1::{
 use trunkline_proto::reporting::v1::Erasure;
 
 /// The subject is the first of these fields that the request has.
-const SUBJECT_FIELDS: [&str; 10] = [
+const SUBJECT_FIELDS: [&str; 12] = [
+    "list_id",
+    "campaign_id",
     "contact_id",
     "export_id",
     "invoice_id",
@@ -122,6 +124,10 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
         }
         "WithdrawRevisionResponse" => {
             describe_changes(&response.transcode_to::<WithdrawRevisionResponse>().ok()?.changes)
+        }
+        "SwitchCampaignResponse" => {
+            let running = request.get_field_by_name("running").is_some_and(|it| *it == Value::Bool(true));
+            (if running { "started" } else { "paused" }).to_owned()
         }
         "RecordCostsResponse" => {
             let it: RecordCostsResponse = response.transcode_to().ok()?;

@@ -29,6 +29,8 @@ pub struct Erasure {
     pub contact_count: u64,
     /// How many threads were erased with it.
     pub thread_count: u32,
+    /// How many leads were. Their keys are among `contacts`.
+    pub lead_count: u32,
     /// With `everyone`: the key trees that the company had, which [`KeyStore::erase`] enters.
     pub trees: Vec<String>,
 }

@@ -81,6 +81,10 @@ metrics! {
     // billing and reporting
     ITEMS_RATED "trunkline.billing.items.rated" "Items rated.";
     ITEMS_UNRATED "trunkline.billing.items.unrated" "Pieces of work without a price, by reason.";
+    // dialler
+    CAMPAIGN_ATTEMPTS "trunkline.dialler.attempts" "Settled attempts of campaigns, by outcome.";
+    CAMPAIGN_ALARMS "trunkline.dialler.alarms" "Campaigns that the dialler has paused by an alarm, by cell; 0 on a standby.";
+    CAMPAIGNS_OVER_LIMIT "trunkline.dialler.over_limit" "Running campaigns whose abandon rate is over their limit, by cell; 0 on a standby.";
     // webhooks
     SPEECH_ATTEMPTS "trunkline.quality.speech.attempts" "Attempts to analyse or transcribe a recording, by stage and outcome.";
     SPEECH_DELAY "trunkline.quality.speech.delay" "Seconds for which the oldest recording has waited, by cell and stage.";

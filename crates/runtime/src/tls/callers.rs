@@ -71,6 +71,9 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.InboxService", &[
         (&[Gateway], &["ReceiveProviderWebhook", "ListFailingInboxes"]),
     ]),
+    ("trunkline.channels.v1.NoticeService", &[
+        (&[Dialler], &["SendNotice"]),
+    ]),
     ("trunkline.channels.v1.ThreadService", &[
         (&[Gateway], &[
             "PostMessage", "ReportMessageStatus", "SendBotReply", "HandOverThread", "ResolveThread", "GetThread", "GetThreadFile",
@@ -83,8 +86,23 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.channels.v1.WebhookService", &[
         (&[Gateway], &["ListEvents", "ListWebhooks", "ListWebhookDeliveries", "TestWebhook", "EnableWebhook", "RetryWebhookDelivery"]),
     ]),
+    ("trunkline.dialler.v1.CampaignDeskService", &[
+        (&[Gateway], &["ListPreviewCampaigns", "TakePreview", "DialPreview", "GetDeskLead", "MarkAttempt"]),
+    ]),
     ("trunkline.dialler.v1.CampaignReportService", &[
         (&[Gateway], &["GetFunnel", "GetCampaignDay", "GetComplianceReport", "DownloadAttempts"]),
+    ]),
+    ("trunkline.dialler.v1.CampaignService", &[
+        (&[Gateway], &["ListAllCampaigns", "ListCampaigns", "GetCampaignStatus", "SwitchCampaign", "ListRuleSets"]),
+    ]),
+    ("trunkline.dialler.v1.LeadDataService", &[
+        (&[Reporting], &["ExportLeads", "EraseLeads"]),
+    ]),
+    ("trunkline.dialler.v1.LeadService", &[
+        (&[Gateway], &[
+            "ExplainLead", "WithdrawLead", "WithdrawList", "SuppressNumbers", "ListSuppressions", "LiftSuppression", "RecordConsent",
+            "LoadRegistry",
+        ]),
     ]),
     ("trunkline.dialler.v1.LeadListService", &[
         (&[Gateway], &["UploadListPart", "PreviewList", "ImportList", "AddLeads", "ListLeadLists", "ListRows", "DownloadListResults"]),

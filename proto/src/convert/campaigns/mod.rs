@@ -75,3 +75,18 @@ pub fn campaign(it: &Campaign) -> Option<crate::directory::v1::Campaign> {
 pub fn rule_set(it: &RuleSet) -> Option<crate::directory::v1::RuleSet> {
     super::Field::to_wire(it)
 }
+
+/// The wire number of an outcome.
+pub fn outcome_number(it: AttemptOutcome) -> i32 {
+    super::Field::to_wire(&it)
+}
+
+/// The wire number of a reason for closing a lead.
+pub fn close_reason_number(it: CloseReason) -> i32 {
+    super::Field::to_wire(&it)
+}
+
+/// The wire number of the source of a suppression.
+pub fn suppression_source_number(it: SuppressionSource) -> i32 {
+    super::Field::to_wire(&it)
+}

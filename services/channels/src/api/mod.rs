@@ -4,6 +4,7 @@ mod contacts;
 mod desk;
 mod identity;
 mod inboxes;
+mod notices;
 mod privacy;
 mod streams;
 mod threads;
@@ -22,6 +23,7 @@ use trunkline_proto::channels::v1::FileUpload;
 use trunkline_proto::channels::v1::customer_data_service_server::CustomerDataServiceServer;
 use trunkline_proto::channels::v1::desk_service_server::DeskServiceServer;
 use trunkline_proto::channels::v1::inbox_service_server::InboxServiceServer;
+use trunkline_proto::channels::v1::notice_service_server::NoticeServiceServer;
 use trunkline_proto::channels::v1::thread_service_server::ThreadServiceServer;
 use trunkline_proto::channels::v1::visitor_service_server::VisitorServiceServer;
 use trunkline_proto::channels::v1::webhook_service_server::WebhookServiceServer;
@@ -48,6 +50,7 @@ pub(crate) fn routes(cells: &Cells, inboxes: Inboxes) -> Routes {
         .add_service(DeskServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(VisitorServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(InboxServiceServer::new(self::inboxes::InboxApi { cells: cells.clone(), inboxes }))
+        .add_service(NoticeServiceServer::new(api.clone()))
         .add_service(CustomerDataServiceServer::new(api));
     match cells.context().webhooks.clone() {
         Some(webhooks) => routes.add_service(WebhookServiceServer::new(webhooks)),

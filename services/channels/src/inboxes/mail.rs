@@ -65,7 +65,12 @@ impl Submission<'_> {
             reply_to: self.mailbox.plus_addressing.then(|| plus_address(address, &reply.reply_token)),
             to: &reply.address,
             cc: &reply.content.cc,
-            subject: reply_subject(subject, reply.case_number),
+            // A notice answers nothing.
+            subject: if reply.last_incoming_at.0 == 0 && reply.kind == MessageKind::Receipt {
+                subject.clone()
+            } else {
+                reply_subject(subject, reply.case_number)
+            },
             message_id: format!("{}@{}", reply.message_id, address.rsplit('@').next().unwrap_or_default()),
             references: references.map(str::to_owned).collect(),
             date: SystemTime::UNIX_EPOCH

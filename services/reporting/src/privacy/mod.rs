@@ -4,6 +4,7 @@
 //! which media nodes and the other processes of reporting follow.
 
 mod address;
+mod leads;
 mod threads;
 mod upkeep;
 
@@ -13,6 +14,7 @@ use tonic::{Request, Response, Status};
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::{ContactId, PhoneNumber};
 use trunkline_proto::channels::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
+use trunkline_proto::dialler::v1::ExportLeadsResponse;
 use trunkline_proto::quality::v1::ExportCommentsRequest;
 use trunkline_proto::reporting::v1 as api;
 use trunkline_proto::reporting::v1::privacy_service_server::PrivacyService;
@@ -22,6 +24,7 @@ use trunkline_runtime::key_store::{ErasedContact, Erasure};
 use trunkline_runtime::platform::Platform;
 
 use self::address::Address;
+use self::leads::LeadClient;
 use self::threads::ThreadClient;
 use crate::exports::ExportFiles;
 use crate::service::ReportingApi;
@@ -41,6 +44,7 @@ pub(crate) struct PrivacyApi {
     reports: ReportingApi,
     exports: ExportFiles,
     threads: ThreadClient,
+    leads: LeadClient,
     mint: IdGenerator,
 }
 
@@ -49,6 +53,7 @@ struct Person {
     /// Newest first.
     contacts: Vec<api::ContactRecord>,
     threads: ExportCustomerResponse,
+    leads: ExportLeadsResponse,
 }
 
 impl Person {
@@ -82,12 +87,19 @@ fn erasure_answer(it: &Erasure) -> api::Erasure {
         everyone: it.everyone,
         contact_count: it.contact_count,
         thread_count: it.thread_count,
+        lead_count: it.lead_count,
     }
 }
 
 impl PrivacyApi {
     pub(crate) fn new(reports: ReportingApi, exports: ExportFiles, platform: &Platform) -> Self {
-        Self { reports, exports, threads: ThreadClient::new(platform), mint: platform.mint.clone() }
+        Self {
+            reports,
+            exports,
+            threads: ThreadClient::new(platform),
+            leads: LeadClient::new(platform),
+            mint: platform.mint.clone(),
+        }
     }
 
     /// The last definition of a company, which may have been removed.
@@ -112,6 +124,10 @@ impl PrivacyApi {
             }
             None => ExportCustomerResponse::default(),
         };
+        let leads = match address.of_threads() {
+            Some(address) => self.leads.export(company, address).await?,
+            None => ExportLeadsResponse::default(),
+        };
         let mut named: Vec<ContactId> = threads.contact_ids.iter().filter_map(|it| it.parse().ok()).collect();
         let (company_id, address) = (company.company_id.clone(), address.clone());
         let contacts = self.reports.blocking(move |it| {
@@ -129,7 +145,7 @@ impl PrivacyApi {
             contacts.dedup_by(|a, b| a.contact_id == b.contact_id);
             Ok(contacts)
         });
-        Ok(Person { contacts: contacts.await?.into_inner(), threads })
+        Ok(Person { contacts: contacts.await?.into_inner(), threads, leads })
     }
 
     async fn exported(&self, contact: api::ContactRecord) -> Result<api::ExportedContact, Status> {
@@ -159,6 +175,12 @@ impl PrivacyApi {
         refuse_open(&person.open_contact_ids())?;
         erasure.contacts = person.contacts.iter().map(erased_contact).collect();
         erasure.contact_count = person.contacts.len() as u64;
+        erasure.lead_count = person.leads.lead_count;
+        erasure.contacts.extend(person.leads.sealed.iter().map(|it| ErasedContact {
+            contact_id: it.key_id.clone(),
+            first_at_ms: it.first_at_ms,
+            last_at_ms: it.last_at_ms,
+        }));
         erasure.thread_count = person.threads.thread_ids.len() as u32;
         let mut numbers: Vec<PhoneNumber> =
             person.contacts.iter().filter_map(|it| PhoneNumber::kept(&it.caller).ok()).collect();
@@ -168,7 +190,7 @@ impl PrivacyApi {
         numbers.sort();
         numbers.dedup();
         // Before the threads: once they are gone, a repeated request cannot find their contacts.
-        if erasure.contact_count > 0 || erasure.thread_count > 0 {
+        if !erasure.contacts.is_empty() || erasure.thread_count > 0 {
             self.reports.keys.erase(&company.company_id, erasure.clone(), &numbers).await?;
         }
         if let Some(address) = address.of_threads() {
@@ -178,6 +200,7 @@ impl PrivacyApi {
                 everyone: false,
             };
             self.threads.erase(company.cell, request).await?;
+            self.leads.erase(company, Some(address)).await?;
         }
         Ok(erasure)
     }
@@ -207,6 +230,7 @@ impl PrivacyApi {
             everyone: true,
         };
         erasure.thread_count = self.threads.erase(company.cell, request).await?;
+        self.leads.erase(company, None).await?;
         self.reports.keys.erase(&company.company_id, erasure.clone(), &[]).await?;
         Ok(erasure)
     }
@@ -222,7 +246,7 @@ impl PrivacyService for PrivacyApi {
         let (company, address) = (self.company(request.company_id).await?, Address::parse(&request.address)?);
         let person = self.person(&company, &address).await?;
         let open_contact_ids = person.open_contact_ids();
-        let Person { mut contacts, threads } = person;
+        let Person { mut contacts, threads, leads } = person;
         let found = self.reports.blocking(move |it| {
             let blocklisted = matches!(&address, Address::Number(number)
                 if it.book.lock().directory.blocked(number, Some(&company.company_id), it.clock.now()));
@@ -242,6 +266,7 @@ impl PrivacyService for PrivacyApi {
                 voicemail_count,
                 thread_count: threads.thread_ids.len() as u32,
                 blocklisted,
+                lead_count: leads.lead_count,
             })
         });
         found.await
@@ -253,7 +278,7 @@ impl PrivacyService for PrivacyApi {
     ) -> Result<Response<api::ExportPersonalDataResponse>, Status> {
         let request = request.into_inner();
         let (company, address) = (self.company(request.company_id).await?, Address::parse(&request.address)?);
-        let Person { mut contacts, threads } = self.person(&company, &address).await?;
+        let Person { mut contacts, threads, leads } = self.person(&company, &address).await?;
         // The token is the first contact of the page.
         let first = match request.page_token.as_str() {
             "" => 0,
@@ -275,6 +300,7 @@ impl PrivacyService for PrivacyApi {
             } else {
                 String::new()
             },
+            leads_json: if first == 0 && leads.lead_count > 0 { leads.json } else { String::new() },
             contacts: Vec::new(),
         };
         contacts.truncate(first + EXPORT_PAGE_LEN);

@@ -104,9 +104,12 @@ pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
             .unwrap_or_default();
         match (args.json, erasure.contact_count, erasure.thread_count) {
             (true, ..) => println!("{}", to_json("Erasure", &erasure)),
-            (false, 0, 0) => println!("nothing is held, so nothing was erased"),
+            (false, 0, 0) if erasure.lead_count == 0 => println!("nothing is held, so nothing was erased"),
             (false, contacts, threads) => {
                 println!("erased as {}; contacts: {contacts}, threads: {threads}", erasure.erasure_id);
+                if erasure.lead_count > 0 {
+                    println!("leads: {}", erasure.lead_count);
+                }
             }
         }
     } else if args.everyone {
@@ -130,6 +133,9 @@ fn print_found(found: &api::FindPersonalDataResponse) {
     println!(
         "contacts: {contact_count}, notes: {note_count}, voicemails: {voicemail_count}, threads: {thread_count}"
     );
+    if found.lead_count > 0 {
+        println!("leads: {}", found.lead_count);
+    }
     let row = |it: &api::ContactRecord| {
         let end = if it.ended_at_ms == 0 { "open" } else { &it.cause };
         vec![
@@ -146,7 +152,7 @@ fn print_found(found: &api::FindPersonalDataResponse) {
     if found.blocklisted {
         println!("the number is on a blocklist, which is configuration and stays");
     }
-    if *contact_count > 0 || *thread_count > 0 {
+    if *contact_count > 0 || *thread_count > 0 || found.lead_count > 0 {
         println!("nothing was erased; add --yes to erase this for good");
     }
 }
@@ -166,20 +172,21 @@ async fn export(
         let page = client.export_personal_data(request.clone()).await.map_err(refused)?.into_inner();
         all.contacts.extend(page.contacts);
         all.threads_json.push_str(&page.threads_json);
+        all.leads_json.push_str(&page.leads_json);
         if page.next_page_token.is_empty() {
             break;
         }
         request.page_token = page.next_page_token;
     }
-    let threads: Value = match all.threads_json.as_str() {
-        "" => json!([]),
-        text => serde_json::from_str(text)
-            .map_err(|error| Failure::world(format!("could not read the threads: {error}")))?,
+    let array = |what: &str, text: &str| match text {
+        "" => Ok(json!([])),
+        text => serde_json::from_str::<Value>(text)
+            .map_err(|error| Failure::world(format!("could not read the {what}: {error}"))),
     };
+    let (threads, leads) = (array("threads", &all.threads_json)?, array("leads", &all.leads_json)?);
     let contacts =
         to_json("ExportPersonalDataResponse", &all).get("contacts").cloned().unwrap_or_else(|| json!([]));
-    let document =
-        json!({"companyId": company_id, "address": address, "contacts": contacts, "threads": threads});
+    let document = json!({"companyId": company_id, "address": address, "contacts": contacts, "threads": threads, "leads": leads});
     // Durable before an erasure follows, and for the user's eyes only.
     let created = OpenOptions::new().write(true).create_new(true).mode(0o600).open(file);
     let written = created.and_then(|mut it| writeln!(it, "{document:#}").and_then(|()| it.sync_all()));

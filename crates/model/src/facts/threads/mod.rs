@@ -83,7 +83,7 @@ pub enum MessageKind {
     Agent,
     /// A bot's reply.
     Bot,
-    /// The inbox's automatic receipt.
+    /// The inbox's automatic receipt, or a campaign's notice.
     Receipt,
     /// An internal note by an agent, or a bot's summary.
     Note,

@@ -260,6 +260,19 @@ impl Decision<'_> {
         Ok(added)
     }
 
+    /// Queues a campaign's notice. Like a receipt, it is automatic and opens no contact.
+    ///
+    /// # Errors
+    /// When the thread was erased or the customer has opted out.
+    pub fn notice(&mut self, thread_id: &ThreadId, message: NewMessage) -> Result<(), Rejection> {
+        if self.index().added_before(&message.dedup_digest).is_none() {
+            let thread = self.writable(thread_id)?;
+            self.check_sendable(&thread, false)?;
+            self.add(&thread, MessageKind::Receipt, None, self.now, message);
+        }
+        Ok(())
+    }
+
     /// Adds an agent's internal note.
     ///
     /// # Errors

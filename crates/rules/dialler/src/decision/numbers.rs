@@ -1,10 +1,13 @@
 //! What a company records about numbers: its do-not-call list, consents, and copies of registries.
 
-use trunkline_model::facts::campaigns::{CampaignFact, SuppressionSource};
-use trunkline_model::vocabulary::{CompanyId, ContactId, LeadId, Timestamp};
+use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, SuppressionSource};
+use trunkline_model::kernel::rows::read;
+use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
 
 use super::{Decision, LeadKeys};
-use crate::Rejection;
+use crate::index::key;
+use crate::records::PastCall;
+use crate::{OtherCall, Rejection};
 
 /// The name under which the number of a do-not-call entry is sealed and erased.
 pub fn suppression_key_id(digest: &str) -> LeadId {
@@ -108,22 +111,25 @@ impl Decision<'_> {
         Ok(())
     }
 
-    /// Counts a call that no campaign made towards the limits of its number. A repeat replaces the first.
-    pub fn count_other_call(
-        &mut self,
-        company_id: CompanyId,
-        contact_id: ContactId,
-        number_digest: String,
-        called_at: Timestamp,
-        connected: bool,
-    ) {
-        self.record(CampaignFact::OtherCallCounted {
-            company_id,
-            contact_id,
-            number_digest,
-            called_at,
-            connected,
-        });
+    /// Counts a call that no campaign made towards the limits of its number. Without a digest, the call is only forgotten.
+    pub fn count_other_call(&mut self, call: OtherCall, number_digest: Option<String>) {
+        let key = call.key();
+        // It may have been answered since it was read.
+        let OtherCall { company_id, contact_id, called_at, connected, .. } =
+            read(&*self.rows, &key).unwrap_or(call);
+        self.rows.remove(&key);
+        let Some(number_digest) = number_digest else { return };
+        let counted: Option<PastCall> =
+            read(&*self.rows, &key::past_call(&number_digest, called_at.0, contact_id.as_str()));
+        if counted.is_none_or(|it| connected && it.outcome != AttemptOutcome::Connected) {
+            self.record(CampaignFact::OtherCallCounted {
+                company_id,
+                contact_id,
+                number_digest,
+                called_at,
+                connected,
+            });
+        }
     }
 
     fn review_holders(&mut self, digest: &str) {

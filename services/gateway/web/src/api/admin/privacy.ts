@@ -32,7 +32,8 @@ export async function exportPerson(companyId: string, address: string): Promise<
     const rest = page.nextPageToken ? (await from(page.nextPageToken)).contacts : [];
     return { ...page, contacts: [...page.contacts, ...rest] };
   };
-  const { contacts, threadsJson } = await from('');
+  const { contacts, threadsJson, leadsJson } = await from('');
   const threads: unknown = JSON.parse(threadsJson || '[]');
-  return JSON.stringify({ companyId, address, contacts, threads }, null, 2);
+  const leads: unknown = JSON.parse(leadsJson || '[]');
+  return JSON.stringify({ companyId, address, contacts, threads, leads }, null, 2);
 }

@@ -28,7 +28,7 @@ export function Person({ companyId, address, found, erase }: Props): ReactNode {
   const saving = useMutation({
     mutationFn: async () => download('personal-data.json', await exportPerson(companyId, address)),
   });
-  const held = Number(found.contactCount) > 0 || found.threadCount > 0;
+  const held = Number(found.contactCount) > 0 || found.threadCount > 0 || found.leadCount > 0;
   const open = found.openContactIds.length;
   return (
     <section>
@@ -41,6 +41,7 @@ export function Person({ companyId, address, found, erase }: Props): ReactNode {
             { word: t('privacy.notes'), figure: number(found.noteCount) },
             { word: t('privacy.voicemails'), figure: number(found.voicemailCount) },
             { word: t('privacy.threads'), figure: number(found.threadCount) },
+            { word: t('privacy.leads'), figure: number(found.leadCount) },
           ]}
         />
       )}

@@ -1,0 +1,39 @@
+//! Notices of campaigns: messages to people who have not written first.
+
+use tonic::{Request, Response, Status};
+use trunkline_channels_rules::Rejection;
+use trunkline_model::facts::InboxKind;
+use trunkline_model::vocabulary::AttemptId;
+use trunkline_proto::channels::v1 as api;
+use trunkline_proto::channels::v1::notice_service_server::NoticeService;
+
+use super::{ChannelsApi, check_content, email, id, invalid};
+use crate::port::PortError;
+
+#[tonic::async_trait]
+impl NoticeService for ChannelsApi {
+    async fn send_notice(
+        &self,
+        request: Request<api::SendNoticeRequest>,
+    ) -> Result<Response<api::SendNoticeResponse>, Status> {
+        let it = request.into_inner();
+        let ((inbox, port), attempt_id) =
+            (self.0.of_inbox(&id(&it.inbox_id)?)?, id::<AttemptId>(&it.attempt_id)?);
+        let sender_address = match inbox.kind() {
+            InboxKind::Email => email("address", &it.address)?,
+            InboxKind::Sms => it.address,
+            _ => return Err(invalid("WRONG_INBOX", "only SMS and e-mail inboxes send notices")),
+        };
+        check_content(&inbox, &it.text, &[])?;
+        // A lead's cell must not begin another header.
+        let subject = it.subject.replace(char::is_control, " ");
+        let content = api::MessageContent { sender_address, subject, text: it.text, ..Default::default() };
+        match Box::pin(port.send_notice(&inbox, attempt_id.as_str(), content)).await {
+            Ok(()) => Ok(Response::new(api::SendNoticeResponse { opted_out: false })),
+            Err(PortError::Rejected(Rejection::OptedOut)) => {
+                Ok(Response::new(api::SendNoticeResponse { opted_out: true }))
+            }
+            Err(error) => Err(error.into()),
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! A lead, its attempts and its verdict as clients see them.
+
+use tonic::Status;
+use trunkline_dialler_rules::{
+    Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, LeadValues, RuleCheck, Suppression,
+    verdict,
+};
+use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_proto::convert::campaigns as convert;
+use trunkline_proto::dialler::v1 as api;
+
+use super::campaigns::DUE_COUNT_MAX;
+use crate::port::Port;
+
+/// For the past, the attempts of this time show how busy the campaign was.
+const RECENT_MS: Millis = Millis::from_secs(60);
+
+pub(super) async fn lead_view(
+    port: &Port,
+    lead: &LeadRecord,
+    at: Timestamp,
+) -> Result<api::LeadView, Status> {
+    let (row, list) =
+        port.read(|index| (index.rows(&lead.list_id, lead.line_number, 1).pop(), index.list(&lead.list_id)))?;
+    let cells = port.cells(&row.map(|it| it.sealed_cells).unwrap_or_default()).await?;
+    let columns = list.filter(|_| !cells.is_empty()).map(|it| it.columns);
+    let (values, state, mut numbers) =
+        (LeadValues::new(columns.unwrap_or_default(), cells), lead.state_at(at), Vec::new());
+    for number in &lead.numbers {
+        numbers.extend(Some(port.open(&number.sealed).await?).filter(|it| !it.is_empty()));
+    }
+    Ok(api::LeadView {
+        lead_id: lead.lead_id.to_string(),
+        campaign_id: lead.campaign_id.to_string(),
+        company_id: lead.company_id.to_string(),
+        list_id: lead.list_id.to_string(),
+        line_number: lead.line_number,
+        name: values.name(),
+        numbers,
+        cells: values.0.into_iter().map(|(column, text)| api::LeadCell { column, text }).collect(),
+        regions: lead.place.regions.clone(),
+        time_zones: lead.place.time_zones.clone(),
+        attempt_count: state.attempt_count,
+        callback_at_ms: state.callback.map_or(0, |it| it.0),
+    })
+}
+
+/// A lead's attempts up to an instant, newest first.
+pub(super) fn attempts(index: Index<'_>, lead: &LeadRecord, at: Timestamp) -> Vec<AttemptRecord> {
+    let found =
+        lead.state_at(at).attempts.into_iter().rev().filter_map(|(attempt_id, _)| index.attempt(&attempt_id));
+    found
+        .map(|it| AttemptRecord { settlement: it.settlement.filter(|it| it.settled_at <= at), ..it })
+        .collect()
+}
+
+pub(super) fn attempt_view(it: AttemptRecord) -> api::AttemptView {
+    api::AttemptView {
+        attempt_id: it.attempt_id.to_string(),
+        contact_id: it.attempt_id.contact_id().to_string(),
+        permitted_at_ms: it.permitted_at.0,
+        outcome: it.settlement.as_ref().map_or(0, |it| convert::outcome_number(it.outcome)),
+        wrap_up_code: it.settlement.map(|it| it.wrap_up_code).unwrap_or_default(),
+        evidence: convert::permit_evidence(&it.evidence),
+    }
+}
+
+pub(super) async fn suppression_view(port: &Port, it: Suppression) -> Result<api::SuppressedNumber, Status> {
+    let (source, suppressed_at_ms) = (convert::suppression_source_number(it.source), it.suppressed_at.0);
+    Ok(api::SuppressedNumber { number: port.open(&it.sealed_number).await?, source, suppressed_at_ms })
+}
+
+fn finding(it: RuleCheck) -> api::RuleFinding {
+    let (used_count, used_count_max) = it.counts.unwrap_or_default();
+    api::RuleFinding {
+        rule: it.rule.as_str().to_owned(),
+        passed: it.answer == Answer::Yes,
+        text: it.text,
+        rule_set_id: it.rule_set_id.map(|it| it.to_string()).unwrap_or_default(),
+        used_count,
+        used_count_max,
+        at_ms: if let Answer::NotBefore(at) = it.answer { at.0 } else { it.at.map_or(0, |it| it.0) },
+    }
+}
+
+/// The verdict on a lead at an instant, or else now.
+pub(super) async fn explain(
+    port: &Port,
+    lead: &LeadRecord,
+    at: Timestamp,
+    present: bool,
+) -> Result<api::LeadExplanation, Status> {
+    let (view, status) = (lead_view(port, lead, at).await?, present.then(|| port.status(&lead.campaign_id)));
+    port.context().with_directory(|directory, _| {
+        port.read(|index| {
+            let subject = CampaignAt::of(directory, &lead.company_id, &lead.campaign_id, at);
+            let attempts = attempts(index, lead, at).into_iter().map(attempt_view).collect();
+            api::LeadExplanation { lead: Some(view), attempts, ..judge(index, subject, lead, status) }
+        })
+    })
+}
+
+fn judge(
+    index: Index<'_>,
+    subject: Option<CampaignAt<'_>>,
+    lead: &LeadRecord,
+    status: Option<CampaignStatus>,
+) -> api::LeadExplanation {
+    let said = |answer: &str, summary: String| api::LeadExplanation {
+        answer: answer.to_owned(),
+        summary,
+        ..Default::default()
+    };
+    let Some(subject) = subject else {
+        return said("not_now", "not now: the campaign is not defined".to_owned());
+    };
+    let verdict = verdict(index, subject, lead);
+    let objections = verdict.objections();
+    let explanation = match (verdict.answer, status) {
+        (Answer::Yes, Some(status)) => {
+            let ahead_count =
+                index.due_leads(subject, DUE_COUNT_MAX).iter().take_while(|it| **it != lead.lead_id).count();
+            let summary = format!(
+                "allowed; leads that come first: {ahead_count}; dialling is limited by: {}",
+                status.constraint.as_str()
+            );
+            api::LeadExplanation { ahead_count: ahead_count as u64, ..said("yes", summary) }
+        }
+        (Answer::Yes, None) => {
+            let count = index
+                .attempts(&lead.campaign_id, subject.at - RECENT_MS, subject.at, None, DUE_COUNT_MAX)
+                .len();
+            said("yes", format!("allowed; attempts of the campaign in the minute before: {count}"))
+        }
+        (Answer::NotBefore(at), _) => api::LeadExplanation {
+            next_at_ms: at.0,
+            ..said("not_before", format!("not before {at}: {objections}"))
+        },
+        (Answer::NotNow, _) => said("not_now", format!("not now: {objections}")),
+        (Answer::Never(reason), _) => api::LeadExplanation {
+            close_reason: convert::close_reason_number(reason),
+            ..said("never", format!("never: {objections}"))
+        },
+    };
+    api::LeadExplanation { findings: verdict.checks.into_iter().map(finding).collect(), ..explanation }
+}

@@ -1,0 +1,91 @@
+//! The gRPC interface: campaigns, leads and numbers, the agent's desk, and erasure.
+
+mod campaigns;
+mod desk;
+mod explain;
+mod leads;
+mod privacy;
+
+use std::fmt::Display;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use tonic::Status;
+use tonic::service::Routes;
+use trunkline_dialler_rules::Rejection;
+use trunkline_model::facts::campaigns::Campaign;
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
+use trunkline_proto::dialler::v1::campaign_desk_service_server::CampaignDeskServiceServer;
+use trunkline_proto::dialler::v1::campaign_service_server::CampaignServiceServer;
+use trunkline_proto::dialler::v1::lead_data_service_server::LeadDataServiceServer;
+use trunkline_proto::dialler::v1::lead_service_server::LeadServiceServer;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::host::owned_cells::OwnedCells;
+use trunkline_runtime::owners::not_owned;
+
+use crate::context::Context;
+use crate::port::{Port, refused};
+
+/// Answers every service of the dialler.
+#[derive(Clone)]
+pub(crate) struct DiallerApi {
+    pub context: Arc<Context>,
+    cells: Arc<OwnedCells<Port>>,
+}
+
+pub(crate) fn routes(api: DiallerApi) -> Routes {
+    Routes::new(CampaignServiceServer::new(api.clone()))
+        .add_service(LeadServiceServer::new(api.clone()))
+        .add_service(CampaignDeskServiceServer::new(api.clone()))
+        .add_service(LeadDataServiceServer::new(api))
+}
+
+impl DiallerApi {
+    pub fn new(context: Arc<Context>, cells: Arc<OwnedCells<Port>>) -> Self {
+        Self { context, cells }
+    }
+
+    /// A process that is still folding the configuration cannot tell that something does not exist.
+    fn port(&self, cell: Option<Cell>, code: &'static str, unknown: &str) -> Result<Port, Status> {
+        match cell {
+            Some(cell) => self.cells.port(cell),
+            None if self.context.directory_health.is_ready() => {
+                Err(status_of(RejectionKind::NotFound, code, unknown))
+            }
+            None => Err(not_owned()),
+        }
+    }
+
+    /// A company, also a removed one, and the port of its cell.
+    pub fn company(&self, company_id: &str) -> Result<(Port, CompanyId), Status> {
+        let company_id: CompanyId = id(company_id)?;
+        let cell = self.context.with_directory(|it, now| Some(it.last_company(&company_id, now)?.cell));
+        Ok((self.port(cell, "UNKNOWN_COMPANY", "no such company")?, company_id))
+    }
+
+    /// A company's campaign, and the port of its cell.
+    pub fn campaign(
+        &self,
+        company_id: &str,
+        campaign_id: &str,
+    ) -> Result<(Port, CompanyId, Campaign), Status> {
+        let ((port, company_id), campaign_id) = (self.company(company_id)?, id(campaign_id)?);
+        let campaign =
+            self.context.with_directory(|it, now| it.campaign(&company_id, &campaign_id, now).cloned());
+        Ok((port, company_id, campaign.ok_or_else(|| refused(Rejection::UnknownCampaign))?))
+    }
+
+    fn agent(&self, agent_id: &str) -> Result<(Port, AgentId), Status> {
+        let agent_id: AgentId = id(agent_id)?;
+        let cell = self.context.with_directory(|it, now| Some(it.agent(&agent_id, now)?.cell));
+        Ok((self.port(cell, "UNKNOWN_AGENT", "no such agent")?, agent_id))
+    }
+}
+
+pub(crate) fn invalid(code: &'static str, why: impl Into<String>) -> Status {
+    status_of(RejectionKind::InvalidArgument, code, why)
+}
+
+pub(crate) fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
+    text.parse().map_err(|error: T::Err| invalid("MALFORMED_ID", error.to_string()))
+}

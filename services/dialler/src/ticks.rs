@@ -1,0 +1,128 @@
+//! The periodic tasks of a tenure: the tick with the media nodes' reports, and the count of calls outside of campaigns.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures::future::join_all;
+use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tonic::Status;
+use trunkline_dialler_rules::{Constraint, LeadKeys as _, NodeReport, POLL_MS, PoolReport};
+use trunkline_model::vocabulary::Epoch;
+use trunkline_proto::media::v1::{CampaignPool, DescribePoolsRequest};
+use trunkline_runtime::telemetry::names;
+
+use crate::context::MediaClient;
+use crate::port::Port;
+
+/// A node that does not report in this time is left out of the tick.
+const REPORT_TIME_MAX: Duration = Duration::from_millis(400);
+const LEASES_EVERY: Duration = Duration::from_secs(2);
+const OTHER_CALLS_EVERY: Duration = Duration::from_secs(1);
+const OTHER_CALL_COUNT_MAX: usize = 500;
+
+/// Ticks until the tenure ends.
+pub(crate) async fn run(port: Port) {
+    let (context, mut needs_nodes, mut leases_at) = (port.context(), false, Instant::now());
+    loop {
+        let (next_at, mut nodes) =
+            (Instant::now() + Duration::from_millis(POLL_MS.0.unsigned_abs()), Vec::new());
+        if needs_nodes {
+            if leases_at <= Instant::now() {
+                leases_at = Instant::now() + LEASES_EVERY;
+                context.find_nodes().await;
+            }
+            nodes.extend(
+                join_all(context.nodes().into_iter().map(|it| Box::pin(report(it))))
+                    .await
+                    .into_iter()
+                    .flatten(),
+            );
+        }
+        let ticked = port.run(false, move |it| {
+            it.tick(nodes);
+            let statuses: BTreeMap<_, _> =
+                it.state.statuses().map(|(id, it)| (id.clone(), it.clone())).collect();
+            (it.state.needs_nodes(), statuses)
+        });
+        let Ok((needs, statuses)) = ticked.await else { return };
+        let stopped = [Constraint::Paused, Constraint::Alarm];
+        let over_limit =
+            statuses.values().filter(|it| !stopped.contains(&it.constraint) && !it.budget().within_limit());
+        meter(
+            &port,
+            statuses.values().filter(|it| it.constraint == Constraint::Alarm).count(),
+            over_limit.count(),
+        );
+        port.set_statuses(statuses);
+        // A campaign that has just started gets its first reports at once.
+        if std::mem::replace(&mut needs_nodes, needs) || !needs {
+            sleep_until(next_at).await;
+        }
+    }
+}
+
+pub(crate) fn meter(port: &Port, alarm_count: usize, over_limit_count: usize) {
+    let cell = port.cell().to_string();
+    for (name, count) in
+        [(names::CAMPAIGN_ALARMS, alarm_count), (names::CAMPAIGNS_OVER_LIMIT, over_limit_count)]
+    {
+        let gauge = port.context().platform.telemetry.gauge(name, &[("cell", cell.as_str())]);
+        gauge.set(i64::try_from(count).unwrap_or(i64::MAX));
+    }
+}
+
+/// The report of a node that takes calls.
+async fn report(mut node: MediaClient) -> Option<NodeReport> {
+    let answer =
+        timeout(REPORT_TIME_MAX, node.describe_pools(DescribePoolsRequest {})).await.ok()?.ok()?.into_inner();
+    let pool =
+        |CampaignPool {
+             campaign_id, free_count, waiting_count, ringing_ms, talking_ms, wrap_up_ms, ..
+         }| {
+            let (free_count, waiting_count) = (free_count as usize, waiting_count as usize);
+            Some((
+                campaign_id.parse().ok()?,
+                PoolReport { free_count, waiting_count, ringing_ms, talking_ms, wrap_up_ms },
+            ))
+        };
+    let report = NodeReport {
+        node_id: answer.node_id.parse().ok()?,
+        epoch: Epoch(answer.media_epoch),
+        free_line_count: answer.free_line_count,
+        pools: answer.pools.into_iter().filter_map(pool).collect(),
+    };
+    answer.takes_calls.then_some(report)
+}
+
+/// Counts callbacks and agents' own calls for the companies that have campaigns, until the tenure ends.
+pub(crate) async fn count_other_calls(port: Port) {
+    loop {
+        // The key store's health reports its outage, and the calls wait.
+        if !Box::pin(count_some(&port)).await.is_ok_and(|count| count == OTHER_CALL_COUNT_MAX) {
+            sleep(OTHER_CALLS_EVERY).await;
+        }
+    }
+}
+
+async fn count_some(port: &Port) -> Result<usize, Status> {
+    let (context, mut calls) = (port.context(), Vec::new());
+    for call in port.read(|index| index.uncounted_calls(OTHER_CALL_COUNT_MAX))? {
+        let dials = context.with_directory(|it, now| {
+            it.company(&call.company_id, now).is_some_and(|it| !it.campaigns.is_empty())
+        });
+        let mut digest = None;
+        if dials && context.platform.keys.is_configured() {
+            let (number, keys) = (port.open(call.number.reveal()).await?, port.keys(&call.company_id).await?);
+            digest = (!number.is_empty()).then(|| keys.digest(&number));
+        }
+        calls.push((call, digest));
+    }
+    let count = calls.len();
+    if count > 0 {
+        port.run(false, move |it| {
+            calls.into_iter().for_each(|(call, digest)| it.count_other_call(call, digest))
+        })
+        .await?;
+    }
+    Ok(count)
+}

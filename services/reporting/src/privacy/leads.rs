@@ -1,0 +1,60 @@
+//! Asks the dialler about a person's leads.
+
+use std::time::Duration;
+
+use tonic::Status;
+use tonic::transport::Channel;
+use trunkline_model::facts::Company;
+use trunkline_model::vocabulary::LogName;
+use trunkline_proto::dialler::v1::lead_data_service_client::LeadDataServiceClient;
+use trunkline_proto::dialler::v1::{EraseLeadsRequest, ExportLeadsRequest, ExportLeadsResponse};
+use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime::owners::{Owners, ever_owned};
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::tls::Identity;
+
+const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
+
+/// The owners of the dialler's cells. A cluster without campaigns need not run any.
+#[derive(Clone)]
+pub(super) struct LeadClient {
+    owners: Owners,
+    log: SharedLog,
+}
+
+impl LeadClient {
+    pub fn new(platform: &Platform) -> Self {
+        let owners = Owners::by_lease(platform, Identity::Dialler, "dialler", REQUEST_TIME_MAX);
+        Self { owners, log: platform.log.clone() }
+    }
+
+    pub async fn export(&self, company: &Company, address: &str) -> Result<ExportLeadsResponse, Status> {
+        if !ever_owned(&self.log, LogName::Campaigns, company.cell).await? {
+            return Ok(ExportLeadsResponse::default());
+        }
+        let ask = |channel: Channel, _: Duration| {
+            let request = ExportLeadsRequest {
+                company_id: company.company_id.to_string(),
+                address: address.to_owned(),
+            };
+            async move { LeadDataServiceClient::new(channel).export_leads(request).await }
+        };
+        Box::pin(self.owners.ask(Some(company.cell), REQUEST_TIME_MAX, ask)).await
+    }
+
+    /// Closes the leads of an address, or else all leads of the company.
+    pub async fn erase(&self, company: &Company, address: Option<&str>) -> Result<(), Status> {
+        if !ever_owned(&self.log, LogName::Campaigns, company.cell).await? {
+            return Ok(());
+        }
+        let ask = |channel: Channel, _: Duration| {
+            let request = EraseLeadsRequest {
+                company_id: company.company_id.to_string(),
+                address: address.unwrap_or_default().to_owned(),
+                everyone: address.is_none(),
+            };
+            async move { LeadDataServiceClient::new(channel).erase_leads(request).await }
+        };
+        Box::pin(self.owners.ask(Some(company.cell), REQUEST_TIME_MAX, ask)).await.map(drop)
+    }
+}
