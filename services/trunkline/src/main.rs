@@ -115,8 +115,8 @@ enum Command {
     Margin(billing::margin::MarginArgs),
     /// Print everything recorded about one contact: facts, report intervals, invoice items.
     Contact(inspect::contact::ContactArgs),
-    /// Import a campaign's call list, or fetch its rows with their results.
-    #[command(subcommand)]
+    /// Import a campaign's call list, fetch its results, or say why a person was or was not called.
+    #[command(subcommand, visible_alias = "lead")]
     Leads(campaigns::leads::LeadsCommand),
     /// Load a running cluster with the calls of a scenario, check thresholds, and find its capacity.
     Load(load::LoadArgs),

@@ -33,6 +33,10 @@ pub(crate) enum LeadsCommand {
     Import(ImportArgs),
     /// Write the rows of a list, in their order, with their results.
     Results(ResultsArgs),
+    /// Say why a person was or was not called, now or at another instant.
+    Explain(super::numbers::ExplainArgs),
+    /// Load a company's copy of a do-not-call registry.
+    Registry(super::numbers::RegistryArgs),
 }
 
 #[derive(Args)]
@@ -96,6 +100,8 @@ fn column(text: &str) -> Result<ListColumn, String> {
 pub(crate) async fn run(command: LeadsCommand) -> Result<(), Failure> {
     match command {
         LeadsCommand::Import(args) => Box::pin(args.run()).await,
+        LeadsCommand::Explain(args) => Box::pin(args.run()).await,
+        LeadsCommand::Registry(args) => Box::pin(args.run()).await,
         LeadsCommand::Results(args) => args.run().await,
     }
 }
@@ -108,7 +114,7 @@ impl CampaignArgs {
     }
 }
 
-fn refused(status: Status) -> Failure {
+pub(super) fn refused(status: Status) -> Failure {
     use tonic::Code::{FailedPrecondition, InvalidArgument, NotFound};
     match status.code() {
         InvalidArgument | NotFound | FailedPrecondition => Failure::usage(status.message()),

@@ -1,3 +1,4 @@
 //! The commands of campaigns.
 
 pub(crate) mod leads;
+mod numbers;
