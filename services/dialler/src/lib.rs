@@ -8,19 +8,24 @@
 //! | a tenure's handle for requests; what the cells of a process share | `port.rs`; `context.rs` |
 //! | ask the media nodes, and tick; send permits and demands | `ticks.rs`; `effects.rs` |
 //! | gRPC | `api/` |
+//! | upload, import and results of lists; funnel and compliance | `lists/`; `reports/` |
 
 mod api;
 mod config;
 mod context;
 mod effects;
+mod lists;
 mod owner;
 mod port;
+mod reports;
 mod ticks;
 
 use std::net::TcpListener;
 use std::sync::Arc;
 
 use trunkline_model::vocabulary::{Cell, LogName, Millis};
+use trunkline_proto::dialler::v1::campaign_report_service_server::CampaignReportServiceServer;
+use trunkline_proto::dialler::v1::lead_list_service_server::LeadListServiceServer;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::cells::each_cell;
 use trunkline_runtime::host::owned_cells::OwnedCells;
@@ -32,6 +37,8 @@ use trunkline_runtime::shutdown::Shutdown;
 use crate::api::DiallerApi;
 pub use crate::config::DiallerConfig;
 use crate::context::Context;
+use crate::lists::ListApi;
+use crate::reports::ReportApi;
 
 /// Runs the dialler until shutdown: answers on `listener`, owns its share of the cells, and stands by for the others.
 ///
@@ -70,5 +77,9 @@ pub async fn run(
             });
         }
     });
-    platform.serve(listener, api::routes(DiallerApi::new(context, cells)), &shutdown).await
+    let api = DiallerApi::new(context, cells);
+    let routes = api::routes(api.clone())
+        .add_service(LeadListServiceServer::new(ListApi::new(api.clone())))
+        .add_service(CampaignReportServiceServer::new(ReportApi(api)));
+    platform.serve(listener, routes, &shutdown).await
 }

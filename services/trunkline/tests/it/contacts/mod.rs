@@ -3,6 +3,7 @@
 mod callback;
 mod campaigns;
 mod digital;
+mod lists;
 mod load;
 mod outbound;
 mod oversight;

@@ -1,0 +1,341 @@
+//! Imports a file, or the leads of a request.
+//!
+//! A file's list has an id that follows from its rows, and stored lines are skipped. So the same file changes nothing, and
+//! resumes an import that broke off. Its leads are called only after its last row.
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+
+use parking_lot::Mutex;
+use sha2::Digest as _;
+use tokio::sync::mpsc;
+use tonic::Status;
+use trunkline_dialler_rules::list::{
+    Columns, RowRefusal, RowRules, country_of, has_number_plan, remark_text,
+};
+use trunkline_dialler_rules::{ListRecord, NewRow, hex};
+use trunkline_model::facts::InboxKind;
+use trunkline_model::facts::campaigns::{Campaign, RowFate};
+use trunkline_model::vocabulary::{CampaignId, CompanyId, ListId};
+use trunkline_proto::dialler::v1 as pb;
+use trunkline_replay::table::stream::NumberedRow;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+
+use super::file::{ListFile, chosen_roles, obstacle};
+use super::results::shown_row;
+use super::{ListApi, blocking, invalid};
+use crate::port::Port;
+
+const PREVIEW_ROW_COUNT: usize = 20;
+/// The rows that are read ahead while others are stored, and the most leads of one request.
+const BATCH_ROW_COUNT: usize = 1_000;
+const RUNNING_COUNT_MAX: usize = 4;
+const TITLE_LEN_MAX: usize = 200;
+
+/// The imports of this process that run or have failed. The store has their rows.
+#[derive(Default)]
+pub(super) struct Imports {
+    files: Mutex<BTreeMap<ListId, (CampaignId, pb::LeadList)>>,
+    /// Held by a request that adds leads, while it numbers their lines.
+    adding: tokio::sync::Mutex<()>,
+}
+
+impl Imports {
+    /// The lists of a campaign, newest first.
+    pub fn lists(&self, port: &Port, campaign_id: &CampaignId) -> Result<Vec<pb::LeadList>, Status> {
+        // Before the store, so that an import that ends meanwhile is in one of the two.
+        let mut own = self.files.lock().clone();
+        own.retain(|_, (of, _)| of == campaign_id);
+        let stored = port.read(|index| index.lists(campaign_id))?;
+        let mut lists = Vec::new();
+        for list in &stored {
+            let import =
+                own.remove(&list.list_id).filter(|_| list.imported_at.or(list.withdrawn_at).is_none());
+            let ListRecord { taken_count, merged_count, refused_count, .. } = *list;
+            let progress = |(_, it)| pb::LeadList { taken_count, merged_count, refused_count, ..it };
+            lists.push(import.map_or_else(|| shown(list), progress));
+        }
+        lists.extend(own.into_values().map(|(_, it)| it));
+        lists.reverse();
+        Ok(lists)
+    }
+
+    /// Notes an import; `false` when it runs already.
+    fn begin(&self, list_id: &ListId, campaign_id: &CampaignId, list: &pb::LeadList) -> Result<bool, Status> {
+        let mut files = self.files.lock();
+        if files.get(list_id).is_some_and(|(_, it)| it.error.is_empty()) {
+            return Ok(false);
+        }
+        files.retain(|_, (of, it)| it.error.is_empty() || of != campaign_id);
+        if files.values().filter(|(_, it)| it.error.is_empty()).count() >= RUNNING_COUNT_MAX {
+            let message = format!("{RUNNING_COUNT_MAX} imports are running: try again when one has ended");
+            return Err(status_of(RejectionKind::ResourceExhausted, "TOO_MANY_IMPORTS", message));
+        }
+        files.insert(list_id.clone(), (campaign_id.clone(), list.clone()));
+        Ok(true)
+    }
+
+    fn end(&self, list_id: &ListId, result: Result<(), Status>) {
+        let mut files = self.files.lock();
+        match (result, files.get_mut(list_id)) {
+            (Err(status), Some((_, list))) => {
+                tracing::warn!(%list_id, cause = status.message(), "the import of a list broke off");
+                (list.state, list.error) = ("failed".to_owned(), broke_off(status.message()));
+            }
+            _ => drop(files.remove(list_id)),
+        }
+    }
+}
+
+fn broke_off(cause: &str) -> String {
+    format!(
+        "the import broke off ({cause}), and none of its leads is called: import the same file again to go on"
+    )
+}
+
+/// A list that no import of this process is adding to.
+fn shown(list: &ListRecord) -> pb::LeadList {
+    let (state, error) = match (list.withdrawn_at, list.imported_at) {
+        (Some(_), _) => ("withdrawn", String::new()),
+        (None, Some(_)) => ("imported", String::new()),
+        (None, None) => ("failed", broke_off("the dialler was restarted")),
+    };
+    pb::LeadList {
+        list_id: list.list_id.to_string(),
+        title: list.title.clone(),
+        state: state.to_owned(),
+        row_count: list.taken_count + list.merged_count + list.refused_count,
+        taken_count: list.taken_count,
+        merged_count: list.merged_count,
+        refused_count: list.refused_count,
+        imported_at_ms: list.imported_at.map_or(0, |it| it.0),
+        error,
+        columns: list.columns.clone(),
+    }
+}
+
+/// The campaign that rows go to, and how they are read.
+struct Destination {
+    port: Port,
+    company_id: CompanyId,
+    campaign_id: CampaignId,
+    format: pb::ListFormat,
+    by_email: bool,
+}
+
+impl Destination {
+    fn new(
+        (port, company_id, campaign): (Port, CompanyId, Campaign),
+        format: Option<pb::ListFormat>,
+    ) -> Result<Self, Status> {
+        let mut format = format.unwrap_or_default();
+        format.country = match format.country.to_uppercase().as_str() {
+            "" => campaign.caller_id.as_ref().and_then(country_of).unwrap_or_default().to_owned(),
+            code if has_number_plan(code) => code.to_owned(),
+            code => {
+                return Err(invalid(
+                    "UNKNOWN_COUNTRY",
+                    format!("`{code:.20}` is no country: expected a code such as DE or GB"),
+                ));
+            }
+        };
+        let by_email = port.context().with_directory(|directory, now| {
+            let inbox = campaign.inbox_id.as_ref().and_then(|it| directory.inbox(it, now));
+            inbox.is_some_and(|it| it.kind() == InboxKind::Email)
+        });
+        Ok(Self { port, company_id, campaign_id: campaign.campaign_id, format, by_email })
+    }
+
+    fn rules(&self, columns: Columns) -> RowRules {
+        let now = self.port.context().platform.clock.now();
+        RowRules { columns, country: self.format.country.clone(), by_email: self.by_email, now }
+    }
+
+    fn check(&self, columns: &Columns) -> Result<(), Status> {
+        obstacle(columns, &self.format, self.by_email)
+            .map_or(Ok(()), |why| Err(invalid("UNUSABLE_COLUMNS", why)))
+    }
+
+    /// The id of the list with this content, and the list if it exists. A withdrawn list makes room for a new one.
+    async fn list(&self, content: &[u8]) -> Result<(ListId, Option<ListRecord>), Status> {
+        // Keyed, because the plain hash of a short list would give its numbers away.
+        let key = Box::pin(self.port.context().platform.keys.digest_key(&self.company_id)).await?;
+        let mut generation = 0;
+        loop {
+            let digest = key.digest(&format!("list {} {generation}", self.campaign_id), content);
+            let list_id =
+                ListId::from_name(&hex(&digest, 10)).map_err(|error| Status::internal(error.to_string()))?;
+            let list = self.port.read(|index| index.list(&list_id))?;
+            if list.as_ref().is_none_or(|it| it.withdrawn_at.is_none()) {
+                return Ok((list_id, list));
+            }
+            generation += 1;
+        }
+    }
+
+    async fn finish(
+        &self,
+        list_id: &ListId,
+        title: String,
+        columns: Vec<String>,
+    ) -> Result<ListRecord, Status> {
+        let (company_id, campaign_id, list_id) =
+            (self.company_id.clone(), self.campaign_id.clone(), list_id.clone());
+        self.port.decide(move |it| it.finish_list(&company_id, &campaign_id, &list_id, title, columns)).await
+    }
+
+    /// Stores the rows of a file below the line `stored`, while a thread reads the next ones.
+    async fn store(
+        &self,
+        file: ListFile,
+        list_id: &ListId,
+        title: String,
+        stored: u64,
+    ) -> Result<(), Status> {
+        let (rules, columns) = (self.rules(file.columns.clone()), file.columns.names.clone());
+        let (batches, mut read) = mpsc::channel(1);
+        let reading = tokio::task::spawn_blocking(move || {
+            let mut batch = Vec::new();
+            file.rows(|row| {
+                if row.0 as u64 > stored {
+                    batch.push(new_row(&rules, row));
+                }
+                let full = batch.len() == BATCH_ROW_COUNT;
+                let closed = full && batches.blocking_send(std::mem::take(&mut batch)).is_err();
+                if closed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            })?;
+            Ok::<_, Status>(batch)
+        });
+        while let Some(rows) = read.recv().await {
+            self.port.add_rows(&self.company_id, &self.campaign_id, list_id, rows).await?;
+        }
+        let rest = reading.await.map_err(|error| Status::internal(error.to_string()))??;
+        self.port.add_rows(&self.company_id, &self.campaign_id, list_id, rest).await?;
+        self.finish(list_id, title, columns).await.map(drop)
+    }
+}
+
+fn new_row(rules: &RowRules, (line, cells): NumberedRow) -> NewRow {
+    let lead = cells.as_ref().map_err(|_| RowRefusal::OpenQuote).and_then(|it| rules.read(it));
+    // A record of the log has room for many rows of the usual limit, and an overlong one is not kept.
+    let cells = cells.ok().filter(|_| lead != Err(RowRefusal::TooLong)).unwrap_or_default();
+    NewRow { line_number: line as u64, cells, lead }
+}
+
+impl ListApi {
+    async fn open(&self, to: &Destination, upload_id: &str) -> Result<ListFile, Status> {
+        let file = self.uploads.file(&to.company_id, upload_id, self.api.context.platform.clock.now())?;
+        let format = to.format.clone();
+        blocking(move || ListFile::open(file, &format)).await
+    }
+
+    pub(super) async fn preview(
+        &self,
+        request: pb::PreviewListRequest,
+    ) -> Result<pb::PreviewListResponse, Status> {
+        let to =
+            Destination::new(self.api.campaign(&request.company_id, &request.campaign_id)?, request.format)?;
+        let file = self.open(&to, &request.upload_id).await?;
+        blocking(move || {
+            let (rules, mut rows) = (to.rules(file.columns.clone()), Vec::new());
+            file.rows(|row| {
+                rows.push(previewed(new_row(&rules, row)));
+                if rows.len() < PREVIEW_ROW_COUNT {
+                    ControlFlow::Continue(())
+                } else {
+                    ControlFlow::Break(())
+                }
+            })?;
+            let obstacle = obstacle(&file.columns, &to.format, to.by_email).unwrap_or_default();
+            let named = rules.columns.names.into_iter().zip(rules.columns.roles);
+            let columns =
+                named.map(|(name, role)| pb::ListColumn { name, role: role.as_str().to_owned() }).collect();
+            let format = Some(pb::ListFormat { columns, ..to.format });
+            Ok(pb::PreviewListResponse { format, sheets: file.sheets, rows, obstacle })
+        })
+        .await
+    }
+
+    pub(super) async fn import(
+        &self,
+        request: pb::ImportListRequest,
+    ) -> Result<pb::ImportListResponse, Status> {
+        let to =
+            Destination::new(self.api.campaign(&request.company_id, &request.campaign_id)?, request.format)?;
+        if request.title.chars().count() > TITLE_LEN_MAX {
+            return Err(invalid("TITLE_TOO_LONG", format!("a title has at most {TITLE_LEN_MAX} characters")));
+        }
+        let file = self.open(&to, &request.upload_id).await?;
+        to.check(&file.columns)?;
+        let ((row_count, mut hash), file) = blocking(move || Ok((file.survey()?, file))).await?;
+        let roles: Vec<&str> = file.columns.roles.iter().map(|it| it.as_str()).collect();
+        hash.update([to.format.country.clone(), roles.join(","), file.columns.names.join("\n")].join("\n"));
+        let (list_id, stored) = to.list(&hash.finalize()).await?;
+        if let Some(list) = stored.as_ref().filter(|it| it.imported_at.is_some()) {
+            self.uploads.forget(&request.upload_id);
+            return Ok(pb::ImportListResponse { list: Some(shown(list)), repeated_import: true });
+        }
+        let list = pb::LeadList {
+            list_id: list_id.to_string(),
+            title: request.title.clone(),
+            state: "importing".to_owned(),
+            row_count,
+            columns: file.columns.names.clone(),
+            ..pb::LeadList::default()
+        };
+        let begun = self.imports.begin(&list_id, &to.campaign_id, &list)?;
+        self.uploads.forget(&request.upload_id);
+        if begun {
+            let (imports, title, stored) =
+                (self.imports.clone(), request.title, stored.map_or(0, |it| it.last_line_number));
+            tokio::spawn(async move { imports.end(&list_id, to.store(file, &list_id, title, stored).await) });
+        }
+        Ok(pb::ImportListResponse { list: Some(list), repeated_import: !begun })
+    }
+
+    /// Appends to the campaign's one list for requests, whose columns grow with what the requests name.
+    pub(super) async fn add(&self, request: pb::AddLeadsRequest) -> Result<pb::AddLeadsResponse, Status> {
+        let to =
+            Destination::new(self.api.campaign(&request.company_id, &request.campaign_id)?, request.format)?;
+        if !(1..=BATCH_ROW_COUNT).contains(&request.leads.len()) {
+            return Err(invalid("BAD_LEAD_COUNT", format!("a request has 1 to {BATCH_ROW_COUNT} leads")));
+        }
+        let _adding = self.imports.adding.lock().await;
+        let (list_id, stored) = to.list(b"api").await?;
+        let (mut names, last_line) = stored.map_or((Vec::new(), 0), |it| (it.columns, it.last_line_number));
+        let mut named: Vec<&String> = request.leads.iter().flat_map(|it| it.values.keys()).collect();
+        named.sort_unstable();
+        named.dedup();
+        named.retain(|it| !it.is_empty() && !names.contains(it));
+        names.extend(named.into_iter().cloned());
+        let rules = to.rules(Columns::new(&names, &chosen_roles(&to.format)?));
+        to.check(&rules.columns)?;
+        let row = |(line, lead): (u64, &pb::LeadValues)| {
+            let cells = names.iter().map(|name| lead.values.get(name).map_or("", |it| it.trim()).to_owned());
+            new_row(&rules, (line as usize, Ok(cells.collect())))
+        };
+        let rows = (last_line + 1..).zip(&request.leads).map(row).collect();
+        let rows = to.port.add_rows(&to.company_id, &to.campaign_id, &list_id, rows).await?;
+        let list = to.finish(&list_id, "API".to_owned(), names).await?;
+        Ok(pb::AddLeadsResponse {
+            list: Some(shown(&list)),
+            rows: rows.iter().map(|it| shown_row(it, Vec::new())).collect(),
+        })
+    }
+}
+
+fn previewed(row: NewRow) -> pb::LeadRow {
+    let (fate, remark, numbers) = match &row.lead {
+        Ok(lead) => (RowFate::Taken, lead.notice.map_or("", |it| it.as_str()), lead.numbers.as_slice()),
+        Err(refusal) => (RowFate::Refused, refusal.as_str(), &[][..]),
+    };
+    pb::LeadRow {
+        line_number: row.line_number,
+        fate: fate.as_str().to_owned(),
+        remark: remark.to_owned(),
+        remark_text: remark_text(remark).to_owned(),
+        numbers: numbers.iter().map(|it| it.reveal().to_owned()).collect(),
+        cells: row.cells,
+        lead_id: String::new(),
+    }
+}

@@ -1,0 +1,166 @@
+//! Call lists: their upload, their import, and their rows with the results.
+
+pub(crate) mod download;
+mod file;
+mod import;
+mod results;
+mod uploads;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::stream::BoxStream;
+use futures::{StreamExt as _, TryStreamExt as _};
+use jiff::tz::TimeZone;
+use tonic::{Request, Response, Status};
+use trunkline_dialler_rules::ListRecord;
+use trunkline_model::facts::campaigns::Campaign;
+use trunkline_model::vocabulary::{CampaignId, ListId};
+use trunkline_proto::dialler::v1 as pb;
+use trunkline_proto::dialler::v1::lead_list_service_server::LeadListService;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+
+use self::import::Imports;
+use self::uploads::Uploads;
+use crate::api::{DiallerApi, id, invalid};
+use crate::port::Port;
+
+/// The most lists in an answer.
+const LIST_COUNT_MAX: usize = 200;
+/// The rows of one read of the store.
+pub(crate) const READ_COUNT: usize = 1_000;
+const EXPIRE_EVERY: Duration = Duration::from_secs(60);
+
+/// Answers `LeadListService`.
+#[derive(Clone)]
+pub(crate) struct ListApi {
+    api: DiallerApi,
+    uploads: Arc<Uploads>,
+    imports: Arc<Imports>,
+}
+
+impl ListApi {
+    /// Removes the files that an earlier process left behind.
+    pub fn new(api: DiallerApi) -> Self {
+        let uploads = Arc::new(Uploads::new(scratch_folder(&api)));
+        let (kept, clock) = (Arc::downgrade(&uploads), api.context.platform.clock.clone());
+        tokio::spawn(async move {
+            while kept.upgrade().map(|it| it.expire(clock.now())).is_some() {
+                tokio::time::sleep(EXPIRE_EVERY).await;
+            }
+        });
+        Self { api, uploads, imports: Arc::default() }
+    }
+}
+
+fn scratch_folder(api: &DiallerApi) -> PathBuf {
+    api.context.platform.data_dir.join("dialler/scratch")
+}
+
+/// A path for a file that is about to be downloaded.
+pub(crate) fn scratch_file(api: &DiallerApi) -> PathBuf {
+    scratch_folder(api).join(api.context.platform.mint.name())
+}
+
+/// Paths are the operator's business, so the cause goes to the log.
+fn disk_failed(error: &(dyn std::error::Error + 'static)) -> Status {
+    tracing::warn!(error, "could not use the folder for lists");
+    Status::internal("the dialler could not use its folder for lists")
+}
+
+/// Runs work that reads files or many rows.
+pub(crate) async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Status> + Send + 'static,
+) -> Result<T, Status> {
+    tokio::task::spawn_blocking(work).await.map_err(|error| Status::internal(error.to_string()))?
+}
+
+/// The zone of a campaign's days.
+pub(crate) fn zone_of(port: &Port, campaign: &Campaign) -> TimeZone {
+    port.context().with_directory(|directory, now| {
+        let operator = directory.operator(now).map_or("", |it| it.time_zone.as_str());
+        let name = if campaign.time_zone.is_empty() { operator } else { campaign.time_zone.as_str() };
+        TimeZone::get(name).unwrap_or(TimeZone::UTC)
+    })
+}
+
+/// A list of this campaign.
+fn list_of(port: &Port, campaign_id: &CampaignId, list_id: &str) -> Result<ListRecord, Status> {
+    let list_id: ListId = id(list_id)?;
+    let list = port.read(|index| index.list(&list_id))?.filter(|it| it.campaign_id == *campaign_id);
+    list.ok_or_else(|| status_of(RejectionKind::NotFound, "UNKNOWN_LIST", "the campaign has no such list"))
+}
+
+#[tonic::async_trait]
+impl LeadListService for ListApi {
+    type DownloadListResultsStream = BoxStream<'static, Result<pb::DownloadListResultsResponse, Status>>;
+
+    async fn upload_list_part(
+        &self,
+        request: Request<pb::UploadListPartRequest>,
+    ) -> Result<Response<pb::UploadListPartResponse>, Status> {
+        let (part, platform) = (request.into_inner(), &self.api.context.platform);
+        let (_, company_id, _) = self.api.campaign(&part.company_id, &part.campaign_id)?;
+        let (uploads, new_id, now) = (self.uploads.clone(), platform.mint.name(), platform.clock.now());
+        blocking(move || uploads.store(&company_id, &part, new_id, now)).await.map(Response::new)
+    }
+
+    async fn preview_list(
+        &self,
+        request: Request<pb::PreviewListRequest>,
+    ) -> Result<Response<pb::PreviewListResponse>, Status> {
+        self.preview(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn import_list(
+        &self,
+        request: Request<pb::ImportListRequest>,
+    ) -> Result<Response<pb::ImportListResponse>, Status> {
+        self.import(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn add_leads(
+        &self,
+        request: Request<pb::AddLeadsRequest>,
+    ) -> Result<Response<pb::AddLeadsResponse>, Status> {
+        self.add(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn list_lead_lists(
+        &self,
+        request: Request<pb::ListLeadListsRequest>,
+    ) -> Result<Response<pb::ListLeadListsResponse>, Status> {
+        let request = request.into_inner();
+        let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
+        let mut lists = self.imports.lists(&port, &campaign.campaign_id)?;
+        lists.truncate(LIST_COUNT_MAX);
+        Ok(Response::new(pb::ListLeadListsResponse { lists }))
+    }
+
+    async fn list_rows(
+        &self,
+        request: Request<pb::ListRowsRequest>,
+    ) -> Result<Response<pb::ListRowsResponse>, Status> {
+        let request = request.into_inner();
+        let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
+        let list = list_of(&port, &campaign.campaign_id, &request.list_id)?;
+        results::page(&port, list, &request).await.map(Response::new)
+    }
+
+    async fn download_list_results(
+        &self,
+        request: Request<pb::DownloadListResultsRequest>,
+    ) -> Result<Response<Self::DownloadListResultsStream>, Status> {
+        let request = request.into_inner();
+        let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
+        let list = list_of(&port, &campaign.campaign_id, &request.list_id)?;
+        let parts = results::download(port, &campaign, list, &scratch_file(&self.api), &request.format)?;
+        let parts = parts.map_ok(|it| pb::DownloadListResultsResponse {
+            content: it.content,
+            content_type: it.content_type,
+            file_name: it.file_name,
+        });
+        Ok(Response::new(parts.boxed()))
+    }
+}

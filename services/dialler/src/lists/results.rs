@@ -1,0 +1,175 @@
+//! The client's rows as it sent them, with what became of them.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use futures::stream::BoxStream;
+use tokio::runtime::Handle;
+use tonic::Status;
+use trunkline_dialler_rules::list::remark_text;
+use trunkline_dialler_rules::{Index, ListRecord, RowRecord};
+use trunkline_exports::{Column, Kind, Table, Value};
+use trunkline_model::facts::campaigns::{Campaign, RowFate};
+use trunkline_model::facts::decode_answers;
+use trunkline_proto::dialler::v1 as pb;
+
+use super::download::{Download, FilePart};
+use super::{READ_COUNT, blocking, invalid, zone_of};
+use crate::port::Port;
+
+/// The rows of an answer.
+const PAGE_ROW_COUNT: usize = 100;
+
+/// They follow the client's own columns. The answers of scripts follow them.
+const RESULT_COLUMNS: [Column; 12] = [
+    Column::new("list_line", Kind::Whole),
+    Column::new("import_fate", Kind::Text),
+    Column::new("import_remark", Kind::Text),
+    Column::new("lead_id", Kind::Text),
+    Column::new("lead_state", Kind::Text),
+    Column::new("close_reason", Kind::Text),
+    Column::new("attempt_count", Kind::Whole),
+    Column::new("last_attempt_at", Kind::Time),
+    Column::new("last_outcome", Kind::Text),
+    Column::new("wrap_up_code", Kind::Text),
+    Column::new("next_attempt_at", Kind::Time),
+    Column::new("contact_id", Kind::Text),
+];
+
+pub(super) fn shown_row(row: &RowRecord, cells: Vec<String>) -> pb::LeadRow {
+    pb::LeadRow {
+        line_number: row.line_number,
+        fate: row.fate.as_str().to_owned(),
+        remark: row.remark.clone(),
+        remark_text: remark_text(&row.remark).to_owned(),
+        cells,
+        numbers: Vec::new(),
+        lead_id: if row.fate == RowFate::Refused { String::new() } else { row.lead_id.to_string() },
+    }
+}
+
+pub(super) async fn page(
+    port: &Port,
+    list: ListRecord,
+    request: &pb::ListRowsRequest,
+) -> Result<pb::ListRowsResponse, Status> {
+    let fate = RowFate::parse(&request.fate);
+    if fate.is_none() && !request.fate.is_empty() {
+        return Err(invalid("UNKNOWN_FATE", "fate is taken, merged or refused"));
+    }
+    let (reader, mut after) = (port.clone(), request.after_line_number.min(list.last_line_number));
+    let found = blocking(move || {
+        let mut found = Vec::new();
+        while found.len() <= PAGE_ROW_COUNT {
+            let rows = reader.read(|index| index.rows(&list.list_id, after + 1, READ_COUNT))?;
+            let Some(last) = rows.last() else { break };
+            after = last.line_number;
+            found.extend(rows.into_iter().filter(|it| fate.is_none_or(|fate| it.fate == fate)));
+        }
+        Ok(found)
+    });
+    let (found, mut rows) = (found.await?, Vec::new());
+    for row in found.iter().take(PAGE_ROW_COUNT) {
+        rows.push(shown_row(row, port.cells(&row.sealed_cells).await?));
+    }
+    Ok(pb::ListRowsResponse { rows, more: found.len() > PAGE_ROW_COUNT })
+}
+
+pub(super) fn download(
+    port: Port,
+    campaign: &Campaign,
+    list: ListRecord,
+    path: &Path,
+    format: &str,
+) -> Result<BoxStream<'static, Result<FilePart, Status>>, Status> {
+    let fields = answer_fields(&port, &list, campaign);
+    let answers = fields.iter().map(|it| Column::titled(&format!("answer_{it}")));
+    let columns =
+        list.columns.iter().map(|it| Column::titled(it)).chain(RESULT_COLUMNS).chain(answers).collect();
+    let table = Table { name: "results", columns, time_zone: zone_of(&port, campaign) };
+    let name =
+        format!("{}-results", list.title.rsplit_once('.').map_or(list.title.as_str(), |(stem, _)| stem));
+    let runtime = Handle::current();
+    Download::start(path, (&name, format), table, move |file| {
+        let mut after = 0;
+        loop {
+            let rows = port.read(|index| {
+                let rows = index.rows(&list.list_id, after + 1, READ_COUNT).into_iter();
+                rows.map(|row| (result(index, &list, &row), row)).collect::<Vec<_>>()
+            })?;
+            let Some((_, last)) = rows.last() else { return Ok(()) };
+            after = last.line_number;
+            for ((result, sealed_answers), row) in rows {
+                let mut cells = runtime.block_on(port.cells(&row.sealed_cells))?;
+                // A refused row may have more cells than there are columns: the last column takes them.
+                if let Some(last) = list.columns.len().checked_sub(1).filter(|last| *last < cells.len()) {
+                    let rest = cells.split_off(last).join(" ");
+                    cells.push(rest.trim_end().to_owned());
+                }
+                cells.resize(list.columns.len(), String::new());
+                let mut answers = BTreeMap::new();
+                for sealed in &sealed_answers {
+                    answers.extend(decode_answers(&runtime.block_on(port.open(sealed))?));
+                }
+                let answers =
+                    fields.iter().map(|it| Value::text(answers.get(it).cloned().unwrap_or_default()));
+                file.row(
+                    &cells.into_iter().map(Value::text).chain(result).chain(answers).collect::<Vec<_>>(),
+                )?;
+            }
+        }
+    })
+}
+
+/// The values of [`RESULT_COLUMNS`], and the sealed answers of the lead's conversations, oldest first.
+fn result(index: Index<'_>, list: &ListRecord, row: &RowRecord) -> (Vec<Value>, Vec<String>) {
+    let mut values = vec![
+        Value::count(row.line_number),
+        Value::text(row.fate.as_str()),
+        Value::text(remark_text(&row.remark)),
+    ];
+    let Some(state) = index.lead(&row.lead_id).filter(|_| row.fate != RowFate::Refused).map(|it| it.state())
+    else {
+        values.resize(RESULT_COLUMNS.len(), Value::Missing);
+        return (values, Vec::new());
+    };
+    let open = state.closed.is_none() && list.withdrawn_at.is_none();
+    let last = state.last_attempt_id.as_ref().and_then(|it| index.attempt(it));
+    values.extend([
+        Value::text(row.lead_id.as_str()),
+        Value::text(if state.calling {
+            "calling"
+        } else if open {
+            "waiting"
+        } else {
+            "closed"
+        }),
+        Value::text(state.closed.map_or(if open { "" } else { "withdrawn" }, |it| it.as_str())),
+        Value::count(state.attempt_count.into()),
+        Value::time(last.as_ref().map_or(0, |it| it.permitted_at.0)),
+        Value::text(state.last_outcome.map_or("", |it| it.as_str())),
+        Value::text(state.last_code.as_str()),
+        Value::time(if open && !state.calling { state.turn().1.0 } else { 0 }),
+        Value::text(
+            last.filter(|it| it.node_id.is_some())
+                .map(|it| it.attempt_id.contact_id().to_string())
+                .unwrap_or_default(),
+        ),
+    ]);
+    (values, state.attempts.iter().flat_map(|(attempt_id, _)| index.answers(attempt_id)).collect())
+}
+
+/// The fields of the scripts that the campaign's agents see, each once.
+fn answer_fields(port: &Port, list: &ListRecord, campaign: &Campaign) -> Vec<String> {
+    port.context().with_directory(|directory, now| {
+        let own = directory.scripts(now).filter(|it| it.company_id == list.company_id);
+        let shown = own.filter(|it| it.queues.is_empty() || it.queues.contains(&campaign.queue_id));
+        let mut names = Vec::new();
+        for field in shown.flat_map(|it| it.fields()) {
+            if !names.contains(&field.name) {
+                names.push(field.name.clone());
+            }
+        }
+        names
+    })
+}

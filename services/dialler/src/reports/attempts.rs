@@ -1,0 +1,261 @@
+//! The settled attempts of a period, added up or written to a file. An attempt belongs to the time of its permit.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use futures::stream::BoxStream;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use tokio::runtime::Handle;
+use tonic::Status;
+use trunkline_dialler_rules::compliance::ComplianceTally;
+use trunkline_dialler_rules::{AttemptRecord, Settlement};
+use trunkline_exports::{Column, Kind, Table, Value};
+use trunkline_model::facts::campaigns::{AttemptOutcome, Campaign};
+use trunkline_model::vocabulary::{CampaignId, Millis, Timestamp};
+use trunkline_proto::dialler::v1 as pb;
+
+use super::Counts;
+use crate::api::invalid;
+use crate::lists::download::{Download, FilePart};
+use crate::lists::{READ_COUNT, zone_of};
+use crate::port::Port;
+
+const QUARTER: Millis = Millis::from_secs(900);
+/// 366 days, and room for changes of the clocks.
+const PERIOD_MAX: Millis = Millis::from_secs(366 * 86_400 + 7_200);
+
+const COLUMNS: [Column; 23] = [
+    Column::new("permitted_at", Kind::Time),
+    Column::new("attempt_id", Kind::Text),
+    Column::new("lead_id", Kind::Text),
+    Column::new("list_id", Kind::Text),
+    Column::new("list_line", Kind::Whole),
+    Column::new("number", Kind::Text),
+    Column::new("mode", Kind::Text),
+    Column::new("cause", Kind::Text),
+    Column::new("attempt_number", Kind::Whole),
+    Column::new("outcome", Kind::Text),
+    Column::new("sip_status", Kind::Whole),
+    Column::new("ring", Kind::Duration),
+    Column::new("talk", Kind::Duration),
+    Column::new("wrap_up_code", Kind::Text),
+    Column::new("contact_id", Kind::Text),
+    Column::new("local_times", Kind::Text),
+    Column::new("rule_sets", Kind::Text),
+    Column::new("directory_revision", Kind::Whole),
+    Column::new("consent_at", Kind::Time),
+    Column::new("registry_dated_at", Kind::Time),
+    Column::new("budget_connected", Kind::Whole),
+    Column::new("budget_abandoned", Kind::Whole),
+    Column::new("budget_uncovered", Kind::Whole),
+];
+
+/// The attempts of one campaign in one period. Its methods block.
+pub(super) struct Attempts {
+    port: Port,
+    campaign_id: CampaignId,
+    period: String,
+    zone: TimeZone,
+    bounds: (Timestamp, Timestamp),
+}
+
+impl Attempts {
+    /// `present` formats the present as the period that an empty one stands for.
+    pub fn of(port: Port, campaign: &Campaign, period: &str, present: &str) -> Result<Self, Status> {
+        let zone = zone_of(&port, campaign);
+        let now = port.context().platform.clock.now();
+        let period = if period.is_empty() {
+            date_of(now, &zone).strftime(present).to_string()
+        } else {
+            period.to_owned()
+        };
+        let bounds = bounds(&period, &zone).ok_or_else(|| {
+            invalid(
+                "MALFORMED_PERIOD",
+                "expected 2027-03, 2027-03-15, or two of these with `..` between, at most 366 days apart",
+            )
+        })?;
+        Ok(Self { port, campaign_id: campaign.campaign_id.clone(), period, zone, bounds })
+    }
+
+    fn each(
+        &self,
+        mut take: impl FnMut(&AttemptRecord, &Settlement) -> Result<(), Status>,
+    ) -> Result<(), Status> {
+        let ((from, to), mut last) = (self.bounds, None);
+        loop {
+            let mut page = self
+                .port
+                .read(|index| index.attempts(&self.campaign_id, from, to, last.as_ref(), READ_COUNT))?;
+            for attempt in &page {
+                if let Some(settlement) =
+                    attempt.settlement.as_ref().filter(|it| it.outcome != AttemptOutcome::NotPlaced)
+                {
+                    take(attempt, settlement)?;
+                }
+            }
+            last = page.pop();
+            if last.is_none() {
+                return Ok(());
+            }
+        }
+    }
+
+    pub fn by_quarter(&self) -> Result<pb::GetCampaignDayResponse, Status> {
+        let (mut outcomes, mut quarters) = (Counts::default(), BTreeMap::new());
+        self.each(|attempt, Settlement { outcome, talk_ms, .. }| {
+            outcomes.add(outcome.as_str(), 1);
+            let from_ms = attempt.permitted_at.floor_to(QUARTER).0;
+            let quarter =
+                quarters.entry(from_ms).or_insert(pb::CampaignInterval { from_ms, ..Default::default() });
+            quarter.attempt_count += 1;
+            quarter.connected_count += u64::from(*outcome == AttemptOutcome::Connected);
+            quarter.abandoned_count += u64::from(*outcome == AttemptOutcome::Abandoned);
+            quarter.talk_ms += talk_ms.0;
+            Ok(())
+        })?;
+        Ok(pb::GetCampaignDayResponse {
+            outcomes: outcomes.listed(),
+            intervals: quarters.into_values().collect(),
+        })
+    }
+
+    pub fn compliance(&self) -> Result<pb::GetComplianceReportResponse, Status> {
+        let [mut outcomes, mut rule_sets, mut results] = <[Counts; 3]>::default();
+        let (mut total, mut days) = (ComplianceTally::default(), BTreeMap::<Date, ComplianceTally>::new());
+        self.each(|attempt, settlement| {
+            let AttemptRecord { permitted_at, evidence, .. } = attempt;
+            for tally in [&mut total, days.entry(date_of(*permitted_at, &self.zone)).or_default()] {
+                tally.add(*permitted_at, evidence, settlement.outcome, settlement.ring_ms);
+            }
+            outcomes.add(settlement.outcome.as_str(), 1);
+            evidence.rule_sets.iter().for_each(|it| rule_sets.add(it, 1));
+            if !settlement.wrap_up_code.is_empty() {
+                let before = self
+                    .port
+                    .read(|index| index.lead(&attempt.lead_id).map(|it| it.state_at(*permitted_at)))?;
+                let first = before.is_none_or(|it| !it.codes.contains(&settlement.wrap_up_code));
+                results.add(&settlement.wrap_up_code, first.into());
+            }
+            Ok(())
+        })?;
+        Ok(pb::GetComplianceReportResponse {
+            period: self.period.clone(),
+            time_zone: self.zone.iana_name().unwrap_or("UTC").to_owned(),
+            total: Some(figures(self.period.clone(), total)),
+            days: days.into_iter().map(|(date, tally)| figures(date.to_string(), tally)).collect(),
+            rule_sets: rule_sets.listed(),
+            outcomes: outcomes.listed(),
+            results: results.listed(),
+        })
+    }
+
+    pub fn download(
+        self,
+        path: &Path,
+        format: &str,
+    ) -> Result<BoxStream<'static, Result<FilePart, Status>>, Status> {
+        let table = Table { name: "attempts", columns: COLUMNS.to_vec(), time_zone: self.zone.clone() };
+        let (name, runtime) = (format!("{}-attempts-{}", self.campaign_id, self.period), Handle::current());
+        Download::start(path, (&name, format), table, move |file| {
+            self.each(|attempt, settlement| {
+                let AttemptRecord { attempt_id, lead_id, evidence, .. } = attempt;
+                let lead = self.port.read(|index| index.lead(lead_id))?;
+                let called =
+                    lead.iter().flat_map(|it| &it.numbers).find(|it| it.digest == attempt.number_digest);
+                let number = runtime.block_on(self.port.open(called.map_or("", |it| it.sealed.as_str())))?;
+                let time = |at: Option<Timestamp>| Value::time(at.map_or(0, |it| it.0));
+                file.row(&[
+                    Value::time(attempt.permitted_at.0),
+                    Value::text(attempt_id.as_str()),
+                    Value::text(lead_id.as_str()),
+                    Value::text(lead.as_ref().map_or("", |it| it.list_id.as_str())),
+                    lead.as_ref().map_or(Value::Missing, |it| Value::count(it.line_number)),
+                    Value::text(number),
+                    Value::text(attempt.mode.as_str()),
+                    Value::text(evidence.cause.as_str()),
+                    Value::count(evidence.attempt_number.into()),
+                    Value::text(settlement.outcome.as_str()),
+                    if settlement.sip_status == 0 {
+                        Value::Missing
+                    } else {
+                        Value::count(settlement.sip_status.into())
+                    },
+                    Value::Duration(settlement.ring_ms.0),
+                    Value::Duration(settlement.talk_ms.0),
+                    Value::text(settlement.wrap_up_code.as_str()),
+                    attempt
+                        .node_id
+                        .as_ref()
+                        .map_or(Value::Missing, |_| Value::text(attempt_id.contact_id().as_str())),
+                    Value::text(evidence.local_times.join(" ")),
+                    Value::text(evidence.rule_sets.join(" ")),
+                    Value::count(evidence.directory_revision),
+                    time(evidence.consent_at),
+                    time(evidence.registry_dated_at),
+                    Value::count(evidence.connected_count),
+                    Value::count(evidence.abandoned_count),
+                    Value::count(evidence.uncovered_count),
+                ])
+            })
+        })
+    }
+}
+
+fn figures(period: String, tally: ComplianceTally) -> pb::ComplianceFigures {
+    let (abandoned_basis_points, ofcom_basis_points) =
+        (tally.abandoned_basis_points(), tally.ofcom_basis_points());
+    let (earliest_local_time, latest_local_time) = tally.local_times.unwrap_or_default();
+    pb::ComplianceFigures {
+        period,
+        attempt_count: tally.attempt_count,
+        connected_count: tally.connected_count,
+        abandoned_count: tally.abandoned_count,
+        machine_count: tally.machine_count,
+        abandoned_basis_points,
+        ofcom_basis_points,
+        limit_basis_points: tally.limit_basis_points.unwrap_or_default(),
+        earliest_local_time,
+        latest_local_time,
+        unanswered_ring_ms_min: tally.unanswered_ring_ms_min.map_or(0, |it| it.0),
+        consent_count: tally.consent_count,
+        registry_age_day_count_max: tally.registry_age_day_count_max,
+    }
+}
+
+fn date_of(at: Timestamp, zone: &TimeZone) -> Date {
+    zone.to_datetime(jiff::Timestamp::from_millisecond(at.0).unwrap_or_default()).date()
+}
+
+/// The start and the end of a month, a day, or a range of them.
+fn bounds(period: &str, zone: &TimeZone) -> Option<(Timestamp, Timestamp)> {
+    let days = |text: &str| match text.len() {
+        7 => format!("{text}-01").parse().ok().map(|first: Date| (first, first.last_of_month())),
+        _ => text.parse().ok().map(|day: Date| (day, day)),
+    };
+    let start = |date: Date| Some(Timestamp(date.to_zoned(zone.clone()).ok()?.timestamp().as_millisecond()));
+    let (first, last) = period.split_once("..").unwrap_or((period, period));
+    let (from, to) = (start(days(first)?.0)?, start(days(last)?.1.tomorrow().ok()?)?);
+    (from < to && to.since(from) <= PERIOD_MAX).then_some((from, to))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_period_has_the_hours_of_its_zone() {
+        let london = TimeZone::get("Europe/London").unwrap();
+        let hours = |period: &str| bounds(period, &london).map(|(from, to)| to.since(from).0 / 3_600_000);
+        let periods = [
+            "2027-03-28",
+            "2027-03",
+            "2027-01..2027-12",
+            "2027-03-02..2027-03-01",
+            "2027-01..2028-01",
+            "March",
+        ];
+        assert_eq!(periods.map(hours), [Some(23), Some(743), Some(8_760), None, None, None]);
+    }
+}

@@ -1,0 +1,164 @@
+//! Call lists through a whole process: import, the client's rows back, and the price of their attempts.
+
+use std::path::Path;
+
+use serde_json::json;
+use tempfile::TempDir;
+use trunkline_media::sip::message::Method;
+
+use super::outbound::Side;
+use crate::support::cluster::{Cluster, ask, int, list, text, told, trunkline, verify};
+use crate::support::operator::{ALPHA, ALPHA_KEY, BETA_KEY, DOCUMENT};
+use crate::support::{hold, until};
+
+const CAMPAIGN: &str = "/v1/companies/cmp_alpha/campaigns/cpg_alpha";
+/// A title, and four rows: two people, one of them again, and a number that a spreadsheet has rounded.
+const RUSSIAN: &str = "Клиенты\r\nИмя;Телефон\r\nАнна;8 (912) 345-67-89\r\nАня;9123456789\r\nБорис;7,91235E+10\r\n\
+                       =Вера;89123456780, 89123456781\r\n";
+
+/// Alpha has a paused agentless campaign, and pays for attempts.
+fn cluster(dir: &Path, trunk: &str) -> Cluster {
+    let operator = format!(
+        "operator:\n  trunks: [{{ id: trk_carrier, address: '{trunk}' }}]\n  rule_sets: [{{ id: rul_any }}]\n"
+    );
+    let campaign = format!(
+        "    campaigns: [{{ id: cpg_alpha, queue: que_alpha, purpose: notice, mode: agentless, flow: flw_alpha, lines: 1, \
+         caller_id: '{ALPHA}' }}]\n    flows:\n"
+    );
+    let prices = "    contracts:\n      - { id: ctr_calls, version: 1, prices: [{ name: attempts, measure: attempts, price: 0.04 EUR each }] }\n";
+    let document = std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator);
+    let (before, rest) = document.split_once("    contracts:\n").unwrap();
+    let after = &rest[rest.find("  - id: cmp_beta").unwrap()..];
+    let path = dir.join("operator.yaml");
+    std::fs::write(&path, [before.replacen("    flows:\n", &campaign, 1).as_str(), prices, after].concat())
+        .unwrap();
+    let cluster = Cluster::start(&dir.join("data"), &[]);
+    let applied = trunkline(&["apply", "-f", path.to_str().unwrap(), "--data", &cluster.data()]);
+    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    until("the campaign at the dialler", || cluster.get(&format!("{CAMPAIGN}/lists")));
+    cluster
+}
+
+/// The exit code of `trunkline leads`, and its output or its complaint.
+fn leads(cluster: &Cluster, action: &str, args: &[&str]) -> (i32, String) {
+    let data = cluster.data();
+    let (code, stdout, stderr) =
+        told(&trunkline(&[&["leads", action, "cmp_alpha", "cpg_alpha", "--data", &data], args].concat()));
+    (code.unwrap(), if code == Some(0) { stdout } else { stderr })
+}
+
+fn import(cluster: &Cluster, dir: &Path, content: &[u8], args: &[&str]) -> (i32, String) {
+    let path = dir.join("clients.csv");
+    std::fs::write(&path, content).unwrap();
+    leads(cluster, "import", &[&[path.to_str().unwrap()], args].concat())
+}
+
+fn results(cluster: &Cluster, dir: &Path, list_id: &str) -> String {
+    let path = dir.join("results.csv");
+    assert_eq!(leads(cluster, "results", &[list_id, "--out", path.to_str().unwrap()]), (0, String::new()));
+    std::fs::read_to_string(path).unwrap()
+}
+
+#[test]
+fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_a_restart() {
+    let dir = TempDir::new().unwrap();
+    let (dir, cluster) = (dir.path(), cluster(dir.path(), "127.0.0.1:9"));
+    let windows_1251: Vec<u8> = RUSSIAN
+        .chars()
+        .map(|it| u8::try_from(it).unwrap_or_else(|_| (u32::from(it) - 0x350) as u8))
+        .collect();
+    let too_long = "\n".repeat(2_000_200);
+    for (content, args, complaint) in [
+        (windows_1251.as_slice(), &[][..], "line 1 is not UTF-8"),
+        (RUSSIAN.as_bytes(), &["--column", "number=Tel"], "there is no column `Tel`"),
+        (RUSSIAN.as_bytes(), &["--country", "Russia"], "is no country"),
+        (b"name\nAnna\n", &[], "no column has the role `number`"),
+        (b"", &[], "the file is empty"),
+        (too_long.as_bytes(), &[], "at most 2000000 lines"),
+    ] {
+        let (code, said) = import(&cluster, dir, content, args);
+        assert!(code == 64 && said.contains(complaint), "{said}");
+    }
+    let (_, preview) = import(&cluster, dir, RUSSIAN.as_bytes(), &["--country", "ru", "--preview"]);
+    assert!(preview.contains("line 6: taken +79123456780 +79123456781\n"), "{preview}");
+    assert_eq!(list(&cluster.get(&format!("{CAMPAIGN}/lists")).unwrap(), "lists").len(), 0);
+
+    let (_, said) = import(&cluster, dir, &windows_1251, &["--country", "RU", "--encoding", "windows-1251"]);
+    assert!(
+        said.contains(": 4 rows = 2 taken + 1 merged + 1 refused\nline 5: refused A spreadsheet"),
+        "{said}"
+    );
+    let list_id = said.split(':').next().unwrap();
+    let rows = results(&cluster, dir, list_id);
+    let starts = [
+        "Имя,Телефон,list_line,",
+        "Анна,8 (912) 345-67-89,3,taken,",
+        "Аня,9123456789,4,merged,",
+        "Борис,\"7,91235E+10\",5,refused,",
+        "'=Вера,",
+    ];
+    assert!(
+        rows.lines().count() == 5 && rows.lines().zip(starts).all(|(row, start)| row.starts_with(start)),
+        "{rows}"
+    );
+
+    let too_large = json!({ "byteCount": "500000001", "content": "AA==" });
+    let status = |key, method, path: &str, body| ask(cluster.http(), method, path, key, body).unwrap().0;
+    assert_eq!(status(ALPHA_KEY, "POST", &format!("{CAMPAIGN}/uploads"), Some(&too_large)), 400);
+    let page = format!("{CAMPAIGN}/lists/{list_id}/rows");
+    assert_eq!(status(ALPHA_KEY, "GET", &page, None), 200);
+    assert_eq!(status(BETA_KEY, "GET", &page.replace("cmp_alpha", "cmp_beta"), None), 404);
+
+    let data = cluster.data.clone();
+    cluster.kill();
+    let cluster = Cluster::start(&data, &[]);
+    until("the campaign at the dialler", || cluster.get(&format!("{CAMPAIGN}/lists")));
+    let with_mark = format!("\u{feff}{}", RUSSIAN.replace(';', "\t").replace('\r', ""));
+    let (_, again) = import(&cluster, dir, with_mark.as_bytes(), &["--country", "RU"]);
+    assert!(again.starts_with(&format!("{list_id} was imported before")), "{again}");
+    assert_eq!(results(&cluster, dir, list_id), rows);
+    assert_eq!(std::fs::read_dir(data.join("dialler/scratch")).unwrap().count(), 0);
+    cluster.stop();
+    verify(&data);
+}
+
+#[tokio::test]
+async fn the_funnel_and_the_charges_follow_the_attempts_and_our_failure_is_free() {
+    let (dir, carrier) = (TempDir::new().unwrap(), &mut Side::new("carrier").await);
+    let cluster = cluster(dir.path(), &carrier.ua.address.to_string());
+    carrier.ua.peer = cluster.sip();
+    cluster.post("/v1/companies/cmp_alpha/do-not-call", &json!({ "numbers": ["+491713920004"] })).unwrap();
+    let file = b"phone\n0171 3920001\n0171 3920002\n0171 3920003\n0171 3920004\nnone\n";
+    let (_, said) = import(&cluster, dir.path(), file, &[]);
+    cluster.post(&format!("{CAMPAIGN}/switch"), &json!({ "running": true })).unwrap();
+    for status in [486, 404, 488] {
+        let called = carrier.ua.request(Method::Invite).await;
+        carrier.ua.respond(&called, status, false).await;
+        carrier.ua.request(Method::Ack).await;
+    }
+    until("the attempts", || {
+        let report = cluster.get(&format!("{CAMPAIGN}/compliance"))?;
+        hold(int(&report["total"], "attempt_count") == 3, &report)
+    });
+    let funnel = cluster.get(&format!("{CAMPAIGN}/funnel")).unwrap();
+    let steps: Vec<_> =
+        list(&funnel, "steps").iter().map(|it| (text(it, "name"), int(it, "count"))).collect();
+    assert_eq!(steps, [("leads", 4), ("callable", 3), ("dialled", 2), ("reached", 0)]);
+    until("the charge of two attempts", || {
+        let charged = cluster.get("/v1/companies/cmp_alpha/queue-charges")?;
+        hold(list(&charged, "charges").iter().map(|it| int(it, "amount_micros")).eq([80_000]), &charged)
+    });
+    let rows = results(&cluster, dir.path(), said.split(':').next().unwrap());
+    for state in [",waiting,,1,", ",closed,wrong_number,1,", ",waiting,,0,", ",closed,suppressed,0,"] {
+        assert_eq!(rows.matches(state).count(), 1, "{state} in {rows}");
+    }
+    let rest = trunkline_rig::http::Rest::new(&cluster.http().to_string(), ALPHA_KEY);
+    let (_, attempts) = rest.ask("GET", &format!("{CAMPAIGN}/attempts"), None).await.unwrap();
+    assert!(
+        attempts.lines().count() == 4 && attempts.contains(",+491713920001,agentless,new_lead,1,busy,486,"),
+        "{attempts}"
+    );
+    let data = cluster.data.clone();
+    cluster.stop();
+    verify(&data);
+}
