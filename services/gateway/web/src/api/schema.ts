@@ -1798,9 +1798,9 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Adds up to 1,000 leads at once, as a list of their own.
-         * @description Adds up to 1,000 leads at once, as a list of their own.
-         *     A repeated request changes nothing.
+         * Adds up to 1,000 leads at once, to the campaign's list `API`.
+         * @description Adds up to 1,000 leads at once, to the campaign's list `API`.
+         *     The leads of a repeated request are merged, so that no person is called twice for it.
          */
         post: operations["AddLeads"];
         delete?: never;
@@ -7512,8 +7512,6 @@ export interface components {
             format?: components["schemas"]["trunkline.dialler.v1.ListFormat"];
             /** @description The leads. Their columns are named as in a file, such as `phone`, `id` and `name`. */
             leads?: components["schemas"]["trunkline.dialler.v1.LeadValues"][];
-            /** @description What the list is called; `API` when empty. */
-            title?: string;
         };
         /** @description What became of the leads. */
         "trunkline.dialler.v1.AddLeadsResponse": {
@@ -7784,6 +7782,8 @@ export interface components {
             results: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
             /** @description The rule sets that permitted attempts, `rul_…`. */
             ruleSets: components["schemas"]["trunkline.dialler.v1.NamedCount"][];
+            /** @description The IANA zone of its days. */
+            timeZone: string;
             /** @description The whole period. */
             total?: components["schemas"]["trunkline.dialler.v1.ComplianceFigures"];
         };
@@ -7888,7 +7888,7 @@ export interface components {
             refusedCount: string;
             /**
              * Format: uint64
-             * @description The rows below the header; while they are being counted, zero.
+             * @description The rows below the header.
              */
             rowCount: string;
             /** @description `importing`, `imported`, `failed` or `withdrawn`. Only the leads of an imported list are called. */

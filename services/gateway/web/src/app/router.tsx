@@ -80,6 +80,11 @@ const queue = createRoute({
   validateSearch: values('contact'),
   component: lazyRouteComponent(() => import('../pages/floor/queue/QueuePage'), 'QueuePage'),
 });
+const allCampaigns = createRoute({
+  getParentRoute: () => operator,
+  path: '/campaigns',
+  component: lazyRouteComponent(() => import('../pages/campaigns/Campaigns'), 'Campaigns'),
+});
 const intraday = createRoute({
   getParentRoute: () => operator,
   path: '/intraday',
@@ -350,7 +355,34 @@ const dispute = createRoute({
   component: lazyRouteComponent(() => import('../pages/client/invoices/DisputePage'), 'DisputePage'),
 });
 
+const campaigns = createRoute({
+  getParentRoute: () => company,
+  path: '/campaigns',
+  component: lazyRouteComponent(() => import('../pages/campaigns/Campaigns'), 'Campaigns'),
+});
+const campaign = createRoute({
+  getParentRoute: () => company,
+  path: '/campaigns/$campaign',
+  component: lazyRouteComponent(() => import('../pages/campaigns/CampaignPage'), 'CampaignPage'),
+});
+const leadLists = createRoute({
+  getParentRoute: () => company,
+  path: '/campaigns/$campaign/lists',
+  validateSearch: values('list', 'fate'),
+  component: lazyRouteComponent(() => import('../pages/campaigns/Lists'), 'Lists'),
+});
+const compliance = createRoute({
+  getParentRoute: () => company,
+  path: '/campaigns/$campaign/compliance',
+  validateSearch: values('from', 'to'),
+  component: lazyRouteComponent(() => import('../pages/campaigns/Compliance'), 'Compliance'),
+});
+
 const ofClient = [
+  campaigns,
+  campaign,
+  leadLists,
+  compliance,
   overview,
   live,
   wall,
@@ -377,7 +409,7 @@ export const router = createRouter({
     desk,
     exams,
     myDay,
-    operator.addChildren([floor, wallboard, queue, intraday, plannerForecast, whatIf, audioQuality]),
+    operator.addChildren([floor, allCampaigns, wallboard, queue, intraday, plannerForecast, whatIf, audioQuality]),
     administrator.addChildren([...movedPages, setup.addChildren(ofSetup), billing, margin]),
     company.addChildren(ofClient),
   ]),

@@ -44,6 +44,10 @@ const PERMISSIONS = {
   export: 'exports.write',
   listen: 'recordings.listen',
   threads: 'threads.read',
+  campaigns: 'campaigns.read',
+  dial: 'campaigns.control',
+  leads: 'leads.read',
+  changeLeads: 'leads.write',
 } as const;
 export type Feature = keyof typeof PERMISSIONS;
 

@@ -7,6 +7,7 @@ import { RETRY_MS } from '../../api/desk/wrapUpDrafts';
 import { useText } from '../../i18n/text';
 import { CallBar, ContactBar } from '../../pages/desk/call/CallBar';
 import { useLine } from '../../pages/desk/call/line';
+import { contactSlots } from '../../pages/staff/activity';
 import { useMay } from '../session';
 
 /** The agent's session, whatever page is open: it keeps the lease, saves unsaved notes, and shows the present contact. */
@@ -29,7 +30,7 @@ export function AgentSession({ agentId }: { agentId: string }): ReactNode {
     select: (matches) => matches.some((it) => it.routeId === '/desk' && (it.search.agent ?? agentId) === agentId),
   });
   const line = useLine(agent);
-  const slot = agent?.slots[0];
+  const slot = contactSlots(agent)[0];
   if (atDesk) return null;
   const back = (
     <Link to="/desk" search={{ agent: agentId }}>

@@ -60,6 +60,7 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
 /** The pages that are about no single client, with the feature that each needs. */
 const STAFF_PAGES = [
   ['/floor', 'nav.floor', 'supervise'],
+  ['/campaigns', 'nav.campaigns', 'supervise'],
   ['/intraday', 'nav.intraday', 'plan'],
   ['/desk', 'nav.desk', 'handle'],
   ['/setup', 'nav.configuration', 'configure'],
@@ -75,6 +76,7 @@ const CLIENT_PAGES = [
   ['/$company/reports', 'nav.reports', 'reports'],
   ['/$company/forecast', 'nav.forecast', 'forecast'],
   ['/$company/calls', 'nav.calls', 'contacts'],
+  ['/$company/campaigns', 'nav.campaigns', 'campaigns'],
   ['/$company/invoices', 'nav.invoices', 'invoices'],
   ['/$company/disputes', 'nav.disputes', 'invoices'],
   ['/$company/agreement', 'nav.agreement', 'invoices'],

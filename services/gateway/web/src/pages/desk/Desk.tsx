@@ -13,7 +13,7 @@ import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Why } from '../../parts/Why';
-import { isVoice, slotState } from '../staff/activity';
+import { contactSlots, isVoice, slotState } from '../staff/activity';
 import { useSlotStatus } from '../staff/AgentState';
 import { CallBar } from './call/CallBar';
 import { InternalCall } from './call/InternalCall';
@@ -44,7 +44,7 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
   const { clock } = useFormats();
   const { agent, all, error, heardAt } = useAgent(agentId, useMay('supervise'));
   // Calls come first.
-  const slots = agent?.slots.toSorted((one, other) => Number(isVoice(other)) - Number(isVoice(one))) ?? [];
+  const slots = contactSlots(agent).toSorted((one, other) => Number(isVoice(other)) - Number(isVoice(one)));
   const line = useLine(agent);
   const call = line?.slot;
   const [open, choose] = useOpenSlot(slots, call);

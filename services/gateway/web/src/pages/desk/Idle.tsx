@@ -1,15 +1,19 @@
-import type { ReactNode } from 'react';
+import { useQuery } from '@tanstack/react-query';
+import { lazy, Suspense, type ReactNode } from 'react';
 
+import { previewCampaignsQuery } from '../../api/campaigns/campaigns';
 import type { TransferTarget } from '../../api/desk/call';
 import { desk } from '../../api/desk/desk';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';
 import { usePhone } from '../../phone';
-import { stateOf, takesCalls } from '../staff/activity';
+import { standsBy, stateOf, takesCalls } from '../staff/activity';
 import { Directory } from './call/Directory';
 import { useDock } from './call/Dock';
 import { Control } from './Command';
 import { MyCallbacks } from './MyCallbacks';
+
+const Previews = lazy(() => import('./contact/Lead').then((it) => ({ default: it.Previews })));
 
 /** The desk without a contact: what to do next, the callbacks, and the colleagues. */
 export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): ReactNode {
@@ -18,6 +22,9 @@ export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): 
   const dock = useDock('idle');
   const { agentId } = agent;
   const state = agent.lost ? 'lost' : stateOf(agent);
+  const standing = state === 'available' && agent.slots.some(standsBy);
+  // A cluster need not run the dialler, so its failure is not the desk's.
+  const campaigns = useQuery(previewCampaignsQuery(agentId)).data?.campaigns ?? [];
   const send = async (to: TransferTarget) => {
     await prepareCall();
     if ('toAgentId' in to) await desk.call(agentId, to);
@@ -26,8 +33,10 @@ export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): 
   return (
     <div className="work">
       <header className="pane work-head">
-        <h1>{outdated ? t('desk.reconnecting') : t('desk.idle', { state })}</h1>
-        {!outdated && <p className="lead quiet">{t('desk.idleHelp', { state })}</p>}
+        <h1>{outdated ? t('desk.reconnecting') : t(standing ? 'campaign.standingBy' : 'desk.idle', { state })}</h1>
+        {!outdated && (
+          <p className="lead quiet">{t(standing ? 'campaign.desk.standByHelp' : 'desk.idleHelp', { state })}</p>
+        )}
         <div className="acts call-controls">
           {takesCalls(agent) && (
             <Control
@@ -41,6 +50,7 @@ export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): 
       </header>
       <div className="work-panes">
         <div className="pane script-and-result">
+          <Suspense>{campaigns.length > 0 && <Previews agentId={agentId} campaigns={campaigns} />}</Suspense>
           <MyCallbacks agentId={agentId} />
         </div>
         {dock.open && (

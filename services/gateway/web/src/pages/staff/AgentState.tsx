@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import type { Slot } from '../../api/desk/desk';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';
-import { INTERNAL_CALL, liveCall, slotState, STATE_NAMES, stateOf, type State } from './activity';
+import { INTERNAL_CALL, liveCall, slotState, standsBy, STATE_NAMES, stateOf, type State } from './activity';
 
 export function StateMark({ of }: { of: State }): ReactNode {
   return <i className={`state-mark state-${of}`} />;
@@ -18,6 +18,7 @@ export function useStateName(): (agent: Agent) => string {
     const state = stateOf(agent);
     if (agent.reason === INTERNAL_CALL) return t('agent.internalCall');
     if (state === 'break') return agent.reason ? t('agent.breakFor', { reason: agent.reason }) : t('agent.notReady');
+    if (state === 'available' && agent.slots.some(standsBy)) return t('campaign.standingBy');
     if (state === 'talking' && liveCall(agent)) return t('agent.onCall');
     if (state === 'ringing' && !liveCall(agent)) return t('agent.offered');
     return t(STATE_NAMES[state]);
@@ -36,5 +37,6 @@ export function AgentState({ of }: { of: Agent }): ReactNode {
 /** Returns where one contact stands, as “Chat offered”. */
 export function useSlotStatus(): (slot: Slot) => string {
   const t = useText();
-  return (slot) => t('desk.status', { state: slotState(slot), channel: slot.channel });
+  return (slot) =>
+    standsBy(slot) ? t('campaign.standingBy') : t('desk.status', { state: slotState(slot), channel: slot.channel });
 }

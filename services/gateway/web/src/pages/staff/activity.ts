@@ -37,8 +37,15 @@ export const isVoice = ({ channel }: Pick<Slot, 'channel'>): boolean => channel 
 
 export const takesCalls = ({ channels }: Agent): boolean => channels.length === 0 || channels.some(isVoice);
 
+/** An agent who waits on an open line for a campaign's next call is reserved, but has no contact. */
+export const standsBy = (slot: Slot): boolean => Boolean(slot.campaignId) && !slot.contactId;
+
+/** The slots that have a contact. */
+export const contactSlots = (agent: Agent | undefined): Slot[] => agent?.slots.filter((it) => !standsBy(it)) ?? [];
+
 export function stateOf(agent: Agent): State {
-  const state = OF_ACTIVITY[agent.activity];
+  const waits = agent.activity === 'AGENT_ACTIVITY_RESERVED' && agent.slots.some(standsBy);
+  const state = waits ? 'available' : OF_ACTIVITY[agent.activity];
   const noPhone = state === 'available' && !agent.reachable && takesCalls(agent);
   return state !== 'out' && (agent.lost || noPhone) ? 'unreachable' : state;
 }
@@ -49,4 +56,4 @@ export const isConnected = (slot: Slot): boolean => ['talking', 'hold'].includes
 
 /** The call that rings or is in progress. */
 export const liveCall = (agent: Agent): Slot | undefined =>
-  agent.slots.find((slot) => isVoice(slot) && slotState(slot) !== 'wrapUp');
+  contactSlots(agent).find((slot) => isVoice(slot) && slotState(slot) !== 'wrapUp');

@@ -15,6 +15,7 @@ export const ORIGINS: Words = {
   inbound: 'origin.inbound',
   callback: 'origin.callback',
   manual_outbound: 'origin.outbound',
+  campaign: 'origin.campaign',
 };
 
 export const ROLES: Words = {

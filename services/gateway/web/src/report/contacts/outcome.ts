@@ -24,7 +24,7 @@ export function outcomeId(of: Contact): MessageId {
   if (of.endedAtMs !== '0') return CAUSES[of.cause as keyof typeof CAUSES] ?? 'cause.other';
   if (of.connectedAtMs !== '0') return 'cause.talking';
   if (of.origin === 'callback') return 'cause.scheduled';
-  if (of.origin === 'manual_outbound') return 'cause.dialling';
+  if (of.origin === 'manual_outbound' || of.origin === 'campaign') return 'cause.dialling';
   if (of.queueSegments.at(-1)?.outcome === 'waiting') return 'cause.waiting';
   return of.channel === 'voice' ? 'cause.greeted' : 'cause.opened';
 }

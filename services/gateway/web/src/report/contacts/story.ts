@@ -23,6 +23,10 @@ const SENTENCES: Record<string, MessageId> = {
   CallbackFailed: 'story.callbackFailed',
   ConsultationBegan: 'story.consulted',
   ConsultationEnded: 'story.consultationEnded',
+  AttemptBegun: 'story.attemptBegun',
+  AttemptAnswered: 'story.attemptAnswered',
+  AttemptAbandoned: 'story.attemptAbandoned',
+  OptOutHeard: 'story.optOut',
   VoicemailLeft: 'story.voicemail',
   RecordingStarted: 'story.recordingStarted',
   RecordingPaused: 'story.recordingPaused',
@@ -45,7 +49,7 @@ interface Kind {
 }
 
 function sentenceOf(fact: Fact, { channel, origin }: Kind): MessageId | undefined {
-  if (origin === 'manual_outbound' && NOT_OF_OUTBOUND.has(fact.name)) return undefined;
+  if (['manual_outbound', 'campaign'].includes(origin) && NOT_OF_OUTBOUND.has(fact.name)) return undefined;
   if (fact.takenOver && NOT_OF_TAKEOVER.has(fact.name)) return undefined;
   switch (fact.name) {
     case 'ContactArrived':

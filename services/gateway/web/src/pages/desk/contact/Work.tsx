@@ -1,5 +1,7 @@
+import { useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, type ReactNode } from 'react';
 
+import { deskLeadQuery } from '../../../api/campaigns/campaigns';
 import type { AtDesk, Slot } from '../../../api/desk/desk';
 import type { WorkItem } from '../../../api/desk/work';
 import { useNames } from '../../../api/names';
@@ -28,6 +30,7 @@ import { Scripts } from './Scripts';
 import { useContact } from './useContact';
 import { WrapUpControls } from './WrapUpControls';
 
+const LeadOfCall = lazy(() => import('./Lead').then((it) => ({ default: it.LeadOfCall })));
 const ThreadPanes = lazy(() => import('../thread/ThreadPanes').then((it) => ({ default: it.ThreadPanes })));
 
 interface Props {
@@ -46,6 +49,7 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
   const status = useSlotStatus();
   const caller = useCaller(phone);
   const read = useContact(agentId, slot);
+  const lead = useQuery(deskLeadQuery(agentId, slot.contactId));
   const dock = useDock(slot.offerId);
   const { data } = read;
   const { control, read: threadRead, threaded } = useThread(agentId, slot, item);
@@ -112,7 +116,17 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
         </Suspense>
       ) : (
         <div className="work-panes">
-          <Customer of={data} title={customer} />
+          <Customer of={data} title={customer}>
+            {lead.isEnabled && (
+              <Suspense>
+                <LeadOfCall
+                  agentId={agentId}
+                  contactId={slot.contactId}
+                  hangUp={line && (() => line.control.send('hangUp'))}
+                />
+              </Suspense>
+            )}
+          </Customer>
           {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control */}
           <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
             {data && data.scripts.length > 0 && <Scripts of={data.scripts} />}
@@ -147,7 +161,7 @@ function ThreadStatus({ slot, item, kind }: { slot: Slot; item: WorkItem | undef
   );
 }
 
-function Customer({ of, title }: { of: AtDesk | undefined; title: string }): ReactNode {
+function Customer({ of, title, children }: { of: AtDesk | undefined; title: string; children: ReactNode }): ReactNode {
   const t = useText();
   const name = useNames();
   const contact = of?.contact;
@@ -161,6 +175,7 @@ function Customer({ of, title }: { of: AtDesk | undefined; title: string }): Rea
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control
     <section className="pane customer" aria-label={t('desk.customer')} tabIndex={0}>
       <CustomerHeading of={of} title={title} />
+      {children}
       {about && <p className="said">{about.subject || about.reference}</p>}
       <dl className="pairs">
         {details.map(([label, value]) => (

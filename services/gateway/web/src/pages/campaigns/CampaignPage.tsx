@@ -1,0 +1,173 @@
+import './campaigns.css';
+
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+
+import { statusQuery, switchCampaign, type CampaignStatus } from '../../api/campaigns/campaigns';
+import { dayQuery } from '../../api/campaigns/lists';
+import { absent } from '../../api/problem';
+import { Missing } from '../../app/routes/Missing';
+import { useMay } from '../../app/session';
+import { useTitle } from '../../app/title';
+import { Text, useFormats, useText } from '../../i18n/text';
+import { Figures } from '../../parts/Figures';
+import { Late } from '../../parts/Late';
+import { LiveAge } from '../../parts/LiveAge';
+import { Failed } from '../../parts/Why';
+import { useCampaignPath } from './CampaignFrame';
+import { FindNumber } from './FindNumber';
+import { Funnel } from './Funnel';
+import { Outcomes, Pacing } from './Today';
+import { useCampaignWords, wordOf } from './words';
+
+/** The dialler counts due leads up to here. */
+const DUE_COUNT_MAX = 10_000;
+
+/** One campaign: what slows it now, its abandon budget, and the way from rows to results. */
+export function CampaignPage(): ReactNode {
+  const t = useText();
+  const word = useCampaignWords();
+  const { time } = useFormats();
+  const path = useCampaignPath();
+  const params = { company: path.company_id, campaign: path.campaign_id };
+  const [switches, configures, leads] = [useMay('dial'), useMay('configure'), useMay('leads')];
+  const read = useQuery(statusQuery(path));
+  const day = useQuery(dayQuery(path));
+  const { campaign, status } = read.data?.campaign ?? {};
+  const switching = useMutation({
+    mutationFn: (running: boolean) => switchCampaign(path, running),
+    onSuccess: () => read.refetch(),
+  });
+  const title = campaign?.title || path.campaign_id;
+  useTitle(title);
+  if (absent(read.error)) return <Missing />;
+  const mode = wordOf(campaign?.mode ?? '');
+  const pooled = mode === 'progressive' || mode === 'predictive';
+  return (
+    <div className="split">
+      <main id="main" className="page campaign">
+        <div className="heading">
+          <p className="small">
+            <Link to="/$company/campaigns" params={params} activeOptions={{ exact: true }}>
+              {t('nav.campaigns')}
+            </Link>{' '}
+            / <b>{title}</b>
+            <span className="quiet">
+              {campaign && ` · ${word('mode', mode)}`}
+              {status?.running &&
+                status.closesAtMs !== '0' &&
+                `, ${t('campaign.until', { time: time(status.closesAtMs) })}`}
+            </span>
+          </p>
+          <div className="acts">
+            <Link to="/$company/campaigns/$campaign/lists" params={params}>
+              {t('campaign.lists.title')}
+            </Link>
+            <Link to="/$company/campaigns/$campaign/compliance" params={params}>
+              {t('campaign.compliance.title')}
+            </Link>
+            {configures && (
+              <Link to="/setup/campaigns" search={{ client: params.company }}>
+                {t('campaign.settings')}
+              </Link>
+            )}
+            {switches && status && (
+              <button
+                type="button"
+                className={status.running ? '' : 'main'}
+                onClick={() => switching.isPending || switching.mutate(!status.running)}
+              >
+                {t(status.running ? 'campaign.pause' : 'campaign.start')}
+              </button>
+            )}
+          </div>
+        </div>
+        <h1>{status ? word('constraint', status.constraint) : title}</h1>
+        {status && <Explanation of={status} mode={mode} />}
+        <Failed of={switching} />
+        <Late of={read.error ? read : day} />
+        {pooled && status && day.data && (
+          <Pacing of={day.data} limit={status.limitBasisPoints / 10_000} now={day.dataUpdatedAt} />
+        )}
+        {campaign && <Funnel path={path} queueId={campaign.queueId} successes={campaign.successCodes} />}
+        {day.data && day.data.outcomes.length > 0 && (
+          <Outcomes of={day.data.outcomes} title={(count) => t('campaign.attemptsToday', { count })} />
+        )}
+      </main>
+      <aside className="campaign-aside" aria-label={t('campaign.now')}>
+        {status && (
+          <Now
+            of={status}
+            at={read.dataUpdatedAt}
+            lineCountMax={campaign?.lineCountMax ?? 0}
+            predictive={mode === 'predictive'}
+          />
+        )}
+        {leads && <FindNumber company={params.company} campaign={params.campaign} />}
+      </aside>
+    </div>
+  );
+}
+
+function Explanation({ of, mode }: { of: CampaignStatus; mode: string }): ReactNode {
+  const t = useText();
+  const { shortPercent, weekday, time } = useFormats();
+  const answered = Number(of.abandonedCount) + Number(of.connectedCount);
+  const rate = shortPercent(Math.round((1e4 * Number(of.abandonedCount)) / Math.max(1, answered)) / 1e4);
+  return (
+    <p className="lead">
+      {of.constraint === 'alarm' && `${t('campaign.alarm', { alarm: of.detail })} `}
+      {of.constraint !== 'alarm' && of.detail && (
+        <span lang="en">{of.detail.charAt(0).toUpperCase() + of.detail.slice(1)}. </span>
+      )}
+      {of.constraint === 'hours' &&
+        of.opensAtMs !== '0' &&
+        `${t('campaign.opens', { time: `${weekday(of.opensAtMs)}, ${time(of.opensAtMs)}` })} `}
+      {answered > 0 && (
+        <Text id="campaign.budget" values={{ rate, limit: shortPercent(of.limitBasisPoints / 10_000) }} />
+      )}{' '}
+      {mode === 'predictive' && of.running && t('campaign.extra', { count: Number(of.uncoveredCountMax) })}
+    </p>
+  );
+}
+
+function Now(props: { of: CampaignStatus; at: number; lineCountMax: number; predictive: boolean }): ReactNode {
+  const { of, at, lineCountMax, predictive } = props;
+  const t = useText();
+  const { number } = useFormats();
+  const used = (count: string, most: number | string) =>
+    t('campaign.used', { count: Number(count), most: Number(most) });
+  const limits = [
+    ...(predictive ? [['budget', used(of.uncoveredCount, of.uncoveredCountMax)]] : []),
+    ['leads', number(of.dueCount) + (Number(of.dueCount) >= DUE_COUNT_MAX ? '+' : '')],
+    ['lines', used(of.lineCount, lineCountMax)],
+  ];
+  const figure = (state: string, count: string) => ({ word: t('campaign.live', { state }), figure: number(count) });
+  return (
+    <section className="moving">
+      <div className="heading">
+        <h2>{t('campaign.now')}</h2>
+        <LiveAge at={at} />
+      </div>
+      <Figures
+        of={[
+          figure('ringing', of.ringingCount),
+          figure('waiting', of.freeAgentCount),
+          figure('talking', of.talkingCount),
+          figure('wrapUp', of.wrapUpCount),
+        ]}
+      />
+      <ul className="checks">
+        {limits.map(([limit = '', text]) => (
+          <li key={limit}>
+            <span className={limit === of.constraint ? 'outcome lost' : 'outcome'}>
+              {t('campaign.limit', { limit })}
+            </span>
+            <span className={limit === of.constraint ? 'missed' : 'quiet'}>{text}</span>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
