@@ -263,7 +263,7 @@ impl CertificationService for Api {
             let directory = state.directory();
             let company = directory.company(&company_id, now).ok_or_else(|| unknown_company(&company_id))?;
             let Some(exam) = &company.exam else { return Ok(pb::ListCertificationsResponse::default()) };
-            let agents = directory.agents(now).filter(|it| it.cell == company.cell);
+            let agents = directory.agents(now).filter(|it| directory.exam_concerns(it, company, now));
             let warnings =
                 directory.certification_warnings(&company_id, now).into_iter().map(|(queue_id, end)| {
                     pb::CertificationWarning {

@@ -1,7 +1,9 @@
 //! Grants and revokes certifications, and finds the queues that are about to have no certified agent.
 
-use trunkline_model::facts::{Agent, Certification, DirectoryFact, Queue};
-use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, Millis, QueueId, Timestamp, level_of};
+use trunkline_model::facts::{Agent, Certification, Company, DirectoryFact, Queue};
+use trunkline_model::vocabulary::{
+    AgentId, Channel, Clause, CompanyId, Millis, QueueId, Timestamp, level_of,
+};
 
 use crate::Directory;
 
@@ -82,6 +84,19 @@ impl Directory {
         Ok(Some(DirectoryFact::CertificationGranted(certification)))
     }
 
+    /// Whether a company's exam concerns an agent: one of its queues could ring the agent, at once or after a step, or the agent has
+    /// had its certification. Other agents have no business with the company's questions.
+    pub fn exam_concerns(&self, agent: &Agent, company: &Company, now: Timestamp) -> bool {
+        let could_ring = |queue: &Queue| {
+            let mut later = queue.plan.steps.iter().filter_map(|it| it.required_skills.as_deref());
+            skilled(agent, queue, &queue.required_skills)
+                || later.any(|required| skilled(agent, queue, required))
+        };
+        agent.cell == company.cell
+            && (!self.certification_records(&agent.agent_id, &company.company_id).is_empty()
+                || self.queues(now).filter(|it| it.company_id == company.company_id).any(could_ring))
+    }
+
     /// The queues of a company that have no certified agent with their skills within [`CERTIFICATION_WARNING`]. Each comes with the
     /// end of its last certification, or `None` when it has none now.
     pub fn certification_warnings(
@@ -101,7 +116,11 @@ impl Directory {
             .filter_map(|it| Some((it, self.certified_until(&it.agent_id, company_id, now)?)))
             .collect();
         let last_end = |queue: &Queue| {
-            certified.iter().filter(|(agent, _)| skilled(agent, queue)).map(|(_, end)| *end).max()
+            certified
+                .iter()
+                .filter(|(agent, _)| skilled(agent, queue, &queue.required_skills))
+                .map(|(_, end)| *end)
+                .max()
         };
         let ends = self
             .queues(now)
@@ -111,13 +130,9 @@ impl Directory {
     }
 }
 
-fn skilled(agent: &Agent, queue: &Queue) -> bool {
+fn skilled(agent: &Agent, queue: &Queue, required: &[Clause]) -> bool {
     let channel = queue.plan.channel;
     let serves = agent.channels.iter().any(|it| it.channel == channel)
         || (agent.channels.is_empty() && channel == Channel::Voice);
-    serves
-        && queue
-            .required_skills
-            .iter()
-            .all(|clause| clause.holds(|skill_id: &_| level_of(&agent.skills, skill_id)))
+    serves && required.iter().all(|clause| clause.holds(|skill_id: &_| level_of(&agent.skills, skill_id)))
 }

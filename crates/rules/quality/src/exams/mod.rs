@@ -151,15 +151,15 @@ pub fn passes_since(rows: &dyn Rows, since: Timestamp, count_max: usize) -> Vec<
     between(rows, &pass_prefix(since), &end_of("exam-pass/"), Order::Ascending, count_max)
 }
 
-/// The exams that an agent may take: those of the companies in its cell.
+/// The exams that an agent may take: those of the companies that it could serve.
 pub fn exams_of<'a>(
     directory: &'a Directory,
     agent_id: &AgentId,
     now: Timestamp,
 ) -> Vec<(&'a Company, &'a Exam)> {
-    let cell = directory.agent(agent_id, now).map(|it| it.cell);
-    let companies = directory.companies(now).filter(|it| Some(it.cell) == cell);
-    companies.filter_map(|it| Some((it, it.exam.as_deref()?))).collect()
+    let Some(agent) = directory.agent(agent_id, now) else { return Vec::new() };
+    let exams = directory.companies(now).filter_map(|it| Some((it, it.exam.as_deref()?)));
+    exams.filter(|(company, _)| directory.exam_concerns(agent, company, now)).collect()
 }
 
 /// How many questions an attempt has.

@@ -1,6 +1,6 @@
 use std::collections::BTreeMap;
 
-use trunkline_model::facts::{DirectoryFact, ExamQuestion};
+use trunkline_model::facts::{DirectoryFact, ExamQuestion, Queue};
 use trunkline_model::kernel::{Decider as _, replay};
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::Cell;
@@ -27,8 +27,12 @@ struct Sitting {
 
 impl Sitting {
     fn new() -> Self {
-        let facts =
-            [samples::revision(1, 0), company("Fares"), DirectoryFact::AgentDefined(samples::agent("anna"))];
+        let facts = [
+            samples::revision(1, 0),
+            company("Fares"),
+            DirectoryFact::QueueDefined(samples::queue("orders")),
+            DirectoryFact::AgentDefined(samples::agent("anna")),
+        ];
         Self { directory: replay(&facts), rows: BTreeMap::new() }
     }
 
@@ -105,4 +109,14 @@ fn an_attempt_is_never_marked_against_questions_that_the_agent_did_not_read() {
         assert_eq!(sitting.submit(3, &questions, 5), result);
         assert_eq!(sitting.begin(4, "b").is_ok(), result.is_err());
     }
+}
+
+#[test]
+fn an_agent_whom_no_queue_of_the_company_could_ring_does_not_see_its_questions() {
+    let mut sitting = Sitting::new();
+    let queue = Queue { required_skills: vec!["skl_dutch".parse().unwrap()], ..samples::queue("orders") };
+    [samples::revision(2, 0), DirectoryFact::QueueDefined(queue)]
+        .iter()
+        .for_each(|it| sitting.directory.evolve(it));
+    assert_eq!(sitting.begin(0, "a").err(), Some(ExamRejection::UnknownExam));
 }
