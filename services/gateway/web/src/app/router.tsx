@@ -301,6 +301,12 @@ const call = createRoute({
   path: '/calls/$contact',
   component: lazyRouteComponent(() => import('../pages/client/calls/Call'), 'Call'),
 });
+const speech = createRoute({
+  getParentRoute: () => company,
+  path: '/speech',
+  validateSearch: values('from', 'to'),
+  component: lazyRouteComponent(() => import('../pages/client/calls/Speech'), 'Speech'),
+});
 const wall = createRoute({
   getParentRoute: () => company,
   path: '/wall',
@@ -396,6 +402,7 @@ const ofClient = [
   certifications,
   calls,
   call,
+  speech,
   invoices,
   invoice,
   disputes,

@@ -8,6 +8,7 @@ import type forecast from './forecast/en.json';
 import type more from './more/en.json';
 import type oversight from './oversight/en.json';
 import type setup from './setup/en.json';
+import type speech from './speech/en.json';
 import type staff from './staff/en.json';
 
 export type MessageId =
@@ -15,6 +16,7 @@ export type MessageId =
   | keyof typeof more
   | keyof typeof forecast
   | keyof typeof oversight
+  | keyof typeof speech
   | keyof typeof staff
   | keyof typeof setup
   | keyof typeof dialler;
@@ -35,6 +37,7 @@ const loaders = {
     oversight: () => import('./oversight/en.json'),
     staff: () => import('./staff/en.json'),
     setup: () => import('./setup/en.json'),
+    speech: () => import('./speech/en.json'),
     dialler: () => import('./dialler/en.json'),
   },
   ru: {
@@ -44,6 +47,7 @@ const loaders = {
     oversight: () => import('./oversight/ru.json'),
     staff: () => import('./staff/ru.json'),
     setup: () => import('./setup/ru.json'),
+    speech: () => import('./speech/ru.json'),
     dialler: () => import('./dialler/ru.json'),
   },
 };

@@ -2,7 +2,7 @@
 
 import type { MessageId } from '../i18n/languages';
 
-export const KINDS = ['contacts', 'intervals', 'timesheets', 'terms'] as const;
+export const KINDS = ['contacts', 'intervals', 'timesheets', 'terms', 'answers'] as const;
 export const FORMATS = ['xlsx', 'csv', 'csv_spreadsheet', 'parquet'] as const;
 export const EVERY = ['day', 'week', 'month'] as const;
 
@@ -11,6 +11,7 @@ const WORDS: Record<string, MessageId> = {
   intervals: 'exports.intervals',
   timesheets: 'exports.timesheets',
   terms: 'exports.terms',
+  answers: 'exports.answers',
   day: 'exports.day',
   week: 'exports.week',
   month: 'exports.month',

@@ -144,6 +144,20 @@ export class SipPhone {
     }
   }
 
+  /** Sends a loud sound, in real time. */
+  async speak(ms: number): Promise<void> {
+    const ssrc = this.rtp.address().port + 1;
+    for (let count = 0; count < ms / 20; count++) {
+      const packet = Buffer.alloc(172, 0x20).fill(0, 0, 12);
+      packet.writeUInt8(0x80, 0);
+      packet.writeUInt16BE(count, 2);
+      packet.writeUInt32BE(count * 160, 4);
+      packet.writeUInt32BE(ssrc, 8);
+      this.rtp.send(packet, this.#remote.port, HOST);
+      await new Promise((resolve) => setTimeout(resolve, 20));
+    }
+  }
+
   async hangUp(): Promise<void> {
     const dialogs = [...this.#dialogs.values()];
     this.#dialogs.clear();

@@ -1,7 +1,7 @@
 import './recordings.css';
 
 import { useMutation } from '@tanstack/react-query';
-import { useEffect, useRef, useState, type PointerEvent, type ReactNode } from 'react';
+import { lazy, Suspense, useEffect, useRef, useState, type PointerEvent, type ReactNode } from 'react';
 
 import { recordingOf } from '../../api/files';
 import type { Fact } from '../../api/queries';
@@ -10,6 +10,8 @@ import { duration } from '../../format/duration';
 import { useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';
 import { marksOf, waveformOf, type Mark, type Waveform } from './waveform';
+
+const Transcript = lazy(() => import('../speech/Transcript').then((it) => ({ default: it.Transcript })));
 
 const BAR_COUNT = 160;
 const HEIGHT = 56;
@@ -20,7 +22,7 @@ interface Props {
   facts: Fact[];
 }
 
-/** The recordings of a call. Each is fetched only when it is played, because the audit log notes that. */
+/** The recordings of a call. Audio and transcript are fetched only on request, because the audit log notes that. */
 export function Recordings(props: Props): ReactNode {
   if (!useMay('listen')) return null;
   return props.facts
@@ -43,8 +45,12 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
   }, [address]);
   const audio = useRef<HTMLAudioElement>(null);
   const [playedMs, setPlayedMs] = useState(0);
+  const [reading, setReading] = useState(false);
+  const startMs = useRef(0);
   const seek = (ms: number) => {
+    startMs.current = ms;
     if (audio.current) audio.current.currentTime = ms / 1000;
+    else if (!read.isPending) read.mutate();
   };
   const name = t('call.recording', { number });
   const marks = waveform ? marksOf(facts, start, waveform.durationMs) : [];
@@ -52,7 +58,7 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
     <div className="recording">
       <span>{name}</span>
       {address ? (
-        // There is no transcript to use as a caption.
+        // The transcript, where there is one, stands below.
         // oxlint-disable-next-line jsx-a11y/media-has-caption
         <audio
           ref={audio}
@@ -60,11 +66,17 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
           aria-label={name}
           controls
           autoPlay
+          onLoadedMetadata={() => startMs.current > 0 && seek(startMs.current)}
           onTimeUpdate={(event) => setPlayedMs(event.currentTarget.currentTime * 1000)}
         />
       ) : (
         <button type="button" disabled={read.isPending} onClick={() => read.mutate()}>
           {t('call.listen')}
+        </button>
+      )}
+      {!reading && (
+        <button type="button" onClick={() => setReading(true)}>
+          {t('speech.show')}
         </button>
       )}
       {waveform && <Channels of={waveform} playedMs={playedMs} marks={marks} seek={seek} />}
@@ -75,6 +87,17 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
         </button>
       ))}
       <Failed of={read} />
+      <Suspense>
+        {reading && (
+          <Transcript
+            companyId={company}
+            contactId={contact}
+            recording={number}
+            positionMs={address ? playedMs : -1}
+            onSeek={seek}
+          />
+        )}
+      </Suspense>
     </div>
   );
 }

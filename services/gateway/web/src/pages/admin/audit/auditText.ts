@@ -12,6 +12,8 @@ export const ACTIONS: Record<string, MessageId> = {
   call_listened: 'audit.callListened',
   call_taken_over: 'audit.callTakenOver',
   recording_heard: 'audit.recordingHeard',
+  transcript_read: 'speech.audit.read',
+  transcripts_searched: 'speech.audit.searched',
   voicemail_heard: 'audit.voicemailHeard',
   export_downloaded: 'audit.exportDownloaded',
   list_imported: 'audit.listImported',

@@ -24,6 +24,7 @@ import {
 import { More, Rows, Section } from '../fields/Groups';
 import { Part, useBound } from '../fields/scope';
 import { LendingFields } from '../forms/SharingFields';
+import { SpeechFields } from '../forms/ScriptPages';
 import { QueuesField } from '../forms/SmallForms';
 
 /** Each metric with a usual target. */
@@ -129,6 +130,7 @@ export function ClientFields(): ReactNode {
         <TextField k="name" required />
         <SpanField k="service_level_threshold" />
       </Section>
+      <SpeechFields />
       <More title={t('setup.client.invoicing')} keys="invoicing">
         <Invoicing />
       </More>

@@ -18,6 +18,7 @@ interface Place {
 const OPTIONAL_PARTS = new Set<Step>([
   'alerts',
   'retention',
+  'speech',
   'ring',
   'ageing',
   'last_agent',

@@ -8,6 +8,7 @@ import { LongText, optionsOf, Problems, ReferenceField, TextField, useChoices, Z
 import { ChipsField } from '../fields/Groups';
 import { DatesField, LikeDaysField, WeekField } from '../fields/Hours';
 import { useBound, usePlace } from '../fields/scope';
+import { ScriptPages } from './ScriptPages';
 
 /** A team or a skill. */
 export function GroupForm(): ReactNode {
@@ -88,7 +89,8 @@ export function ScriptForm(): ReactNode {
     <div className="block pair">
       <TextField k="title" required wide />
       <QueuesField />
-      <LongText k="text" hint={t('setup.script.markdown')} />
+      <LongText k="text" hint={t('setup.script.markdown')} rows={useBound('pages').value ? 3 : 16} />
+      <ScriptPages />
     </div>
   );
 }

@@ -18,6 +18,7 @@ const EVENTS = [
   'message.received',
   'message.sent',
   'case.changed',
+  'script.completed',
 ].map((it): Option => [it, it]);
 
 /** The webhooks of the present company. */

@@ -47,6 +47,7 @@ export function Call(): ReactNode {
         <>
           {contact.channel !== 'voice' && <Transcript company={company} contact={id} />}
           <Notes company={company} of={contact} />
+          <Answers of={contact} />
           <Segments company={company} of={contact} />
           <LegQuality company={company} legs={legs} />
           <div className="columns-2">
@@ -122,6 +123,31 @@ function Notes({ company, of: { notes } }: { company: string; of: Contact }): Re
           </li>
         ))}
       </ul>
+    </section>
+  );
+}
+
+function Answers({ of }: { of: Contact }): ReactNode {
+  const t = useText();
+  const scripts = of.scriptAnswers.filter((it) => it.answers.length > 0);
+  if (scripts.length === 0) return null;
+  return (
+    <section>
+      <h2>{t('script.answers')}</h2>
+      {scripts.map((script) => (
+        <dl key={script.scriptId} className="particulars">
+          <div>
+            <dt>{script.scriptId}</dt>
+            <dd>{t(script.completed ? 'script.completed' : 'script.partial')}</dd>
+          </div>
+          {script.answers.map((it) => (
+            <div key={it.field}>
+              <dt>{it.field}</dt>
+              <dd className="token">{it.value}</dd>
+            </div>
+          ))}
+        </dl>
+      ))}
     </section>
   );
 }

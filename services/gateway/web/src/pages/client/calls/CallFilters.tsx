@@ -142,7 +142,7 @@ export function CallFilters({ company, search, change }: Props): ReactNode {
 }
 
 /** Days are picked; the stretch of a figure, as 10:15 to 10:30, is named. */
-function Period({ search, change }: Omit<Props, 'company'>): ReactNode {
+export function Period({ search, change }: Omit<Props, 'company'>): ReactNode {
   const { zone, dayTime } = useFormats();
   const now = useNow(60_000);
   const [from, to] = [dateOf(search.from), dateOf(search.to)];

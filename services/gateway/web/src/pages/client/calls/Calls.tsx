@@ -1,7 +1,7 @@
 import '../reports/reports.css';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
-import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, useCallback, useMemo, type ReactNode } from 'react';
 
 import { contactsQuery, newestQuery } from '../../../api/reports/reporting';
@@ -34,6 +34,7 @@ export function Calls(): ReactNode {
   const rows = useMemo(() => read.data?.pages.flatMap((page) => page.contacts) ?? [], [read.data]);
   const total = Number(read.data?.pages[0]?.totalCount ?? 0);
   const mayExport = useMay('export');
+  const mayListen = useMay('listen');
   const { fromMs, toMs } = boundsOf(search, zone);
   const over = toMs !== null && toMs < read.dataUpdatedAt;
   const newest = useQuery(newestQuery(company, NEWEST_COUNT, over ? 0 : NEWEST_MS, filter)).data;
@@ -53,6 +54,11 @@ export function Calls(): ReactNode {
             <button type="button" onClick={() => void read.refetch()}>
               {t('calls.new', { count })}
             </button>
+          )}
+          {mayListen && (
+            <Link to="/$company/calls/speech" params={{ company }}>
+              {t('speech.title')}
+            </Link>
           )}
           {mayExport && total > 0 && (
             <Suspense>

@@ -1,44 +1,60 @@
-import { Children, type ReactNode } from 'react';
+import { lazy, Suspense, type ReactNode } from 'react';
 
-import type { AtDesk } from '../../../api/desk/desk';
+import type { AtDesk, Slot } from '../../../api/desk/desk';
+import { useNames } from '../../../api/names';
+import { phone } from '../../../format/names';
 import { useText } from '../../../i18n/text';
-import { blocksOf, type Block, type Piece } from '../../../report/contacts/script';
+import { slotState } from '../../staff/activity';
+import type { Values } from '../script/placeholders';
+import { ScriptText } from '../script/ScriptText';
 
-/** What to say and ask, as the client wants it. The first is open, unless they are `folded` to leave room. */
-export function Scripts({ of, folded }: { of: AtDesk['scripts']; folded?: boolean }): ReactNode {
+const ScriptPages = lazy(() => import('../script/ScriptPages').then((it) => ({ default: it.ScriptPages })));
+
+interface Props {
+  agentId: string;
+  slot: Slot;
+  of: AtDesk;
+  /** The lead of a campaign call. */
+  lead?: { name: string; cells: { column: string; text: string }[] } | undefined;
+  folded?: boolean;
+}
+
+/** What to say and ask, as the client wants it. The first and those with forms are open, unless they are `folded` to leave room. */
+export function Scripts({ agentId, slot, of, lead, folded }: Props): ReactNode {
   const t = useText();
+  const values = usePlaceholders(agentId, of, lead);
   return (
     <section className="scripts" aria-label={t('desk.script')}>
-      {of.map((script, index) => (
-        <details key={script.title} open={index === 0 && !folded}>
+      {of.scripts.map((script, index) => (
+        <details
+          key={`${slot.contactId} ${script.scriptId}`}
+          open={(index === 0 || script.pages.length > 0) && !folded}
+        >
           <summary>{script.title}</summary>
-          {inOrder(blocksOf(script.text), (block) => (
-            <Shown of={block} />
-          ))}
+          <ScriptText of={script.text} values={values} />
+          {script.pages.length > 0 && (
+            <Suspense>
+              <ScriptPages
+                {...{ agentId, script, values }}
+                contactId={slot.contactId}
+                saved={of.contact?.scriptAnswers.find((it) => it.scriptId === script.scriptId)}
+                disabled={slotState(slot) === 'ringing'}
+              />
+            </Suspense>
+          )}
         </details>
       ))}
     </section>
   );
 }
 
-/** Parts of a text have no other identity than their place, which React gives them here. */
-const inOrder = <T,>(of: T[], draw: (it: T) => ReactNode): ReactNode => Children.toArray(of.map((it) => draw(it)));
-
-function Shown({ of }: { of: Block }): ReactNode {
-  if (of.kind === 'heading') return <h3>{inOrder(of.of, piece)}</h3>;
-  if (of.kind === 'text') return <p>{inOrder(of.of, piece)}</p>;
-  const items = inOrder(of.items, (it) => <li>{inOrder(it, piece)}</li>);
-  return of.numbered ? <ol>{items}</ol> : <ul>{items}</ul>;
-}
-
-function piece(of: Piece): ReactNode {
-  if (typeof of === 'string') return of;
-  const inner = inOrder(of.of, piece);
-  if (of.kind === 'strong') return <b>{inner}</b>;
-  if (of.kind === 'em') return <em>{inner}</em>;
-  return (
-    <a href={of.to} target="_blank" rel="noreferrer">
-      {inner}
-    </a>
-  );
+function usePlaceholders(agentId: string, { contact, companyName }: AtDesk, lead: Props['lead']): Values {
+  const name = useNames();
+  return new Map([
+    ['agent', name(agentId)],
+    ['company', companyName],
+    ['caller', phone(contact?.caller ?? '')],
+    ['lead.name', lead?.name ?? ''],
+    ...(lead?.cells ?? []).map((it): [string, string] => [`lead.${it.column.trim().toLowerCase()}`, it.text]),
+  ]);
 }

@@ -129,7 +129,9 @@ export function Work({ agentId, slot, line, item }: Props): ReactNode {
           </Customer>
           {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control */}
           <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
-            {data && data.scripts.length > 0 && <Scripts of={data.scripts} />}
+            {data && data.scripts.length > 0 && (
+              <Scripts agentId={agentId} slot={slot} of={data} lead={lead.data?.lead} />
+            )}
             {state !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={data} />}
           </section>
           {line ? <CallDock of={line} dock={dock} /> : transfer}

@@ -84,7 +84,9 @@ export function ThreadPanes({ agentId, slot, item, contact, control, thread, mes
         // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control
         <section className="pane script-and-result" aria-label={t('desk.script')} tabIndex={0}>
           {serving && <CannedReplies editor={editor} />}
-          {contact && contact.scripts.length > 0 && <Scripts of={contact.scripts} folded={serving} />}
+          {contact && contact.scripts.length > 0 && (
+            <Scripts agentId={agentId} slot={slot} of={contact} folded={serving} />
+          )}
           {slotState(slot) !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={contact} />}
         </section>
       )}
