@@ -1,11 +1,17 @@
 import { TYPE } from '@formatjs/icu-messageformat-parser/no-parser.js';
 import { expect, test } from 'vitest';
 
+const byFolder = (one, other) => one.replace(/\w+\.json$/, '').localeCompare(other.replace(/\w+\.json$/, ''));
+
 /** The catalogues of each language, in the same order. */
 const [english, russian] = [
   import.meta.glob('./**/en.json', { eager: true, import: 'default' }),
   import.meta.glob('./**/ru.json', { eager: true, import: 'default' }),
-].map((files) => Object.values(files));
+].map((files) =>
+  Object.keys(files)
+    .toSorted(byFolder)
+    .map((path) => files[path]),
+);
 const [en, ru] = [Object.assign({}, ...english), Object.assign({}, ...russian)];
 
 /** The names of the values that a message uses, in plurals too. */
