@@ -1,7 +1,9 @@
 use trunkline_model::facts::campaigns::{
-    AttemptCause, AttemptOutcome, CampaignFact, CloseReason, DialMode, LeadNumber, ListRow, PermitEvidence,
-    RowFate, SuppressionSource,
+    AttemptCause, AttemptOutcome, CallLimit, Campaign, CampaignFact, CampaignPurpose, CloseReason, DialMode,
+    LeadNumber, LimitScope, LimitedEvent, ListRow, PermitEvidence, RowFate, RuleSet, SuppressionSource,
 };
+use trunkline_model::facts::{Company, DirectoryFact, OpeningSpan, Operator};
+use trunkline_model::samples;
 use trunkline_model::vocabulary::{Epoch, Millis, Timestamp};
 
 use super::{Sample, id};
@@ -227,6 +229,55 @@ pub fn campaigns() -> Vec<Sample<CampaignFact>> {
                 connected: true,
             },
             "ctc_one counts towards the limits of its number",
+        ),
+    ]
+}
+
+pub fn definitions() -> Vec<Sample<DirectoryFact>> {
+    let texts = |text: &str| vec![text.to_owned()];
+    let hours = vec![OpeningSpan { weekday: 1, from_minute: 480, to_minute: 1_200 }];
+    let campaign = Campaign {
+        mode: DialMode::Predictive,
+        hours: hours.clone(),
+        caller_id: Some(samples::phone("+4930555000")),
+        closing_codes: texts("refusal"),
+        success_codes: texts("sale"),
+        abandon_prompt: "sorry".to_owned(),
+        ..Campaign::new(id("cpg_renewals"), id("que_sales"), CampaignPurpose::Sales)
+    };
+    let limit = CallLimit {
+        event: LimitedEvent::Attempts,
+        scope: LimitScope::Person,
+        event_count_max: 3,
+        within_ms: Millis(86_400_000),
+        whole_days: true,
+    };
+    let rule_set = RuleSet {
+        regions: texts("DE"),
+        purposes: vec![CampaignPurpose::Sales],
+        hours,
+        holidays: texts("easter+1"),
+        limits: vec![limit],
+        consent_modes: vec![DialMode::Preview],
+        ..RuleSet::new(id("rul_de-sales"))
+    };
+    vec![
+        (
+            "campaigns",
+            DirectoryFact::CompanyDefined(Company {
+                campaigns: vec![campaign],
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
+            "rule_sets",
+            DirectoryFact::OperatorDefined(Operator {
+                operator_id: id("opr_meridian"),
+                rule_sets: vec![rule_set],
+                ..samples::operator()
+            }),
+            "operator opr_meridian defined, months in Europe/Berlin",
         ),
     ]
 }

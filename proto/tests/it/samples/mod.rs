@@ -78,6 +78,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
         inboxes::inboxes(),
         calls::carriers(),
         messages::integrations(),
+        campaigns::definitions(),
     ]
     .concat()
 }

@@ -9,6 +9,7 @@ mod access;
 mod announcements;
 mod approvals;
 mod audit;
+mod campaigns;
 mod change_sets;
 mod channels;
 mod contracts;

@@ -2,6 +2,7 @@
 
 mod mail;
 mod messengers;
+mod notices;
 #[path = "../../../../../crates/connectors/tests/peers/mod.rs"]
 mod peers;
 mod provider;
