@@ -40,6 +40,8 @@ const STAFF_PAGES: View[] = [
   '/wallboard',
   '/queues/que_aurora-bookings',
   '/intraday',
+  '/schedule',
+  '/schedule?view=edit',
   '/schedule/forecast',
   '/schedule/what-if',
   '/desk?agent=agt_anna',

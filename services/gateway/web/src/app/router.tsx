@@ -91,6 +91,12 @@ const intraday = createRoute({
   validateSearch: values('client', 'add'),
   component: lazyRouteComponent(() => import('../pages/floor/Intraday'), 'Intraday'),
 });
+const schedule = createRoute({
+  getParentRoute: () => operator,
+  path: '/schedule',
+  validateSearch: values('group', 'week', 'day', 'view'),
+  component: lazyRouteComponent(() => import('../pages/schedule/Schedule'), 'Schedule'),
+});
 const plannerForecast = createRoute({
   getParentRoute: () => operator,
   path: '/schedule/forecast',
@@ -237,6 +243,12 @@ const exams = createRoute({
   getParentRoute: () => root,
   path: '/exams',
   component: lazyRouteComponent(() => import('../pages/oversight/Exams'), 'Exams'),
+});
+
+const myShifts = createRoute({
+  getParentRoute: () => root,
+  path: '/my-shifts',
+  component: lazyRouteComponent(() => import('../pages/schedule/MyShifts'), 'MyShifts'),
 });
 
 const myDay = createRoute({
@@ -416,7 +428,18 @@ export const router = createRouter({
     desk,
     exams,
     myDay,
-    operator.addChildren([floor, allCampaigns, wallboard, queue, intraday, plannerForecast, whatIf, audioQuality]),
+    myShifts,
+    operator.addChildren([
+      floor,
+      allCampaigns,
+      wallboard,
+      queue,
+      intraday,
+      schedule,
+      plannerForecast,
+      whatIf,
+      audioQuality,
+    ]),
     administrator.addChildren([...movedPages, setup.addChildren(ofSetup), billing, margin]),
     company.addChildren(ofClient),
   ]),

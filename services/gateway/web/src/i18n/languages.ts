@@ -7,6 +7,7 @@ import type en from './en.json';
 import type forecast from './forecast/en.json';
 import type more from './more/en.json';
 import type oversight from './oversight/en.json';
+import type roster from './roster/en.json';
 import type setup from './setup/en.json';
 import type speech from './speech/en.json';
 import type staff from './staff/en.json';
@@ -19,6 +20,7 @@ export type MessageId =
   | keyof typeof speech
   | keyof typeof staff
   | keyof typeof setup
+  | keyof typeof roster
   | keyof typeof dialler;
 /** Parsed when the portal is built (tools/messages.js), so that no browser has to. */
 export type Messages = Record<MessageId, MessageFormatElement[]>;
@@ -38,6 +40,7 @@ const loaders = {
     staff: () => import('./staff/en.json'),
     setup: () => import('./setup/en.json'),
     speech: () => import('./speech/en.json'),
+    roster: () => import('./roster/en.json'),
     dialler: () => import('./dialler/en.json'),
   },
   ru: {
@@ -48,6 +51,7 @@ const loaders = {
     staff: () => import('./staff/ru.json'),
     setup: () => import('./setup/ru.json'),
     speech: () => import('./speech/ru.json'),
+    roster: () => import('./roster/ru.json'),
     dialler: () => import('./dialler/ru.json'),
   },
 };

@@ -42,6 +42,7 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
             {t('nav.myDay')}
           </Link>
         )}
+        {session && roleOf(session) === 'agent' && <Link to="/my-shifts">{t('nav.myShifts')}</Link>}
         {session && roleOf(session) === 'agent' && <Link to="/exams">{t('nav.exams')}</Link>}
         {session && known && <ClientPages session={session} company={known.companyId} />}
       </nav>
@@ -62,6 +63,7 @@ const STAFF_PAGES = [
   ['/floor', 'nav.floor', 'supervise'],
   ['/campaigns', 'nav.campaigns', 'supervise'],
   ['/intraday', 'nav.intraday', 'plan'],
+  ['/schedule', 'nav.schedule', 'plan'],
   ['/desk', 'nav.desk', 'handle'],
   ['/setup', 'nav.configuration', 'configure'],
   ['/admin/billing', 'nav.billing', 'invoice'],

@@ -16,6 +16,7 @@ import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
 import { PoorAudio } from '../../report/audio/PoorAudio';
 import { CHANNELS, translated } from '../../report/contacts/contactWords';
+import { OffPlan } from '../schedule/OffPlan';
 import { Agents } from './agents/Agents';
 import { Decisions } from './Decisions';
 import { Filter, siteName } from './Filter';
@@ -67,6 +68,7 @@ function Overview(): ReactNode {
         {away.length > 0 && <p className="late">{t('floor.incomplete', { services: list(away) })}</p>}
         <Decisions alerts={shown} now={now} />
         <PoorAudio />
+        <OffPlan />
       </div>
       <section className="pane" aria-label={t('floor.queues')}>
         <div className="heading">

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { add, idOf, partsOf, slug, textOf, titleOf, wordsOf, type Fields, type Item } from '../changes/edits';
+import { add, idOf, isFields, partsOf, slug, textOf, titleOf, wordsOf, type Fields, type Item } from '../changes/edits';
 import { useWords } from '../changes/words';
 import {
   DraftInput,
@@ -12,6 +12,7 @@ import {
   Problems,
   ReferenceField,
   SelectField,
+  SpanField,
   TextField,
   type Option,
 } from '../fields/Fields';
@@ -29,6 +30,11 @@ export function AgentForm({ of, sites, close }: { of: Item; sites: string[]; clo
   const { items, name } = useSetup();
   const queues = items('queue').filter((it) => it.change !== 'removed' && serves(it)(of));
   const rules = partsOf(items('operator')[0]?.value.pay).map((it): Option => [textOf(it.name), textOf(it.name)]);
+  const rosters = items('operator')[0]?.value.rosters;
+  const workRules = partsOf(isFields(rosters) ? rosters.work_rules : []).map((it): Option => [
+    textOf(it.id),
+    wordsOf(textOf(it.id)),
+  ]);
   return (
     <section className="pane column side-form" aria-label={titleOf(of)}>
       <div className="spread">
@@ -73,9 +79,11 @@ export function AgentForm({ of, sites, close }: { of: Item; sites: string[]; clo
             )}
             {queues.length === 0 && <p className="finding odd">{t('setup.agent.nothing')}</p>}
           </section>
-          <More keys="team_company pay">
+          <More keys="team_company pay weekly_hours work_rules">
             <ReferenceField k="team_company" to="company" none="–" />
             {rules.length > 0 && <SelectField k="pay" options={[['', '–'], ...rules]} />}
+            <SpanField k="weekly_hours" unit="hours" />
+            {workRules.length > 1 && <SelectField k="work_rules" options={[['', '–'], ...workRules]} />}
           </More>
         </Editable>
       </Form>

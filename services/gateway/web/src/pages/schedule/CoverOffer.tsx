@@ -1,0 +1,63 @@
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
+
+import { useNames } from '../../api/names';
+import { candidatesQuery, offerShifts, useRosterChange, type Shortfall } from '../../api/rosters';
+import { useFormats, useText } from '../../i18n/text';
+import { Late } from '../../parts/Late';
+import { Failed } from '../../parts/Why';
+import { HOUR_MS, useRosterFormats } from './figures';
+
+/** A longer shortfall needs whole shifts, which the planner adds to the draft. */
+const LENGTH_MS_MAX = 8 * HOUR_MS;
+const SPARE_COUNT = 3;
+
+/** The agents who may work a shortfall as an extra shift. */
+export function CoverOffer({ group, of }: { group: string; of: Shortfall }): ReactNode {
+  const t = useText();
+  const name = useNames();
+  const { weekday } = useFormats();
+  const { span, hours } = useRosterFormats();
+  const change = useRosterChange();
+  const period = { fromMs: of.fromMs, toMs: String(Math.min(Number(of.toMs), Number(of.fromMs) + LENGTH_MS_MAX)) };
+  const read = useQuery(candidatesQuery(group, period));
+  const agents = read.data?.agents.slice(0, of.agentCount + SPARE_COUNT);
+  const [picked, setPicked] = useState<string[]>();
+  const chosen = picked ?? agents?.slice(0, of.agentCount).map((it) => it.agentId) ?? [];
+  const offer = useMutation({
+    mutationFn: () => change(offerShifts(group, { ...period, agentIds: chosen })),
+    onSuccess: () => setPicked([]),
+  });
+  return (
+    <section>
+      <h2>{t('roster.coverTitle', { day: weekday(of.fromMs), span: span(period) })}</h2>
+      <Late of={read} />
+      {agents && <p className="quiet small">{t(agents.length > 0 ? 'roster.candidates' : 'roster.noCandidates')}</p>}
+      <ul className="lines">
+        {agents?.map(({ agentId, workMs, contractMs }) => (
+          <li key={agentId} className="spread">
+            <label>
+              <input
+                type="checkbox"
+                checked={chosen.includes(agentId)}
+                onChange={(event) =>
+                  setPicked(event.target.checked ? [...chosen, agentId] : chosen.filter((it) => it !== agentId))
+                }
+              />{' '}
+              {name(agentId)}
+            </label>
+            <span className="quiet">
+              {t('roster.hours', { work: hours(workMs), contract: contractMs === '0' ? 'none' : hours(contractMs) })}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {chosen.length > 0 && (
+        <button type="button" className="main" disabled={offer.isPending} onClick={() => offer.mutate()}>
+          {t('roster.offer', { count: chosen.length })}
+        </button>
+      )}
+      <Failed of={offer} />
+    </section>
+  );
+}

@@ -1,0 +1,140 @@
+import { useMutation } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+
+import { base64 } from '../../api/admin/configuration';
+import { save } from '../../api/files';
+import { useNames } from '../../api/names';
+import {
+  addLeave,
+  discardDraft,
+  importRoster,
+  publishRoster,
+  startSolver,
+  stopSolver,
+  useRosterChange,
+  type Roster,
+  type Week,
+} from '../../api/rosters';
+import { useFormats, useText } from '../../i18n/text';
+import { Action } from '../../parts/Action';
+import { Failed } from '../../parts/Why';
+import { wordOf } from './figures';
+import { LeaveFields } from './LeaveFields';
+
+const VIOLATION_COUNT = 10;
+
+/** What a planner does with the whole week, and the rules that it breaks. */
+export function DraftActions({ week, roster }: { week: Week; roster: Roster }): ReactNode {
+  const t = useText();
+  const name = useNames();
+  const { weekday } = useFormats();
+  const change = useRosterChange();
+  const run = useMutation({ mutationFn: (act: () => Promise<unknown>) => act() });
+  const { solver, violations } = roster;
+  const upload = async (fields: FormData) =>
+    importRoster(week, base64(new Uint8Array(await (fields.get('file') as File).arrayBuffer())));
+  const file = `/v1/staff-groups/${encodeURIComponent(week.staff_group_id)}/rosters/${week.week}/file`;
+  return (
+    <section aria-label={t('roster.draft')}>
+      {solver?.running ? (
+        <div className="acts">
+          <label>
+            {t('roster.solving')} <progress max={10_000} value={solver.doneBasisPoints} />
+          </label>
+          <button type="button" onClick={() => run.mutate(() => change(stopSolver(week)))}>
+            {t('roster.stop')}
+          </button>
+        </div>
+      ) : (
+        <div className="acts">
+          <Action
+            title={t('roster.solve')}
+            effect={t('roster.solveEffect')}
+            signed={false}
+            act={(_, fields) => change(startSolver(week, String(fields.get('seed'))))}
+          >
+            <label>
+              {t('roster.seed')}
+              <input
+                name="seed"
+                type="number"
+                min={0}
+                max={1e9}
+                required
+                defaultValue={Number(roster.seedNumber) + 1}
+              />
+            </label>
+          </Action>
+          <Action
+            title={t('roster.import')}
+            effect={t('roster.importEffect')}
+            signed={false}
+            act={(_, fields) => change(upload(fields))}
+          >
+            <label>
+              {t('roster.file')}
+              <input name="file" type="file" accept=".csv,.txt,.xlsx,.xls,.ods" required />
+            </label>
+          </Action>
+          <button type="button" onClick={() => run.mutate(() => save(file, 'roster.csv'))}>
+            {t('roster.download')}
+          </button>
+          <Action
+            title={t('roster.absence')}
+            effect={t('roster.absenceEffect')}
+            signed={false}
+            act={(_, fields) => change(addLeave(String(fields.get('agent')), 'absences', fields))}
+          >
+            <label>
+              {t('column.agent')}
+              <select name="agent">
+                {roster.agents.map((it) => (
+                  <option key={it.agentId} value={it.agentId}>
+                    {name(it.agentId)}
+                  </option>
+                ))}
+              </select>
+            </label>
+            <LeaveFields />
+          </Action>
+          {roster.drafted && (
+            <>
+              <Action
+                title={t('roster.discard')}
+                effect={t('roster.discardEffect')}
+                signed={false}
+                act={() => change(discardDraft(week))}
+              />
+              <Action
+                main
+                title={t('roster.publish')}
+                effect={t('roster.publishEffect')}
+                reasoned={false}
+                act={({ author }) => change(publishRoster(week, author))}
+              />
+            </>
+          )}
+        </div>
+      )}
+      <Failed of={run} />
+      {solver?.problem && (
+        <p className="missed" lang="en">
+          {solver.problem}
+        </p>
+      )}
+      <ul>
+        {violations.slice(0, VIOLATION_COUNT).map((it) => (
+          <li key={`${it.agentId} ${it.fromMs} ${it.detail}`} className="outcome lost">
+            {name(it.agentId)}, {weekday(it.fromMs)}: {t('roster.rule', { rule: wordOf(it.rule, 'ROSTER_RULE') })}{' '}
+            <span className="quiet" lang="en">
+              ({it.detail})
+            </span>
+          </li>
+        ))}
+      </ul>
+      {violations.length > VIOLATION_COUNT && (
+        <p className="quiet">{t('roster.more', { count: violations.length - VIOLATION_COUNT })}</p>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,163 @@
+import '../staff/staff.css';
+import './schedule.css';
+
+import { startOfWeek } from '@internationalized/date';
+import { useQuery } from '@tanstack/react-query';
+import { Link, useNavigate, useSearch } from '@tanstack/react-router';
+import { lazy, Suspense, type ReactNode } from 'react';
+
+import { staffGroupsQuery } from '../../api/reports/forecast';
+import { weekQuery, type Roster, type Week } from '../../api/rosters';
+import { useNow } from '../../app/now';
+import { useTitle } from '../../app/title';
+import { dateOf, dayOf } from '../../format/time';
+import { useFormats, useText } from '../../i18n/text';
+import { Late } from '../../parts/Late';
+import { AdherenceNow } from './AdherenceNow';
+import { CoverChart } from './CoverChart';
+import { CoverOffer } from './CoverOffer';
+import { DayShifts } from './DayShifts';
+import { dayAt, midnight, wordOf } from './figures';
+import { Requests } from './Requests';
+
+// Most visits only read.
+const DraftActions = lazy(() => import('./DraftActions').then((it) => ({ default: it.DraftActions })));
+const WeekGrid = lazy(() => import('./WeekGrid').then((it) => ({ default: it.WeekGrid })));
+
+/** A staff group's week: agents needed and scheduled, the shifts, and beside them adherence and requests. */
+export function Schedule(): ReactNode {
+  const t = useText();
+  useTitle(t('nav.schedule'));
+  const search = useSearch({ from: '/operator/schedule' });
+  const navigate = useNavigate({ from: '/schedule' });
+  const now = useNow(30_000);
+  const groups = useQuery(staffGroupsQuery);
+  const all = groups.data?.staffGroups;
+  const group = all?.find((it) => it.staffGroupId === search.group) ?? all?.[0];
+  if (!groups.data || !group) {
+    return (
+      <main id="main" className="page">
+        <h1>{t('nav.schedule')}</h1>
+        <Late of={groups} />
+        {all && <p className="lead quiet">{t('roster.noGroups')}</p>}
+      </main>
+    );
+  }
+  const monday = startOfWeek(dateOf(search.week) ?? dayOf(now, groups.data.timeZone), 'en-GB');
+  const week = { staff_group_id: group.staffGroupId, week: monday.toString() };
+  const step = (weeks: number) =>
+    void navigate({ search: (it) => ({ ...it, week: monday.add({ weeks }).toString() }) });
+  return (
+    <WeekPage week={week} now={now}>
+      <select
+        aria-label={t('roster.group')}
+        value={group.staffGroupId}
+        onChange={(event) => void navigate({ search: (it) => ({ ...it, group: event.target.value }) })}
+      >
+        {all?.map((it) => (
+          <option key={it.staffGroupId} value={it.staffGroupId}>
+            {t('roster.groupName', { name: it.name, clients: it.companyIds.length, queues: it.queueIds.length })}
+          </option>
+        ))}
+      </select>
+      <button type="button" aria-label={t('roster.previous')} onClick={() => step(-1)}>
+        ‹
+      </button>
+      <button type="button" aria-label={t('roster.next')} onClick={() => step(1)}>
+        ›
+      </button>
+    </WeekPage>
+  );
+}
+
+function WeekPage({ week, now, children }: { week: Week; now: number; children: ReactNode }): ReactNode {
+  const t = useText();
+  const { day: dayText } = useFormats();
+  const search = useSearch({ from: '/operator/schedule' });
+  const editing = search.view === 'edit';
+  const read = useQuery(weekQuery(week, !editing));
+  const roster = read.data;
+  const chosen = /^[0-6]$/.test(search.day ?? '') ? Number(search.day) : undefined;
+  const day = chosen ?? Math.max(0, roster ? dayAt(roster, now) : 0);
+  const worst = editing ? undefined : roster?.shortfalls[0];
+  return (
+    <div className="split schedule">
+      <main id="main" className="pane">
+        <div className="heading">
+          <div className="controls">
+            {children}
+            {roster && (
+              <>
+                <b>{t('roster.week', { from: dayText(midnight(roster, 0)), to: dayText(midnight(roster, 6)) })}</b>
+                <span className="quiet small">
+                  {roster.drafted
+                    ? t('roster.draft')
+                    : roster.publishedAtMs === '0'
+                      ? t('roster.unpublished')
+                      : t('roster.published', { day: dayText(roster.publishedAtMs) })}
+                </span>
+              </>
+            )}
+          </div>
+          <div className="controls">
+            <Link to="/schedule/forecast" search={{ week: week.week }}>
+              {t('roster.forecast')}
+            </Link>
+            <Link to="/schedule/what-if" search={{ group: week.staff_group_id, day: week.week }}>
+              {t('roster.whatIf')}
+            </Link>
+            <Link to="/schedule" search={{ ...search, view: editing ? undefined : 'edit' }}>
+              {t(editing ? 'roster.view' : 'roster.edit')}
+            </Link>
+          </div>
+        </div>
+        {roster ? <Verdict roster={roster} /> : <h1>{t('nav.schedule')}</h1>}
+        <Late of={read} />
+        {roster && (
+          <Suspense>
+            {editing && <DraftActions week={week} roster={roster} />}
+            <CoverChart week={week} roster={roster} day={day} now={now} />
+            {editing ? (
+              <WeekGrid week={week} roster={roster} />
+            ) : (
+              <DayShifts week={week} roster={roster} day={day} now={now} />
+            )}
+          </Suspense>
+        )}
+      </main>
+      <aside className="now pane" aria-label={t('roster.aside')}>
+        <AdherenceNow group={week.staff_group_id} />
+        {worst && roster?.publishedAtMs !== '0' && (
+          <CoverOffer key={`${week.staff_group_id} ${worst.fromMs}`} group={week.staff_group_id} of={worst} />
+        )}
+        <Requests group={week.staff_group_id} />
+      </aside>
+    </div>
+  );
+}
+
+function Verdict({ roster }: { roster: Roster }): ReactNode {
+  const t = useText();
+  const { time, weekdayName } = useFormats();
+  const [worst] = roster.shortfalls;
+  const heading = () => {
+    if (roster.shifts.length === 0) return t('roster.empty');
+    if (!worst)
+      return t(roster.neededCount.length > 0 ? 'roster.covered' : 'roster.shiftCount', { count: roster.shifts.length });
+    const day = weekdayName(dayAt(roster, worst.fromMs) + 1, 'long');
+    return t('roster.short', { day, count: worst.agentCount, from: time(worst.fromMs), to: time(worst.toMs) });
+  };
+  return (
+    <>
+      <h1>{heading()}</h1>
+      {worst && roster.shifts.length > 0 && (
+        <p className="lead">{t('roster.binding', { rule: wordOf(worst.rule, 'ROSTER_RULE') })}</p>
+      )}
+      {roster.needProblem && (
+        <p className="lead quiet">
+          {t('roster.noNeed')} <span lang="en">{roster.needProblem}</span>
+        </p>
+      )}
+    </>
+  );
+}

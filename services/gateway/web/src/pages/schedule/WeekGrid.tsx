@@ -1,0 +1,179 @@
+import { parseDate } from '@internationalized/date';
+import { useMutation } from '@tanstack/react-query';
+import { useState, type FormEvent, type ReactNode } from 'react';
+import { Button, Dialog, Heading, Modal, ModalOverlay } from 'react-aria-components';
+
+import { useNames } from '../../api/names';
+import { changeShifts, useRosterChange, type Roster, type Shift, type Week } from '../../api/rosters';
+import { useFormats, useText } from '../../i18n/text';
+import { Failed } from '../../parts/Why';
+import { dayAt, DAYS, groupShifts, midnight, useRosterFormats } from './figures';
+import { clockText, readShift, SPANS, spansText } from './typedShift';
+
+const ROW_COUNT = 100;
+
+interface Cell {
+  agentId: string;
+  day: number;
+  shift: Shift | undefined;
+}
+
+/** Each agent's week. A cell opens its shift. */
+export function WeekGrid({ week, roster }: { week: Week; roster: Roster }): ReactNode {
+  const t = useText();
+  const name = useNames();
+  const { shortDay, weekday } = useFormats();
+  const { span, hours } = useRosterFormats();
+  const [cell, setCell] = useState<Cell>();
+  const [sought, setSought] = useState('');
+  const shifts = groupShifts(roster.shifts, (it) => `${it.agentId} ${dayAt(roster, it.fromMs)}`);
+  const broken = new Set(roster.violations.map((it) => `${it.agentId} ${it.fromMs}`));
+  const agents = roster.agents
+    .filter((it) => name(it.agentId).toLowerCase().includes(sought.toLowerCase()))
+    .toSorted((one, other) => name(one.agentId).localeCompare(name(other.agentId)));
+  const onLeave = (agentId: string, ms: number) =>
+    roster.leave.some((it) => it.agentId === agentId && Number(it.fromMs) <= ms && ms < Number(it.toMs));
+  const button = (agentId: string, day: number, shift: Shift | undefined) => {
+    const text = shift
+      ? span(shift)
+      : onLeave(agentId, midnight(roster, day))
+        ? t('roster.kind', { kind: 'leave' })
+        : '+';
+    return (
+      <button
+        key={shift ? `${shift.fromMs} ${shift.toMs}` : ''}
+        type="button"
+        className={[
+          'bare',
+          shift && 'planned',
+          shift?.pinned && 'pinned',
+          broken.has(`${agentId} ${shift?.fromMs}`) && 'broken',
+        ]
+          .filter(Boolean)
+          .join(' ')}
+        aria-label={`${name(agentId)}, ${weekday(midnight(roster, day))}: ${text}`}
+        onClick={() => setCell({ agentId, day, shift })}
+      >
+        {text}
+      </button>
+    );
+  };
+  return (
+    <section>
+      <div className="heading">
+        <h2>{t('roster.shiftCount', { count: roster.shifts.length })}</h2>
+        <input
+          type="search"
+          aria-label={t('roster.find')}
+          placeholder={t('roster.find')}
+          value={sought}
+          onChange={(event) => setSought(event.target.value)}
+        />
+      </div>
+      <div className="week-grid">
+        <table className="roster-table">
+          <thead>
+            <tr>
+              <th scope="col">{t('column.agent')}</th>
+              {DAYS.map((day) => (
+                <th key={day} scope="col">
+                  {shortDay(midnight(roster, day))}
+                </th>
+              ))}
+              <th scope="col">{t('roster.work')}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {agents.slice(0, ROW_COUNT).map(({ agentId, workMs, contractMs }) => (
+              <tr key={agentId}>
+                <th scope="row">{name(agentId)}</th>
+                {DAYS.map((day) => (
+                  <td key={day}>
+                    {(shifts.get(`${agentId} ${day}`) ?? [undefined]).map((it) => button(agentId, day, it))}
+                  </td>
+                ))}
+                <td>
+                  {t('roster.hours', {
+                    work: hours(workMs),
+                    contract: contractMs === '0' ? 'none' : hours(contractMs),
+                  })}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      {agents.length > ROW_COUNT && <p className="quiet">{t('roster.more', { count: agents.length - ROW_COUNT })}</p>}
+      <ModalOverlay className="overlay" isDismissable isOpen={Boolean(cell)} onOpenChange={() => setCell(undefined)}>
+        <Modal className="modal">
+          {cell && (
+            <Dialog>
+              <Heading slot="title">
+                {name(cell.agentId)}, {weekday(midnight(roster, cell.day))}
+              </Heading>
+              <ShiftForm {...{ week, cell }} zone={roster.timeZone} done={() => setCell(undefined)} />
+            </Dialog>
+          )}
+        </Modal>
+      </ModalOverlay>
+    </section>
+  );
+}
+
+function ShiftForm({ week, cell, zone, done }: { week: Week; cell: Cell; zone: string; done: () => void }): ReactNode {
+  const t = useText();
+  const change = useRosterChange();
+  const { shift } = cell;
+  const write = useMutation({
+    mutationFn: (added: Shift[]) => change(changeShifts(week, shift ? [shift] : [], added)),
+    onSuccess: done,
+  });
+  const submit = (event: FormEvent<HTMLFormElement>) => {
+    event.preventDefault();
+    write.mutate([
+      readShift(cell.agentId, parseDate(week.week).add({ days: cell.day }), zone, new FormData(event.currentTarget)),
+    ]);
+  };
+  return (
+    <form className="fields" onSubmit={submit}>
+      <label>
+        {t('roster.start', { zone })}
+        <input name="start" type="time" required defaultValue={shift ? clockText(shift.fromMs, zone) : '09:00'} />
+      </label>
+      <label>
+        {t('roster.end')}
+        <input name="end" type="time" required defaultValue={shift ? clockText(shift.toMs, zone) : '17:30'} />
+      </label>
+      <label>
+        {t('roster.breaks')}
+        <input
+          name="breaks"
+          pattern={SPANS}
+          placeholder="12:00-12:30"
+          defaultValue={spansText(shift, 'PLANNED_KIND_BREAK', zone)}
+        />
+      </label>
+      <label>
+        {t('roster.mark', { mark: 'training' })}
+        <input
+          name="training"
+          pattern={SPANS}
+          placeholder="15:00-16:00"
+          defaultValue={spansText(shift, 'PLANNED_KIND_TRAINING', zone)}
+        />
+      </label>
+      <label className="choice">
+        <input name="pinned" type="checkbox" defaultChecked={shift?.pinned ?? true} />
+        {t('roster.pinned')}
+      </label>
+      <Failed of={write} />
+      <div className="acts">
+        <Button type="submit" className="main" isDisabled={write.isPending}>
+          {t('roster.save')}
+        </Button>
+        {shift && <Button onPress={() => write.mutate([])}>{t('roster.remove')}</Button>}
+        <Button slot="close">{t('action.cancel')}</Button>
+      </div>
+    </form>
+  );
+}
