@@ -1,13 +1,16 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- /* The callers of each service. ./dev chart compares them with crates/runtime/src/tls/callers.rs. */}}
 {{- $grpc := dict
-  "agent-state" (list "agent-state" "billing" "channels" "directory" "gateway" "media" "reporting" "routing")
+  "agent-state" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting" "routing" "workforce")
   "billing" (list "gateway")
-  "channels" (list "gateway" "reporting" "routing")
-  "directory" (list "agent-state" "billing" "directory" "gateway" "reporting")
-  "media" (list "directory" "gateway" "media" "routing")
-  "reporting" (list "billing" "channels" "gateway")
-  "routing" (list "directory" "gateway" "media") }}
+  "channels" (list "dialler" "gateway" "reporting" "routing")
+  "dialler" (list "gateway" "reporting")
+  "directory" (list "agent-state" "billing" "directory" "gateway" "quality" "reporting")
+  "media" (list "dialler" "directory" "gateway" "media" "quality" "routing")
+  "quality" (list "billing" "gateway" "reporting")
+  "reporting" (list "billing" "channels" "gateway" "quality" "reporting" "workforce")
+  "routing" (list "dialler" "directory" "gateway" "media")
+  "workforce" (list "gateway" "quality") }}
 # Nothing may connect to a pod but what is named below. Media on the host network is beyond a policy's reach: there the
 # machine's own firewall counts.
 {{- range $service := list "agent-state" "directory" "routing" "billing" "reporting" "channels" "dialler" "quality" "workforce" "media" "gateway" }}
