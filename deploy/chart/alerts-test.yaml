@@ -359,6 +359,24 @@ tests:
     - {labels: '{alertname="TrunklineInboxFails"}', value: 1}
     - {labels: '{alertname="TrunklineRepliesNotSent"}', value: 1}
 
+- name: a campaign is paused, one is over its limit, and transcripts fall behind
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x160'}
+  - {series: 'trunkline_dialler_alarms{namespace="t", cell="0"}', values: '0x16 1x24'}
+  - {series: 'trunkline_dialler_over_limit{namespace="t", cell="0"}', values: '0x16 1x24'}
+  - {series: 'trunkline_quality_speech_delay{namespace="t", cell="0", stage="transcript"}', values: '3500+15x40'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 4m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 8m
+    exp_samples:
+    - {labels: '{alertname="TrunklineCampaignPausedByAlarm"}', value: 1}
+    - {labels: '{alertname="TrunklineCampaignOverAbandonLimit"}', value: 1}
+    - {labels: '{alertname="TrunklineSpeechAnalysisBehind"}', value: 1}
+
 - name: one webhook is behind and one is disabled
   interval: 15s
   input_series:

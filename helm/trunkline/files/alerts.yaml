@@ -178,6 +178,21 @@ groups:
     for: 15m
     labels: {severity: warning}
     annotations: {summary: "{{ $value }} replies at {{ $labels.pod }} wait to be sent, and none has left"}
+  - alert: TrunklineCampaignPausedByAlarm
+    expr: sum by (namespace) (trunkline_dialler_alarms) > 0
+    for: 1m
+    labels: {severity: warning}
+    annotations: {summary: "The dialler in {{ $labels.namespace }} has paused {{ $value }} campaigns"}
+  - alert: TrunklineCampaignOverAbandonLimit
+    expr: sum by (namespace) (trunkline_dialler_over_limit) > 0
+    for: 1m
+    labels: {severity: critical}
+    annotations: {summary: "{{ $value }} campaigns in {{ $labels.namespace }} are over their abandon limit"}
+  - alert: TrunklineSpeechAnalysisBehind
+    expr: max by (namespace, stage) (trunkline_quality_speech_delay) > 3600
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "A recording in {{ $labels.namespace }} has waited {{ $value | humanizeDuration }} at the stage {{ $labels.stage }}"}
   - alert: TrunklineWebhookBehind
     expr: max by (namespace, webhook) (trunkline_webhooks_delay_seconds) > 3600
     for: 5m
