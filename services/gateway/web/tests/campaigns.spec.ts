@@ -1,0 +1,64 @@
+// A campaign from its list to its result: the manager uploads and starts it, and an agent previews and calls a lead.
+import type { Page } from '@playwright/test';
+
+import { expectAccessible } from './support/axe';
+import { submit } from './support/dialog';
+import { expect, test } from './support/fixtures';
+import { HELIO, MARKUP, SUPPORT, VERA } from './support/scene';
+
+const LIST = `Kunden\r\nName;Rückruf;Tarif\r\nJürgen Beck;3023125111;${MARKUP}\r\nJ. Beck;030 23125111;Flex\r\nOhne;4,93E+11;Flex\r\n`;
+
+const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
+
+test('a list is previewed and imported, its lead is called, and the portal says why not again', async ({
+  cluster,
+  signIn,
+  phones,
+}) => {
+  const campaign = `{ id: cpg_helio, name: Renewals, queue: ${SUPPORT.id}, purpose: sales, mode: preview, caller_id: '${SUPPORT.number}', successes: [sold] }`;
+  await cluster.apply(
+    cluster.document
+      .replace('  agents_may_call:', '  rule_sets: [{ id: rul_any }]\n  agents_may_call:')
+      .replace('    wrap_up_codes:', `    campaigns: [${campaign}]\n    wrap_up_codes:`),
+  );
+  const page = await signIn('manager', `/${HELIO}/campaigns`);
+  await page.getByRole('link', { name: 'Renewals' }).click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('The campaign is paused');
+  await page.getByRole('link', { name: 'Lists' }).click();
+  await page
+    .getByLabel('Add a list')
+    .setInputFiles({ name: 'kunden.csv', mimeType: 'text/csv', buffer: Buffer.from(LIST, 'latin1') });
+  await expect(page.getByText('line 2 is not UTF-8')).toBeVisible();
+  await page.getByLabel('Code page').selectOption('windows-1252');
+  await expect(page.getByRole('row', { name: /Jürgen Beck/ })).toContainText('lacked its leading zero');
+  await expectAccessible(page);
+  await button(page, 'Import').click();
+  await page
+    .getByRole('row', { name: /kunden\.csv/ })
+    .getByRole('link')
+    .nth(2)
+    .click();
+  await expect(page.getByRole('row', { name: /Ohne/ })).toContainText('A spreadsheet has rounded the number');
+  await page.getByRole('link', { name: 'Renewals' }).click();
+  await button(page, 'Start dialling').click();
+  await expect(button(page, 'Pause dialling')).toBeVisible();
+
+  await phones.seat(VERA);
+  const desk = await signIn('agent', '/desk');
+  await button(desk, 'Next lead: Renewals').click();
+  await expect(desk.getByText(MARKUP)).toBeVisible();
+  await button(desk, 'Call').click();
+  await phones.carrier.connected();
+  await button(desk, 'Never again').click();
+  await submit(desk, 'Never again');
+  await phones.carrier.hangUp();
+  await cluster.slot(VERA.id, 'WRAP_UP');
+  await cluster.post('/v1/agents/{agent_id}:finishWrapUp', { agent_id: VERA.id, wrapUpCode: 'sold' });
+
+  await expect(page.getByRole('heading', { name: 'From 3 rows to 1 result' })).toBeVisible();
+  await page.getByLabel('Number with +').fill('+49 30 23125111');
+  await button(page, 'Find').click();
+  await expect(page.getByText(/^On the do-not-call list since/)).toBeVisible();
+  await expect(page.getByRole('heading', { name: /^Not called any more/ })).toBeVisible();
+  await expectAccessible(page);
+});
