@@ -22,6 +22,7 @@ async function clientPages(api: Api): Promise<View[]> {
     [`/cmp_aurora/calls?from=${to}&to=${to}&outcome=abandoned`, '.range button'],
     `/cmp_aurora/days/${to}`,
     `/cmp_aurora/calls/${contactId}`,
+    ['/cmp_aurora/speech', '.range button'],
     `/cmp_aurora/invoices/${invoice.month}?line=${encodeURIComponent(lineId)}&item=${itemId}`,
     '/cmp_aurora/invoices',
     '/cmp_aurora/disputes',

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::task::JoinSet;
 use tokio::time::Instant;
-use tonic::Status;
+use tonic::{Code, Status};
 use trunkline_https::HttpClient;
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::vocabulary::{Millis, Timestamp};
@@ -59,7 +59,8 @@ pub(super) async fn work(port: Port, stage: SpeechStage) {
             }
             let Some(ended) = running.join_next().await else { break };
             let (key, result) = ended.expect("the work on a recording does not panic");
-            failed |= result.is_err();
+            // A recording that was lost with its node says nothing about the others.
+            failed |= result.as_ref().is_err_and(|it| it.code() != Code::NotFound);
             retries.settle(&port, stage, key, result);
         }
         if idle || failed {
@@ -72,7 +73,7 @@ pub(super) async fn work(port: Port, stage: SpeechStage) {
     }
 }
 
-/// The recordings that are due, those of evaluated calls first.
+/// The recordings that are due, those of evaluated calls first, and those that have failed last.
 async fn next_batch(
     port: &Port,
     stage: SpeechStage,
@@ -85,12 +86,11 @@ async fn next_batch(
         SpeechStage::Transcription => (String::new(), now),
     };
     let all = port.read(move |rows| {
-        let mut all = waiting(rows, stage, &first, CHOICE_COUNT_MAX);
-        all.sort_by_cached_key(|(key, _)| !is_evaluated(rows, &key.contact_id));
-        all
+        let all = waiting(rows, stage, &first, CHOICE_COUNT_MAX).into_iter();
+        all.map(|(key, since)| (is_evaluated(rows, &key.contact_id), key, since)).collect::<Vec<_>>()
     });
-    let Ok(all) = all.await else { return Vec::new() };
-    let delay_ms = all.iter().map(|(_, since)| now.since(*since).0).max().unwrap_or(0);
+    let Ok(mut all) = all.await else { return Vec::new() };
+    let delay_ms = all.iter().map(|(.., since)| now.since(*since).0).max().unwrap_or(0);
     let cell = port.cell().to_string();
     platform
         .telemetry
@@ -101,7 +101,8 @@ async fn next_batch(
     let due = |(key, since): &(RecordingKey, Timestamp)| {
         *since <= due_at && retries.later.get(key).is_none_or(|(_, at)| *at <= instant)
     };
-    all.into_iter().filter(due).take(BATCH_LEN).collect()
+    all.sort_by_cached_key(|(evaluated, key, _)| (!evaluated, retries.later.contains_key(key)));
+    all.into_iter().map(|(_, key, since)| (key, since)).filter(due).take(BATCH_LEN).collect()
 }
 
 async fn process(
@@ -155,7 +156,7 @@ impl Retries {
             tracing::warn!(contact_id = %key.contact_id, stage = label(stage), reason = status.message(), "a recording has to wait");
             status.message().clone_into(&mut self.last_reason);
         }
-        self.failure_count += 1;
+        self.failure_count += u32::from(status.code() != Code::NotFound);
         let count = self.later.get(&key).map_or(0, |(count, _)| count + 1);
         self.later.insert(key, (count, Instant::now() + backoff(count, RETRY_AFTER_MAX)));
     }
