@@ -7,6 +7,7 @@ mod links;
 mod oversight;
 mod quality;
 mod roster;
+mod schedule;
 mod simulation;
 mod speech;
 mod user_agent;
@@ -47,7 +48,7 @@ pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
         match simulation {
             Some((calls, chats)) => {
                 let scoring = Box::pin(quality::keep_scoring(&cluster));
-futures::future::join3(Box::pin(calls.run()), Box::pin(chats.run()), scoring).await;
+                futures::future::join3(Box::pin(calls.run()), Box::pin(chats.run()), scoring).await;
             }
             None => std::future::pending().await,
         }
@@ -76,6 +77,7 @@ async fn prepare(
         document = campaigns::with_campaigns(&document);
     }
     document = oversight::with_oversight(&document);
+    document = schedule::with_work_rules(&document);
     clear(&options.dir)?;
     std::fs::create_dir_all(&options.dir)?;
     options.document = options.dir.join("operator.yaml");
@@ -109,7 +111,9 @@ async fn prepare(
         stage.close_up().await?;
         (stage.cluster, None)
     };
+    Box::pin(schedule::publish(&cluster, keep_calling)).await?;
     summary.extend([
+        ("roster", format!("http://{}/schedule, as supervisor", cluster.http())),
         ("passwords", "demo-password, for each of the people above".to_owned()),
         ("REST", format!("http://{}/v1/companies, with the bearer key {OPERATOR_KEY}", cluster.http())),
         ("SIP", format!("{} (UDP and TCP); Aurora has +493023125100", cluster.sip().join(", "))),
