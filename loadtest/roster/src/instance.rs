@@ -48,7 +48,10 @@ pub(crate) struct Cover {
 }
 
 fn number<T: std::str::FromStr>(cells: &[&str], index: usize) -> Result<T, String> {
-    cells.get(index).and_then(|it| it.parse().ok()).ok_or_else(|| format!("`{}` has no number in column {}", cells.join(","), index + 1))
+    cells
+        .get(index)
+        .and_then(|it| it.parse().ok())
+        .ok_or_else(|| format!("`{}` has no number in column {}", cells.join(","), index + 1))
 }
 
 impl Instance {
@@ -62,7 +65,10 @@ impl Instance {
         }
         let rows = |name: &str| sections.get(name).map_or(&[][..], Vec::as_slice);
         let index = |name: &str, id: Option<&&str>| {
-            rows(name).iter().position(|it| it.first() == id).ok_or_else(|| format!("SECTION_{name} lacks {id:?}"))
+            rows(name)
+                .iter()
+                .position(|it| it.first() == id)
+                .ok_or_else(|| format!("SECTION_{name} lacks {id:?}"))
         };
         let shift = |id: Option<&&str>| index("SHIFTS", id).map(|it| it + 1);
         let day_count = number(rows("HORIZON").first().ok_or("SECTION_HORIZON is missing")?, 0)?;
@@ -91,12 +97,19 @@ impl Instance {
             });
         }
         for row in rows("DAYS_OFF") {
-            it.staff[index("STAFF", row.first())?].days_off = (1..row.len()).map(|nth| number(row, nth)).collect::<Result<_, _>>()?;
+            it.staff[index("STAFF", row.first())?].days_off =
+                (1..row.len()).map(|nth| number(row, nth)).collect::<Result<_, _>>()?;
         }
         for (name, wanted) in [("SHIFT_ON_REQUESTS", true), ("SHIFT_OFF_REQUESTS", false)] {
             for row in rows(name) {
                 let (employee, shift) = (index("STAFF", row.first())?, shift(row.get(2))?);
-                it.requests.push(Request { employee, day: number(row, 1)?, shift, wanted, weight: number(row, 3)? });
+                it.requests.push(Request {
+                    employee,
+                    day: number(row, 1)?,
+                    shift,
+                    wanted,
+                    weight: number(row, 3)?,
+                });
             }
         }
         for row in rows("COVER") {
@@ -111,13 +124,17 @@ impl Instance {
         let (day_count, size) = (self.day_count, self.minutes.len());
         let mut demand = vec![Demand::default(); day_count * size];
         for it in &self.covers {
-            demand[it.day * size + it.shift] = Demand { count: it.count, under: it.under, over: it.over, ..Demand::default() };
+            demand[it.day * size + it.shift] =
+                Demand { count: it.count, under: it.under, over: it.over, ..Demand::default() };
         }
         let shift = |shift: usize| {
-            let cells = (0..day_count).map(|day| day * size + shift).map(|cell| std::iter::once(cell..cell + 1).collect());
+            let cells = (0..day_count)
+                .map(|day| day * size + shift)
+                .map(|cell| std::iter::once(cell..cell + 1).collect());
             ShiftType { minutes: self.minutes[shift], cells: cells.collect() }
         };
-        let successions: Vec<bool> = (0..size * size).map(|it| self.forbidden.contains(&(it / size, it % size))).collect();
+        let successions: Vec<bool> =
+            (0..size * size).map(|it| self.forbidden.contains(&(it / size, it % size))).collect();
         let person = |(employee, it): (usize, &Employee)| {
             let requests: Vec<&Request> = self.requests.iter().filter(|it| it.employee == employee).collect();
             let cost = |day: usize, shift: usize| {
@@ -147,6 +164,7 @@ impl Instance {
             rest_tables: vec![successions.repeat(day_count)],
             people: self.staff.iter().enumerate().map(person).collect(),
             temperatures,
+            broken_rule_cost: 50.0,
         }
     }
 }

@@ -14,9 +14,20 @@ use crate::instance::Instance;
 
 /// Each instance, its best known cost, and by how many percent a roster may exceed it.
 const INSTANCES: [(u32, i64, Option<i64>); 14] = [
-    (1, 607, Some(5)), (2, 828, Some(5)), (4, 1716, Some(5)), (5, 1143, Some(5)), (7, 1056, Some(5)), (8, 1300, Some(25)),
-    (10, 4631, Some(5)), (11, 3443, Some(5)), (13, 1348, None), (14, 1278, Some(25)), (16, 3225, Some(25)),
-    (17, 5746, Some(25)), (19, 3149, None), (20, 4769, None),
+    (1, 607, Some(5)),
+    (2, 828, Some(5)),
+    (4, 1716, Some(5)),
+    (5, 1143, Some(5)),
+    (7, 1056, Some(5)),
+    (8, 1300, Some(25)),
+    (10, 4631, Some(5)),
+    (11, 3443, Some(5)),
+    (13, 1348, None),
+    (14, 1278, Some(25)),
+    (16, 3225, Some(25)),
+    (17, 5746, Some(25)),
+    (19, 3149, None),
+    (20, 4769, None),
 ];
 /// The moves between two readings of the clock.
 const BATCH_MOVE_COUNT: u64 = 20_000;
@@ -40,7 +51,7 @@ struct Options {
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// The first temperature.
-    #[arg(long, default_value_t = 30.0)]
+    #[arg(long, default_value_t = 12.0)]
     hot: f64,
     /// The last temperature.
     #[arg(long, default_value_t = 0.5)]
@@ -49,7 +60,9 @@ struct Options {
 
 fn main() -> ExitCode {
     let options = Options::parse();
-    if let Some(unknown) = options.instances.iter().find(|number| !INSTANCES.iter().any(|it| it.0 == **number)) {
+    if let Some(unknown) =
+        options.instances.iter().find(|number| !INSTANCES.iter().any(|it| it.0 == **number))
+    {
         eprintln!("instance {unknown} has no best known cost");
         return ExitCode::FAILURE;
     }
@@ -69,10 +82,12 @@ fn main() -> ExitCode {
 /// Prints an instance's line, and returns whether it meets its bar.
 fn measure(options: &Options, number: u32, best: i64, bar: Option<i64>) -> Result<bool, String> {
     let path = options.data.join(format!("Instance{number}.txt"));
-    let text = std::fs::read_to_string(&path).map_err(|error| format!("could not read {}: {error}", path.display()))?;
+    let text = std::fs::read_to_string(&path)
+        .map_err(|error| format!("could not read {}: {error}", path.display()))?;
     let instance = Instance::parse(&text)?;
     let began = Instant::now();
-    let solution = solve(options, &instance.problem((options.hot, options.cold)), began).map_err(|it| it.to_string())?;
+    let solution =
+        solve(options, &instance.problem((options.hot, options.cold)), began).map_err(|it| it.to_string())?;
     let seconds = began.elapsed().as_secs_f64();
     let cost = check::cost(&instance, &rows(&solution))?;
     if cost != solution.cost {

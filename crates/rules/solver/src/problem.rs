@@ -26,6 +26,8 @@ pub struct Problem {
     pub people: Vec<Person>,
     /// The first and the last temperature: a rise in cost of this size is accepted about once in three times.
     pub temperatures: (f64, f64),
+    /// What a broken hard rule costs at first. A low cost lets the search pass through illegal rows, which tight rules need.
+    pub broken_rule_cost: f64,
 }
 
 /// A shift that can be worked on each day.

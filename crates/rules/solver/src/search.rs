@@ -8,12 +8,11 @@ use crate::row::{BROKEN, Row, Tally};
 const THRESHOLD_COUNT: usize = 4_096;
 /// The moves between two reviews of a weight. The people take turns.
 const REVIEW_MOVE_COUNT: u64 = 64;
+/// The factors of a review. They balance when a row is illegal at one review in fifty.
+const WEIGHT_RISE: f32 = 1.005;
+const WEIGHT_FALL: f32 = 0.9999;
 /// A weight at which no move that breaks a rule is accepted.
 const WEIGHT_MAX: f32 = 1e9;
-
-fn knob(name: &str, default: f64) -> f64 {
-    std::env::var_os(name).and_then(|it| it.to_str()?.parse().ok()).unwrap_or(default)
-}
 
 /// A legal roster.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,7 +52,6 @@ pub struct Search<'a> {
     /// Quantiles of the exponential distribution.
     thresholds: Vec<f32>,
     step: Move,
-    knobs: [f64; 5],
 }
 
 impl<'a> Search<'a> {
@@ -82,7 +80,7 @@ impl<'a> Search<'a> {
             present: vec![0; problem.demand.len()],
             cost: empty.sum::<i64>() + rows.iter().map(|it| it.tally.cost).sum::<i64>(),
             illegal_count: rows.iter().filter(|it| it.tally.violation > 0).count(),
-            weights: vec![problem.temperatures.0 as f32 * 4.0 / BROKEN as f32; rows.len()],
+            weights: vec![problem.broken_rule_cost as f32 / BROKEN as f32; rows.len()],
             legal_rows: Vec::new(),
             best: Solution { rows: Vec::new(), cost: i64::MAX, move_count: 0 },
             gain_max: problem.shifts.iter().flat_map(|it| &it.cells).map(gain).max().unwrap_or(0) as f32,
@@ -90,13 +88,6 @@ impl<'a> Search<'a> {
                 .map(|nth| -((nth as f32 + 0.5) / THRESHOLD_COUNT as f32).ln())
                 .collect(),
             step: Move::default(),
-            knobs: [
-                knob("K_UP", 1.002),
-                knob("K_DOWN", 0.9995),
-                knob("K_EX", 50.0),
-                knob("K_FLOOR", 1.0),
-                knob("K_LATE", 0.9),
-            ],
             rows,
         };
         for person in 0..search.rows.len() {
@@ -120,8 +111,8 @@ impl<'a> Search<'a> {
         let (first, last) = self.problem.temperatures;
         let temperature = (first * (last / first).powf(progress)) as f32;
         // Near the end no weight falls, so that all rows become legal.
-        let fall = if progress < self.knobs[4] { self.knobs[1] as f32 } else { 1.0 };
-        let (rise, floor) = (self.knobs[0] as f32, temperature * self.knobs[3] as f32 / BROKEN as f32);
+        let fall = if progress < 0.9 { WEIGHT_FALL } else { 1.0 };
+        let floor = temperature / BROKEN as f32;
         let done = self.best.move_count;
         self.best.move_count += move_count;
         for number in (done..done + move_count).take_while(|_| !self.problem.people.is_empty()) {
@@ -130,7 +121,7 @@ impl<'a> Search<'a> {
                 let person = (number / REVIEW_MOVE_COUNT) as usize % self.rows.len();
                 let legal = self.rows[person].tally.violation == 0;
                 self.weights[person] =
-                    (self.weights[person] * if legal { fall } else { rise }).clamp(floor, WEIGHT_MAX);
+                    (self.weights[person] * if legal { fall } else { WEIGHT_RISE }).clamp(floor, WEIGHT_MAX);
                 if legal {
                     self.legal_rows[person].copy_from_slice(&self.rows[person].days);
                 }
@@ -183,7 +174,7 @@ impl<'a> Search<'a> {
     #[inline]
     fn try_any(&mut self, temperature: f32) {
         let (person, other) = (self.random.below(self.rows.len()), self.random.below(self.rows.len()));
-        let drawn = if person != other && self.random.below(100) < self.knobs[2] as usize {
+        let drawn = if person != other && self.random.below(2) == 0 {
             self.step.draw_exchange(&mut self.random, [person, other], &self.rows)
         } else {
             self.step.draw_own(&mut self.random, person, &self.rows[person])

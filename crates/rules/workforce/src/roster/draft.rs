@@ -30,6 +30,8 @@ const WISH_COST: i32 = 5_000;
 /// Of a night or weekend shift, for each one that the agent had in the three weeks before.
 const UNSOCIAL_COST: i32 = 300;
 const TEMPERATURES: (f64, f64) = (2_000.0, 20.0);
+/// So high that the search stays legal. A week has no least hours, so legal rows lead to each other.
+const BROKEN_RULE_COST: f64 = 1e8;
 /// How far a break may move, in quarter-hours.
 const BREAK_PLAY: i64 = 4;
 /// The choice that stands for a shift which the solver must keep.
@@ -140,6 +142,7 @@ impl Planner<'_> {
             rest_tables: rule_sets.iter().map(|rules| rest_table(&options, rules)).collect(),
             people: Vec::new(),
             temperatures: TEMPERATURES,
+            broken_rule_cost: BROKEN_RULE_COST,
         };
         let mut input = SolverInput {
             week: week.clone(),
