@@ -71,7 +71,7 @@ fn the_banks_april_is_forecast_within_its_bars() {
     assert!(wape["1"] < 30.0 && wape["14"] < 31.0, "{stdout}");
 }
 
-const DOCUMENT: &str = "\
+pub const DOCUMENT: &str = "\
 operator:
   id: opr_test
   name: Test Operator
@@ -93,7 +93,7 @@ api_keys:
 ";
 
 /// A cluster whose two companies each had 20 calls of three minutes from 10:00 to 10:30, on the 21 days before `today`.
-fn with_history(dir: &TempDir, today: jiff::civil::Date) -> Cluster {
+pub fn with_history(dir: &TempDir, today: jiff::civil::Date) -> Cluster {
     let (data, file) = (dir.path().join("data"), dir.path().join("input"));
     let run = |args: &[&str], text: &str| {
         std::fs::write(&file, text).unwrap();

@@ -29,6 +29,7 @@ mod privacy;
 mod rate;
 mod rebuild;
 mod replay_day;
+mod rosters;
 mod sign_in;
 mod trace;
 

@@ -1,0 +1,132 @@
+//! A roster through a whole process: the solver, a spreadsheet, requests, the calendar feed, adherence and a restart.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use jiff::ToSpan as _;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use trunkline_rig::http::Rest;
+
+use crate::forecast::{DOCUMENT, with_history};
+use crate::support::cluster::{Cluster, int, list, told, trunkline, verify};
+use crate::support::{hold, now, until};
+
+const RULES: &str = "\
+  rosters:
+    work_rules: [{ id: wrk_germany, preset: germany }]
+    shift_templates: [{ starts: 08:00-10:00, length: 4h }]
+    adherence: { tolerance: 0s }
+  staff_groups:";
+
+const AGENTS: &str = "\
+agents:
+  - { id: agt_anna, name: Anna, sip_user: anna, sip_password: anna-test, weekly_hours: 12h }
+  - { id: agt_ben, name: Ben, sip_user: ben, sip_password: ben-test, weekly_hours: 12h }
+";
+
+fn document() -> String {
+    DOCUMENT.replace("staff_groups:", RULES) + AGENTS
+}
+
+#[test]
+fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
+    let dir = TempDir::new().unwrap();
+    let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
+    let (cluster, file) = (with_history(&dir, today), dir.path().join("rosters.yaml"));
+    std::fs::write(&file, document()).unwrap();
+    let applied = trunkline(&["apply", "-f", file.to_str().unwrap(), "--data", &cluster.data()]);
+    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    let day = today + 14.days();
+    let week = format!("/v1/staff-groups/stg_all/rosters/{day}");
+    let roster = |cluster: &Cluster, what: &str, ready: fn(&Value) -> bool| {
+        until(what, || cluster.get(&week).and_then(|it| hold(ready(&it), &it).map(|()| it)))
+    };
+    roster(&cluster, "agents and need", |it| list(it, "agents").len() == 2 && list(it, "neededCount").len() == 672);
+
+    cluster.post(&format!("{week}/solver"), &json!({"seedNumber": "7", "moveCount": "50000"})).unwrap();
+    let drafted = roster(&cluster, "the draft", |it| it["drafted"] == true && it["solver"].is_null());
+    assert_eq!((list(&drafted, "shifts").len(), list(&drafted, "violations").len()), (6, 0), "{drafted}");
+    assert_eq!(list(&drafted, "shortfalls")[0]["rule"], "ROSTER_RULE_CONTRACT_HOURS");
+
+    let import = |rows: &str| {
+        let content = STANDARD.encode(format!("Agent;Date;Start;End\r\nBen;{day};12:00;16:00\r\n{rows}"));
+        cluster.post(&format!("{week}/import"), &json!({"content": content}))
+    };
+    let publish = || cluster.post(&format!("{week}/publication"), &json!({}));
+    assert!(import(&format!("Dora;{day};08:00;12:00")).unwrap_err().contains("line 3: `Dora` is no agent"));
+    import(&format!("Anna;{day};06:00;18:00")).unwrap();
+    assert!(publish().unwrap_err().contains("11:15 h of work, more than 10:00 h"));
+    import(&format!("Anna;{day};08:00;12:00")).unwrap();
+    publish().unwrap();
+
+    let start = |cluster: &Cluster, agent: &str| {
+        until("the shifts", || cluster.get(&format!("/v1/agents/{agent}/shifts")))["shifts"][0]["fromMs"].clone()
+    };
+    let (early, late) = (start(&cluster, "agt_anna"), start(&cluster, "agt_ben"));
+    let swap = json!({"fromMs": early, "otherAgentId": "agt_ben", "otherFromMs": late});
+    let request = cluster.post("/v1/agents/agt_anna/swaps", &swap).unwrap()["requestId"].as_str().unwrap().to_owned();
+    cluster.post(&format!("/v1/agents/agt_ben/shift-requests/{request}/answer"), &json!({"accepted": true})).unwrap();
+    assert_eq!(list(&cluster.get("/v1/staff-groups/stg_all/shift-requests").unwrap(), "requests").len(), 1);
+    cluster.post(&format!("/v1/agents/agt_anna/shift-requests/{request}/decision"), &json!({"approved": true})).unwrap();
+    let feed = cluster.post("/v1/agents/agt_anna/calendar-feed", &json!({})).unwrap()["path"].as_str().unwrap().to_owned();
+
+    let paused_at = adherence_follows_the_timesheet(&cluster, today);
+    cluster.stop();
+    let cluster = Cluster::start(&dir.path().join("data"), &[]);
+    assert_eq!(start(&cluster, "agt_anna"), late);
+    until("the stored spans", || {
+        let period = cluster.get(&format!("/v1/adherence?fromMs={}&toMs={paused_at}", paused_at - 3_600_000))?;
+        hold(period["agents"][0]["actual"] == "ADHERENCE_STATE_NOT_READY", &period)
+    });
+    let fetch = || now(async || Rest::new(&cluster.http().to_string(), "").ask("GET", &feed, None).await.unwrap());
+    let (status, text) = fetch();
+    assert!(status == 200 && text.contains(&format!("DTSTART:{}T120000Z", day.strftime("%Y%m%d"))), "{text}");
+    cluster.post("/v1/agents/agt_anna/calendar-feed", &json!({"revoked": true})).unwrap();
+    assert_eq!(fetch().0, 404);
+    cluster.stop();
+    verify(&dir.path().join("data"));
+}
+
+/// Ben has a shift now, and signs in without becoming ready. Returns an instant at which he is not ready.
+fn adherence_follows_the_timesheet(cluster: &Cluster, today: jiff::civil::Date) -> i64 {
+    let from = today.to_zoned(jiff::tz::TimeZone::UTC).unwrap().timestamp().as_millisecond();
+    let from = (jiff::Timestamp::now().as_millisecond() - 60_000).clamp(from, from + 86_399_000);
+    let to = (from + 3_600_000).to_string();
+    let week = format!("/v1/staff-groups/stg_all/rosters/{today}");
+    let shift = json!({"agentId": "agt_ben", "fromMs": from.to_string(), "toMs": to});
+    cluster.post(&format!("{week}/changes"), &json!({"added": [shift]})).unwrap();
+    cluster.post(&format!("{week}/publication"), &json!({})).unwrap();
+    let in_state = |state: &str| {
+        until(state, || {
+            let all = cluster.get(&format!("/v1/adherence?fromMs={from}"))?;
+            hold(all["agents"][0]["exceptions"][0]["actual"] == state, &all).map(|()| all)
+        })
+    };
+    in_state("ADHERENCE_STATE_OFF");
+    until("the sign-in", || cluster.post("/v1/agents/agt_ben:signIn", &json!({})));
+    let before = in_state("ADHERENCE_STATE_NOT_READY");
+    let figures = &before["agents"][0];
+    assert_eq!((int(figures, "exceptionMs"), int(figures, "excusedMs")), (int(figures, "plannedMs"), 0));
+    let excuse = json!({"agentIds": ["agt_ben"], "fromMs": from.to_string(), "toMs": to, "reason": "EXCUSE_REASON_TECHNICAL"});
+    cluster.post("/v1/adherence/excuses", &excuse).unwrap();
+    let after = &in_state("ADHERENCE_STATE_NOT_READY")["agents"][0];
+    assert_eq!(int(after, "excusedMs"), int(after, "plannedMs"));
+    int(&before, "untilMs")
+}
+
+#[test]
+fn wrong_work_rules_and_templates_are_refused_with_their_place() {
+    let dir = TempDir::new().unwrap();
+    let path = dir.path().join("operator.yaml");
+    for (from, to, expected) in [
+        ("preset: germany", "preset: mars", "`mars` is no preset"),
+        ("08:00-10:00", "10:00-08:00", "is no start"),
+        ("length: 4h", "length: 4h10m", "expected whole quarter-hours"),
+        ("name: Ben,", "name: Ben, work_rules: wrk_none,", "wrk_none is not defined"),
+    ] {
+        std::fs::write(&path, document().replace(from, to)).unwrap();
+        let (code, stdout, stderr) = told(&trunkline(&["check", path.to_str().unwrap()]));
+        let said = stdout + &stderr;
+        assert!(code != Some(0) && said.contains(expected) && said.contains("operator.yaml:"), "{said}");
+    }
+}
