@@ -41,7 +41,9 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
     let roster = |cluster: &Cluster, what: &str, ready: fn(&Value) -> bool| {
         until(what, || cluster.get(&week).and_then(|it| hold(ready(&it), &it).map(|()| it)))
     };
-    roster(&cluster, "agents and need", |it| list(it, "agents").len() == 2 && list(it, "neededCount").len() == 672);
+    roster(&cluster, "agents and need", |it| {
+        list(it, "agents").len() == 2 && list(it, "neededCount").len() == 672
+    });
 
     cluster.post(&format!("{week}/solver"), &json!({"seedNumber": "7", "moveCount": "50000"})).unwrap();
     let drafted = roster(&cluster, "the draft", |it| it["drafted"] == true && it["solver"].is_null());
@@ -53,32 +55,45 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
         cluster.post(&format!("{week}/import"), &json!({"content": content}))
     };
     let publish = || cluster.post(&format!("{week}/publication"), &json!({}));
-    assert!(import(&format!("Dora;{day};08:00;12:00")).unwrap_err().contains("line 3: `Dora` is no agent"));
+    assert!(
+        import(&format!("Dora;{day};08:00;12:00")).unwrap_err().contains("line 3: `Dora` is not an agent")
+    );
     import(&format!("Anna;{day};06:00;18:00")).unwrap();
     assert!(publish().unwrap_err().contains("11:15 h of work, more than 10:00 h"));
     import(&format!("Anna;{day};08:00;12:00")).unwrap();
     publish().unwrap();
 
     let start = |cluster: &Cluster, agent: &str| {
-        until("the shifts", || cluster.get(&format!("/v1/agents/{agent}/shifts")))["shifts"][0]["fromMs"].clone()
+        until("the shifts", || cluster.get(&format!("/v1/agents/{agent}/shifts")))["shifts"][0]["fromMs"]
+            .clone()
     };
     let (early, late) = (start(&cluster, "agt_anna"), start(&cluster, "agt_ben"));
     let swap = json!({"fromMs": early, "otherAgentId": "agt_ben", "otherFromMs": late});
-    let request = cluster.post("/v1/agents/agt_anna/swaps", &swap).unwrap()["requestId"].as_str().unwrap().to_owned();
-    cluster.post(&format!("/v1/agents/agt_ben/shift-requests/{request}/answer"), &json!({"accepted": true})).unwrap();
+    let request =
+        cluster.post("/v1/agents/agt_anna/swaps", &swap).unwrap()["requestId"].as_str().unwrap().to_owned();
+    cluster
+        .post(&format!("/v1/agents/agt_ben/shift-requests/{request}/answer"), &json!({"accepted": true}))
+        .unwrap();
     assert_eq!(list(&cluster.get("/v1/staff-groups/stg_all/shift-requests").unwrap(), "requests").len(), 1);
-    cluster.post(&format!("/v1/agents/agt_anna/shift-requests/{request}/decision"), &json!({"approved": true})).unwrap();
-    let feed = cluster.post("/v1/agents/agt_anna/calendar-feed", &json!({})).unwrap()["path"].as_str().unwrap().to_owned();
+    cluster
+        .post(&format!("/v1/agents/agt_anna/shift-requests/{request}/decision"), &json!({"approved": true}))
+        .unwrap();
+    let feed = cluster.post("/v1/agents/agt_anna/calendar-feed", &json!({})).unwrap()["path"]
+        .as_str()
+        .unwrap()
+        .to_owned();
 
     let paused_at = adherence_follows_the_timesheet(&cluster, today);
     cluster.stop();
     let cluster = Cluster::start(&dir.path().join("data"), &[]);
     assert_eq!(start(&cluster, "agt_anna"), late);
     until("the stored spans", || {
-        let period = cluster.get(&format!("/v1/adherence?fromMs={}&toMs={paused_at}", paused_at - 3_600_000))?;
+        let period =
+            cluster.get(&format!("/v1/adherence?fromMs={}&toMs={paused_at}", paused_at - 3_600_000))?;
         hold(period["agents"][0]["actual"] == "ADHERENCE_STATE_NOT_READY", &period)
     });
-    let fetch = || now(async || Rest::new(&cluster.http().to_string(), "").ask("GET", &feed, None).await.unwrap());
+    let fetch =
+        || now(async || Rest::new(&cluster.http().to_string(), "").ask("GET", &feed, None).await.unwrap());
     let (status, text) = fetch();
     assert!(status == 200 && text.contains(&format!("DTSTART:{}T120000Z", day.strftime("%Y%m%d"))), "{text}");
     cluster.post("/v1/agents/agt_anna/calendar-feed", &json!({"revoked": true})).unwrap();
