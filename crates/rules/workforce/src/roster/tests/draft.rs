@@ -76,3 +76,26 @@ fn breaks_of_equal_shifts_are_staggered() {
     assert_eq!(solve(&mut centre, &needed, 1).len(), 3);
     assert_eq!(centre.planner().scheduled(&week, true)[36..62].iter().min(), Some(&2));
 }
+
+#[test]
+#[ignore = "needs --long"]
+fn a_week_for_a_thousand_agents_is_legal_and_covers_a_need_that_their_hours_just_allow() {
+    let names: Vec<String> = (0..1_000).map(|nth| format!("a{nth}")).collect();
+    let names: Vec<&str> = names.iter().map(String::as_str).collect();
+    let mut centre = Centre::with_agents(WorkRules { off_day_count_min: 2, ..germany() }, &names);
+    let week = centre.week();
+    // From 06:00, by the hour. The week needs about 37,000 of the 40,000 hours that the contracts have.
+    let profile = [90, 180, 280, 380, 450, 490, 510, 530, 540, 520, 450, 380, 300, 240, 170, 90];
+    let mut needed = vec![0; 764];
+    for (day, percent) in (0..).zip([115, 110, 105, 105, 100, 75, 55]) {
+        let first = (week.at(day, 360).since(week.midnight(0)).0 / QUARTER.0) as usize;
+        (0..64).for_each(|quarter| needed[first + quarter] = profile[quarter / 4] * percent / 100);
+    }
+    let input = centre.planner().solver_input(&week, &needed).unwrap();
+    centre.draft(&week, input.solve(1, input.move_count(), |_| true).unwrap().0);
+    assert_eq!(centre.planner().violations(&week, true), []);
+    let scheduled = centre.planner().scheduled(&week, true);
+    let missing: u32 =
+        needed.iter().zip(scheduled).map(|(needed, scheduled)| needed.saturating_sub(scheduled as u32)).sum();
+    assert!(missing * 50 < needed.iter().sum(), "{missing} quarter-hours are uncovered");
+}

@@ -32,6 +32,10 @@ fn germany() -> WorkRules {
 impl Centre {
     /// Anna, Ben and Cleo have 40 hours by contract. Shifts of 8:30 h start every hour from 06:00 to 14:00.
     fn new(rules: WorkRules) -> Self {
+        Self::with_agents(rules, &["anna", "ben", "cleo"])
+    }
+
+    fn with_agents(rules: WorkRules, names: &[&str]) -> Self {
         let template = ShiftTemplate {
             first_start_minute: 360,
             last_start_minute: 840,
@@ -57,7 +61,7 @@ impl Centre {
         ];
         let agent =
             |name| DirectoryFact::AgentDefined(Agent { week_ms: Millis(40 * HOUR), ..samples::agent(name) });
-        facts.extend(["anna", "ben", "cleo"].map(agent));
+        facts.extend(names.iter().copied().map(agent));
         // 1 March 2027.
         Self { directory: replay(&facts), rosters: Rosters::default(), now: Timestamp(1_803_859_200_000) }
     }
