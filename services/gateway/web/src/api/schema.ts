@@ -912,8 +912,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the exams of the companies in the agent's cell, with the agent's certification and last attempt.
-         * @description Lists the exams of the companies in the agent's cell, with the agent's certification and last attempt.
+         * Lists the exams of the companies that the agent could serve, with the agent's certification and last attempt.
+         * @description Lists the exams of the companies that the agent could serve, with the agent's certification and last attempt.
          */
         get: operations["ListExams"];
         put?: never;
@@ -2023,8 +2023,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the agents of the company's cell with their certifications, and the queues that are about to lose their last certified agent.
-         * @description Lists the agents of the company's cell with their certifications, and the queues that are about to lose their last certified agent.
+         * Lists the agents who could serve the company, with their certifications, and the queues that are about to lose their last certified agent.
+         * @description Lists the agents who could serve the company, with their certifications, and the queues that are about to lose their last certified agent.
          */
         get: operations["ListCertifications"];
         put?: never;
@@ -8890,7 +8890,7 @@ export interface components {
         };
         /** @description A company's certifications. */
         "trunkline.directory.v1.ListCertificationsResponse": {
-            /** @description Every agent of the company's cell, by id. */
+            /** @description The agents that a queue of the company could ring, and those who have had a certification, by id. */
             agents: components["schemas"]["trunkline.directory.v1.AgentCertification"][];
             /** @description The title of the company's exam; empty when it has none. */
             examTitle: string;

@@ -6,7 +6,7 @@ import { session, takenFromAddress, type Signed } from '../session/key';
 import { fetchSigned, setGatewayDeadline } from './client';
 import { Problem } from './problem';
 
-export type Role = 'administrator' | 'supervisor' | 'agent' | 'manager' | 'reader';
+export type Role = 'administrator' | 'supervisor' | 'evaluator' | 'agent' | 'manager' | 'reader';
 
 export interface Session {
   scope: 'operator' | 'company';

@@ -251,6 +251,24 @@ const myShifts = createRoute({
   component: lazyRouteComponent(() => import('../pages/schedule/MyShifts'), 'MyShifts'),
 });
 
+const assignments = createRoute({
+  getParentRoute: () => root,
+  path: '/quality',
+  component: lazyRouteComponent(() => import('../pages/quality/Assignments'), 'Assignments'),
+});
+const kpis = createRoute({
+  getParentRoute: () => root,
+  path: '/quality/kpis',
+  validateSearch: values('month', 'agent'),
+  component: lazyRouteComponent(() => import('../pages/quality/Kpis'), 'Kpis'),
+});
+const myQuality = createRoute({
+  getParentRoute: () => root,
+  path: '/my-quality',
+  validateSearch: values('month'),
+  component: lazyRouteComponent(() => import('../pages/quality/MyQuality'), 'MyQuality'),
+});
+
 const myDay = createRoute({
   getParentRoute: () => root,
   path: '/my-day',
@@ -315,9 +333,25 @@ const call = createRoute({
 });
 const speech = createRoute({
   getParentRoute: () => company,
-  path: '/speech',
+  path: '/calls/speech',
   validateSearch: values('from', 'to'),
   component: lazyRouteComponent(() => import('../pages/client/calls/Speech'), 'Speech'),
+});
+const quality = createRoute({
+  getParentRoute: () => company,
+  path: '/quality',
+  validateSearch: values('month', 'figure', 'reason', 'agent'),
+  component: lazyRouteComponent(() => import('../pages/quality/ClientQuality'), 'ClientQuality'),
+});
+const evaluation = createRoute({
+  getParentRoute: () => company,
+  path: '/quality/$contact/$evaluation',
+  component: lazyRouteComponent(() => import('../pages/quality/EvaluationPage'), 'EvaluationPage'),
+});
+const calibration = createRoute({
+  getParentRoute: () => company,
+  path: '/quality/$contact/calibrations/$calibration',
+  component: lazyRouteComponent(() => import('../pages/quality/CalibrationPage'), 'CalibrationPage'),
 });
 const wall = createRoute({
   getParentRoute: () => company,
@@ -407,6 +441,9 @@ const ofClient = [
   reports,
   forecast,
   day,
+  quality,
+  evaluation,
+  calibration,
   exports,
   agreement,
   approvals,
@@ -428,6 +465,9 @@ export const router = createRouter({
     desk,
     exams,
     myDay,
+    myQuality,
+    assignments,
+    kpis,
     myShifts,
     operator.addChildren([
       floor,

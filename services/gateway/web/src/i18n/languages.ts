@@ -8,6 +8,7 @@ import type forecast from './forecast/en.json';
 import type more from './more/en.json';
 import type oversight from './oversight/en.json';
 import type roster from './roster/en.json';
+import type quality from './quality/en.json';
 import type setup from './setup/en.json';
 import type speech from './speech/en.json';
 import type staff from './staff/en.json';
@@ -18,6 +19,7 @@ export type MessageId =
   | keyof typeof forecast
   | keyof typeof oversight
   | keyof typeof speech
+  | keyof typeof quality
   | keyof typeof staff
   | keyof typeof setup
   | keyof typeof roster
@@ -37,6 +39,7 @@ const loaders = {
     more: () => import('./more/en.json'),
     forecast: () => import('./forecast/en.json'),
     oversight: () => import('./oversight/en.json'),
+    quality: () => import('./quality/en.json'),
     staff: () => import('./staff/en.json'),
     setup: () => import('./setup/en.json'),
     speech: () => import('./speech/en.json'),
@@ -48,6 +51,7 @@ const loaders = {
     more: () => import('./more/ru.json'),
     forecast: () => import('./forecast/ru.json'),
     oversight: () => import('./oversight/ru.json'),
+    quality: () => import('./quality/ru.json'),
     staff: () => import('./staff/ru.json'),
     setup: () => import('./setup/ru.json'),
     speech: () => import('./speech/ru.json'),

@@ -8,6 +8,7 @@ import { roleOf, useSession } from '../session';
 export function Home(): ReactNode {
   const who = useSession();
   if (roleOf(who) === 'agent') return <Navigate to="/desk" replace />;
+  if (roleOf(who) === 'evaluator') return <Navigate to="/quality" replace />;
   if (who.scope === 'operator') return <Navigate to="/floor" replace />;
   const own = who.companies[0];
   return own ? <Navigate to="/$company" params={{ company: own.companyId }} replace /> : <Missing />;

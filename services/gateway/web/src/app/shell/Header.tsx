@@ -44,6 +44,11 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
         )}
         {session && roleOf(session) === 'agent' && <Link to="/my-shifts">{t('nav.myShifts')}</Link>}
         {session && roleOf(session) === 'agent' && <Link to="/exams">{t('nav.exams')}</Link>}
+        {session && roleOf(session) === 'agent' && (
+          <Link to="/my-quality" activeOptions={{ includeSearch: false }}>
+            {t('nav.myQuality')}
+          </Link>
+        )}
         {session && known && <ClientPages session={session} company={known.companyId} />}
       </nav>
       {known && (
@@ -64,6 +69,7 @@ const STAFF_PAGES = [
   ['/campaigns', 'nav.campaigns', 'supervise'],
   ['/intraday', 'nav.intraday', 'plan'],
   ['/schedule', 'nav.schedule', 'plan'],
+  ['/quality', 'nav.evaluations', 'evaluate'],
   ['/desk', 'nav.desk', 'handle'],
   ['/setup', 'nav.configuration', 'configure'],
   ['/admin/billing', 'nav.billing', 'invoice'],
@@ -79,6 +85,7 @@ const CLIENT_PAGES = [
   ['/$company/forecast', 'nav.forecast', 'forecast'],
   ['/$company/calls', 'nav.calls', 'contacts'],
   ['/$company/campaigns', 'nav.campaigns', 'campaigns'],
+  ['/$company/quality', 'nav.quality', 'quality'],
   ['/$company/invoices', 'nav.invoices', 'invoices'],
   ['/$company/disputes', 'nav.disputes', 'invoices'],
   ['/$company/agreement', 'nav.agreement', 'invoices'],
@@ -106,7 +113,7 @@ function Companies({ companies, chosen, all }: Choice): ReactNode {
   const t = useText();
   const navigate = useNavigate();
   const open = (company: string) => {
-    void (company ? navigate({ to: '/$company', params: { company } }) : navigate({ to: '/floor' }));
+    void (company ? navigate({ to: '/$company', params: { company } }) : navigate({ to: '/' }));
   };
   return (
     <select aria-label={t('shell.client')} value={chosen ?? ''} onChange={(event) => open(event.target.value)}>

@@ -17,7 +17,21 @@ const SERVICE_LEVEL: Record<string, MessageId> = {
   own: 'def.within',
 };
 
+const OF_QUALITY: Record<string, MessageId> = {
+  quality_score: 'scoring.defineScore',
+  customer_accuracy: 'scoring.defineAccuracy',
+  business_accuracy: 'scoring.defineAccuracy',
+  compliance_accuracy: 'scoring.defineAccuracy',
+  csat: 'scoring.defineCsat',
+  nps: 'scoring.defineNps',
+  first_contact_resolution: 'scoring.defineResolution',
+};
+
+/** Whether the page Quality has the contacts behind a metric, and not the list of calls. */
+export const ofQuality = (metric: string): boolean => metric in OF_QUALITY;
+
 const OTHERS: Record<string, MessageId> = {
+  ...OF_QUALITY,
   intervals_kept: 'def.intervals',
   'abandonment.of_entered': 'def.abandonedOfEntered',
   'abandonment.of_answered_and_abandoned': 'def.abandonedOfDecided',

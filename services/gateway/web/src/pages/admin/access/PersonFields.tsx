@@ -14,6 +14,7 @@ export const ROLES: Record<Role, MessageId> = {
   ROLE_READER: 'role.reader',
   ROLE_MANAGER: 'role.manager',
   ROLE_AGENT: 'role.agent',
+  ROLE_EVALUATOR: 'role.evaluator',
   ROLE_SUPERVISOR: 'role.supervisor',
   ROLE_ADMINISTRATOR: 'role.administrator',
 };
@@ -28,7 +29,7 @@ export function PersonFields({ of }: { of?: Person }): ReactNode {
   const teams = useSetup().items('team');
   const agents = useAgents().all ?? [];
   const [role, setRole] = useState<Role>(of?.role ?? 'ROLE_MANAGER');
-  const supervises = role === 'ROLE_SUPERVISOR';
+  const supervises = role === 'ROLE_SUPERVISOR' || role === 'ROLE_EVALUATOR';
   // The stream may come after the dialog: the person's own agent is there at once.
   const ids = [...new Set([of?.agentId ?? '', ...agents.map((it) => it.agentId)])].filter(Boolean);
   return (

@@ -4,6 +4,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { useText } from '../../../i18n/text';
+import { ofQuality } from '../../../report/figures/definitions';
 import { useSetup } from '../changes/context';
 import { partsOf, textOf, type Fields } from '../changes/edits';
 import { useWords } from '../changes/words';
@@ -42,6 +43,13 @@ const METRICS: Record<string, Fields> = {
   average_next_response_time: { target: '2m' },
   average_resolution_time: { target: '24h' },
   digital_share: { target: '30 %' },
+  quality_score: { target: '85 %' },
+  customer_accuracy: { target: '95 %' },
+  business_accuracy: { target: '90 %' },
+  compliance_accuracy: { target: '99 %' },
+  csat: { target: '80 %' },
+  nps: { target: '30 %' },
+  first_contact_resolution: { target: '75 %' },
 };
 const UNTAXED = ['reverse_charge', 'outside_scope', 'export', 'exempt', 'zero'];
 
@@ -63,7 +71,7 @@ function Term({ of }: { of: Fields }): ReactNode {
   const metric = textOf(of.metric);
   const level = metric === 'service_level' || metric === 'intervals_kept';
   const inTime = metric.endsWith('_in_time');
-  const least = level || inTime || metric === 'digital_share';
+  const least = level || inTime || metric === 'digital_share' || ofQuality(metric);
   const label = t(least ? 'setup.term.least' : 'setup.term.most');
   const choose = (next: string) => {
     const { period, queues, calendar } = of;

@@ -19,7 +19,14 @@ const HANDSET =
 const KEYPAD = 'M4 4h.1M8 4h.1M12 4h.1M4 8h.1M8 8h.1M12 8h.1M4 12h.1M8 12h.1M12 12h.1';
 const LINES = 'M2.5 4h11M2.5 8h11M2.5 12h7';
 const ARROW = 'M2 12.5V10a4 4 0 0 1 4-4h8M10.5 2.5 14 6l-3.5 3.5';
-const ICONS: Record<string, string> = { say: SPEAKER, hours: CLOCK, menu: KEYPAD, digits: KEYPAD, number: HANDSET };
+const ICONS: Record<string, string> = {
+  say: SPEAKER,
+  hours: CLOCK,
+  menu: KEYPAD,
+  digits: KEYPAD,
+  rating: KEYPAD,
+  number: HANDSET,
+};
 
 interface Look {
   icon: string;

@@ -60,6 +60,7 @@ function Flow({ of }: { of: Item }): ReactNode {
     menu: { menu: {}, on: [{ is: '1', to: { queue: of.value.queue } }] },
     say: { say: '' },
     digits: { digits: { most: 8 } },
+    rating: { rating: { scale: 'csat' } },
     hours: { hours: items('calendar')[0]?.key ?? '', on: [{ is: 'closed', to: { end: '' } }] },
     number: { number: 'caller' },
     lookup: { lookup: { url: '' } },

@@ -77,7 +77,7 @@ export function StepFields({ index, steps, store, removed }: Props): ReactNode {
   const action = actionOf(step);
   const names = steps.map((it) => textOf(it.name));
   const free = KEYS.find((key) => !partsOf(step.on).some((it) => it.is === key)) ?? '';
-  const result = { menu: free, hours: 'closed', digits: 'nothing' }[action as string] ?? '';
+  const result = { menu: free, hours: 'closed', digits: 'nothing', rating: 'nothing' }[action as string] ?? '';
   const branches = !['say', 'language', 'priority'].includes(action);
   return (
     <Part at={['steps', index]}>
@@ -178,6 +178,7 @@ function ActionFields({ action }: { action: string }): ReactNode {
           <PromptField k="prompt" wide />
           <SpanField k="wait" fallback={5} />
           <CountField k="tries" fallback={3} />
+          {action === 'rating' && <WordField k="scale" of="csat nps" required />}
           {action === 'digits' && <CountField k="least" fallback={1} />}
           {action === 'digits' && <CountField k="most" />}
           {action === 'digits' && <TickField k="secret" />}

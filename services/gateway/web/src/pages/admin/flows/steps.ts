@@ -2,7 +2,17 @@
 
 import { isFields, partOf, partsOf, same, textOf, unused, type Fields } from '../changes/edits';
 
-export const ACTIONS = ['menu', 'say', 'digits', 'hours', 'number', 'lookup', 'language', 'priority'] as const;
+export const ACTIONS = [
+  'menu',
+  'say',
+  'digits',
+  'rating',
+  'hours',
+  'number',
+  'lookup',
+  'language',
+  'priority',
+] as const;
 export type Action = (typeof ACTIONS)[number];
 
 export const actionOf = (step: Fields): Action => ACTIONS.find((it) => step[it] !== undefined) ?? 'say';

@@ -8,6 +8,7 @@ import { useNames, useResultNames } from '../../../api/names';
 import { Problem } from '../../../api/problem';
 import { contactQuery, type Contact } from '../../../api/queries';
 import { Missing } from '../../../app/routes/Missing';
+import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
 import { Seconds } from '../../../charts/Seconds';
 import { duration } from '../../../format/duration';
@@ -22,6 +23,7 @@ import { Recordings } from '../../../report/recordings/Recordings';
 import { counted, merged, phases } from '../../../report/contacts/seconds';
 import { Story } from '../../../report/contacts/Story';
 import { Transcript } from '../../../report/threads/Transcript';
+import { ScoreContact } from '../../quality/ScoreContact';
 import { CallCost, useCharges } from './CallCost';
 import { Segments } from './Segments';
 
@@ -32,6 +34,7 @@ export function Call(): ReactNode {
   const read = useQuery(contactQuery(company, id));
   const { contact, facts = [], legs = [] } = read.data ?? {};
   const charges = useCharges(company, contact, facts);
+  const evaluates = useMay('evaluate');
   useTitle(t('call.title'));
   if (read.error instanceof Problem && read.error.status === 404) return <Missing />;
   const items = charges.months?.flatMap((it) => it.items) ?? [];
@@ -42,6 +45,9 @@ export function Call(): ReactNode {
       {contact && <Particulars company={company} of={contact} />}
       <Late of={read} />
       <Seconds phases={phases(facts, read.dataUpdatedAt)} counted={spans} addedMs={0} />
+      {evaluates && contact && contact.endedAtMs !== '0' && contact.agentSegments.length > 0 && (
+        <ScoreContact company={company} contact={id} />
+      )}
       <Recordings company={company} contact={id} facts={facts} />
       {contact && (
         <>

@@ -4,6 +4,8 @@ import type { ReactNode } from 'react';
 import type { Term, Terms, TermValue } from '../../../api/reports/reporting';
 import { useFormats, useText } from '../../../i18n/text';
 import { stretch } from '../../../report/contacts/calls';
+import { dayOf } from '../../../format/time';
+import { ofQuality } from '../../../report/figures/definitions';
 import { CallsLink } from '../../../report/contacts/CallsLink';
 import type { Span } from '../../../report/contacts/seconds';
 import { callsOfTerm, margin, repeats, spanOf, TONES, valueOf } from '../../../report/figures/terms';
@@ -91,6 +93,14 @@ export function TermFigure(props: {
   const { company, term, value, span } = props;
   const text = useTermText(company);
   const { zone } = useFormats();
+  if (value && ofQuality(term.metric)) {
+    const search = { month: dayOf(span.from, zone).toString().slice(0, 7), figure: term.metric };
+    return (
+      <Link to="/$company/quality" params={{ company }} search={search} className="n">
+        {text.value(term, value)}
+      </Link>
+    );
+  }
   const any = value && (term.unit !== 'share' || value.numerator !== '0');
   return (
     <CallsLink company={company} of={any ? callsOfTerm(term, span, zone) : null}>

@@ -5,6 +5,7 @@ import { RETRY_MS, type DraftView } from '../../../api/desk/wrapUpDrafts';
 import { Text, useFormats, useText } from '../../../i18n/text';
 import { Why } from '../../../parts/Why';
 import { shortcutProps } from '../Command';
+import { ContactReason } from './ContactReason';
 import { PromiseCallback } from './PromiseCallback';
 
 /** The wrap-up code and the note. Both are saved as they are entered. */
@@ -37,6 +38,7 @@ export function ResultAndNote(props: { agentId: string; slot: Slot; contact: AtD
         <SaveState of={draft} />
       </div>
       {contact && <Codes of={contact.wrapUpCodes} group={offerId} code={draft.wrapUpCode} choose={choose} />}
+      {contact && <ContactReason key={contactId} agentId={agentId} contactId={contactId} />}
       <textarea
         aria-label={t('desk.note')}
         placeholder={t('desk.note')}

@@ -1,0 +1,161 @@
+import './quality.css';
+
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { Link, useParams } from '@tanstack/react-router';
+import { useRef, type ReactNode } from 'react';
+
+import { useNames } from '../../api/names';
+import { absent } from '../../api/problem';
+import {
+  assignmentsQuery,
+  cancel,
+  coach,
+  decideAppeal,
+  evaluationQuery,
+  submit,
+  type Evaluation,
+  type Form,
+} from '../../api/quality/evaluations';
+import { Missing } from '../../app/routes/Missing';
+import { useMay } from '../../app/session';
+import { useTitle } from '../../app/title';
+import { useFormats, useText } from '../../i18n/text';
+import { Action } from '../../parts/Action';
+import { Late } from '../../parts/Late';
+import { Failed } from '../../parts/Why';
+import { Conversation } from './Conversation';
+import { EvaluationLink, stateOf } from './Evaluations';
+import { FormSheet } from './FormSheet';
+import { useAuthor, useDraft, useRefreshing } from './hooks';
+import type { Seeker } from './Player';
+import { CommentField, commentIn, Review, standing } from './Review';
+
+/** One evaluation beside its conversation. An evaluator scores it here, and a client reads it. */
+export function EvaluationPage(): ReactNode {
+  const t = useText();
+  useTitle(t('scoring.evaluation'));
+  const { company, contact, evaluation } = useParams({ from: '/$company/quality/$contact/$evaluation' });
+  const read = useQuery(
+    evaluationQuery({ companyId: company, contactId: contact, evaluationId: evaluation }, useMay('evaluate')),
+  );
+  if (absent(read.error)) return <Missing />;
+  if (read.data?.form) return <Loaded key={evaluation} of={read.data} form={read.data.form} />;
+  return (
+    <main id="main" className="page">
+      <h1>{t('scoring.evaluation')}</h1>
+      <Late of={read} />
+    </main>
+  );
+}
+
+function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
+  const t = useText();
+  const { dayTime, date } = useFormats();
+  const name = useNames(of.companyId);
+  const [author, refreshing, evaluates] = [useAuthor(), useRefreshing(), useMay('evaluate')];
+  const player = useRef<Seeker>(null);
+  const { draft, unsaved, edit, forget } = useDraft(`${of.evaluationId}-${of.state}`, standing(of));
+  const scores = evaluates && (of.state === 'EVALUATION_STATE_ASSIGNED' || of.state === 'EVALUATION_STATE_SUBMITTED');
+  const decides = evaluates && of.state === 'EVALUATION_STATE_APPEALED';
+  const saving = useMutation({
+    mutationFn: (released: boolean) => refreshing(submit(of, author, draft, released)),
+    onSuccess: forget,
+  });
+  const locked = of.assessment?.answers.map((it) => it.key).filter((key) => !of.appeal?.keys.includes(key));
+  const shown = scores || decides ? draft : standing(of);
+  const agent = name(of.agentId);
+  return (
+    <main id="main" className="split evaluation">
+      <div className="page">
+        <div className="heading">
+          <p className="small quiet">
+            <Link to="/$company/quality" params={{ company: of.companyId }}>
+              {t('nav.quality')}
+            </Link>{' '}
+            / {t('scoring.target', { target: of.target || 'sample' })} · {t('scoring.state', { state: stateOf(of) })}
+          </p>
+          {evaluates && <Neighbours of={of} />}
+        </div>
+        <h1>{t('scoring.title', { agent, company: name(of.companyId) })}</h1>
+        <p className="quiet">
+          {name(of.queueId)} · {dayTime(of.endedAtMs)}
+        </p>
+        <Conversation of={of} assessment={shown} edit={scores ? edit : undefined} player={player} />
+      </div>
+      <aside aria-label={t('scoring.score')}>
+        <FormSheet
+          form={form}
+          version={of.formVersion}
+          assessment={shown}
+          score={of.score}
+          edit={scores || decides ? edit : undefined}
+          locked={decides ? locked : undefined}
+          seek={(recording, ms) => player.current?.seek(recording, ms)}
+        />
+        <Review of={of} />
+        <div className="acts">
+          {scores && (
+            <>
+              <button type="button" className="main" disabled={saving.isPending} onClick={() => saving.mutate(true)}>
+                {t('scoring.release', { agent })}
+              </button>
+              <button type="button" disabled={saving.isPending || !unsaved} onClick={() => saving.mutate(false)}>
+                {t(unsaved || of.state === 'EVALUATION_STATE_ASSIGNED' ? 'scoring.saveDraft' : 'scoring.draftSaved')}
+              </button>
+              <Action
+                title={t('scoring.cancel')}
+                effect={t('scoring.cancelEffect')}
+                signed={false}
+                act={() => refreshing(cancel(of, author))}
+              />
+            </>
+          )}
+          {decides && (
+            <Action
+              main
+              title={t('scoring.decide')}
+              effect={t('scoring.decideEffect')}
+              signed={false}
+              act={(_, fields) => refreshing(decideAppeal(of, author, draft.answers, commentIn(fields))).then(forget)}
+            >
+              <CommentField label={t('scoring.grounds')} />
+            </Action>
+          )}
+          {evaluates && of.appealUntilMs !== '0' && (
+            <Action
+              title={t('scoring.coach')}
+              effect={t('scoring.coachEffect')}
+              signed={false}
+              act={(_, fields) => refreshing(coach(of, author, commentIn(fields)))}
+            >
+              <CommentField label={t('scoring.note')} />
+            </Action>
+          )}
+        </div>
+        <Failed of={saving} />
+        <p className="small quiet">
+          {scores
+            ? t('scoring.mayAppeal')
+            : of.appealUntilMs !== '0' && !of.appeal && t('scoring.appealUntil', { date: date(of.appealUntilMs) })}
+        </p>
+      </aside>
+    </main>
+  );
+}
+
+/** The open evaluations before and after this one, which may have left the list by now. */
+function Neighbours({ of }: { of: Evaluation }): ReactNode {
+  const t = useText();
+  const open = useQuery(assignmentsQuery()).data ?? [];
+  const place = open.findIndex((it) => it.evaluationId === of.evaluationId);
+  const [previous, next] = place < 0 ? [undefined, open[0]] : [open[place - 1], open[place + 1]];
+  return (
+    <p className="acts">
+      {place >= 0 && (
+        <span className="small quiet">{t('scoring.place', { place: place + 1, count: open.length })}</span>
+      )}
+      {previous && <EvaluationLink of={previous}>{t('scoring.previous')}</EvaluationLink>}
+      {next && <EvaluationLink of={next}>{t('scoring.next')}</EvaluationLink>}
+    </p>
+  );
+}
