@@ -81,8 +81,13 @@ pub(crate) fn dial_lead(
     let admitted = node.campaigns.lock().admit(now, &permit.attempt_id, permit.expires_at, terms)?;
     if let (Some(trunk_id), Ok((_, start, call)), Some(writer)) = (admitted, prepared, writer) {
         let contact_id = permit.attempt_id.contact_id();
-        let route =
-            LeadRoute { contact_id, trunk_id, caller_id: call.caller_id, pooled: call.mode.has_pool() };
+        let route = LeadRoute {
+            contact_id,
+            trunk_id,
+            trunk_fixed: call.trunk_id.is_some(),
+            caller_id: call.caller_id,
+            pooled: call.mode.has_pool(),
+        };
         let campaign = Some(CampaignLink::new(node, lines.clone(), route, call.values));
         call::start(node, &writer, CallStart { campaign, ..start });
         node.pools_changed();
@@ -139,7 +144,8 @@ fn prepare(
         return Err("a rule of operator.agents_may_call forbids this number".to_owned());
     }
     let defined = directory.operator(now).map(|it| it.trunks.as_slice()).unwrap_or_default();
-    let trunks = node.trunks.lock().order(defined, call.trunk_id.as_ref(), node.platform.mint.random());
+    let mut trunks = node.trunks.lock().order(defined, None, node.platform.mint.random());
+    trunks.retain(|trunk| call.trunk_id.as_ref().is_none_or(|only| *only == trunk.trunk_id));
     let first = trunks.first().ok_or("no trunk is defined: add one to the operator's `trunks`")?;
     let company_number = number_of(&directory, company, queue, now);
     let subject: String =

@@ -74,6 +74,8 @@ pub(crate) struct LeadRoute {
     pub contact_id: ContactId,
     /// The trunk on which the permit has a line.
     pub trunk_id: TrunkId,
+    /// The campaign allows no other trunk.
+    pub trunk_fixed: bool,
     /// The campaign's own caller id, which goes before the trunk's.
     pub caller_id: Option<PhoneNumber>,
     /// The call will be bridged to an open line.
@@ -163,7 +165,7 @@ impl Leg {
         if hops == 0 {
             return Err(DialError::Loop);
         }
-        let trunks = {
+        let mut trunks = {
             let directory = node.directory.read();
             // The trunk that the contact's plan names may be retired since: another one reaches the number too.
             let all =
@@ -174,6 +176,7 @@ impl Leg {
                 node.platform.mint.random(),
             )
         };
+        trunks.retain(|trunk| call.lead.is_none_or(|it| !it.trunk_fixed || it.trunk_id == trunk.trunk_id));
         let first = trunks.first().ok_or(DialError::NoTrunk)?;
         let near = node.trunks.lock().peer(&first.trunk_id).cloned();
         let near = near.unwrap_or_else(|| node.stack.peer_hint(&uri_at("", &first.address)));

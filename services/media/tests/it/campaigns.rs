@@ -134,6 +134,11 @@ async fn answer(ua: &Ua, invite: &Message) -> Rtp {
     sound
 }
 
+/// Probes do not count. A longer wait proves more.
+async fn gets_no_call(ua: &Ua, within_ms: u64) -> bool {
+    tokio::time::timeout(Duration::from_millis(within_ms), ua.request(Method::Invite)).await.is_err()
+}
+
 async fn hang_up(ua: &mut Ua, invite: &Message) {
     let bye = ua.inside_called(Method::Bye, invite, 1);
     ua.send(&bye).await;
@@ -239,7 +244,7 @@ async fn a_permit_makes_one_call_and_a_late_stale_or_surplus_one_makes_none() {
     for (permit, refusal) in again {
         assert_eq!(rig.dial(permit).await, refusal);
     }
-    assert!(rig.carriers[0].silent_for(Duration::from_millis(200)).await);
+    assert!(gets_no_call(&rig.carriers[0], 200).await);
     assert_eq!(names(&rig.world.ended(2).await).iter().filter(|it| **it == "AttemptBegun").count(), 2);
     rig.stop().await;
 }
@@ -247,16 +252,19 @@ async fn a_permit_makes_one_call_and_a_late_stale_or_surplus_one_makes_none() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_a_trunk_that_fails_before_ringing_is_followed_by_the_next() {
     use AttemptOutcome::{Blocked, Busy, Failed, WrongNumber};
-    // The first trunk's responses, its `Reason`, whether the second trunk is tried, and the outcome.
-    let rows: [(&[u16], &str, bool, AttemptOutcome); 4] = [
-        (&[503], "", true, Busy),
-        (&[180, 503], "", false, Failed),
-        (&[503], "Q.850;cause=1", false, WrongNumber),
-        (&[608], "", false, Blocked),
+    // The campaign's trunk, the first trunk's responses, its `Reason`, whether the second trunk is tried, and the outcome.
+    let rows: [(&str, &[u16], &str, bool, AttemptOutcome); 5] = [
+        ("", &[503], "", true, Busy),
+        ("", &[180, 503], "", false, Failed),
+        ("", &[503], "Q.850;cause=1", false, WrongNumber),
+        ("trk_t1", &[503], "", false, Failed),
+        ("", &[608], "", false, Blocked),
     ];
-    for (statuses, reason, second, expected) in rows {
+    for (trunk, statuses, reason, second, expected) in rows {
         let mut rig = Rig::new(0).await;
-        let invite = rig.rings(rig.permit(1, Mode::Predictive)).await;
+        let invite = rig
+            .rings(DialLeadRequest { trunk_id: trunk.to_owned(), ..rig.permit(1, Mode::Predictive) })
+            .await;
         for status in statuses {
             let response = Message::response(&invite, *status, "phone");
             rig.carriers[0]
@@ -272,7 +280,7 @@ async fn only_a_trunk_that_fails_before_ringing_is_followed_by_the_next() {
             matches!(fact, ContactFact::AttemptFailed { outcome, .. } if outcome == expected),
             "{statuses:?}: {fact:?}"
         );
-        assert!(second || rig.carriers[1].silent_for(Duration::from_millis(50)).await, "{statuses:?}");
+        assert!(second || gets_no_call(&rig.carriers[1], 50).await, "{statuses:?}");
         rig.stop().await;
     }
 }
@@ -282,7 +290,7 @@ async fn no_lead_is_called_while_the_log_is_away() {
     let mut rig = Rig::new(0).await;
     rig.world.outage.begin();
     assert_eq!(rig.dial(rig.permit(1, Mode::Agentless)).await, PermitRefusal::Unspecified);
-    assert!(rig.carriers[0].silent_for(Duration::from_millis(1_500)).await);
+    assert!(gets_no_call(&rig.carriers[0], 1_500).await);
     rig.world.outage.end();
     rig.stop().await;
 }

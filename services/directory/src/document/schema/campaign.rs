@@ -24,7 +24,7 @@ parts! {
         hours: Option<Vec<Text>> = NOTHING, "list of `mon-fri 09:00-20:00`";
         /// The number that leads see. A campaign that calls needs it.
         caller_id: Option<Text> = NOTHING, "number";
-        /// The trunk that it tries first.
+        /// The only trunk that it uses.
         trunk: Option<Text> = NOTHING, "`trk_…`";
         /// How long a call rings.
         ring: Option<Text> = "25s", "span, 1s to 2m";
