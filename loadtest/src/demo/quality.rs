@@ -10,6 +10,9 @@ use super::AURORA;
 use crate::plan::{OPERATOR_KEY, Rng};
 use crate::stage::say;
 
+/// What Aurora's simulated agents choose as the reason for a call.
+pub const REASONS: &[&str] =
+    &["Booking/New trip", "Booking/New trip", "Booking/Change", "Booking/Cancellation", "Travel/Luggage"];
 /// The supervisor scores, so that the visitor's evaluator can decide the appeal.
 const EVALUATOR: &str = "sven";
 const LEFT_OPEN_COUNT: usize = 4;

@@ -343,6 +343,10 @@ impl SimulatedFloor {
         let (result, note) = (self.one_of(CLIENTS[agent.team].results), self.one_of(NOTES[agent.team]));
         let draft = json!({"wrapUpCode": result, "note": note});
         self.command(&format!("/v1/agents/{}:saveWrapUpDraft", agent.id), draft).await;
+        if CLIENTS[agent.team].company == super::AURORA {
+            let reason = json!({"reason": self.one_of(super::quality::REASONS)});
+            self.command(&format!("/v1/agents/{}/contacts/{contact}/reasons", agent.id), reason).await;
+        }
         if self.serve(&mut call, agent, &contact).await && call.stay(self.secs(30, 130)).await {
             call.hang_up().await;
         }

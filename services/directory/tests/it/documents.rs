@@ -192,7 +192,7 @@ fn an_unknown_missing_or_repeated_key_is_told_with_its_place() {
         "  time_zone: Europe/Berlin\nskills",
         "  timezone: Europe/Berlin\nskills",
         expect![[r#"
-            4:3 unknown key `timezone`; known here: id, name, time_zone, number_plan, not_ready_reasons, waiting_count_max, trunks, number_zones, agents_may_call, agents_may_not_call, agent_names, sellers, callers_for_readers, pay, alerts
+            4:3 unknown key `timezone`; known here: id, name, time_zone, number_plan, not_ready_reasons, waiting_count_max, trunks, number_zones, rule_sets, agents_may_call, agents_may_not_call, agent_names, sellers, callers_for_readers, pay, scorecards, staff_groups, rosters, alerts
         "#]],
     );
     check(
@@ -555,7 +555,7 @@ fn people_are_read_with_their_logins_in_small_letters_and_told_what_is_wrong() {
     assert_eq!((ines.login.as_str(), ines.companies.len()), ("ines@aurora.example", 1));
     let problems = told(&person("    role: boss\n    password: x\n"));
     expect![[r#"
-        88:11 `boss` is not a role: expected one of administrator, supervisor, agent, manager, reader
+        88:11 `boss` is not a role: expected one of administrator, supervisor, agent, manager, reader, evaluator
     "#]]
     .assert_eq(&problems);
     let typed = told(&person("    role: manager\n    companies: [cmp_gone]\n    password: hunter2\n"));

@@ -18,7 +18,19 @@ use crate::session::{PASSWORD, cookie, head, portal, sign_in};
 async fn a_reader_gets_no_voicemail_audio_over_rest_grpc_or_grpc_web() {
     let scene = Scene::new().await;
     let signed_in = sign_in(&scene, "reader", PASSWORD).await;
-    let permissions = json!(["names.read", "reports.read", "contacts.read", "exports.read", "invoices.read"]);
+    let permissions = json!([
+        "names.read",
+        "certifications.read",
+        "approvals.read",
+        "trials.read",
+        "reports.read",
+        "quality.read",
+        "campaigns.read",
+        "contacts.read",
+        "exports.read",
+        "invoices.read",
+        "forecasts.read",
+    ]);
     assert_eq!(signed_in.json()["permissions"], permissions);
     let reader = portal(&cookie(&signed_in));
     let get = async |target: &str| scene.raw(&head("GET", target, &reader, "")).await.status;
