@@ -60,7 +60,8 @@ skills: [{{ id: skl_voice, name: Voice }}]
 companies:
   - id: cmp_survey
     name: Survey
-    queues: [{{ id: que_survey, name: Survey, required_skills: [skl_voice], wrap_up: 1s, miss_count_max: 0 }}]
+    service_level_threshold: 20s
+    queues: [{{ id: que_survey, name: Survey, required_skills: [skl_voice], offer_timeout: 15s, wrap_up: 1s, miss_count_max: 0 }}]
     campaigns:
       - id: cpg_survey
         queue: que_survey
@@ -80,7 +81,7 @@ companies:
         prices:
           - {{ name: attempts, measure: attempts, price: 0.02 EUR each }}
           - {{ name: reached, measure: reached, price: 0.50 EUR each }}
-          - {{ name: talk, measure: contact_time, counts: [talk], price: 0.60 EUR per minute }}
+          - {{ name: talk, measure: contact_time, counts: [talk], price: 0.60 EUR per minute, first_increment: 1ms, increment: 1ms }}
 agents:
 "
     );

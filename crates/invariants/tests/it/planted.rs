@@ -474,18 +474,25 @@ fn an_abandoned_call_on_an_invoice_is_found() {
 #[test]
 fn every_invariant_is_named_after_its_file_and_has_a_planted_violation() {
     let dir = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src/checks");
-    let mut files: Vec<String> = [dir.join("campaigns"), dir]
+    let mut files: Vec<String> = [dir.join("campaigns"), dir.join("oversight"), dir]
         .iter()
         .flat_map(|dir| std::fs::read_dir(dir).unwrap())
         .map(|it| it.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned())
-        .filter(|it| it != "mod" && it != "campaigns")
+        .filter(|it| !["mod", "campaigns", "oversight"].contains(&it.as_str()))
         .collect();
     files.sort();
     let mut names: Vec<&str> = INVARIANTS.iter().map(|it| it.name).collect();
     names.sort_unstable();
     assert_eq!(files, names);
-    let tests = concat!(include_str!("planted.rs"), include_str!("planted_campaigns.rs"));
+    let tests = concat!(
+        include_str!("planted.rs"),
+        include_str!("planted_campaigns.rs"),
+        include_str!("planted_oversight.rs")
+    );
     for name in names {
-        assert!(tests.contains(&format!("\"{name}\"")), "{name} is planted nowhere");
+        assert!(
+            [format!("\"{name}\""), format!("{name}::check")].iter().any(|it| tests.contains(it)),
+            "{name} is planted nowhere"
+        );
     }
 }

@@ -145,7 +145,7 @@ impl LineTask {
         let gone: Vec<AgentId> =
             self.legs.iter().filter(gone).map(|(agent_id, _)| agent_id.clone()).collect();
         for agent_id in gone {
-            self.end(&agent_id, ReleaseOutcome::CallerGone).await;
+            self.end(&agent_id, ReleaseOutcome::Failed).await;
         }
     }
 

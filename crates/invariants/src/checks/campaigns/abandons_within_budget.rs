@@ -83,6 +83,10 @@ pub fn check(history: &History) -> Vec<Violation> {
                 outcome: ReleaseOutcome::Completed | ReleaseOutcome::CallerGone,
                 ..
             } => None,
+            // The stand-by was lost on its way into a conversation.
+            AgentFact::ReservationReleased { contact_id, outcome: ReleaseOutcome::CallerGone, .. } => {
+                calls.get(contact_id).map(|(day, _)| (day.0, seen.meta.occurred_at))
+            }
             AgentFact::StandByEnded { campaign_id, .. } => Some((campaign_id, seen.meta.occurred_at)),
             _ => None,
         })

@@ -277,12 +277,12 @@ fn every_attempt_is_begun_before_its_invite_and_settled_once() {
         (
             Predictive,
             vec![answered.clone(), stand_by.clone(), (9_010, refused), late.clone(), bye.clone()],
-            "INVITE AttemptAnswered Failed AgentLost sorry",
+            "INVITE AttemptAnswered CallerGone AgentLost sorry",
         ),
         (
             Predictive,
             vec![answered.clone(), stand_by, late, (11_001, granted), bye.clone()],
-            "INVITE AttemptAnswered Failed AgentLost sorry Failed",
+            "INVITE AttemptAnswered CallerGone AgentLost sorry CallerGone",
         ),
         (Agentless, vec![answered.clone(), nine], "INVITE AttemptAnswered hello OptOutHeard"),
         (

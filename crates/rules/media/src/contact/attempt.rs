@@ -312,21 +312,22 @@ impl Contact {
         self.record_by_rule(now);
     }
 
-    /// Gives up the agent whose stand-by is being connected, if there is one. The lead may get another.
-    pub(super) fn drop_stand_by(&mut self, outcome: ReleaseOutcome) {
+    /// Gives up the agent whose stand-by is being connected, if there is one. The lead may get another. Agent-state may have
+    /// accepted already, and with any other outcome the time until the release would be billed as a conversation.
+    pub(super) fn drop_stand_by(&mut self) {
         let (Phase::AwaitingAgent { offer, .. }, Some(attempt)) = (&mut self.phase, &mut self.attempt) else {
             return;
         };
         let Some(offer) = offer.take() else { return };
         attempt.agent_lost = true;
-        let released = release(&offer, outcome);
+        let released = release(&offer, ReleaseOutcome::CallerGone);
         self.outputs.push_back(released.clone());
         self.past.push(offer.offer_id, Some(released));
     }
 
     /// No agent came in time: the lead hears the campaign's message.
     pub(super) fn abandon(&mut self, now: Timestamp) {
-        self.drop_stand_by(ReleaseOutcome::Failed);
+        self.drop_stand_by();
         let (Phase::AwaitingAgent { service, .. }, Some(attempt)) = (&self.phase, &mut self.attempt) else {
             return;
         };

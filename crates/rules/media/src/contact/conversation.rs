@@ -78,7 +78,7 @@ impl Contact {
             return;
         }
         let Some(end) = self.defer_end_for_voicemail(end) else { return };
-        self.drop_stand_by(ReleaseOutcome::CallerGone);
+        self.drop_stand_by();
         let mut facts = self.stop_announcements(now);
         facts.extend(self.end_recording(now, RecordingEnd::Over));
         let Some(call) = &self.call else { return };

@@ -43,7 +43,7 @@ use crate::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
 use crate::offer_leg::PastOffers;
 use crate::output::{LegRef, Output};
 use crate::ring_group::RingGroup;
-use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure, ReleaseOutcome};
+use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure};
 use trunkline_model::kernel::{Engine, Timers};
 use trunkline_model::vocabulary::{
     AgentId, CallerDigest, CompanyId, ContactEndCause, ContactId, LegId, Millis, NodeId, OfferId, Owner,
@@ -215,7 +215,7 @@ impl Engine for Contact {
             | Input::DeviceLost { offer_id, .. }
                 if self.connects_stand_by(&offer_id) =>
             {
-                self.drop_stand_by(ReleaseOutcome::Failed)
+                self.drop_stand_by()
             }
             Input::CallerBye if self.is_promised() => self.hung_up_with_callback(now, None),
             Input::CallerFailed | Input::MediaTimeout if self.is_promised() => {
