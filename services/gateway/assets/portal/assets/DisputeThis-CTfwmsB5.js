@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-BU9Zs1oX.js";

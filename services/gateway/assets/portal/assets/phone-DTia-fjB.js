@@ -1,1 +1,0 @@
-import"./store-zHWFu2cY.js";export{n as PhoneDock}from"./phone-C47T2feF.js";

@@ -1,1 +1,0 @@
-export{n as signIn}from"./signIn-CNmHC6k4.js";
