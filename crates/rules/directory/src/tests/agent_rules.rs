@@ -149,6 +149,10 @@ fn a_phrase_has_words_and_queues_of_its_company() {
             it.companies[0].wanted.speech =
                 SpeechSettings { transcribed: true, language: "English".to_owned(), phrases: vec![phrase] };
         },
-        expect![""],
+        expect![[r#"
+            companies[0].speech.language: `English` is not a language code, such as `en` or `ru`
+            companies[0].speech.phrases[0].texts: a phrase has 1 to 20 texts, each with a word and at most 500 bytes
+            companies[0].speech.phrases[0].queues[0]: cmp_aurora has no queue que_borealis
+        "#]],
     );
 }
