@@ -10,6 +10,7 @@ import { Rows, Section } from '../fields/Groups';
 import { MoneyField } from '../fields/Money';
 import { Part, useBound } from '../fields/scope';
 import { AlertFields } from './QueueForm';
+import { RosterFields } from './RosterFields';
 import { StaffGroups } from './SharingFields';
 
 /** An id that no row of a list has. */
@@ -81,6 +82,7 @@ export function OperatorForm(): ReactNode {
         </Part>
       </Section>
       <StaffGroups />
+      <RosterFields />
       <Rows
         k="sellers"
         add={t('setup.sellers.add')}
