@@ -113,7 +113,7 @@ async fn measure(options: Options, out: &mut (dyn Write + Send)) -> Result<bool,
 
     let mut delays: Vec<i64> = conversations.iter().filter_map(|it| it.audio_after_ms).collect();
     delays.sort_unstable();
-    let at = |percent: usize| delays.get(delays.len().saturating_sub(1) * percent / 100).copied();
+    let at = |percent: usize| delays.get((delays.len() * percent).div_ceil(100).saturating_sub(1)).copied();
     let silent = conversations.len() - delays.len();
     let line = json!({
         "figure": "answer_to_audio", "calls": delays.len(), "silent": silent, "p50_ms": at(50), "p99_ms": at(99), "max_ms": at(100),
