@@ -69,7 +69,7 @@ pub(crate) fn run(args: &ForecastArgs) -> Result<(), Failure> {
     };
     let last = args.until.unwrap_or(last);
     let dates: Vec<Date> = history.keys().copied().collect();
-    let queue_id: QueueId = "log".parse().map_err(|_| Failure::world("the log cannot be named"))?;
+    let queue_id = QueueId::from_name("log").map_err(|why| Failure::world(why.to_string()))?;
     let series = QueueSeries { history, special_days, ..QueueSeries::default() };
     let queues = BTreeMap::from([(queue_id.clone(), series)]);
     let forecaster = CompanyForecaster { zone, queues, adjustments: Vec::new() };
