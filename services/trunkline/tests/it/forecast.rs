@@ -82,10 +82,10 @@ companies:
   - id: cmp_alpha
     name: Alpha
     service_level_threshold: 20s
-    queues: [{ id: que_alpha, name: Alpha }]
+    queues: [{ id: que_alpha, offer_timeout: 20s, name: Alpha }]
     contracts:
       - { id: ctr_alpha, version: 1, effective_from: 2020-01-01, prices: [{ name: calls, measure: contacts, price: 2.00 EUR each }] }
-  - { id: cmp_beta, name: Beta, service_level_threshold: 20s, queues: [{ id: que_beta, name: Beta }] }
+  - { id: cmp_beta, name: Beta, service_level_threshold: 20s, queues: [{ id: que_beta, offer_timeout: 20s, name: Beta }] }
 api_keys:
   - { name: operator, key_sha256: 0ff86987c8ca08303de41f67acd9dda633b6ac174e05534d0d365f8299ae30fc }
   - { name: alpha, key_sha256: 093a0f53b0af59c2727ce4fec9325cecd5feb8bace70596b239e88acc01001b7, company: cmp_alpha }
