@@ -61,7 +61,7 @@ fn edits() -> [(&'static str, String); 5] {
         lines: 6
 "
     );
-    let queue = "      - { id: que_cygnus-renewals, name: Cygnus renewals, required_skills: [skl_tech], wrap_up: 8s }\n";
+    let queue = "      - { id: que_cygnus-renewals, name: Cygnus renewals, required_skills: [skl_tech], offer_timeout: 4s, wrap_up: 8s }\n";
     let prices = "          - { name: attempts, measure: attempts, price: 0.04 EUR each }
           - { name: renewals, measure: lead_results, wrap_up_codes: [renewed], price: 18.00 EUR each }
 ";
