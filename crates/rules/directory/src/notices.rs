@@ -6,9 +6,9 @@ use crate::{DesiredState, Problem};
 use trunkline_model::facts::Queue;
 use trunkline_model::vocabulary::{Cell, Channel, Clause, level_of};
 
-/// Warns of three things. Queues and plan steps that require skills no agent has: agents may be defined later, and until then
+/// Warns of four things. Queues and plan steps that require skills no agent has: agents may be defined later, and until then
 /// these contacts cannot be served. Guarantees of more agents than exist: each company then gets only part of its guarantee.
-/// Prices for what billing does not measure.
+/// Prices for what billing does not measure. Rule sets that follow a law and have no review.
 pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
     let mut notices = Vec::new();
     for placed in &wanted.queues {
@@ -30,6 +30,16 @@ pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
             if let Some(required) = &step.required_skills {
                 look(format!("{path}.steps[{index}].required_skills"), required);
             }
+        }
+    }
+    for (index, it) in wanted.operator.wanted.rule_sets.iter().enumerate() {
+        if !it.source.is_empty() && it.review.is_empty() {
+            let reason = format!("{} needs a lawyer's check: note it in `review`", it.rule_set_id);
+            notices.push(Problem {
+                path: format!("{}.rule_sets[{index}]", wanted.operator.path),
+                reason,
+                other: None,
+            });
         }
     }
     notices.extend(guaranteed_too_many(wanted));

@@ -1,7 +1,7 @@
 //! Campaigns and rule sets in a document.
 
 use trunkline_directory::document::Document;
-use trunkline_directory_rules::{PRESETS, preset};
+use trunkline_directory_rules::{PRESETS, notices, preset};
 
 use crate::common::told;
 
@@ -37,8 +37,11 @@ fn every_preset_is_valid_and_needs_a_review_which_an_extension_does_not_inherit(
         assert_eq!(told(&GOOD.replacen("preset: fr-sales", &format!("preset: {name}"), 1)), "", "{name}");
         assert_eq!(preset(name).unwrap().review, "");
     }
-    let rule_sets = Document::read(GOOD).unwrap().wanted.operator.wanted.rule_sets;
+    let wanted = Document::read(GOOD).unwrap().wanted;
+    let unchecked =
+        |id: &str| notices(&wanted).iter().any(|it| it.reason.starts_with(&format!("{id} needs a lawyer")));
+    assert_eq!(["rul_us-sales", "rul_us-ky", "rul_uk"].map(unchecked), [false, true, true]);
+    let rule_sets = &wanted.operator.wanted.rule_sets;
     let [us, kentucky, ..] = rule_sets.as_slice() else { panic!("two rule sets are defined") };
-    assert_eq!((&*us.review, &*kentucky.review), ("Counsel, 2026-12-01", ""));
     assert_eq!((&kentucky.registry, kentucky.hours[0].from_minute), (&us.registry, 600));
 }

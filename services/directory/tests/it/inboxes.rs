@@ -42,6 +42,9 @@ fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
         ("id: inb_polled", "id: inb_sms"),
     ];
     let refused: String = cases.iter().map(|(from, to)| format!("{}\n", refusals(from, to))).collect();
+    // Other keys come and go above that line.
+    let line_number = EVERY_KEY.lines().position(|it| it.contains("id: inb_polled")).unwrap() + 1;
+    let refused = refused.replace(&format!("see line {line_number}"), "see line N");
     expect![[r#"
         an inbox has exactly one of web_chat, email, telegram, whatsapp, sms, api
         an inbox has exactly one of web_chat, email, telegram, whatsapp, sms, api
@@ -58,7 +61,7 @@ fn an_inbox_that_cannot_work_is_refused_with_the_cause() {
         `+30 210` is not the id of a number at Meta: expected digits
         expected one line of 1 to 15 bytes
         a shortcut is one word of at most 32 characters
-        inbox inb_sms is defined twice; see line 168
+        inbox inb_sms is defined twice; see line N
     "#]]
     .assert_eq(&refused);
 }

@@ -11,6 +11,8 @@ pub use presets::{PRESETS, preset};
 
 use crate::{Directory, parse_date, percent_text, span_text};
 
+const DAY_MS: i64 = 86_400_000;
+
 impl Directory {
     /// A company's campaign.
     pub fn campaign(&self, company_id: &CompanyId, id: &CampaignId, at: Timestamp) -> Option<&Campaign> {
@@ -51,15 +53,17 @@ fn easter(year: i16) -> Option<Date> {
 
 /// A span, with whole days as `30d`.
 pub fn days_text(span: Millis) -> String {
-    const DAY_MS: i64 = 86_400_000;
     if span.0 > DAY_MS && span.0 % DAY_MS == 0 { format!("{}d", span.0 / DAY_MS) } else { span_text(span) }
 }
 
 /// A limit in words: `3 attempts per person within 24h`.
 pub fn limit_text(it: &CallLimit) -> String {
-    let (event, scope, within) = (it.event.as_str(), it.scope.as_str(), days_text(it.within_ms));
-    let days = if it.whole_days { " of the calendar" } else { "" };
-    format!("{} {event} per {scope} within {within}{days}", it.event_count_max)
+    let within = match it.within_ms.0 / DAY_MS {
+        1 if it.whole_days => "a calendar day".to_owned(),
+        count if it.whole_days => format!("{count} calendar days"),
+        _ => days_text(it.within_ms),
+    };
+    format!("{} {} per {} within {within}", it.event_count_max, it.event.as_str(), it.scope.as_str())
 }
 
 fn hours_text(hours: &[OpeningSpan]) -> String {
