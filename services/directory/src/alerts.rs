@@ -31,7 +31,7 @@ impl AlertService for AlertApi {
     ) -> Result<Response<AcknowledgeAlertsResponse>, Status> {
         let traceparent = telemetry::extract(&request);
         let (fact, expires_at) = acknowledgement(request.get_ref(), self.clock.now())?;
-        self.gate.ask(|answer| OwnerRequest::Record { fact, traceparent, answer }).await?;
+        self.gate.ask(|answer| OwnerRequest::Record { fact: Box::new(fact), traceparent, answer }).await?;
         Ok(Response::new(AcknowledgeAlertsResponse { expires_at_ms: expires_at.0 }))
     }
 }

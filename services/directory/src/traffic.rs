@@ -68,7 +68,7 @@ impl TrafficService for Sites {
             author: author.clone(),
             moved_at: self.platform.clock.now(),
         };
-        self.gate.ask(|answer| OwnerRequest::Record { fact, traceparent, answer }).await?;
+        self.gate.ask(|answer| OwnerRequest::Record { fact: Box::new(fact), traceparent, answer }).await?;
         // A gateway audits its own requests.
         if !audited {
             self.trail.note(AuditEntry {

@@ -58,7 +58,7 @@ fn an_invoice_waits_for_its_credits_unless_it_is_told_to_go_on() {
     desk.record(MARCH, measured("a", MARCH + DAY, 20));
     refused(
         desk.issue("2026-03", APRIL),
-        "reporting has not published the figures of 2026-03 on which a credit or bonus depends (answered): wait for them, or issue \
+        "the figures of 2026-03 on which a credit or bonus depends (answered) are not published yet: wait for them, or issue \
          without figures, and the next invoice corrects it",
     );
     desk.without_figures = true;
