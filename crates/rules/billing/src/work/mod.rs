@@ -240,6 +240,11 @@ impl Engagement {
     ) -> Option<Work> {
         let accepted = self.accepted.as_ref()?;
         let (released, outcome) = self.released.as_ref()?;
+        // A stand-by that was connected too late has no span that could show that it served no lead.
+        if *outcome == ReleaseOutcome::CallerGone && self.reserved_at == released.at && self.wrap_up.is_none()
+        {
+            return None;
+        }
         let lost = *outcome == ReleaseOutcome::MediaLost;
         let left = self.unconfirmed.as_ref().filter(|_| lost).unwrap_or(released);
         let spans = match (&self.wrap_up, wrap_up_ended) {
