@@ -1,12 +1,11 @@
 // The demo's forecast, as a client and a planner use it.
-import { submit } from './support/dialog';
-import { expect, test } from './support/fixtures';
+import { submit } from '../support/dialog';
+import { expect, test } from '../support/fixtures';
 
 const inTwoWeeks = () => new Date(Date.now() + 14 * 86_400_000).toISOString().slice(0, 10);
 
 test('a promotion raises the forecast until it is withdrawn', async ({ signIn }) => {
-  const page = await signIn('manager');
-  await page.goto(`/cmp_aurora/forecast?week=${inTwoWeeks()}`);
+  const page = await signIn('manager', `/cmp_aurora/forecast?week=${inTwoWeeks()}`);
   await expect(page.getByRole('heading', { level: 1 })).toContainText('contacts are forecast');
   await expect(page.getByRole('row', { name: /^1 day ahead/ })).toBeVisible();
   await page.getByRole('button', { name: 'Announce a promotion' }).click();
@@ -19,8 +18,7 @@ test('a promotion raises the forecast until it is withdrawn', async ({ signIn })
 });
 
 test('five times the contacts miss the service level, and sharing is compared', async ({ signIn }) => {
-  const page = await signIn('administrator');
-  await page.goto(`/schedule/what-if?day=${inTwoWeeks()}`);
+  const page = await signIn('administrator', `/schedule/what-if?day=${inTwoWeeks()}`);
   await page.getByLabel('Contacts, in %').fill('500');
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await expect(page.getByRole('heading', { name: /service level is missed/ })).toBeVisible();
