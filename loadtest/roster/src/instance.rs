@@ -164,7 +164,8 @@ impl Instance {
             rest_tables: vec![successions.repeat(day_count)],
             people: self.staff.iter().enumerate().map(person).collect(),
             temperatures,
-            broken_rule_cost: 50.0,
+            round_count: (2_500 / (day_count * self.staff.len()).max(1)).clamp(1, 4) as u32,
+            broken_rule_cost: 120.0,
         }
     }
 }

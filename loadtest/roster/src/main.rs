@@ -51,7 +51,7 @@ struct Options {
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// The first temperature.
-    #[arg(long, default_value_t = 12.0)]
+    #[arg(long, default_value_t = 30.0)]
     hot: f64,
     /// The last temperature.
     #[arg(long, default_value_t = 0.5)]

@@ -26,6 +26,9 @@ pub struct Problem {
     pub people: Vec<Person>,
     /// The first and the last temperature: a rise in cost of this size is accepted about once in three times.
     pub temperatures: (f64, f64),
+    /// How often the search cools from the first temperature to the last. A small problem gains more from several rounds than
+    /// from one long one.
+    pub round_count: u32,
     /// What a broken hard rule costs at first. A low cost lets the search pass through illegal rows, which tight rules need.
     pub broken_rule_cost: f64,
 }

@@ -11,6 +11,8 @@ const REVIEW_MOVE_COUNT: u64 = 64;
 /// The factors of a review. They balance when a row is illegal at one review in fifty.
 const WEIGHT_RISE: f32 = 1.005;
 const WEIGHT_FALL: f32 = 0.9999;
+/// A row that is illegal at so many reviews in a row is stuck: its weight has risen twentyfold without effect.
+const STUCK_REVIEW_COUNT: u32 = 600;
 /// A weight at which no move that breaks a rule is accepted.
 const WEIGHT_MAX: f32 = 1e9;
 
@@ -44,6 +46,8 @@ pub struct Search<'a> {
     illegal_count: usize,
     /// The cost of a unit of violation, by person.
     weights: Vec<f32>,
+    /// The reviews since each row was last legal.
+    illegal_reviews: Vec<u32>,
     /// A recent legal row of each person.
     legal_rows: Vec<Vec<Choice>>,
     best: Solution,
@@ -81,6 +85,7 @@ impl<'a> Search<'a> {
             cost: empty.sum::<i64>() + rows.iter().map(|it| it.tally.cost).sum::<i64>(),
             illegal_count: rows.iter().filter(|it| it.tally.violation > 0).count(),
             weights: vec![problem.broken_rule_cost as f32 / BROKEN as f32; rows.len()],
+            illegal_reviews: vec![0; rows.len()],
             legal_rows: Vec::new(),
             best: Solution { rows: Vec::new(), cost: i64::MAX, move_count: 0 },
             gain_max: problem.shifts.iter().flat_map(|it| &it.cells).map(gain).max().unwrap_or(0) as f32,
@@ -109,6 +114,7 @@ impl<'a> Search<'a> {
     /// Tries moves at the temperature that belongs to `progress`, which runs from 0 to 1.
     pub fn advance(&mut self, move_count: u64, progress: f64) {
         let (first, last) = self.problem.temperatures;
+        let progress = (progress.min(0.999_999) * f64::from(self.problem.round_count)).fract();
         let temperature = (first * (last / first).powf(progress)) as f32;
         // Near the end no weight falls, so that all rows become legal.
         let fall = if progress < 0.9 { WEIGHT_FALL } else { 1.0 };
@@ -118,15 +124,31 @@ impl<'a> Search<'a> {
         for number in (done..done + move_count).take_while(|_| !self.problem.people.is_empty()) {
             self.try_any(temperature);
             if number.is_multiple_of(REVIEW_MOVE_COUNT) {
-                let person = (number / REVIEW_MOVE_COUNT) as usize % self.rows.len();
-                let legal = self.rows[person].tally.violation == 0;
-                self.weights[person] =
-                    (self.weights[person] * if legal { fall } else { WEIGHT_RISE }).clamp(floor, WEIGHT_MAX);
-                if legal {
-                    self.legal_rows[person].copy_from_slice(&self.rows[person].days);
-                }
+                self.review((number / REVIEW_MOVE_COUNT) as usize % self.rows.len(), fall, floor);
             }
         }
+    }
+
+    fn review(&mut self, person: usize, fall: f32, floor: f32) {
+        let legal = self.rows[person].tally.violation == 0;
+        self.weights[person] =
+            (self.weights[person] * if legal { fall } else { WEIGHT_RISE }).clamp(floor, WEIGHT_MAX);
+        self.illegal_reviews[person] += 1;
+        if legal {
+            self.illegal_reviews[person] = 0;
+            self.legal_rows[person].copy_from_slice(&self.rows[person].days);
+        } else if self.illegal_reviews[person] >= STUCK_REVIEW_COUNT {
+            self.illegal_reviews[person] = 0;
+            self.put_back(person);
+        }
+    }
+
+    /// Returns a person to its last legal row, whatever that costs.
+    fn put_back(&mut self, person: usize) {
+        let days = self.rows[person].days.iter().zip(&self.legal_rows[person]).enumerate();
+        let changes = days.map(|(day, (old, new))| Change { side: 0, day, old: *old, new: *new }).collect();
+        self.step = Move { people: [person; 2], changes };
+        self.try_step(f32::INFINITY, 1.0);
     }
 
     /// Puts illegal rows back, descends from there, and returns the best legal roster of the whole search.
@@ -134,11 +156,7 @@ impl<'a> Search<'a> {
         self.weights.fill(WEIGHT_MAX);
         for person in 0..self.rows.len() {
             if self.rows[person].tally.violation > 0 {
-                let days = self.rows[person].days.iter().zip(&self.legal_rows[person]).enumerate();
-                let changes =
-                    days.map(|(day, (old, new))| Change { side: 0, day, old: *old, new: *new }).collect();
-                self.step = Move { people: [person; 2], changes };
-                self.try_step(f32::INFINITY, 1.0);
+                self.put_back(person);
             }
         }
         for _ in 0..self.rows.len() * self.problem.day_count * 100 {

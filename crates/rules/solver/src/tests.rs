@@ -30,6 +30,7 @@ fn daily(day_count: usize, people: Vec<Person>) -> Problem {
         rest_tables: vec![vec![false; day_count * 4]],
         people,
         temperatures: (30.0, 0.5),
+        round_count: 1,
         broken_rule_cost: 200.0,
     }
 }
@@ -48,6 +49,7 @@ fn six_periods_round_the_clock_need_25_shifts_of_eight_hours() {
         rest_tables: vec![vec![false; 49]],
         people: vec![paid; 40],
         temperatures: (2.0, 0.05),
+        round_count: 1,
         broken_rule_cost: 200.0,
     };
     let solution = solve(&problem, 1, 200_000, |_| true).unwrap();

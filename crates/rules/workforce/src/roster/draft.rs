@@ -142,6 +142,7 @@ impl Planner<'_> {
             rest_tables: rule_sets.iter().map(|rules| rest_table(&options, rules)).collect(),
             people: Vec::new(),
             temperatures: TEMPERATURES,
+            round_count: 1,
             broken_rule_cost: BROKEN_RULE_COST,
         };
         let mut input = SolverInput {

@@ -1,0 +1,103 @@
+//! Rules about work rules, shift templates and contract hours.
+
+use trunkline_model::facts::{ShiftTemplate, WorkRules};
+use trunkline_model::vocabulary::Millis;
+
+use super::Check;
+
+const QUARTER: Millis = Millis::from_secs(900);
+const DAY: Millis = Millis::from_secs(86_400);
+const WEEK: Millis = Millis::from_secs(7 * 86_400);
+/// The most starts of all templates together. The solver's tables grow with its square.
+const START_COUNT_MAX: usize = 200;
+
+impl Check<'_> {
+    pub(super) fn rostering(&mut self) {
+        let operator = &self.wanted.operator.wanted;
+        let (path, rostering) = (format!("{}.rosters", self.wanted.operator.path), &operator.rostering);
+        for (index, rules) in rostering.work_rules.iter().enumerate() {
+            let at = format!("{path}.work_rules[{index}]");
+            if rostering.work_rules[..index].iter().any(|it| it.work_rule_id == rules.work_rule_id) {
+                self.problem(format!("{at}.id"), format!("{} is defined twice", rules.work_rule_id));
+            }
+            self.work_rules(&at, rules);
+        }
+        for (index, template) in rostering.shift_templates.iter().enumerate() {
+            self.shift_template(&format!("{path}.shift_templates[{index}]"), template);
+        }
+        let start_count: usize = rostering.shift_templates.iter().map(|it| it.start_minutes().count()).sum();
+        if start_count > START_COUNT_MAX {
+            let reason =
+                format!("the templates have {start_count} starts; at most {START_COUNT_MAX} are allowed");
+            self.problem(path.clone(), reason);
+        }
+        let adherence = &rostering.adherence;
+        self.span(
+            format!("{path}.adherence.tolerance"),
+            adherence.tolerance_ms,
+            Millis::ZERO,
+            Millis::from_secs(3_600),
+        );
+        let known = &operator.not_ready_reasons;
+        for (key, reasons) in
+            [("break_reasons", &adherence.break_reasons), ("training_reasons", &adherence.training_reasons)]
+        {
+            for (nth, reason) in reasons.iter().enumerate() {
+                if !known.is_empty() && !known.iter().any(|it| it.reason == *reason) {
+                    let why = format!("`{reason}` is not among operator.not_ready_reasons");
+                    self.problem(format!("{path}.adherence.{key}[{nth}]"), why);
+                }
+            }
+        }
+        for agent in &self.wanted.agents {
+            self.span(format!("{}.weekly_hours", agent.path), agent.wanted.week_ms, Millis::ZERO, WEEK);
+            if let Some(id) =
+                agent.wanted.work_rule_id.as_ref().filter(|id| rostering.rules(Some(id)).is_none())
+            {
+                let reason = format!("{id} is not defined under operator.rosters.work_rules");
+                self.problem(format!("{}.work_rules", agent.path), reason);
+            }
+        }
+    }
+
+    fn work_rules(&mut self, at: &str, it: &WorkRules) {
+        for (key, span, most) in [
+            ("day_max", it.day_ms_max, DAY),
+            ("week_max", it.week_ms_max, WEEK),
+            ("rest_min", it.rest_ms_min, DAY),
+            ("break_min", it.break_ms_min, DAY),
+            ("without_break_max", it.stretch_ms_max, DAY),
+        ] {
+            self.span(format!("{at}.{key}"), span, Millis::ZERO, most);
+        }
+        for (nth, pause) in it.breaks.iter().enumerate() {
+            self.span(format!("{at}.breaks[{nth}].length"), pause.length_ms, Millis::ZERO, DAY);
+        }
+        for (key, count, most) in [
+            ("work_days_max", it.work_day_count_max, 14),
+            ("days_off_min", it.off_day_count_min, 7),
+            ("weekends_max", it.weekend_count_max, 4),
+        ] {
+            if count > most {
+                self.problem(format!("{at}.{key}"), format!("{count} is more than {most}"));
+            }
+        }
+    }
+
+    fn shift_template(&mut self, at: &str, it: &ShiftTemplate) {
+        let breaks = it.breaks.iter().enumerate().map(|(nth, it)| (format!("breaks[{nth}]"), it.length_ms));
+        for (key, span) in
+            [("every".to_owned(), it.step_ms), ("length".to_owned(), it.length_ms)].into_iter().chain(breaks)
+        {
+            if span < QUARTER || span > DAY || span.0 % QUARTER.0 != 0 {
+                self.problem(format!("{at}.{key}"), "expected whole quarter-hours, from 15m to 24h");
+            }
+        }
+        if !it.first_start_minute.is_multiple_of(15) {
+            self.problem(format!("{at}.starts"), "a shift starts on a quarter-hour");
+        }
+        if it.breaks.iter().map(|it| it.length_ms.0.min(DAY.0)).sum::<i64>() * 2 > it.length_ms.0 {
+            self.problem(format!("{at}.length"), "the breaks take more than half of the shift");
+        }
+    }
+}
