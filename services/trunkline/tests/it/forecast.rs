@@ -149,7 +149,7 @@ fn a_promotion_reaches_the_forecast_the_staffing_and_the_what_if() {
     };
     assert_eq!(status("POST", promotions, BETA_KEY, Some(&promotion(20_000))), 404);
     assert_eq!(status("GET", &forecast, BETA_KEY, None), 404);
-    assert_eq!(status("GET", "/v1/staff-groups", ALPHA_KEY, None), 403);
+    assert_eq!(status("GET", "/v1/staff-groups", ALPHA_KEY, None), 404);
     assert_eq!(status("POST", promotions, ALPHA_KEY, Some(&promotion(2_000_000))), 400);
     assert_eq!(status("GET", "/v1/staff-groups/stg_all/need?date=soon", OPERATOR_KEY, None), 400);
     for _ in 0..2 {
@@ -189,9 +189,12 @@ fn settings_that_could_have_no_effect_are_refused_with_their_place() {
     let (code, stdout, stderr) = told(&trunkline(&["check", path.to_str().unwrap()]));
     let said = stdout + &stderr;
     assert_ne!(code, Some(0));
-    for expected in
-        ["is in staff group stg_all already", "no queue que_none", "does not borrow its own", "client_centre"]
-    {
+    for expected in [
+        "is in staff group stg_all already",
+        "no queue que_none",
+        "does not borrow its own",
+        "needs the `number`",
+    ] {
         assert!(said.contains(expected), "{said}");
     }
 }
