@@ -231,6 +231,21 @@ mod tests {
     }
 
     #[test]
+    fn an_agent_places_calls_for_a_company_with_an_exam_only_while_certified() {
+        use trunkline_model::facts::Company;
+        let mut directory = directory();
+        let company = Company { exam: Some(Box::new(samples::exam("boreal"))), ..samples::company("boreal") };
+        directory.evolve(&DirectoryFact::CompanyDefined(company));
+        directory.evolve(&DirectoryFact::CertificationGranted(samples::certification(
+            "ben",
+            "boreal",
+            Timestamp(5),
+        )));
+        let counts = [4, 5].map(|at| queues_to_call_for(&directory, &id("agt_ben"), Timestamp(at)).len());
+        assert_eq!(counts, [1, 0]);
+    }
+
+    #[test]
     fn an_agent_calls_allowed_numbers_for_a_company_that_is_beyond_doubt() {
         let directory = directory();
         let by_number = |digits: &str| CallFor::Number(digits.to_owned());

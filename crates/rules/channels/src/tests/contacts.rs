@@ -98,6 +98,21 @@ fn of_two_agents_that_accept_at_once_one_gets_the_contact() {
 }
 
 #[test]
+fn a_contact_is_not_transferred_to_an_uncertified_colleague() {
+    use trunkline_model::facts::{Company, DirectoryFact};
+    let (mut world, _, Reservation { contact_id, .. }) = active();
+    let exam = Some(Box::new(trunkline_model::samples::exam("aurora")));
+    let company =
+        DirectoryFact::CompanyDefined(Company { exam, ..trunkline_model::samples::company("aurora") });
+    trunkline_model::kernel::Decider::evolve(&mut world.directory, &company);
+    let ben = TransferTarget::Agent(id("agt_ben"));
+    assert_eq!(
+        world.decide(|it| it.transfer(&anna(), &contact_id, ben, "", None)),
+        Err(Rejection::NotCertified)
+    );
+}
+
+#[test]
 fn a_transferred_contact_keeps_its_wait_and_only_goes_where_its_channel_is_served() {
     let (mut world, thread_id, Reservation { contact_id, .. }) = active();
     let enqueued_at = world.now;

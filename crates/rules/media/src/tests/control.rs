@@ -85,6 +85,37 @@ fn a_target_that_cannot_take_the_call_is_refused_at_once() {
 }
 
 #[test]
+fn an_uncertified_colleague_gets_no_transfer_or_consultation_and_takes_no_call_over() {
+    use trunkline_model::facts::Company;
+    let (contact, mut directory) = (talking(RecordingRule::Never, []), directory());
+    let company = Company { exam: Some(Box::new(samples::exam("acme"))), ..samples::company("acme") };
+    let certification = samples::certification("ben", "acme", Timestamp(9_000));
+    for (fact, code) in [
+        (DirectoryFact::CompanyDefined(company), Some("NOT_CERTIFIED")),
+        (DirectoryFact::CertificationGranted(certification), None),
+    ] {
+        directory.evolve(&fact);
+        let context = ControlContext {
+            directory: &directory,
+            now: Timestamp(2_000),
+            leg_id: id("leg_new"),
+            availability: Availability::Ready,
+            has_device: true,
+        };
+        let ben = Target::Agent(id("agt_ben"));
+        let commands = [
+            ("agt_anna", CallControl::Transfer { target: ben.clone(), note: String::new() }),
+            ("agt_anna", CallControl::Consult(ben)),
+            ("agt_ben", CallControl::TakeOver),
+        ];
+        let found = commands.map(|(agent, command)| {
+            contact.decide(&id(agent), command, &context).err().map(CallRefusal::code)
+        });
+        assert_eq!(found, [code; 3]);
+    }
+}
+
+#[test]
 fn a_command_is_refused_where_the_call_does_not_allow_it() {
     use CallControl::*;
     let consulting = || consult_ben().into_iter().map(|(_, input)| input).collect::<Vec<_>>();
