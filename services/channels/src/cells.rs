@@ -7,8 +7,8 @@ use tonic::Status;
 use trunkline_channels_rules::Rejection;
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{AgentId, CompanyId, InboxId};
-use trunkline_runtime::host::owned_cells::OwnedCells;
 use trunkline_runtime::owners::not_owned;
+use trunkline_runtime::owners::owned_cells::OwnedCells;
 
 use crate::context::Context;
 use crate::port::{Port, refused};

@@ -10,9 +10,9 @@ use trunkline_channels_rules::{Decision, Index, Rejection};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{Cell, Epoch, InboxId};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::host::row_store::RowStore;
 use trunkline_runtime::owners::not_owned;
 use trunkline_runtime::platform::Platform;
-use trunkline_runtime::store::rows::RowStore;
 use trunkline_runtime::{error_chain, telemetry};
 
 use crate::config::ChannelsConfig;

@@ -28,9 +28,9 @@ use trunkline_proto::dialler::v1::campaign_report_service_server::CampaignReport
 use trunkline_proto::dialler::v1::lead_list_service_server::LeadListServiceServer;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::cells::each_cell;
-use trunkline_runtime::host::owned_cells::OwnedCells;
 use trunkline_runtime::host::placement::Placement;
 use trunkline_runtime::host::projection::ProjectionHost;
+use trunkline_runtime::owners::owned_cells::OwnedCells;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 

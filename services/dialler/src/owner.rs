@@ -16,10 +16,10 @@ use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::kernel::rows::RowsMut;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::facts::FactWriter;
-use trunkline_runtime::host::owned_cells::OwnedCells;
 use trunkline_runtime::host::owner::Grant;
 use trunkline_runtime::host::rows::{CellError, RowFollower};
 use trunkline_runtime::host::sources::Input;
+use trunkline_runtime::owners::owned_cells::OwnedCells;
 use trunkline_runtime::telemetry::names;
 
 use crate::context::Context;

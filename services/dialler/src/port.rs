@@ -12,9 +12,9 @@ use trunkline_dialler_rules::{
 use trunkline_model::vocabulary::{CampaignId, Cell, CompanyId, LeadId, ListId, Timestamp};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::host::row_store::RowStore;
 use trunkline_runtime::key_store::{DigestKey, KeyStore};
 use trunkline_runtime::owners::not_owned;
-use trunkline_runtime::store::rows::RowStore;
 
 use crate::context::Context;
 

@@ -13,7 +13,6 @@ mod inboxes;
 mod keys;
 mod lower;
 mod numbers;
-mod oversight;
 mod parties;
 mod people;
 mod plans;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use tonic::Status;
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::host::owned_cells::OwnedCells;
 use trunkline_runtime::owners::not_owned;
+use trunkline_runtime::owners::owned_cells::OwnedCells;
 
 use crate::context::Context;
 use crate::port::Port;

@@ -10,8 +10,8 @@ use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, SEALED_PREFIX};
 use trunkline_quality_rules::{Decision, contact};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::host::row_store::RowStore;
 use trunkline_runtime::owners::not_owned;
-use trunkline_runtime::store::rows::RowStore;
 
 use crate::context::Context;
 

@@ -7,7 +7,6 @@ mod external;
 mod inboxes;
 mod integrations;
 mod invoice_profile;
-mod oversight;
 mod parties;
 mod pay;
 mod people;

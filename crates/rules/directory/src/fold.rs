@@ -2,6 +2,7 @@
 
 mod cells;
 pub(super) mod certifications;
+mod contract_history;
 mod hash;
 mod inboxes;
 pub(super) mod names;
@@ -14,10 +15,11 @@ pub(super) mod supervision;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use self::contract_history::ContractHistory;
 use crate::rebase::Rebase;
 use crate::revocations::Revocations;
 use crate::traffic::Traffic;
-use crate::versions::{Table, Versions};
+use crate::versions::Table;
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, CannedReply, Company, Contract, DefinitionKind, DirectoryFact,
     Flow, Inbox, Number, Operator, Person, Prompt, Queue, Recorded, Script, Skill, Team, Trunk,
@@ -75,34 +77,6 @@ pub(super) struct Revision {
     pub author: String,
     /// Whether it came from a document.
     pub documented: bool,
-}
-
-/// Every version of a contract; a version never changes.
-#[derive(Clone, Default, Debug)]
-struct ContractHistory {
-    /// Each with the date of the revision that brought it.
-    versions: BTreeMap<u32, (Timestamp, Contract)>,
-    /// Whether it is agreed, as far as a revision retired or restored it.
-    agreed: Versions<()>,
-}
-
-impl ContractHistory {
-    fn retired(&self, at: Timestamp) -> bool {
-        self.agreed.changes().take_while(|(since, _)| *since <= at).last().is_some_and(|(_, agreed)| !agreed)
-    }
-
-    fn in_force(&self, at: Timestamp) -> Option<&Contract> {
-        if self.retired(at) {
-            return None;
-        }
-        self.versions.values().rev().map(|(_, version)| version).find(|version| version.effective_at <= at)
-    }
-
-    /// Removes the changes of the revisions scheduled for an instant.
-    fn withdraw(&mut self, at: Timestamp) {
-        self.versions.retain(|_, (revision_at, _)| *revision_at != at);
-        self.agreed.withdraw(at);
-    }
 }
 
 impl Directory {

@@ -11,6 +11,7 @@ pub mod figures;
 mod fold;
 mod periods;
 mod rejection;
+mod restate;
 pub mod speech;
 #[cfg(test)]
 mod tests;

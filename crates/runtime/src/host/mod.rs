@@ -12,10 +12,10 @@
 
 mod assignment;
 pub mod cells;
-pub mod owned_cells;
 pub mod owner;
 pub mod placement;
 pub mod projection;
+pub mod row_store;
 pub mod rows;
 pub mod sources;
 pub mod store;

@@ -14,7 +14,7 @@ use super::owner::Standby;
 use super::sources::{Input, Marks, Sources};
 use crate::event_log::history::recoveries;
 use crate::event_log::{LogError, Pace, SharedLog};
-use crate::store::rows::{RowStore, RowStoreError};
+use crate::host::row_store::{RowStore, RowStoreError};
 
 /// The most records that are folded in one transaction.
 const RECORD_COUNT_MAX: usize = 512;

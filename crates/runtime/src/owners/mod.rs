@@ -4,6 +4,7 @@
 //! needs no voter while the processes stay where they are.
 
 mod channel;
+pub mod owned_cells;
 pub mod queues;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,7 +5,6 @@ mod copies;
 mod error;
 mod file;
 mod lazy_download;
-pub mod rows;
 
 use std::fmt::Debug;
 use std::path::{Path, PathBuf};

@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod folders;
+mod timers;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -377,103 +378,6 @@ fn nothing_names_a_folder_of_one_machine() {
             }
         }
     }
-    none(findings);
-}
-
-/// What is asleep on the way from a caller who waits to the INVITE of an agent, and why it may be: it waits for what has failed,
-/// or for a configured time. Nothing looks every so often whether there is something to do.
-const ASLEEP: &[(&str, usize, &str)] = &[
-    ("services/routing/src/effects.rs", 3, "agent-state or media did not answer: asked again"),
-    (
-        "services/routing/src/owner.rs",
-        3,
-        "until the router's next time; outcomes on which no offer stands; a gauge",
-    ),
-    ("services/routing/src/watch.rs", 2, "changes that are told together; a stream that says it is alive"),
-    (
-        "services/media/src/call/mod.rs",
-        2,
-        "until the contact's next time; until the caller's session needs a refresh",
-    ),
-    ("services/media/src/call/internal.rs", 2, "the same for a call between colleagues"),
-    ("services/media/src/node/writer.rs", 1, "facts that no effect depends on"),
-    (
-        "services/media/src/leg/forking.rs",
-        1,
-        "after one phone's refusal, until the agent's other phones had time to ring",
-    ),
-    ("services/media/src/leg/ringing.rs", 1, "until a phone has been silent for too long"),
-    ("services/media/src/call/reservation.rs", 1, "agent-state did not answer: asked again"),
-    (
-        "services/agent-state/src/outbox.rs",
-        2,
-        "facts that no client waits for; nothing to publish: whether what is published was written down",
-    ),
-    (
-        "services/agent-state/src/raft/propose.rs",
-        2,
-        "a command that may ride with another; a lease that is doubted",
-    ),
-    ("crates/runtime/src/event_log/embedded/stream.rs", 1, "a reader that no caller waits for"),
-    ("crates/runtime/src/event_log/retrying.rs", 2, "the log did not answer: asked again"),
-    (
-        "crates/runtime/src/event_log/archive/archiver.rs",
-        1,
-        "until the next records are old enough for the archive",
-    ),
-    ("crates/runtime/src/event_log/archive/mod.rs", 1, "a folder or bucket that did not answer: asked again"),
-    ("crates/runtime/src/event_log/embedded/read_only.rs", 2, "another process's log, for tools"),
-    ("crates/runtime/src/event_log/kafka/client.rs", 1, "a broker that does not answer yet"),
-    ("crates/runtime/src/event_log/kafka/late_topic.rs", 1, "a topic that a person creates"),
-    ("crates/runtime/src/event_log/kafka/mod.rs", 1, "a broker that failed: asked again"),
-    (
-        "crates/runtime/src/event_log/kafka/stream.rs",
-        1,
-        "an unhurried reader; none is on the path of an offer",
-    ),
-    ("crates/runtime/src/event_log/kafka/topics.rs", 1, "topics that are being made"),
-];
-
-#[test]
-fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
-    let way = [
-        "services/routing/src/",
-        "services/media/src/intake/arrival.rs",
-        "services/media/src/call/",
-        "services/media/src/node/writer.rs",
-        "services/media/src/leg/forking.rs",
-        "services/media/src/leg/ringing.rs",
-        "services/media/src/api/offers.rs",
-        "services/agent-state/src/convert.rs",
-        "services/agent-state/src/outbox.rs",
-        "services/agent-state/src/raft/propose.rs",
-        "crates/runtime/src/event_log/",
-        "crates/model/src/",
-        "crates/rules/",
-    ];
-    let mut findings = Vec::new();
-    let mut seen = BTreeSet::new();
-    for (path, text) in
-        named(&["rs"]).into_iter().filter(|(path, _)| way.iter().any(|it| path.starts_with(it)))
-    {
-        let asleep = code(&text).filter(|(_, line)| line.contains("sleep") || line.contains("interval("));
-        let count = asleep.filter(|(_, line)| line.contains('(') && !line.contains("fn ")).count();
-        let known = ASLEEP.iter().find(|(file, ..)| *file == path).map_or(0, |(_, count, _)| *count);
-        seen.insert(path.clone());
-        if count != known {
-            findings.push(format!(
-                "{path}: {count} places sleep, {known} are known: say why in ASLEEP, or wait for an event"
-            ));
-        }
-    }
-    findings.extend(
-        ASLEEP
-            .iter()
-            .filter(|(file, ..)| !seen.contains(*file))
-            .map(|(file, ..)| format!("{file} is not there")),
-    );
-    let empty = way.iter().filter(|it| !seen.iter().any(|path| path.starts_with(**it)));
-    findings.extend(empty.map(|it| format!("{it} is not there")));
     none(findings);
 }
 

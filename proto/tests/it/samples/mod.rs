@@ -22,7 +22,6 @@ mod directory;
 mod flows;
 mod inboxes;
 mod messages;
-mod oversight;
 mod quality;
 mod recorded;
 mod reports;
@@ -74,7 +73,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
         access::access(),
         teams::teams(),
         quality::definitions(),
-        oversight::oversight(),
+        quality::oversight::oversight(),
         inboxes::inboxes(),
         calls::carriers(),
         messages::integrations(),

@@ -20,8 +20,8 @@ use trunkline_proto::dialler::v1::campaign_service_server::CampaignServiceServer
 use trunkline_proto::dialler::v1::lead_data_service_server::LeadDataServiceServer;
 use trunkline_proto::dialler::v1::lead_service_server::LeadServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::host::owned_cells::OwnedCells;
 use trunkline_runtime::owners::not_owned;
+use trunkline_runtime::owners::owned_cells::OwnedCells;
 
 use crate::context::Context;
 use crate::port::{Port, refused};

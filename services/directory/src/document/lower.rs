@@ -3,8 +3,9 @@
 //! An invalid value is replaced by a placeholder, so that all problems are found in one pass; a document with a problem never
 //! leaves this module.
 
-mod rostering;
+mod oversight;
 mod quality;
+mod rostering;
 mod staffing;
 
 use std::fmt::Display;

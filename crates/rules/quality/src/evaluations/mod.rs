@@ -23,7 +23,8 @@ pub(crate) use self::score::basis_points;
 pub use self::score::{Score, asked, checked};
 use crate::contacts::DAY;
 use crate::decision::digest;
-use crate::{Decision, LocalMonth, Rejection, contact, figures};
+use crate::restate::restate;
+use crate::{Decision, Rejection, contact};
 
 /// How long after the release an agent can appeal.
 const APPEAL_WINDOW: Millis = Millis(14 * DAY.0);
@@ -351,12 +352,4 @@ fn checked_assessment(
         return Err(Rejection::answer(&mark.key, "the form has no such question"));
     }
     Ok(Assessment { answers: checked(form, &assessment.answers, complete)?, ..assessment })
-}
-
-/// A score that counts has changed, so what was stated for its month is stated again.
-fn restate(decision: &mut Decision<'_>, it: &Evaluation) {
-    if let Some(month) = LocalMonth::holding(decision.directory, decision.now, it.ended_at) {
-        figures::terms::revise(decision, &it.company_id, &month);
-        figures::kpis::restate(decision, &it.agent_id, month);
-    }
 }

@@ -1,5 +1,7 @@
 //! Rules for evaluation forms, reasons for contact, scorecards, and terms about quality.
 
+mod oversight;
+
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 

@@ -10,7 +10,7 @@ use trunkline_model::facts::{
 use trunkline_model::samples;
 use trunkline_model::vocabulary::Millis;
 
-use super::{NOON, Sample, id};
+use crate::samples::{NOON, Sample, id};
 
 pub fn oversight() -> Vec<Sample<DirectoryFact>> {
     let trial = Trial {

@@ -1,3 +1,5 @@
+pub(super) mod oversight;
+
 use trunkline_model::facts::quality::*;
 use trunkline_model::facts::{Company, ContactFact, DirectoryFact, Operator};
 use trunkline_model::samples;
@@ -8,7 +10,7 @@ use super::{NOON, Sample, euros, id};
 pub fn quality() -> Vec<Sample<QualityFact>> {
     let mut samples = evaluations();
     samples.extend(figures());
-    samples.extend(super::oversight::exams_and_trials());
+    samples.extend(oversight::exams_and_trials());
     samples.extend(speech());
     samples
 }

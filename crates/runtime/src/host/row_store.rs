@@ -10,8 +10,8 @@ use redb::{
 };
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 
-use super::open_database;
 use crate::host::sources::Marks;
+use crate::store::open_database;
 
 const ROWS: TableDefinition<&str, &[u8]> = TableDefinition::new("rows");
 /// The row with the positions up to which the logs are folded at least.

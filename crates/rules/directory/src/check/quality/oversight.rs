@@ -6,8 +6,8 @@ use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{Company, Exam, ExamQuestion, Trial};
 use trunkline_model::vocabulary::Millis;
 
-use super::{Check, NAME_LEN_MAX};
 use crate::Located;
+use crate::check::{Check, NAME_LEN_MAX};
 
 const HOUR_MS: i64 = 3_600_000;
 const DAY_MS: i64 = 24 * HOUR_MS;
@@ -16,7 +16,7 @@ const OPTION_COUNT_MAX: usize = 10;
 const TEXT_LEN_MAX: usize = 1_000;
 
 impl Check<'_> {
-    pub(super) fn oversight(&mut self) {
+    pub(in crate::check) fn oversight(&mut self) {
         let mut exams = Vec::new();
         for Located { path, wanted: company } in &self.wanted.companies {
             if let Some(exam) = &company.exam {

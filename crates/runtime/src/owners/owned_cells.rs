@@ -6,8 +6,8 @@ use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_model::vocabulary::Cell;
 
-use super::owner::IdleReason;
 use crate::health::Component;
+use crate::host::owner::IdleReason;
 use crate::owners::not_owned;
 
 /// The role of a process in each cell. `P` is the handle through which requests reach an owner.

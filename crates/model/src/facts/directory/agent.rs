@@ -1,0 +1,63 @@
+//! The definition of an agent.
+
+use crate::vocabulary::{
+    AgentId, Cell, ChannelRule, CompanyId, Millis, SiteId, SkillLevel, TeamId, WorkRuleId,
+};
+
+/// A person who serves contacts.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Agent {
+    /// Its id.
+    pub agent_id: AgentId,
+    /// Shown name.
+    pub name: String,
+    /// The partition it serves.
+    pub cell: Cell,
+    /// Where it works.
+    pub site_id: Option<SiteId>,
+    /// What it can do.
+    pub skills: Vec<SkillLevel>,
+    /// User part of its phone's address and digest user name.
+    pub sip_user: String,
+    /// MD5 of `user:realm:password`, hex (RFC 7616 §3.4.2), for phones that support only MD5.
+    pub sip_ha1_md5: String,
+    /// SHA-256 of `user:realm:password`, hex (RFC 7616).
+    pub sip_ha1_sha256: String,
+    /// The team that it is in.
+    pub team_id: Option<TeamId>,
+    /// Its number in the personnel records; may be empty.
+    pub staff_number: String,
+    /// The company that it is dedicated to, for contracts by signed-in time.
+    pub team_company_id: Option<CompanyId>,
+    /// The channels that the agent serves; one call at a time when empty.
+    pub channels: Vec<ChannelRule>,
+    /// The name of the rule by which it is paid; the operator's first when empty.
+    pub pay_rule: String,
+    /// Its work rules; the operator's first when absent.
+    pub work_rule_id: Option<WorkRuleId>,
+    /// The working time of a week by contract; zero for none.
+    pub week_ms: Millis,
+}
+
+impl Agent {
+    /// An agent with defaults: no skills, one call at a time, and no password for the phone.
+    pub fn new(agent_id: AgentId, cell: Cell) -> Self {
+        Self {
+            name: agent_id.to_string(),
+            sip_user: agent_id.to_string(),
+            agent_id,
+            cell,
+            site_id: None,
+            skills: Vec::new(),
+            sip_ha1_md5: String::new(),
+            sip_ha1_sha256: String::new(),
+            team_id: None,
+            staff_number: String::new(),
+            team_company_id: None,
+            channels: Vec::new(),
+            pay_rule: String::new(),
+            work_rule_id: None,
+            week_ms: Millis::ZERO,
+        }
+    }
+}
