@@ -68,7 +68,7 @@ fn the_banks_april_is_forecast_within_its_bars() {
     let rows = stdout.lines().skip_while(|it| !it.starts_with("days ahead")).skip(1);
     let cells = rows.map(|it| it.split_whitespace().collect::<Vec<_>>());
     let wape: BTreeMap<&str, f64> = cells.map(|it| (it[0], it[3].parse().unwrap())).collect();
-    assert!(wape["1"] < 30.0 && wape["14"] < 31.0, "{stdout}");
+    assert!(wape["1"] < 24.5 && wape["14"] < 25.2, "{stdout}");
 }
 
 pub const DOCUMENT: &str = "\
