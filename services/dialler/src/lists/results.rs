@@ -21,7 +21,7 @@ use crate::port::Port;
 const PAGE_ROW_COUNT: usize = 100;
 
 /// They follow the client's own columns. The answers of scripts follow them.
-const RESULT_COLUMNS: [Column; 12] = [
+const RESULT_COLUMNS: [Column; 13] = [
     Column::new("list_line", Kind::Whole),
     Column::new("import_fate", Kind::Text),
     Column::new("import_remark", Kind::Text),
@@ -34,6 +34,7 @@ const RESULT_COLUMNS: [Column; 12] = [
     Column::new("wrap_up_code", Kind::Text),
     Column::new("next_attempt_at", Kind::Time),
     Column::new("contact_id", Kind::Text),
+    Column::new("do_not_call", Kind::Text),
 ];
 
 pub(super) fn shown_row(row: &RowRecord, cells: Vec<String>) -> pb::LeadRow {
@@ -128,11 +129,12 @@ fn result(index: Index<'_>, list: &ListRecord, row: &RowRecord) -> (Vec<Value>, 
         Value::text(row.fate.as_str()),
         Value::text(remark_text(&row.remark)),
     ];
-    let Some(state) = index.lead(&row.lead_id).filter(|_| row.fate != RowFate::Refused).map(|it| it.state())
-    else {
+    let Some(lead) = index.lead(&row.lead_id).filter(|_| row.fate != RowFate::Refused) else {
         values.resize(RESULT_COLUMNS.len(), Value::Missing);
         return (values, Vec::new());
     };
+    let state = lead.state();
+    let suppression = lead.numbers.iter().find_map(|it| index.suppression(&list.company_id, &it.digest));
     let open = state.closed.is_none() && list.withdrawn_at.is_none();
     let last = state.last_attempt_id.as_ref().and_then(|it| index.attempt(it));
     values.extend([
@@ -155,6 +157,7 @@ fn result(index: Index<'_>, list: &ListRecord, row: &RowRecord) -> (Vec<Value>, 
                 .map(|it| it.attempt_id.contact_id().to_string())
                 .unwrap_or_default(),
         ),
+        Value::text(suppression.map_or("", |it| it.source.as_str())),
     ]);
     (values, state.attempts.iter().flat_map(|(attempt_id, _)| index.answers(attempt_id)).collect())
 }

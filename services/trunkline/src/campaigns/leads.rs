@@ -210,7 +210,7 @@ impl ImportArgs {
 fn rows(rows: &[LeadRow]) -> String {
     let line = |it: &LeadRow| {
         let said = [it.numbers.join(" "), it.remark_text.clone()].join(" ");
-        format!("line {}: {} {}\n", it.line_number, it.fate, said.trim())
+        format!("line {}, {}: {}\n", it.line_number, it.fate, said.trim())
     };
     rows.iter().map(line).collect()
 }

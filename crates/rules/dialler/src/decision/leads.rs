@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId};
 use super::{Decision, LeadKeys};
 use crate::fold::short_name;
 use crate::index::key;
-use crate::list::{ListedLead, RowRefusal, country_of};
+use crate::list::{ListedLead, RowNotice, RowRefusal, country_of};
 use crate::verdict::close_reason;
 use crate::{CampaignAt, LeadRecord, ListRecord, Rejection, RowRecord};
 
@@ -79,7 +79,22 @@ impl Decision<'_> {
         for row in added.iter().filter(|it| it.fate != RowFate::Refused) {
             self.review(&row.lead_id);
         }
+        for row in added.iter().filter(|it| it.remark == RowNotice::ConsentDenied.as_str()) {
+            self.withdraw_listed_consent(list_id, row)?;
+        }
         Ok(added)
+    }
+
+    /// A row that says no withdraws the consent that another row gave its lead, for all of the lead's numbers.
+    fn withdraw_listed_consent(&mut self, list_id: &ListId, row: &RowRecord) -> Result<(), Rejection> {
+        let Some(lead) = self.index().lead(&row.lead_id).filter(|it| it.consent_at.is_some()) else {
+            return Ok(());
+        };
+        let (now, proof) = (self.now, format!("line {} of {list_id}", row.line_number));
+        for number in &lead.numbers {
+            self.record_consent(&lead.company_id, &number.digest, false, now, proof.clone())?;
+        }
+        Ok(())
     }
 
     /// `of_record` has the leads of the earlier rows of this record, by digest.

@@ -78,6 +78,7 @@ remarks! {
         ZeroRestored "zero_restored" "The number lacked its leading zero.",
         ExtensionDropped "extension_dropped" "The digits after the number were left out.",
         NumberSkipped "number_skipped" "One of the row's numbers is invalid and was left out.",
+        ConsentDenied "consent_denied" "The row denies consent, and withdraws one that another row gave.",
         ConsentUnread "consent_unread" "The consent is neither yes, no nor a past date, and counts as none.",
         RegionUnread "region_unread" "The region is no code such as US-FL, so the number decides it.",
     }
@@ -144,8 +145,9 @@ impl RowRules {
     /// A cell that says anything beside "yes" or a date may be a refusal, as in "revoked 2027-03-01".
     fn consent(&self, cell: &str) -> Result<Option<Timestamp>, RowNotice> {
         match cell.to_lowercase().as_str() {
-            "" | "0" | "-" | "n" | "no" | "false" | "nein" | "falsch" | "non" | "faux" | "нет" | "ложь" => {
-                Ok(None)
+            "" | "-" => Ok(None),
+            "0" | "n" | "no" | "false" | "nein" | "falsch" | "non" | "faux" | "нет" | "ложь" => {
+                Err(RowNotice::ConsentDenied)
             }
             "1" | "y" | "yes" | "true" | "ja" | "wahr" | "oui" | "vrai" | "да" | "истина" => {
                 Ok(Some(self.now))

@@ -58,16 +58,17 @@ fn numbers_are_read_as_people_write_them_and_no_digit_is_guessed() {
 #[test]
 fn only_yes_or_a_past_date_is_a_consent() {
     let new_year = Some(Timestamp(1_798_761_600_000));
-    for (cell, consent_at, unread) in [
+    for (cell, consent_at, noted) in [
         ("Да", Some(NOW), false),
         ("2027-01-01", new_year, false),
         ("1.1.2027 09:30", new_year, false),
-        ("no", None, false),
+        ("", None, false),
+        ("no", None, true),
         ("revoked 2027-01-01", None, true),
         ("2028-01-01", None, true),
     ] {
         let lead = read("Phone\tOpt-in", "DE", &format!("030 23125100\t{cell}")).unwrap();
-        assert_eq!((lead.consent_at, lead.notice.is_some()), (consent_at, unread), "{cell}");
+        assert_eq!((lead.consent_at, lead.notice.is_some()), (consent_at, noted), "{cell}");
     }
 }
 

@@ -136,6 +136,17 @@ fn no_permit_follows_an_opt_out_even_from_a_newer_list_until_it_is_lifted() {
 }
 
 #[test]
+fn a_later_row_that_says_no_withdraws_the_consent_for_every_number_of_its_lead() {
+    let mut world = World::new("2027-03-25T10:00Z", &["de-sales"], vec![eager(Sales)]);
+    let row = |number| ListedLead { key: "7".to_owned(), ..lead(number) };
+    let lead_id = world.import(row("+493023125100"));
+    world.now = at("2027-03-25T11:00Z");
+    let notice = Some(crate::list::RowNotice::ConsentDenied);
+    assert_eq!(world.import(ListedLead { consent_at: None, notice, ..row("+493023125101") }), lead_id);
+    world.check(&lead_id, &[("2027-03-25T10:30Z", "yes"), ("2027-03-25T11:30Z", "no_consent")]);
+}
+
+#[test]
 fn german_sales_need_a_consent_that_no_list_brings_back_and_rest_on_easter_monday() {
     let mut world = World::new("2027-03-25T10:00Z", &["de-sales"], vec![eager(Sales)]);
     let lead_id = world.import(ListedLead { consent_at: None, ..lead("+493023125100") });

@@ -80,12 +80,12 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
         assert!(code == 64 && said.contains(complaint), "{said}");
     }
     let (_, preview) = import(&cluster, dir, RUSSIAN.as_bytes(), &["--country", "ru", "--preview"]);
-    assert!(preview.contains("line 6: taken +79123456780 +79123456781\n"), "{preview}");
+    assert!(preview.contains("line 6, taken: +79123456780 +79123456781\n"), "{preview}");
     assert_eq!(list(&cluster.get(&format!("{CAMPAIGN}/lists")).unwrap(), "lists").len(), 0);
 
     let (_, said) = import(&cluster, dir, &windows_1251, &["--country", "RU", "--encoding", "windows-1251"]);
     assert!(
-        said.contains(": 4 rows = 2 taken + 1 merged + 1 refused\nline 5: refused A spreadsheet"),
+        said.contains(": 4 rows = 2 taken + 1 merged + 1 refused\nline 5, refused: A spreadsheet"),
         "{said}"
     );
     let list_id = said.split(':').next().unwrap();
@@ -149,7 +149,9 @@ async fn the_funnel_and_the_charges_follow_the_attempts_and_our_failure_is_free(
         hold(list(&charged, "charges").iter().map(|it| int(it, "amount_micros")).eq([80_000]), &charged)
     });
     let rows = results(&cluster, dir.path(), said.split(':').next().unwrap());
-    for state in [",waiting,,1,", ",closed,wrong_number,1,", ",waiting,,0,", ",closed,suppressed,0,"] {
+    for state in
+        [",waiting,,1,", ",closed,wrong_number,1,", ",waiting,,0,", ",closed,suppressed,0,,,,,,client"]
+    {
         assert_eq!(rows.matches(state).count(), 1, "{state} in {rows}");
     }
     let rest = trunkline_rig::http::Rest::new(&cluster.http().to_string(), ALPHA_KEY);
