@@ -1,7 +1,9 @@
 //! Describes the facts of the contacts log.
 
 use trunkline_model::facts::{ContactFact as Fact, OfferFailure};
-use trunkline_model::vocabulary::{CalledFirst, Channel, MonitorMode, Party, PhoneNumber, is_sealed};
+use trunkline_model::vocabulary::{
+    AttemptId, CalledFirst, Channel, MonitorMode, Party, PhoneNumber, is_sealed,
+};
 
 use super::{all_of, clock, seconds, short, words};
 
@@ -16,6 +18,9 @@ pub(super) fn contact(fact: &Fact) -> String {
             };
             let forwarded =
                 forwarded_by.as_ref().map(|by| format!(", forwarded by {by}")).unwrap_or_default();
+            if AttemptId::of_contact(fact.contact_id()).is_some() {
+                return format!("a campaign calls {caller} from {dialled} {whose}, on {}", short(node_id));
+            }
             format!("arrived from {caller} to {dialled} {whose}{forwarded}, on {}", short(node_id))
         }
         Fact::ContactDescribed { about, .. } => format!("is {}", thing(about.channel)),

@@ -107,6 +107,8 @@ async fn an_agentless_call_speaks_the_leads_value_and_takes_an_opt_out() {
     carrier.sound.press("9".parse().unwrap());
     is_hung_up_on(&carrier).await;
     has_fact(&cluster, "campaigns", "NumberSuppressed");
+    let contacts = facts(&cluster.data, "contacts").unwrap();
+    assert!(text(&contacts[0], "text").starts_with("a campaign calls "), "{}", contacts[0]);
     ends_with(cluster, &[("answered", "1"), ("busy", "1")], 0);
 }
 
