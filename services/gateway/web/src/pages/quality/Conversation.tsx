@@ -1,7 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode, Ref } from 'react';
 
-import { useNames } from '../../api/names';
 import type { Assessment, Evaluation } from '../../api/quality/evaluations';
 import { useMay } from '../../app/session';
 import { useText } from '../../i18n/text';
@@ -19,7 +18,6 @@ interface Props {
 export function Conversation({ of, assessment: { marks }, edit, player }: Props): ReactNode {
   const t = useText();
   const { companyId: company, contactId: contact } = of;
-  const name = useNames(company);
   const audible = useMay('listen') && of.recordingCount > 0;
   const addMark = (recording: number, ms: number) =>
     edit?.({ marks: [...marks, { recording, offsetMs: String(ms), key: '', comment: '' }] });
@@ -31,7 +29,7 @@ export function Conversation({ of, assessment: { marks }, edit, player }: Props)
           ref={player}
           company={company}
           contact={contact}
-          agentName={name(of.agentId)}
+          agentId={of.agentId}
           recordingCount={of.recordingCount}
           marks={marks}
           addMark={edit && addMark}

@@ -4,14 +4,16 @@ import { useQuery } from '@tanstack/react-query';
 import { useEffect, useImperativeHandle, useRef, useState, type ReactNode, type Ref } from 'react';
 
 import { recordingOf } from '../../api/files';
+import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
 import type { Mark } from '../../api/quality/evaluations';
-import { contactQuery } from '../../api/queries';
+import { contactQuery, type Fact } from '../../api/queries';
 import { duration } from '../../format/duration';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { marksOf, waveformOf } from '../../report/recordings/waveform';
 import { Transcript } from '../../report/speech/Transcript';
+import { speakersOf } from './speakers';
 
 const BAR_COUNT = 240;
 const RATES = [1, 1.5, 2];
@@ -24,7 +26,8 @@ export interface Seeker {
 interface Props {
   company: string;
   contact: string;
-  agentName: string;
+  /** The evaluated agent; the player opens at that agent’s part. */
+  agentId: string;
   recordingCount: number;
   marks: Mark[];
   /** Absent where the marks cannot change. */
@@ -40,10 +43,23 @@ const bars = (peaks: number[], middle: number) =>
     .join('');
 
 /** A call's recordings: both channels with holds, pauses and the evaluator's marks, and the transcript below. */
-export function Player({ company, contact, agentName, recordingCount, marks, addMark, ref }: Props): ReactNode {
+export function Player(props: Props): ReactNode {
+  const story = useQuery(contactQuery(props.company, props.contact));
+  return story.isPending ? <Late of={story} /> : <OpenedPlayer {...props} facts={story.data?.facts ?? []} />;
+}
+
+function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
+  const { company, contact, agentId, recordingCount, marks, addMark, ref, facts } = props;
   const t = useText();
-  const [recording, setRecording] = useState(1);
-  const [positionMs, setPositionMs] = useState(0);
+  const name = useNames(company);
+  const speakers = speakersOf(facts);
+  const names = (number: number) => [...new Set(speakers[number - 1]?.map((it) => name(it.agentId)))].join(', ');
+  const own = Math.max(
+    0,
+    speakers.findIndex((all) => all.some((it) => it.agentId === agentId)),
+  );
+  const [recording, setRecording] = useState(own + 1);
+  const [positionMs, setPositionMs] = useState(speakers[own]?.find((it) => it.agentId === agentId)?.fromMs ?? 0);
   const [playing, setPlaying] = useState(false);
   const [rate, setRate] = useState(1);
   const [skipping, setSkipping] = useState(false);
@@ -69,7 +85,6 @@ export function Player({ company, contact, agentName, recordingCount, marks, add
     if (audio.current) audio.current.defaultPlaybackRate = audio.current.playbackRate = rate;
   }, [rate]);
   const lengthMs = waveform?.durationMs ?? 0;
-  const facts = useQuery(contactQuery(company, contact)).data?.facts ?? [];
   const start = facts.filter((it) => it.name === 'RecordingStarted')[recording - 1];
   const spans = start ? marksOf(facts, start, lengthMs) : [];
   const seek = (ms: number) => {
@@ -114,7 +129,7 @@ export function Player({ company, contact, agentName, recordingCount, marks, add
       />
       {waveform && (
         <div className="player">
-          <b className="small">{agentName}</b>
+          <b className="small">{names(recording) || t('column.agent')}</b>
           <b className="small">{t('column.caller')}</b>
           <svg className="waveform" height="130" aria-hidden="true">
             <svg y="30" height="100" viewBox={`0 0 ${BAR_COUNT} 100`} preserveAspectRatio="none">
@@ -161,7 +176,7 @@ export function Player({ company, contact, agentName, recordingCount, marks, add
           >
             {Array.from({ length: recordingCount }, (_, index) => index + 1).map((number) => (
               <option key={number} value={number}>
-                {t('call.recording', { number })}
+                {[t('call.recording', { number }), names(number)].filter(Boolean).join(': ')}
               </option>
             ))}
           </select>
