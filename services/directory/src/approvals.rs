@@ -176,12 +176,24 @@ fn covers(scope: ApprovalScope, kind: DefinitionKind, key: &str) -> bool {
     match scope {
         ApprovalScope::Scripts => kind == DefinitionKind::Script,
         ApprovalScope::Forms => kind == DefinitionKind::Company && key == "evaluation_forms",
-        ApprovalScope::WrapUpCodes | ApprovalScope::Approvals => {
-            kind == DefinitionKind::Company && key == scope.as_str()
+        ApprovalScope::WrapUpCodes => kind == DefinitionKind::Company && key == "wrap_up_codes",
+        ApprovalScope::Approvals => {
+            kind == DefinitionKind::Company && ["approvals", "exam", "trial"].contains(&key)
         }
         // A proposal states its hours apart from its definitions.
         ApprovalScope::Hours => false,
     }
+}
+
+/// Supervisors and readers see proposals, and must not learn the answers of an exam.
+fn without_questions(fact: &DirectoryFact) -> DirectoryFact {
+    let mut fact = fact.clone();
+    if let DirectoryFact::CompanyDefined(company) = &mut fact
+        && let Some(exam) = &mut company.exam
+    {
+        exam.questions.clear();
+    }
+    fact
 }
 
 fn proposal_view(state: &State, record: &ProposalRecord) -> pb::ProposalView {
@@ -189,9 +201,10 @@ fn proposal_view(state: &State, record: &ProposalRecord) -> pb::ProposalView {
     let zone = state.directory().operator(proposal.proposed_at).map_or("UTC", |it| it.time_zone.as_str());
     let hours = |calendars: &[Calendar]| {
         let keys = ["time_zone", "open", "closed_dates", "open_dates"];
-        let texts = calendars
-            .iter()
-            .map(|it| excerpt(&DirectoryFact::CalendarDefined(it.clone()), zone, |key| keys.contains(&key)));
+        let texts = calendars.iter().map(|it| match it.open.is_empty() && it.open_dates.is_empty() {
+            true => "open: never\n".to_owned(),
+            false => excerpt(&DirectoryFact::CalendarDefined(it.clone()), zone, |key| keys.contains(&key)),
+        });
         texts.collect::<Vec<_>>().join("\n")
     };
     let text = |scope, key: &str, before, after| pb::ProposedText {
@@ -213,7 +226,7 @@ fn proposal_view(state: &State, record: &ProposalRecord) -> pb::ProposalView {
             Some(fact).filter(|it| !matches!(it, DirectoryFact::DefinitionRetired { .. })),
         ];
         let excerpts = |shown: &dyn Fn(&str) -> bool| {
-            sides.map(|it| it.map(|it| excerpt(it, zone, shown)).unwrap_or_default())
+            sides.map(|it| it.map(|it| excerpt(&without_questions(it), zone, shown)).unwrap_or_default())
         };
         for scope in &proposal.scopes {
             let [before, after] = excerpts(&|name| covers(*scope, kind, name));

@@ -274,6 +274,7 @@ impl Grant {
             Role::Manager => Self {
                 permissions: &[
                     NamesRead,
+                    CertificationsRead,
                     ApprovalsRead,
                     ApprovalsDecide,
                     TrialsRead,
@@ -302,6 +303,7 @@ impl Grant {
             Role::Reader => Self {
                 permissions: &[
                     NamesRead,
+                    CertificationsRead,
                     ApprovalsRead,
                     TrialsRead,
                     ReportsRead,

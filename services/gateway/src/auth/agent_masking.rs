@@ -41,8 +41,8 @@ pub(crate) fn uncover(request: &mut DynamicMessage, keys: &Keys) {
 /// Notes the agents who served the contacts of an answer.
 fn learn(message: &DynamicMessage, served: &mut BTreeSet<String>) {
     let text = |field| message.get_field_by_name(field).and_then(|it| it.as_str().map(str::to_owned));
-    // The line of a fact also names agents that were only offered the contact.
-    if message.descriptor().name() != "FactLine" {
+    // The line of a fact also names agents that were only offered the contact, and a certification says nothing about serving.
+    if !["FactLine", "AgentCertification"].contains(&message.descriptor().name()) {
         served.extend(text("agent_id"));
     }
     if text("name").as_deref() == Some(SERVED) {

@@ -30,8 +30,8 @@ test('a manager approves a script and decides the trial, and an agent passes the
   await expect(page.locator('h1')).toHaveText('1 of 2 exit criteria are met');
   await page.getByRole('button', { name: 'Close: Old prices' }).click();
   await submit(page, 'Close');
-  await page.getByRole('button', { name: 'Go on' }).click();
-  await submit(page, 'Go on');
+  await page.getByRole('button', { name: 'Go live' }).click();
+  await submit(page, 'Go live');
   await expect(page.getByRole('heading', { name: /The service goes on/ })).toBeVisible();
 
   const agent = await signIn('agent', '/exams');

@@ -105,7 +105,12 @@ fn differs(
     let (company_id, before) = (&old.company_id, at - Millis(1));
     let scripts = |at| directory.scripts(at).filter(|it| it.company_id == *company_id);
     match scope {
-        ApprovalScope::Approvals => old.approvals != new.approvals,
+        ApprovalScope::Approvals => {
+            let gated = |it: &Company| it.exam.as_ref().is_some_and(|exam| !exam.voluntary);
+            old.approvals != new.approvals
+                || (gated(old) && !gated(new))
+                || (old.trial.is_some() && old.trial != new.trial)
+        }
         ApprovalScope::WrapUpCodes => old.wrap_up_codes != new.wrap_up_codes,
         ApprovalScope::Forms => old.evaluation_forms != new.evaluation_forms,
         ApprovalScope::Scripts => !scripts(before).eq(scripts(at)),

@@ -3,9 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::facts::{
-    ApprovalScope, Calendar, DefinitionKind, DirectoryFact, Flow, HoursChange, Script,
+    ApprovalScope, Calendar, Company, DefinitionKind, DirectoryFact, Exam, Flow, HoursChange, OpeningSpan,
+    Script,
 };
-use trunkline_model::vocabulary::{CalendarId, CompanyId, Millis, StepAction, Timestamp};
+use trunkline_model::vocabulary::{
+    CalendarId, CompanyId, Destination, FlowId, Millis, StepAction, StepTarget, Timestamp,
+};
 
 use crate::{Directory, Problem};
 
@@ -48,7 +51,7 @@ impl CoveredChanges {
         else {
             return changes;
         };
-        if !old.approvals.is_empty() && old.approvals != new.approvals {
+        if !old.approvals.is_empty() && controls_differ(old, new) {
             changes.keys.insert((ApprovalScope::Approvals, company_id.to_string()));
         }
         if old.approvals.contains(&ApprovalScope::WrapUpCodes) && old.wrap_up_codes != new.wrap_up_codes {
@@ -70,6 +73,15 @@ impl CoveredChanges {
     }
 }
 
+/// Whether the list of scopes differs, or the company's trial, or the rules of its exam. A first exam or trial needs no approval, and
+/// neither do the questions, which the readers of a proposal must not see.
+fn controls_differ(old: &Company, new: &Company) -> bool {
+    let rules = |it: &Exam| Exam { title: String::new(), version: 0, questions: Vec::new(), ..it.clone() };
+    old.approvals != new.approvals
+        || (old.trial.is_some() && old.trial != new.trial)
+        || (old.exam.is_some() && old.exam.as_deref().map(rules) != new.exam.as_deref().map(rules))
+}
+
 /// The calendars that each flow and inbox checks.
 type Hours = BTreeMap<(DefinitionKind, String), Vec<Calendar>>;
 
@@ -84,26 +96,101 @@ impl<'a> ConfigurationAt<'a> {
         let calendars = |ids: Vec<&CalendarId>| -> Vec<Calendar> {
             ids.into_iter().filter_map(|id| directory.calendar_for(company_id, id, at)).cloned().collect()
         };
-        let flows = directory.flows(at).filter(|it| it.company_id == *company_id);
-        let flows =
-            flows.map(|it| ((DefinitionKind::Flow, it.flow_id.to_string()), calendars(checked_by(it))));
+        let flows = directory.flows(at).filter(|it| it.company_id == *company_id).map(|flow| {
+            let mut found = Vec::new();
+            self.gather(flow, &mut BTreeSet::new(), &mut found);
+            ((DefinitionKind::Flow, flow.flow_id.to_string()), found)
+        });
         let inboxes = directory.inboxes(at).filter(|it| it.company_id == *company_id);
         let inboxes = inboxes.map(|it| {
             ((DefinitionKind::Inbox, it.inbox_id.to_string()), calendars(it.calendar_id.iter().collect()))
         });
         flows.chain(inboxes).collect()
     }
+
+    /// Adds the calendars that a caller of a flow can meet, also in the flows that it leads to. Where a caller reaches agents although
+    /// a calendar is closed, a calendar that is always open follows. Returns whether the flow depends on any hours.
+    fn gather(self, flow: &'a Flow, seen: &mut BTreeSet<&'a FlowId>, found: &mut Vec<Calendar>) -> bool {
+        let Self(directory, at) = self;
+        if !seen.insert(&flow.flow_id) {
+            return true;
+        }
+        let mut checks: Vec<(&CalendarId, Vec<&Destination>)> = Vec::new();
+        checks.extend(flow.calendar_id.iter().map(|it| (it, flow.closed_to.iter().collect::<Vec<_>>())));
+        for step in &flow.steps {
+            if let StepAction::Hours { calendar_id } = &step.act {
+                checks.push((calendar_id, destinations(flow, vec![step.way(StepAction::CLOSED)])));
+            }
+        }
+        let mut depends = !checks.is_empty();
+        for (calendar_id, when_closed) in checks {
+            add(found, directory.calendar_for(&flow.company_id, calendar_id, at).cloned());
+            for to in when_closed {
+                let served = match to {
+                    Destination::Queue(_) => true,
+                    Destination::Flow(flow_id) => {
+                        directory.flow(flow_id, at).is_some_and(|next| !self.gather(next, seen, found))
+                    }
+                    _ => false,
+                };
+                add(found, served.then(|| constant_hours(true)));
+            }
+        }
+        let targets = flow.steps.iter().flat_map(|step| step.all_ways().map(|(_, way)| way)).collect();
+        for to in destinations(flow, targets) {
+            if let Destination::Flow(flow_id) = to
+                && let Some(next) = directory.flow(flow_id, at)
+            {
+                depends |= self.gather(next, seen, found);
+            }
+        }
+        depends
+    }
 }
 
-fn checked_by(flow: &Flow) -> Vec<&CalendarId> {
-    let steps = flow.steps.iter().filter_map(|step| match &step.act {
-        StepAction::Hours { calendar_id } => Some(calendar_id),
-        _ => None,
-    });
-    flow.calendar_id.iter().chain(steps).collect()
+fn add(found: &mut Vec<Calendar>, calendar: Option<Calendar>) {
+    if let Some(calendar) = calendar
+        && !found.contains(&calendar)
+    {
+        found.push(calendar);
+    }
 }
 
-/// A new flow or inbox counts when its hours are new to the company. A number counts when it moves to a flow with other hours.
+/// Where a caller can leave a flow, from these targets on.
+fn destinations<'a>(flow: &'a Flow, mut targets: Vec<&'a StepTarget>) -> Vec<&'a Destination> {
+    let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
+    while let Some(target) = targets.pop() {
+        match target {
+            StepTarget::To(to) => found.push(to),
+            StepTarget::Step(name) => {
+                if let Some(step) = flow.steps.iter().find(|it| it.name == *name)
+                    && seen.insert(name)
+                {
+                    targets.extend(step.all_ways().map(|(_, way)| way));
+                }
+            }
+        }
+    }
+    found
+}
+
+/// Hours that no calendar of the configuration states: always open, or never.
+fn constant_hours(open: bool) -> Calendar {
+    let days =
+        (1..=7).filter(|_| open).map(|weekday| OpeningSpan { weekday, from_minute: 0, to_minute: 1_440 });
+    Calendar {
+        calendar_id: CalendarId::from_name("constant-hours").expect("letters and a dash are an id"),
+        name: String::new(),
+        time_zone: "UTC".to_owned(),
+        open: days.collect(),
+        closed_dates: Vec::new(),
+        open_dates: Vec::new(),
+        special_days: Vec::new(),
+    }
+}
+
+/// A new flow or inbox counts when its hours are new to the company. A number counts when it moves to a flow with other
+/// hours. A number or inbox that the company loses is never open again.
 fn hours_changes(
     before: ConfigurationAt<'_>,
     after: ConfigurationAt<'_>,
@@ -134,6 +221,29 @@ fn hours_changes(
                 key,
                 before: was.clone(),
                 after: is.clone(),
+            });
+        }
+    }
+    for number in before.0.numbers(before.1).filter(|it| it.company_id == *company_id) {
+        if after.0.number(&number.number, after.1).is_none_or(|it| it.company_id != *company_id) {
+            let was =
+                old.get(&(DefinitionKind::Flow, number.flow_id.to_string())).cloned().unwrap_or_default();
+            let key = number.number.reveal().to_owned();
+            changes.push(HoursChange {
+                kind: DefinitionKind::Number,
+                key,
+                before: was,
+                after: vec![constant_hours(false)],
+            });
+        }
+    }
+    for (place, was) in &old {
+        if place.0 == DefinitionKind::Inbox && !new.contains_key(place) {
+            changes.push(HoursChange {
+                kind: place.0,
+                key: place.1.clone(),
+                before: was.clone(),
+                after: vec![constant_hours(false)],
             });
         }
     }

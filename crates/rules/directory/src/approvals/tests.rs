@@ -198,6 +198,71 @@ fn only_a_change_within_a_listed_scope_makes_a_proposal() {
 }
 
 #[test]
+fn hours_an_exam_and_a_trial_cannot_be_changed_by_a_detour() {
+    use ApprovalScope::{Approvals, Hours};
+    let always: Edit = |it| {
+        let open = Flow { calendar_id: None, queue_id: id("que_aurora"), ..flow("aurora", "always") };
+        it.flows.push(placed("flow", open));
+    };
+    let onwards: Edit = |it| {
+        let otherwise = StepTarget::To(Destination::Flow(id("flw_aurora")));
+        let step = FlowStep {
+            name: "on".to_owned(),
+            act: StepAction::Priority { by: 1 },
+            ways: Vec::new(),
+            otherwise,
+        };
+        it.flows[2].wanted.steps.push(step);
+    };
+    let to_queue: Edit = |it| it.flows[0].wanted.closed_to = Some(Destination::Queue(id("que_aurora")));
+    let to_flow: Edit = |it| it.flows[0].wanted.closed_to = Some(Destination::Flow(id("flw_always")));
+    let no_number: Edit = |it| drop(it.numbers.remove(0));
+    let voluntary: Edit = |it| it.companies[0].wanted.exam.as_mut().unwrap().voluntary = true;
+    let reworded: Edit = |it| it.companies[0].wanted.exam.as_mut().unwrap().questions[0].text.push('!');
+    let trial: Edit = |it| {
+        let [first_date, last_date] = ["2027-01-01", "2027-01-31"].map(str::to_owned);
+        let trial = Trial {
+            trial_id: id("trl_one"),
+            first_date,
+            last_date,
+            terms: Vec::new(),
+            evaluation_count_min: 9,
+        };
+        it.companies[0].wanted.trial = Some(Box::new(trial));
+    };
+    let renamed: Edit = |it| it.companies[0].wanted.trial.as_mut().unwrap().trial_id = id("trl_two");
+    let rows: [(&[Edit], &[Edit], &[ApprovalScope]); 9] = [
+        (&[always], &[always, onwards], &[Hours]),
+        (&[], &[to_queue], &[Hours]),
+        (&[always], &[always, to_flow], &[Hours]),
+        (&[], &[no_number], &[Hours]),
+        (&[], &[EXAM, trial], &[]),
+        (&[EXAM], &[EXAM, reworded], &[]),
+        (&[EXAM], &[EXAM, voluntary], &[Approvals]),
+        (&[EXAM], &[], &[Approvals]),
+        (&[trial], &[trial, renamed], &[Approvals]),
+    ];
+    for (index, (first, second, scopes)) in rows.into_iter().enumerate() {
+        let mut story = Story::of(first);
+        assert!(story.apply(second) > 0, "row {index}");
+        let found: Vec<_> = story.directory.proposals().flat_map(|it| it.proposal.scopes.clone()).collect();
+        assert_eq!(found, scopes, "row {index}");
+        if !scopes.is_empty() {
+            assert_eq!((story.decide(Approved), story.apply(second)), (Ok(()), 0), "row {index}");
+        }
+    }
+}
+
+#[test]
+fn a_planned_change_whose_proposal_was_superseded_is_proposed_again() {
+    let mut story = Story::of(&[]);
+    story.revise(Some(document(&[CODES])), "d", Some(LATER), None).unwrap();
+    story.apply(&[|it| it.companies[0].wanted.name = "Aurora Travel".to_owned()]);
+    story.revise(Some(document(&[CODES])), "d", Some(LATER), None).unwrap();
+    assert_eq!(story.outcomes(), [None, Some(Superseded)]);
+}
+
+#[test]
 fn all_changes_to_the_company_wait_together_and_the_rest_applies() {
     let mut story = Story::of(&[]);
     story.apply(&[CODES, RINGS]);

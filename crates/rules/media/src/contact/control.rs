@@ -115,6 +115,9 @@ impl Contact {
                 if self.supervisor(agent_id).is_none() {
                     self.monitor_refusal(agent_id).map_or_else(device, Err)?;
                 }
+                if mode == MonitorMode::ToBoth {
+                    self.check_certified(agent_id, context)?;
+                }
                 Ok(Input::Monitor { supervisor_id, leg_id, mode })
             }
             CallControl::StopMonitoring => Ok(Input::MonitorEnded { supervisor_id }),

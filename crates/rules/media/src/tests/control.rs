@@ -107,11 +107,12 @@ fn an_uncertified_colleague_gets_no_transfer_or_consultation_and_takes_no_call_o
             ("agt_anna", CallControl::Transfer { target: ben.clone(), note: String::new() }),
             ("agt_anna", CallControl::Consult(ben)),
             ("agt_ben", CallControl::TakeOver),
+            ("agt_ben", CallControl::Monitor(MonitorMode::ToBoth)),
         ];
         let found = commands.map(|(agent, command)| {
             contact.decide(&id(agent), command, &context).err().map(CallRefusal::code)
         });
-        assert_eq!(found, [code; 3]);
+        assert_eq!(found, [code; 4]);
     }
 }
 

@@ -62,10 +62,16 @@ pub fn defect(rows: &dyn Rows, company_id: &CompanyId, defect_id: &DefectId) -> 
     read(rows, &key(company_id, defect_id))
 }
 
-pub(super) fn of_trial(rows: &dyn Rows, company_id: &CompanyId, trial_id: &TrialId) -> Vec<Defect> {
+/// A `running` trial inherits the defects that earlier ones left unclosed: another id must not clear them.
+pub(super) fn of_trial(
+    rows: &dyn Rows,
+    company_id: &CompanyId,
+    trial_id: &TrialId,
+    running: bool,
+) -> Vec<Defect> {
     let mut defects: Vec<Defect> =
         below(rows, &format!("defect/{company_id}/"), Order::Ascending, usize::MAX);
-    defects.retain(|it| it.trial_id == *trial_id);
+    defects.retain(|it| it.trial_id == *trial_id || (running && it.status() != DefectStatus::Closed));
     defects.sort_by_key(|it| it.entries.first().map(|it| it.changed_at));
     defects
 }

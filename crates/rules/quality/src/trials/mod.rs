@@ -134,7 +134,7 @@ impl TrialState {
             (None, last) => (&last?.first_date, &last?.last_date),
         };
         let (first_date, last_date) = (first_date.clone(), last_date.clone());
-        let defects = defects::of_trial(rows, company_id, &trial_id);
+        let defects = defects::of_trial(rows, company_id, &trial_id, running.is_some());
         Some(Self { trial_id, running: running.cloned(), first_date, last_date, decisions, defects })
     }
 

@@ -129,6 +129,16 @@ fn a_final_decision_freezes_its_figures_and_outlives_the_definition() {
 }
 
 #[test]
+fn a_trial_with_another_id_inherits_the_defects_that_are_not_closed() {
+    let (month, renamed) = (Month::new(), Trial { trial_id: id("trl_april"), ..march() });
+    let state = TrialState::of(&month.rows, &id("cmp_aurora"), Some(&renamed), None).unwrap();
+    assert_eq!(
+        state.criteria(&TrialFigures::default()).last().map(|it| (it.value_number, it.met)),
+        Some((1, false))
+    );
+}
+
+#[test]
 fn an_extension_moves_the_last_day_across_the_change_of_clocks() {
     let mut month = Month::new();
     for bad in ["2026-03-31", "2027-03-02", "15.04.2026"] {

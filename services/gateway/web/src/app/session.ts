@@ -36,6 +36,7 @@ const PERMISSIONS = {
   proposals: 'approvals.read',
   approve: 'approvals.decide',
   certifications: 'certifications.read',
+  certify: 'certifications.write',
   trial: 'trials.read',
   judge: 'trials.decide',
   raise: 'defects.raise',

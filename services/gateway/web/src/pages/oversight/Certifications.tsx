@@ -6,6 +6,7 @@ import { useNames } from '../../api/names';
 import { certificationsQuery, changeCertification, type Certification } from '../../api/oversight';
 import { absent } from '../../api/problem';
 import { Missing } from '../../app/routes/Missing';
+import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
@@ -16,18 +17,21 @@ import { AgreementTabs } from './AgreementTabs';
 /** Which agents may serve a client, and until when. */
 export function Certifications(): ReactNode {
   const t = useText();
-  const name = useNames();
-  const { date } = useFormats();
   const { company } = useParams({ from: '/$company/agreement/certifications' });
+  const name = useNames(company);
+  const { date } = useFormats();
+  const certifies = useMay('certify');
   useTitle(t('certifications.title'));
   const read = useQuery(certificationsQuery(company));
-  const columns = useColumns(company);
+  const columns = useColumns(company, certifies);
   const rows = useMemo(
     () =>
-      read.data?.agents.toSorted(
-        (one, other) => Number(other.valid) - Number(one.valid) || Number(one.endsAtMs) - Number(other.endsAtMs),
-      ),
-    [read.data],
+      read.data?.agents
+        .filter((it) => certifies || it.grantedAtMs !== '0')
+        .toSorted(
+          (one, other) => Number(other.valid) - Number(one.valid) || Number(one.endsAtMs) - Number(other.endsAtMs),
+        ),
+    [read.data, certifies],
   );
   if (absent(read.error)) return <Missing />;
   const exam = read.data?.examTitle ? read.data : undefined;
@@ -68,9 +72,9 @@ export function Certifications(): ReactNode {
 const stateOf = (it: Certification) =>
   it.valid ? 'valid' : it.revoked ? 'revoked' : it.grantedAtMs === '0' ? 'never' : 'expired';
 
-function useColumns(company: string): Column<Certification>[] {
+function useColumns(company: string, certifies: boolean): Column<Certification>[] {
   const t = useText();
-  const name = useNames();
+  const name = useNames(company);
   const { date } = useFormats();
   const queries = useQueryClient();
   return useMemo(() => {
@@ -86,7 +90,7 @@ function useColumns(company: string): Column<Certification>[] {
         }}
       />
     );
-    return [
+    const columns: Column<Certification>[] = [
       { id: 'agent', title: t('column.agent'), cell: (it) => name(it.agentId), by: (it) => name(it.agentId) },
       {
         id: 'state',
@@ -116,5 +120,6 @@ function useColumns(company: string): Column<Certification>[] {
         ),
       },
     ];
-  }, [t, name, date, queries, company]);
+    return columns.filter((it) => certifies || it.id !== 'change');
+  }, [t, name, date, queries, company, certifies]);
 }

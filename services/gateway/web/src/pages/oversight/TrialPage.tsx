@@ -86,7 +86,7 @@ function Criteria({ label, of }: { label: string; of: Criterion[] }): ReactNode 
       {
         id: 'target',
         title: t('trial.target'),
-        cell: (it) => `${it.moreIsBetter ? '≥' : '≤'} ${figure(it, it.targetNumber)}`,
+        cell: (it) => `${it.moreIsBetter ? '≥ ' : it.targetNumber === '0' ? '' : '≤ '}${figure(it, it.targetNumber)}`,
         figure: true,
       },
       {

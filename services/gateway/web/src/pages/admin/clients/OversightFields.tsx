@@ -5,7 +5,7 @@ import { useState, type ReactNode } from 'react';
 import { useNow } from '../../../app/now';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
-import { DayField } from '../../../parts/DateField';
+import { DayField } from '../../../parts/LazyDateField';
 import { partsOf, textOf, textsOf } from '../changes/edits';
 import { useWords } from '../changes/words';
 import {
