@@ -103,9 +103,9 @@ impl ExplainArgs {
         }
         match (answer.leads.is_empty(), by_key) {
             (true, true) => {
-                println!("not called: no list has this key; a number begins with + and its country code")
+                println!("not found: no list has this key; a number begins with + and its country code")
             }
-            (true, false) => println!("not called: no list has this person"),
+            (true, false) => println!("not found: no list has this person"),
             _ => println!(
                 "{}",
                 answer.leads.iter().map(|it| explanation(it, answer.at_ms)).collect::<Vec<_>>().join("\n")

@@ -188,9 +188,9 @@ impl Decision<'_> {
         }
         let (before, code) = (lead.state(), &progress.wrap_up_code);
         let called_again = before.callback.is_some() && lead.callback_agreed_since(*permitted_at);
-        let named = campaign.closing_codes.iter().chain(&campaign.success_codes).any(|it| it == code);
+        // A promise to the person wins over the wrap-up code.
         let closing = match outcome {
-            AttemptOutcome::Connected if named || campaign.closes_on(code) && !called_again => {
+            AttemptOutcome::Connected if campaign.closes_on(code) && !called_again => {
                 Some(CloseReason::Result)
             }
             AttemptOutcome::Answered | AttemptOutcome::Sent => Some(CloseReason::Delivered),

@@ -119,6 +119,11 @@ impl Decision<'_> {
             time_zones: Vec::new(),
             consent_at: None,
         };
+        let lead = lead.and_then(|mut lead| {
+            let calls = subject.campaign.inbox_id.is_none();
+            lead.numbers.retain(|it| !calls || self.directory.call_rule(it, self.now) != Some(false));
+            if calls && lead.numbers.is_empty() { Err(RowRefusal::BarredNumber) } else { Ok(lead) }
+        });
         match lead {
             Err(refusal) => row.remark = refusal.as_str().to_owned(),
             Ok(lead) => {

@@ -67,6 +67,7 @@ remarks! {
         NoEmail "no_email" "The row has no valid e-mail address.",
         DigitsLost "digits_lost" "A spreadsheet has rounded the number, and digits are lost: format the column as text.",
         InvalidNumber "invalid_number" "The country has no such telephone number.",
+        BarredNumber "barred_number" "The operator bars calls to this number (agents_may_not_call).",
         NoCountry "no_country" "The number has no country code, and the list no country.",
         UnknownZone "unknown_zone" "The time zone is no IANA name such as Europe/Berlin.",
         TooManyCells "too_many_cells" "The row has more cells than the header: a value may contain the separator.",

@@ -180,11 +180,11 @@ fn a_day_over_the_limit_passes_its_debt_on_and_machines_earn_no_credit() {
 
 #[test]
 fn an_agreed_callback_comes_first_and_beyond_the_attempts() {
-    let once = Campaign { attempt_count_max: 1, closing_codes: Vec::new(), ..campaign(Survey, Progressive) };
+    let once = Campaign { attempt_count_max: 1, ..campaign(Survey, Progressive) };
     let mut world = World::new(START, &[], vec![once]);
     let leads = world.import_many(3);
     let permit = world.tick(1).remove(0);
-    world.play(&permit, Call::Talks(""));
+    world.play(&permit, Call::Talks("sale"));
     world.wait(5);
     world
         .decide(|it| it.agree_callback(&anna(), &permit.attempt.attempt_id, at("2027-01-12T15:00Z")))

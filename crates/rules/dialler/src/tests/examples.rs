@@ -255,3 +255,16 @@ fn an_erased_lead_is_not_found_and_its_opt_out_stays() {
     assert_ne!(again, lead_id);
     world.check(&again, &[("2027-01-12T10:00Z", "suppressed")]);
 }
+
+#[test]
+fn a_number_that_the_operator_bars_is_left_out_at_the_import() {
+    let mut world = World::new("2027-01-12T10:00Z", &[], vec![eager(Survey)]);
+    let numbers = ["+499001234567", "+493023125100"].map(samples::phone).to_vec();
+    world.import_into(
+        &main_id(),
+        vec![lead("+499001234568"), ListedLead { numbers, ..ListedLead::default() }],
+    );
+    assert_eq!(world.dialler.index().rows(&id("lst_1"), 1, 1)[0].remark, "barred_number");
+    let called: Vec<String> = world.tick(5).into_iter().map(|it| it.sealed_number).collect();
+    assert_eq!(called, ["+493023125100"]);
+}

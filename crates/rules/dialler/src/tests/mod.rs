@@ -100,7 +100,11 @@ impl World {
         let (now, mut recorder) = (at(now), FactRecorder::default());
         let definitions = [
             samples::revision(1, 0),
-            DirectoryFact::OperatorDefined(Operator { rule_sets, ..samples::operator() }),
+            DirectoryFact::OperatorDefined(Operator {
+                rule_sets,
+                call_rules: vec![facts::CallRule { prefix: "+49900".to_owned(), allowed: false }],
+                ..samples::operator()
+            }),
             DirectoryFact::CompanyDefined(Company {
                 campaigns: campaigns.clone(),
                 ..samples::company("aurora")

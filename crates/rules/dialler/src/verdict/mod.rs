@@ -290,7 +290,13 @@ impl<'a> LeadReview<'a> {
         let consent = recorded.max_by_key(|it| it.given_at).map(|it| (it.granted, it.given_at, it.proof));
         let asking = self.rules.rule_sets.iter().find(|it| it.consent_modes.contains(&campaign.mode));
         let lacking = Answer::Never(CloseReason::NoConsent);
-        match (consent.or(self.lead.consent_at.map(|at| (true, at, "the list".to_owned()))), asking) {
+        match (
+            consent.or(self
+                .lead
+                .consent_at
+                .map(|at| (true, at, "the list's date, or else that of its import".to_owned()))),
+            asking,
+        ) {
             (Some((granted, given_at, proof)), _) => {
                 let (answer, verb) = if granted { (Answer::Yes, "given") } else { (lacking, "withdrawn") };
                 let text = format!("consent {verb} on {} ({proof})", self.rules.clock(given_at));

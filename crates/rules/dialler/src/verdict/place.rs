@@ -142,7 +142,7 @@ impl PlaceRules<'_> {
                 format!("no calling hours within a month in {zones}"),
             ),
             Some((opens_at, _)) if opens_at > at => {
-                let text = format!("closed until {} in {zones}", self.clock(opens_at));
+                let text = format!("outside the calling hours until {} in {zones}", self.clock(opens_at));
                 RuleCheck::new(Rule::Hours, Answer::NotBefore(opens_at), text)
             }
             Some((_, Timestamp(i64::MAX))) => {
