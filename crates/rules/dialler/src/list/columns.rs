@@ -71,7 +71,7 @@ impl ColumnRole {
                  тел номертелефона мобильный мобильныйтелефон контактныйтелефон домашнийтелефон рабочийтелефон доптелефон"
             }
             Self::Key => {
-                "key id customerid clientid leadid externalid customernumber accountnumber kundennummer kundennr numéroclient \
+                "key id customerid clientid externalid customernumber accountnumber kundennummer kundennr numéroclient \
                  идентификатор кодклиента idклиента"
             }
             Self::Name => {

@@ -127,6 +127,9 @@ function Explanation({ of, mode }: { of: CampaignStatus; mode: string }): ReactN
       {answered > 0 && (
         <Text id="campaign.budget" values={{ rate, limit: shortPercent(of.limitBasisPoints / 10_000) }} />
       )}{' '}
+      {Number(of.abandonedCount) * 10_000 > of.limitBasisPoints * answered && (
+        <b className="missed">{t('campaign.overLimit')} </b>
+      )}
       {mode === 'predictive' && of.running && t('campaign.extra', { count: Number(of.uncoveredCountMax) })}
     </p>
   );

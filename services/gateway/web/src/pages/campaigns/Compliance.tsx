@@ -95,7 +95,10 @@ export function Compliance(): ReactNode {
               ]}
               rows={days}
               id={(it) => it.period}
-              total={Object.fromEntries(figures.map((it) => [it.id, it.cell(total)]))}
+              total={{
+                day: t('campaign.compliance.total'),
+                ...Object.fromEntries(figures.map((it) => [it.id, it.cell(total)])),
+              }}
             />
             <p className="small quiet foot">{t('campaign.compliance.note')}</p>
           </section>

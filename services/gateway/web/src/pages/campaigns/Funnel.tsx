@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
+import { campaignsQuery } from '../../api/campaigns/campaigns';
 import { complianceQuery, funnelQuery, queueChargesQuery, type CampaignPath } from '../../api/campaigns/lists';
 import { useResultNames } from '../../api/names';
 import { useMay } from '../../app/session';
@@ -104,10 +105,15 @@ export function Funnel({ path, queueId, successes }: Props): ReactNode {
 
 function Cost({ path, queueId, successes }: Props): ReactNode {
   const t = useText();
-  const { number, money, month } = useFormats();
+  const { number, money, month, clock } = useFormats();
   const charges = useQuery(queueChargesQuery(path.company_id));
   const report = useQuery({ ...complianceQuery(path, charges.data?.month ?? ''), enabled: Boolean(charges.data) });
   const charge = charges.data?.charges.find((it) => it.queueId === queueId);
+  const campaigns = useQuery(campaignsQuery(path.company_id)).data?.campaigns;
+  if (!campaigns) return null;
+  // Charges are known by queue, so those of a shared queue would overstate the cost.
+  if (campaigns.filter((it) => it.campaign?.queueId === queueId).length > 1)
+    return <p className="small quiet said">{t('campaign.cost.shared')}</p>;
   if (!charges.data || !charge || !report.data) return <Late of={charges} />;
   const won = sum(report.data.results.filter((it) => successes.length === 0 || successes.includes(it.name)));
   const each = won > 0 ? money(String(BigInt(charge.amountMicros) / BigInt(won)), charge.currency) : '–';
@@ -118,7 +124,7 @@ function Cost({ path, queueId, successes }: Props): ReactNode {
           word: t('campaign.cost.charged', { month: month(charges.data.month) }),
           figure: money(charge.amountMicros, charge.currency),
         },
-        { word: t('campaign.cost.results'), figure: number(won) },
+        { word: t('campaign.cost.results', { time: clock(report.dataUpdatedAt) }), figure: number(won) },
         { word: t('campaign.cost.each'), figure: each },
       ]}
     />

@@ -29,6 +29,7 @@ export function Pacing({ of, limit, now }: { of: CampaignDay; limit: number; now
   }
   const { at: to = now, answered = 0, abandoned = 0 } = points.at(-1) ?? {};
   if (answered === 0) return null;
+  const over = abandoned > answered * limit;
   const right = Math.max(0, width - LABEL_PX);
   const x = linear([from, to], [0, right]);
   const y = linear([0, Math.max(1, answered * limit, abandoned) * 1.15], [HEIGHT - AXIS_PX, 0]);
@@ -49,7 +50,9 @@ export function Pacing({ of, limit, now }: { of: CampaignDay; limit: number; now
     <section>
       <div className="heading">
         <h2>{t('campaign.pacing.title')}</h2>
-        <span className="small quiet">{t('campaign.pacing.gap')}</span>
+        <span className={over ? 'small missed' : 'small quiet'}>
+          {t(over ? 'campaign.pacing.over' : 'campaign.pacing.gap')}
+        </span>
       </div>
       <figure ref={measure} className="pacing">
         <svg width={width} height={HEIGHT} role="img" aria-label={labels.join('; ')}>
@@ -62,7 +65,10 @@ export function Pacing({ of, limit, now }: { of: CampaignDay; limit: number; now
                 {it > 0 && <text y={y(it) - 4}>{number(it)}</text>}
               </g>
             ))}
-          <polygon className="fill-kept-soft" points={[...allowed, ...used.toReversed()].join(' ')} />
+          <polygon
+            className={over ? 'fill-missed-soft' : 'fill-kept-soft'}
+            points={[...allowed, ...used.toReversed()].join(' ')}
+          />
           <polyline className="allowed" points={allowed.join(' ')} />
           <polyline className="used" points={used.join(' ')} />
           <text className="strong" x={right + 10} y={Math.min(y(answered * limit), y(abandoned) - 16)}>
