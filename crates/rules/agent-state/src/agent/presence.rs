@@ -184,6 +184,9 @@ impl Agent {
                 self.choose_not_ready(reason, duration, moment);
                 self.end_open_wrap_ups(moment);
             }
+            ForcedState::SignedOut if self.stands_by() => {
+                self.next = Some(NextPresence::SignedOut { reason })
+            }
             ForcedState::SignedOut if self.talking() => {
                 self.next = Some(NextPresence::SignedOut { reason });
                 self.drop_all_but_talk(moment);

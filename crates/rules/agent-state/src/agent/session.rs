@@ -158,7 +158,7 @@ impl Agent {
         }
     }
 
-    /// The agent signs out.
+    /// The agent signs out: at once, or when its stand-by has ended.
     pub(crate) fn leave(
         &mut self,
         reason: String,
@@ -168,6 +168,12 @@ impl Agent {
         if self.heard(&said, choice::signed_out(&reason))? {
             // A sign-out with this sequence number would have ended the session, so another command used the number.
             return Err(Rejection::OutOfOrder { seen: said.sequence });
+        }
+        // A ringing call may depend on the stand-by, and would be abandoned without it.
+        if let Some(session) = self.session.as_ref().filter(|_| self.stands_by()) {
+            let session_id = session.session_id.clone();
+            self.next = Some(NextPresence::SignedOut { reason });
+            return Ok(session_id);
         }
         let session_id = self.sign_out(reason, true, moment)?;
         self.changed(moment);

@@ -1,6 +1,6 @@
 //! Stand-by: a reservation for a campaign and a media node, before there is a contact.
 //!
-//! It is an offered reservation whose contact is a placeholder, so deadlines, sign-out and the loss of the node end it as they
+//! It is an offered reservation whose contact is a placeholder, so deadlines and the loss of the node end it as they
 //! end any offer. Only its facts differ.
 
 use super::{Agent, DecisionContext, Reservation, Slot};
@@ -50,6 +50,10 @@ impl Reservation {
 }
 
 impl Agent {
+    pub(super) fn stands_by(&self) -> bool {
+        self.held().any(|it| it.stand_by.is_some())
+    }
+
     /// Asks the media node to end the agent's stand-by, if it has one. Only the node knows whether a ringing call depends on it.
     pub(crate) fn recall(&mut self, moment: &mut DecisionContext<'_>) {
         for slot in &mut self.slots {

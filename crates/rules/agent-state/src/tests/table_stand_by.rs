@@ -21,7 +21,7 @@ fn connect(contact: &str) -> Action {
 }
 
 #[test]
-fn a_stand_by_ends_by_a_call_or_by_its_node_and_a_pause_only_recalls_it() {
+fn a_stand_by_ends_by_a_call_or_by_its_node_and_a_pause_or_a_sign_out_only_recalls_it() {
     use Activity::{NotReady, Ready, Reserved, SignedOut, Talking, WrapUp};
     use ReleaseOutcome::{CallerGone, Completed, Rescinded};
     let end = |outcome| release("anna", "s", 6144, outcome);
@@ -45,7 +45,16 @@ fn a_stand_by_ends_by_a_call_or_by_its_node_and_a_pause_only_recalls_it() {
             "StandByEnded AgentBecameNotReady",
             NotReady,
         ),
-        (vec![], (2_000, sign_out("anna")), true, "StandByEnded AgentSignedOut", SignedOut),
+        (vec![], (2_000, sign_out("anna")), true, "StandByRecalled", Reserved),
+        (
+            vec![],
+            (2_000, force("anna", ForcedState::SignedOut)),
+            true,
+            "AgentForced StandByRecalled",
+            Reserved,
+        ),
+        (vec![sign_out("anna")], (2_000, connect("c")), true, connected, Talking),
+        (vec![sign_out("anna")], (2_000, end(CallerGone)), true, "StandByEnded AgentSignedOut", SignedOut),
         (vec![], (2_000, lease_ends), true, "LeaseReleased StandByEnded", Ready),
         (vec![], (200_000, Action::Expire), true, "StandByEnded", Ready),
     ] {
