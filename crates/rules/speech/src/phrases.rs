@@ -1,5 +1,27 @@
 //! Finds a phrase in a transcript that has errors.
 
+/// Words that reverse a sentence, in English, German, French, Spanish and Russian.
+const NEGATIONS: [&str; 18] = [
+    "no",
+    "not",
+    "never",
+    "cannot",
+    "cant",
+    "dont",
+    "doesnt",
+    "isnt",
+    "wont",
+    "nicht",
+    "nie",
+    "kein",
+    "keine",
+    "pas",
+    "jamais",
+    "nunca",
+    "не",
+    "никогда",
+];
+
 /// The words of a text in lower case, without punctuation. `Don't` is `dont`, and `ё` is `е`.
 pub(crate) fn words(text: &str) -> Vec<String> {
     let plain = text.to_lowercase().replace(['\'', '’'], "").replace('ё', "е");
@@ -15,22 +37,28 @@ pub(crate) fn words_of_lines(lines: &[&str]) -> Vec<(usize, String)> {
         .collect()
 }
 
-/// The line of one speaker in which a phrase begins. One word in five may be wrong, missing or added.
+/// The line of one speaker in which a phrase begins. One word in five may be wrong, missing or added, but no negation.
 ///
 /// Source: Sellers (1980), the edit distance to the closest substring, over words.
 pub fn find_phrase(lines: &[&str], phrase: &str) -> Option<usize> {
     let wanted = words(phrase);
+    let cost = |word: &str| if NEGATIONS.contains(&word) { wanted.len() } else { 1 };
     // For each prefix of the phrase: its least distance to text that ends here, and the line in which that text begins.
-    let mut column: Vec<(usize, usize)> = (0..=wanted.len()).map(|distance| (distance, 0)).collect();
+    let mut column = vec![(0, 0)];
+    for (index, expected) in wanted.iter().enumerate() {
+        column.push((column[index].0 + cost(expected), 0));
+    }
     let mut best = None;
     for (line, word) in words_of_lines(lines) {
         let mut diagonal = (0, line);
         column[0] = diagonal;
         for (index, expected) in wanted.iter().enumerate() {
-            let replaced = (diagonal.0 + usize::from(*expected != word), diagonal.1);
+            let (added, missing) = (cost(&word), cost(expected));
+            let replaced = (diagonal.0 + if *expected == word { 0 } else { added.max(missing) }, diagonal.1);
             diagonal = column[index + 1];
-            column[index + 1] =
-                replaced.min((diagonal.0 + 1, diagonal.1)).min((column[index].0 + 1, column[index].1));
+            column[index + 1] = replaced
+                .min((diagonal.0 + added, diagonal.1))
+                .min((column[index].0 + missing, column[index].1));
         }
         let found = column[wanted.len()];
         best = Some(best.map_or(found, |it: (usize, usize)| it.min(found)));

@@ -187,6 +187,19 @@ fn a_phrase_is_found_with_one_wrong_word_in_five() {
 }
 
 #[test]
+fn a_negation_is_never_the_word_that_may_differ() {
+    let (plain, negated) = ("this call is being recorded", "this call is not being recorded");
+    for (said, phrase, line) in [
+        (negated, plain, None),
+        ("this call isn't being recorded", plain, None),
+        (plain, negated, None),
+        ("no, this call is now being recorded", plain, Some(0)),
+    ] {
+        assert_eq!(find_phrase(&[said], phrase), line, "{said}");
+    }
+}
+
+#[test]
 fn the_index_finds_what_the_transcript_has() {
     let speakers = [
         vec!["I want a refund for my", "cancelled trip, booking 482913."],

@@ -122,7 +122,9 @@ fn assemble(model: String, mut heard: Vec<Line>, agents: &[AgentPart], rules: &[
         let applies = |rule: &&PhraseRule| {
             rule.queues.is_empty() || agent.queue_id.as_ref().is_some_and(|it| rule.queues.contains(it))
         };
-        for rule in rules.iter().filter(applies) {
+        // Without any text, the server has failed to hear, which says nothing about the agent.
+        let transcribed = !lines.is_empty();
+        for rule in rules.iter().filter(applies).filter(|_| transcribed) {
             let said: Vec<&str> = own.iter().map(|it| lines[*it].text.as_str()).collect();
             let found = rule.texts.iter().find_map(|text| find_phrase(&said, text));
             if let Some(index) = found {
