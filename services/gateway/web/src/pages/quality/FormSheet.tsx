@@ -105,6 +105,8 @@ export function FormSheet({ form, version, assessment, score: stored, edit, lock
                 </select>
                 <input
                   aria-label={name}
+                  // oxlint-disable-next-line jsx-a11y/no-autofocus -- the evaluator has just added the mark, and types on
+                  autoFocus={mark.comment === '' && index === marks.length - 1}
                   maxLength={500}
                   value={mark.comment}
                   onChange={({ target }) => change('comment', target.value)}
