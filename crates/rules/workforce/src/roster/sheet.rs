@@ -45,7 +45,8 @@ pub fn write(planner: &Planner<'_>, week: &Week) -> String {
 
 /// The place of each of the columns, if a row has the needed headings.
 pub fn headings(cells: &[String]) -> Option<[Option<usize>; 7]> {
-    let places = COLUMNS.map(|name| cells.iter().position(|it| it.trim().eq_ignore_ascii_case(name)));
+    let singular = |text: &str| text.trim().to_lowercase().trim_end_matches('s').to_owned();
+    let places = COLUMNS.map(|name| cells.iter().position(|it| singular(it) == singular(name)));
     places[..4].iter().all(Option::is_some).then_some(places)
 }
 
@@ -99,13 +100,13 @@ fn shift(
     cells: [&str; 7],
 ) -> Result<Option<Shift>, String> {
     let [agent, date, start, end, breaks, training, pinned] = cells;
-    if start.is_empty() && end.is_empty() {
+    if [start, end].iter().all(|it| it.is_empty() || it.eq_ignore_ascii_case("off")) {
         return Ok(None);
     }
     let agent_id = match agents.get(&agent.to_lowercase()).filter(|_| !agent.is_empty()).map(Vec::as_slice) {
         Some([only]) => (*only).clone(),
         Some(_) => return Err(format!("{} names several agents: use the id", quoted(agent))),
-        None => return Err(format!("{} is no agent's id, staff number or name", quoted(agent))),
+        None => return Err(format!("{} is not an agent's id, staff number or name", quoted(agent))),
     };
     let (day, start) = (day(week, date)?, minute(start)?);
     // A time before the shift's start is on the next day.
@@ -118,7 +119,7 @@ fn shift(
         for span in spans.split([' ', ',', ';', '\n']).filter(|it| !it.is_empty()) {
             let (from, to) = span
                 .split_once('-')
-                .ok_or_else(|| format!("{} is no span: expected as 12:00-12:30", quoted(span)))?;
+                .ok_or_else(|| format!("{} is not a span: expected as 12:00-12:30", quoted(span)))?;
             activities.push(PlannedActivity {
                 from: at(minute(from)?, false),
                 to: at(minute(to)?, true),
@@ -152,7 +153,7 @@ fn day(week: &Week, text: &str) -> Result<i32, String> {
     };
     (0..7)
         .find(is_written)
-        .ok_or_else(|| format!("{} is no date from {} to {}", quoted(text), week.monday, week.date(6)))
+        .ok_or_else(|| format!("{} is not a date from {} to {}", quoted(text), week.monday, week.date(6)))
 }
 
 /// Minutes after midnight of `8:00`, `08:00:00` or `8:00 PM`.
@@ -169,5 +170,5 @@ fn minute(text: &str) -> Result<u16, String> {
         };
         (whole && minute < 60 && (hour, minute) <= (24, 0)).then(|| hour * 60 + minute)
     };
-    read().ok_or_else(|| format!("{} is no time: expected as 08:30", quoted(text)))
+    read().ok_or_else(|| format!("{} is not a time: expected as 08:30", quoted(text)))
 }

@@ -124,14 +124,17 @@ fn a_sheet_is_read_however_dates_and_times_are_written_and_refused_with_its_line
     let plain = centre.shifts(&week, "agt_anna,2027-03-23,08:00,16:30,12:00-12:30,14:00-15:00,yes").unwrap();
     for row in [
         "Anna,3/23/27,8:00 AM,4:30 PM,12:00 - 12:30,14:00–15:00,X",
-        "anna,2027-03-23 00:00:00.000,8:00:00.000,16:30:00,12:00-12:30,14:00-15:00,TRUE|ben,23,,",
+        "anna,2027-03-23 00:00:00.000,8:00:00.000,16:30:00,12:00-12:30,14:00-15:00,TRUE|ben,23,,|ben,24,OFF,",
     ] {
         assert_eq!(centre.shifts(&week, row).unwrap(), plain, "{row}");
     }
     for (rows, expected) in [
-        ("anna,23,08:00,12:00|dora,23,08:00,12:00", "line 3: `dora` is no agent's id, staff number or name"),
-        ("anna,29,08:00,12:00", "line 2: `29.03.2027` is no date from 2027-03-22 to 2027-03-28"),
-        ("anna,23,8,12:00", "line 2: `8` is no time: expected as 08:30"),
+        (
+            "anna,23,08:00,12:00|dora,23,08:00,12:00",
+            "line 3: `dora` is not an agent's id, staff number or name",
+        ),
+        ("anna,29,08:00,12:00", "line 2: `29.03.2027` is not a date from 2027-03-22 to 2027-03-28"),
+        ("anna,23,8,12:00", "line 2: `8` is not a time: expected as 08:30"),
         (
             "anna,23,08:00,12:00,13:00-13:30",
             "line 2: the shift of agt_anna has breaks or training that overlap or lie outside it",
@@ -145,6 +148,12 @@ fn a_sheet_is_read_however_dates_and_times_are_written_and_refused_with_its_line
         written.lines().nth(1),
         Some("agt_anna,2027-03-23,08:00,16:30,12:00-12:30,14:00-15:00,yes,anna")
     );
+}
+
+#[test]
+fn a_heading_is_recognised_in_the_singular_and_the_plural() {
+    let places = sheet::headings(&["Agents", "Date", "Start", "End", " Break"].map(str::to_owned));
+    assert_eq!(places, Some([Some(0), Some(1), Some(2), Some(3), Some(4), None, None]));
 }
 
 #[test]
