@@ -49,8 +49,8 @@ test('a list is previewed and imported, its lead is called, and the portal says 
   await expect(desk.getByText(MARKUP)).toBeVisible();
   await button(desk, 'Call').click();
   await phones.carrier.connected();
-  await button(desk, 'Never again').click();
-  await submit(desk, 'Never again');
+  await button(desk, 'Do not call').click();
+  await submit(desk, 'Do not call');
   await phones.carrier.hangUp();
   await cluster.slot(VERA.id, 'WRAP_UP');
   await cluster.post('/v1/agents/{agent_id}:finishWrapUp', { agent_id: VERA.id, wrapUpCode: 'sold' });

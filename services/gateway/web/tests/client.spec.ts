@@ -156,7 +156,11 @@ test('the player marks a hold and a pause of the recording', async ({ cluster, p
   await happened(cluster, contact_id, 'RecordingEnded');
   const page = await signIn('manager', `/${HELIO}/calls/${contact_id}`);
   await page.getByRole('button', { name: 'Listen', exact: true }).click();
-  await expect(page.locator('.recording').getByRole('button')).toHaveText([/^Hold 0:/, /^Recording paused 0:/]);
+  await expect(page.locator('.recording').getByRole('button')).toHaveText([
+    'Show transcript',
+    /^Hold 0:/,
+    /^Recording paused 0:/,
+  ]);
   await expect(page.locator('.waveform .mark')).toHaveCount(2);
 });
 
