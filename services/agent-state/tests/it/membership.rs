@@ -8,8 +8,10 @@ use std::time::{Duration, Instant};
 use common::*;
 use parking_lot::Mutex;
 use tonic::{Code, Status};
+use trunkline_agent_state::Config;
 use trunkline_agent_state::raft::{Identity, Role};
 use trunkline_agent_state::store::Store;
+use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_proto::agent_state::v1::raft_admin_service_client::RaftAdminServiceClient;
@@ -220,7 +222,9 @@ async fn voters_are_added_removed_and_replaced_under_load_and_nothing_acknowledg
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_leadership_moves_to_any_of_five_voters_at_once_and_in_the_next_term() {
     let dir = tempfile::tempdir().unwrap();
-    let mut group = Group::start_of(5, dir.path(), 1_000).await;
+    // A voter that a busy machine holds up must not start an election of its own.
+    let config = Config { election_ms: 4_000, ..Config::default() };
+    let mut group = Group::start_as(dir.path(), 1_000, &[FEATURE_LEVEL; 5], config).await;
     let operator = Operator(&group.client);
     let load = Load::start(&group.client);
     let mut paused = Vec::new();
