@@ -115,12 +115,17 @@ impl CampaignFloor {
         std::fs::create_dir_all(dir)?;
         let cluster = Cluster::make(&dir.join("data"), program, shape).await?.hold();
         if shape.brokers > 0 {
-            // Ends the calls of a trunk that has died.
+            // Leads need a key store, which only the embedded log has by default. The timeout ends the calls of a trunk that has died.
+            let (keys, master_key) = (cluster.dir.join("keys"), cluster.dir.join("master.keys"));
+            std::fs::create_dir(&keys)?;
+            std::fs::write(&master_key, "5a".repeat(32))?;
+            let more = format!(
+                "\n[key_store]\nplace = \"file://{}\"\nmaster_key_file = \"{}\"\n\n[media]\nmedia_timeout_ms = 5000\n",
+                keys.display(),
+                master_key.display()
+            );
             let settings = cluster.dir.join("trunkline.toml");
-            std::fs::write(
-                &settings,
-                std::fs::read_to_string(&settings)? + "\n[media]\nmedia_timeout_ms = 5000\n",
-            )?;
+            std::fs::write(&settings, std::fs::read_to_string(&settings)? + &more)?;
         }
         cluster.up().await?;
         let mut carriers = Vec::new();
