@@ -16,6 +16,8 @@ use crate::{AttemptRecord, CampaignAt, LeadRecord, Verdict};
 const INQUIRY_EVERY: Millis = Millis::from_secs(2);
 /// A call whose result is in no log this long after its ring time is lost with its node.
 const LOST_AFTER: Millis = Millis::from_secs(60);
+/// A dead node cancels no call, so the phone may ring until the carrier gives up (Timer C, RFC 3261 §16.6).
+const LOST_CALL_RETRY_MIN: Millis = Millis::from_secs(180);
 
 /// Everything that a media node or an inbox needs for one attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -197,6 +199,8 @@ impl Decision<'_> {
             _ => None,
         };
         let retries = closing.is_none() && outcome != AttemptOutcome::NotPlaced;
+        let lost = progress.node_lost || outcome == AttemptOutcome::Unknown;
+        let wait_min = if lost { LOST_CALL_RETRY_MIN } else { Millis::ZERO };
         let talk_ms =
             progress.answered_at.zip(progress.ended_at).map(|(from, to)| to.since(from).max(Millis::ZERO));
         self.record(CampaignFact::AttemptSettled {
@@ -216,7 +220,11 @@ impl Decision<'_> {
             first_attempt: counted && before.attempt_count == 0,
             first_reached: reaches(outcome) && !before.reached,
             first_result: !code.is_empty() && !before.codes.contains(code),
-            retry_at: campaign.retry.after(outcome).filter(|_| retries).map(|wait| self.now + wait),
+            retry_at: campaign
+                .retry
+                .after(outcome)
+                .filter(|_| retries)
+                .map(|wait| self.now + wait.max(wait_min)),
         });
         match closing.filter(|_| before.closed.is_none()) {
             Some(reason) => self.close(&lead, reason),

@@ -106,6 +106,19 @@ fn a_call_whose_node_dies_is_unknown_and_uses_an_attempt() {
 }
 
 #[test]
+fn a_short_retry_waits_until_the_call_of_a_dead_node_has_stopped_ringing() {
+    let mut eager = campaign(Survey, Progressive);
+    eager.retry.unanswered_ms = Millis(1_000);
+    let mut world = World::new(START, &[], vec![eager]);
+    let lead_id = world.import(lead("+493023125100"));
+    let permit = world.tick(1).remove(0);
+    world.begin(&permit);
+    world.end(&permit, ContactEndCause::MediaLost);
+    assert!(world.tick(1).is_empty());
+    world.check(&lead_id, &[(START, "2027-01-12T10:03Z")]);
+}
+
+#[test]
 fn progressive_rings_one_call_for_each_waiting_agent_and_asks_for_no_more_agents_than_leads() {
     let mut world = world(Progressive);
     world.import_many(5);
