@@ -55,7 +55,7 @@ fn what_cannot_be_forecast_is_explained() {
 }
 
 #[test]
-#[ignore = "needs the external test data"]
+#[ignore = "needs the outside data"]
 fn the_banks_april_is_forecast_within_its_bars() {
     let root = std::env::var("TRUNKLINE_DATA").unwrap_or_else(|_| "../../../shared/data".to_owned());
     let files = (1..=4).map(|month| format!("{root}/anonymous-bank-calls/calls_1999-0{month}.tsv.gz"));
