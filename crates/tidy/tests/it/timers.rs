@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::{code, named, none};
 
-/// What is asleep on the way from a caller who waits to the INVITE of an agent, and why it may be: it waits for what has failed,
+/// What is asleep on the way from a waiting caller to the INVITE of an agent, and why it may be: it waits for what has failed,
 /// or for a configured time. Nothing looks every so often whether there is something to do.
 const ASLEEP: &[(&str, usize, &str)] = &[
     ("services/routing/src/effects.rs", 3, "agent-state or media did not answer: asked again"),

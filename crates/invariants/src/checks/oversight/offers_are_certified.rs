@@ -37,7 +37,7 @@ pub fn check(history: &History) -> Vec<Violation> {
                 && !directory.certified(agent_id, company_id, it.meta.occurred_at)
             {
                 let place = RecordLocation { log: LogName::Routing, cell, position: record.position };
-                let message = format!("was offered to {agent_id}, who is not certified for {company_id}");
+                let message = format!("was offered to {agent_id} without a certification for {company_id}");
                 found.push(Violation::at(INVARIANT.name, place, contact_id, message));
             }
         }

@@ -15,7 +15,7 @@ pub struct StaffGroup {
     pub name: String,
     /// Its queues, of any companies of one cell. A queue is in one group at most.
     pub queues: Vec<QueueId>,
-    /// The teams whose agents belong to it; when empty, the agents who can serve one of its queues.
+    /// The teams whose agents belong to it; when empty, every agent able to serve one of its queues.
     pub teams: Vec<TeamId>,
     /// The calendar of special days for all its queues, in addition to those of their flows and inboxes.
     pub calendar_id: Option<CalendarId>,

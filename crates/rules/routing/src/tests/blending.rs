@@ -27,7 +27,7 @@ fn demand(bench: &mut RouterFixture, demands: &[(&str, u32, u32)]) {
     bench.router.demand_stand_bys(bench.now, demands.iter().map(demand).collect());
 }
 
-/// Plans, grants every request, and returns who was requested and recalled.
+/// Plans, grants every request, and returns the requested and the recalled agents.
 fn plan(bench: &mut RouterFixture) -> String {
     bench.give(Input::Tick);
     let StandByPlan { requests, recalls } = bench.router.plan_stand_bys();

@@ -117,7 +117,7 @@ impl SwapTerms {
         }
     }
 
-    /// The agent who is asked.
+    /// The recipient of the request.
     pub fn addressee(&self) -> &AgentId {
         match self {
             Self::Exchange { other_agent_id, .. } => other_agent_id,

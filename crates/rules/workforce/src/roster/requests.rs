@@ -267,7 +267,7 @@ impl<'a> Planner<'a> {
                     self.rosters.swaps.get(swap_id).filter(|it| it.terms.shift().agent_id == *agent_id);
                 let swap = swap.ok_or(Rejection::UnknownRequest)?;
                 if approved && swap.status == Requested {
-                    return Err(Rejection::NotPossible("the agent who is asked has not accepted yet"));
+                    return Err(Rejection::NotPossible("the recipient has not accepted yet"));
                 }
                 self.settle(swap_id, swap, if approved { Approved } else { Declined }, author)
             }
