@@ -8,6 +8,7 @@ import { MuteKeeper } from './mute';
 import { instanceId, preferences } from './preferences';
 import { Sound } from './sound';
 import { OFF, type PhoneState, type Trouble } from './store';
+import { Tabs } from './tabs';
 
 /** A request that hangs at a dead gateway or node is given up after this. */
 const OFFER_WITHIN_MS = 2500;
@@ -29,6 +30,10 @@ export class Engine {
 
   private state: PhoneState = OFF;
   private readonly running = new AbortController();
+  /** Outlasts `running`: a phone that has ended may wait for the moment to start again. */
+  private readonly attached = new AbortController();
+  private readonly tabs: Tabs;
+  private holdsLock = false;
   private readonly mute = new MuteKeeper();
   private link: Link | undefined;
   private headset: Headset | undefined;
@@ -42,7 +47,11 @@ export class Engine {
   constructor(
     private readonly agentId: string,
     private readonly publish: (state: PhoneState) => void,
-  ) {}
+    /** Replaces this engine with a new one. */
+    private readonly restart: () => void,
+  ) {
+    this.tabs = new Tabs(agentId);
+  }
 
   private get stopped(): boolean {
     return this.running.signal.aborted;
@@ -65,11 +74,19 @@ export class Engine {
   /** Stops the phone, and leaves the reason on the screen. */
   private end(status: PhoneState['status'], trouble?: Trouble): void {
     if (this.stopped) return;
-    this.stop();
-    this.publish({ ...OFF, status, trouble });
+    const last = { ...OFF, status, trouble };
+    this.release(last);
+    this.publish(last);
   }
 
   stop(): void {
+    this.attached.abort();
+    this.release(OFF);
+  }
+
+  private release(last: PhoneState): void {
+    if (this.holdsLock) this.tabs.announceEnd(last);
+    this.holdsLock = false;
     this.running.abort();
     this.link?.close();
     this.headset?.close();
@@ -80,7 +97,7 @@ export class Engine {
     const { signal } = this.running;
     this.update({ status: 'connecting' });
     if (!window.isSecureContext) return this.end('failed', 'insecure');
-    if (!(await this.lock(takeOver))) return this.end('elsewhere');
+    if (!(await this.lock(takeOver))) return;
     this.update({ status: 'connecting' });
     await this.openDevices();
     if (this.stopped) return;
@@ -105,14 +122,31 @@ export class Engine {
     return new Promise((resolve) => {
       const hold = () => {
         clearTimeout(late);
+        this.holdsLock = !this.stopped;
+        if (this.holdsLock) this.tabs.announceStart();
         resolve(!this.stopped);
         return this.stopped ? undefined : new Promise((release) => signal.addEventListener('abort', release));
       };
-      navigator.locks.request(`trunkline-phone-${this.agentId}`, options, hold).catch(() => {
+      navigator.locks.request(this.tabs.lockName, options, hold).catch(() => {
+        this.holdsLock = false;
         resolve(false);
-        this.end('elsewhere');
+        if (!this.stopped) void this.standBy();
       });
     });
+  }
+
+  /** Takes the phone when its tab is closed. A phone that has stopped there, as after sleep, stays stopped here too. */
+  private async standBy(): Promise<void> {
+    const { signal } = this.attached;
+    this.end('elsewhere');
+    try {
+      const last = await this.tabs.vacated(signal);
+      if (!last) return this.restart();
+      this.publish(last);
+      this.tabs.onStart(this.restart, signal);
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
   }
 
   /** Opens the devices again, after the person has chosen others or one was unplugged. */

@@ -53,7 +53,7 @@ async function start(takeOver: boolean): Promise<void> {
   const { Engine } = await import('./engine');
   if (startedFor !== agentId || !switchedOn()) return;
   engine?.stop();
-  engine = new Engine(agentId, publish);
+  engine = new Engine(agentId, publish, () => (switchedOn() ? void start(false) : stop()));
   await engine.start(takeOver);
 }
 
