@@ -8,13 +8,13 @@ import { useLanguage } from '../app/shell/Language';
 import { useText } from '../i18n/text';
 import { Since } from '../parts/Since';
 import { Link, type Command, type NodeState } from './link';
-import { Sound } from './sound';
+import { permissionDenied, Sound } from './sound';
 
 /** A visitor cannot reconnect, so the page waits for the network as long as the node does. */
 const LOST_AFTER_MS = 20_000;
 const DIGITS = [...'123456789*0#'];
 
-type Outcome = 'idle' | 'ended' | 'lost' | 'insecure' | 'microphone' | 'busy' | 'tooOften' | 'failed';
+type Outcome = 'idle' | 'ended' | 'lost' | 'insecure' | 'microphone' | 'noMicrophone' | 'busy' | 'tooOften' | 'failed';
 type Progress = { phase: Outcome } | { phase: 'calling' } | { phase: 'talking'; since: number; muted: boolean };
 
 async function ask<T>(flowId: string, offer?: string): Promise<T> {
@@ -59,8 +59,8 @@ function useVisitorCall(flowId: string) {
     };
     try {
       await call.sound.open();
-    } catch {
-      return finish('microphone');
+    } catch (error) {
+      return finish(permissionDenied(error) ? 'microphone' : 'noMicrophone');
     }
     try {
       const first = await call.link.open(async (offer) => (await ask<{ answer: string }>(flowId, offer)).answer);

@@ -122,3 +122,25 @@ test('a phone that has stopped in one tab does not start in another', async () =
   expect(first.state.status).toBe('asleep');
   expect(first.restart).not.toHaveBeenCalled();
 });
+
+test('the phone starts again when its only microphone returns', async () => {
+  const tab = await openTab();
+  fake.refusal = 'NotFoundError';
+  fake.microphone.dispatchEvent(new Event('ended'));
+  await pass(5000);
+  expect(tab.state).toMatchObject({ status: 'failed', trouble: 'microphone' });
+  for (let count = 0; count < 3; count++) navigator.mediaDevices.dispatchEvent(new Event('devicechange'));
+  await pass(1000);
+  expect(tab.restart).toHaveBeenCalledOnce();
+});
+
+test('a blocked microphone has its own message, and the phone starts when it is allowed', async () => {
+  const permission = new EventTarget();
+  navigator.permissions = { query: async () => permission };
+  fake.refusal = 'NotAllowedError';
+  const tab = await openTab();
+  expect(tab.state.trouble).toBe('denied');
+  permission.dispatchEvent(new Event('change'));
+  await pass(1000);
+  expect(tab.restart).toHaveBeenCalledOnce();
+});

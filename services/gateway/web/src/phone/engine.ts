@@ -6,7 +6,7 @@ import { Headset, hid, pairedHeadset } from './headset';
 import { Link, Unreachable, type Command, type NodeState } from './link';
 import { MuteKeeper } from './mute';
 import { instanceId, preferences } from './preferences';
-import { Sound } from './sound';
+import { permissionDenied, Sound } from './sound';
 import { OFF, type PhoneState, type Trouble } from './store';
 import { Tabs } from './tabs';
 
@@ -153,8 +153,8 @@ export class Engine {
   async openDevices(): Promise<void> {
     try {
       await this.sound.open();
-    } catch {
-      return this.end('failed', 'microphone');
+    } catch (error) {
+      return this.awaitMicrophone(permissionDenied(error) ? 'denied' : 'microphone');
     }
     const track = this.sound.microphone;
     if (this.stopped || !track) return;
@@ -165,6 +165,21 @@ export class Engine {
     track.enabled = !this.state.muted;
     if (this.state.testing || (this.state.call && this.state.call.state !== 'ringing')) this.link?.setMicrophone(track);
     this.update({ microphone: track.label });
+  }
+
+  /** Stops the phone until a device is plugged in or the permission changes. */
+  private async awaitMicrophone(trouble: Trouble): Promise<void> {
+    if (this.stopped) return;
+    this.end('failed', trouble);
+    const { signal } = this.attached;
+    const retry = () => {
+      clearTimeout(this.devicesTimer);
+      this.devicesTimer = window.setTimeout(() => signal.aborted || this.restart(), DEVICES_SETTLE_MS);
+    };
+    navigator.mediaDevices.addEventListener('devicechange', retry, { signal });
+    // Not every browser knows this permission's name.
+    const permission = await navigator.permissions?.query({ name: 'microphone' }).catch(() => undefined);
+    permission?.addEventListener('change', retry, { signal });
   }
 
   private devicesChanged(): void {

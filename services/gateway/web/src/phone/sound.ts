@@ -2,6 +2,10 @@
 
 import { chosenDevice } from './preferences';
 
+/** Whether `Sound.open` failed because the site may not use the microphone. Otherwise there is none that works. */
+export const permissionDenied = (error: unknown): boolean =>
+  error instanceof DOMException && error.name === 'NotAllowedError';
+
 export class Sound {
   microphone: MediaStreamTrack | null = null;
 

@@ -5,7 +5,7 @@ import { useSyncExternalStore } from 'react';
 import type { Engine } from './engine';
 import type { Call, Quality } from './link';
 
-export type Trouble = 'insecure' | 'microphone' | 'blocked' | 'unreachable' | 'refused';
+export type Trouble = 'insecure' | 'microphone' | 'denied' | 'blocked' | 'unreachable' | 'refused';
 
 export interface PhoneState {
   /** `elsewhere`: another tab or computer has the phone. `asleep`: the computer slept, and its person is not back yet. */
