@@ -144,3 +144,13 @@ test('a blocked microphone has its own message, and the phone starts when it is 
   await pass(1000);
   expect(tab.restart).toHaveBeenCalledOnce();
 });
+
+test('a lost connection has no quality', async () => {
+  const tab = await openTab();
+  await pass(1000);
+  expect(tab.state.quality).toBeDefined();
+  fake.nodeDown = true;
+  fake.links[0].onLost();
+  await pass(3000);
+  expect(tab.state).toMatchObject({ reconnecting: true, quality: undefined });
+});

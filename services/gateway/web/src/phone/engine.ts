@@ -255,7 +255,7 @@ export class Engine {
     if (this.state.call && this.state.muted) this.mute.keep(Date.now());
     // A laptop that wakes up must not be offered calls before its person is back.
     if (slept) return this.end('asleep');
-    this.update({ status: 'connecting', quality: undefined });
+    this.update({ status: 'connecting', reconnecting: true, quality: undefined });
     void this.connect();
   }
 
@@ -275,6 +275,7 @@ export class Engine {
     this.update({
       status: registered ? 'ready' : 'connecting',
       trouble: undefined,
+      reconnecting: false,
       call: call ?? undefined,
       muted: muted || muteAgain,
       ...(begins && { testing: false }),
@@ -299,7 +300,8 @@ export class Engine {
     else if (warning === 'silent') this.update({ warning: undefined });
     if (!call || call.state === 'ringing') return;
     const quality = await this.link?.quality().catch(() => undefined);
-    if (this.state.call) this.update({ quality });
+    // A dead connection still reports its last figures.
+    if (this.state.call && this.alive) this.update({ quality });
   }
 
   private command(make: (call: number) => Command): void {

@@ -18,6 +18,8 @@ export interface PhoneState {
   /** `changed`: the chosen microphone is gone and another is used. `silent`: it has delivered nothing for 10 s of a call. */
   warning?: 'changed' | 'silent' | undefined;
   quality?: Quality | undefined;
+  /** The connection was lost, and no other one works yet. */
+  reconnecting?: boolean;
   testing: boolean;
   /** The name of the headset whose buttons work. */
   headset?: string | undefined;

@@ -57,7 +57,7 @@ export function CallMeters({ of, recorded }: { of: Line; recorded: boolean }): R
     <div className="call-meters">
       <div className="small">
         {recorded && !of.ringing && <RecordingState of={of} />}
-        {of.browserPhone && <ConnectionQuality />}
+        {of.browserPhone && of.call?.phase !== 'CALL_PHASE_RECONNECTING' && <ConnectionQuality />}
       </div>
       <b className="work-timer" role="timer">
         <Since at={of.call?.sinceMs ?? 0} />
