@@ -72,7 +72,15 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
   }
   return (
     <main id="main" className="workplace desk">
-      <Rail agent={agent} slots={slots} items={items} open={open} choose={choose} outdated={Boolean(error)} />
+      <Rail
+        agent={agent}
+        slots={slots}
+        items={items}
+        line={line}
+        open={open}
+        choose={choose}
+        outdated={Boolean(error)}
+      />
       <div className="desk-main">
         {Boolean(error) && (
           <p className="desk-notice missed" role="status">

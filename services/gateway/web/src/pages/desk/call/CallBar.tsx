@@ -16,7 +16,7 @@ import { useLineStatus, type Line } from './line';
 export function CallBar({ of, children }: { of: Line; children: ReactNode }): ReactNode {
   const t = useText();
   const name = useNames();
-  const status = useLineStatus(of);
+  const status = useLineStatus()(of);
   const { slot, call } = of;
   useShortcuts();
   return (

@@ -69,7 +69,7 @@ export function CallMeters({ of, recorded }: { of: Line; recorded: boolean }): R
 export function CallStatus({ of }: { of: Line }): ReactNode {
   const t = useText();
   const { call, browserPhone } = of;
-  const status = useLineStatus(of);
+  const status = useLineStatus()(of);
   return (
     <p className="lead">
       <span role="status">

@@ -7,6 +7,7 @@ import { useText } from '../../../i18n/text';
 import { usePhone } from '../../../phone';
 import { INTERNAL_CALL, liveCall, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
+import { callStatus } from './callStatus';
 
 /** A command that ends the agent's part waits at most this long for the result and the note to be saved. */
 const SAVE_MS_MAX = 1500;
@@ -24,19 +25,32 @@ export interface Line {
   control: ReturnType<typeof callControl>;
   /** The phone of this tab, if the call is on it. */
   browserPhone: ReturnType<typeof usePhone> | undefined;
+  /** The agent's browser phone has failed, or is paused after sleep. */
+  phoneStopped: boolean;
 }
 
 export function useLine(agent: Agent | undefined): Line | undefined {
   const agentId = agent?.agentId ?? '';
   const phone = usePhone();
-  const browserPhone = useSeatedAgents(useSession())[0] === agentId && phone.call ? phone : undefined;
+  const own = useSeatedAgents(useSession())[0] === agentId;
+  const browserPhone = own && phone.call ? phone : undefined;
+  const phoneStopped = own && (phone.status === 'failed' || phone.status === 'asleep');
   const slot = agent && liveCall(agent);
   const view = useCall(agentId, Boolean(slot ?? browserPhone) || agent?.reason === INTERNAL_CALL);
   const call = (slot ? view.call?.contactId === slot.contactId : view.call?.internal) ? view.call : undefined;
   const contactId = (slot ?? call)?.contactId;
   if (!contactId) return undefined;
   const ringing = call ? call.phase === 'CALL_PHASE_RINGING' : slot !== undefined && slotState(slot) === 'ringing';
-  return { agentId, slot, call, error: view.error, ringing, control: callControl(agentId, contactId), browserPhone };
+  return {
+    agentId,
+    slot,
+    call,
+    error: view.error,
+    ringing,
+    control: callControl(agentId, contactId),
+    browserPhone,
+    phoneStopped,
+  };
 }
 
 /** Saves result and note before the agent leaves the call. What is late stays a draft: the caller does not wait for it. */
@@ -46,14 +60,15 @@ export async function saveDraft({ agentId, slot }: Line, how: 'sync' | 'publishN
   await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, SAVE_MS_MAX))]);
 }
 
-/** Where the call stands, as “Caller on hold”. */
-export function useLineStatus({ call, slot, ringing }: Line): string {
+/** Returns where a call stands, as “Caller on hold”. */
+export function useLineStatus(): (line: Line) => string {
   const t = useText();
   const status = useSlotStatus();
-  if (call?.phase === 'CALL_PHASE_RECONNECTING') return t('control.reconnecting');
-  if (call?.phase === 'CALL_PHASE_DIALING') return t('control.dialling');
-  if (call?.held && !call.consultation) return t('control.held');
-  if (call?.heldByCaller) return t('control.heldByCaller');
-  if (slot && (ringing || !call)) return status(slot);
-  return t('desk.status', { state: ringing ? 'ringing' : 'talking', channel: '' });
+  return (line) => {
+    const { call, slot, ringing } = line;
+    const id = callStatus(line);
+    if (id) return t(id);
+    if (slot && (ringing || !call)) return status(slot);
+    return t('desk.status', { state: ringing ? 'ringing' : 'talking', channel: '' });
+  };
 }

@@ -14,6 +14,7 @@ import { Late } from '../../../parts/Late';
 import { Since } from '../../../parts/Since';
 import { isConnected, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
+import { useLineStatus, type Line } from '../call/line';
 import { shortcutProps } from '../Command';
 import { channelIcon, Icon } from '../Icon';
 import { useReplyDraft } from '../thread/replyDrafts';
@@ -26,12 +27,13 @@ interface Props {
   agent: Agent;
   slots: Slot[];
   items: WorkItem[];
+  line: Line | undefined;
   open: Slot | undefined;
   choose: (slot: Slot) => void;
 }
 
 /** The agent's contacts, and the callbacks that are due next. */
-export function WorkList({ agent: { agentId, sessionId }, slots, items, open, choose }: Props): ReactNode {
+export function WorkList({ agent: { agentId, sessionId }, slots, items, line, open, choose }: Props): ReactNode {
   const t = useText();
   const name = useNames();
   const { time, day, dayTime } = useFormats();
@@ -56,7 +58,12 @@ export function WorkList({ agent: { agentId, sessionId }, slots, items, open, ch
               {...shortcutProps(index < 9 ? `Alt+${index + 1}` : undefined)}
               onClick={() => choose(slot)}
             >
-              <Summary agentId={agentId} slot={slot} item={items.find((it) => it.contactId === slot.contactId)} />
+              <Summary
+                agentId={agentId}
+                slot={slot}
+                item={items.find((it) => it.contactId === slot.contactId)}
+                line={line?.slot === slot ? line : undefined}
+              />
             </button>
           </li>
         ))}
@@ -79,11 +86,20 @@ export function WorkList({ agent: { agentId, sessionId }, slots, items, open, ch
   );
 }
 
-function Summary({ agentId, slot, item }: { agentId: string; slot: Slot; item: WorkItem | undefined }): ReactNode {
+interface SummaryProps {
+  agentId: string;
+  slot: Slot;
+  item: WorkItem | undefined;
+  /** Present while the contact is a live call. */
+  line: Line | undefined;
+}
+
+function Summary({ agentId, slot, item, line }: SummaryProps): ReactNode {
   const t = useText();
   const draft = useReplyDraft(`${agentId} ${slot.contactId}`);
   const name = useNames();
   const status = useSlotStatus();
+  const lineStatus = useLineStatus();
   const { data } = useQuery(atDeskQuery(agentId, slot.contactId));
   const client = data?.companyName || name(slot.companyId);
   const own = data?.contact?.agentSegments.findLast((it) => it.agentId === agentId);
@@ -111,7 +127,7 @@ function Summary({ agentId, slot, item }: { agentId: string; slot: Slot; item: W
         {client} · {data?.queueName || name(slot.queueId)}
       </span>
       <span className={slotState(slot) === 'ringing' ? 'cut small missed' : 'cut small'}>
-        {served ? latest(served) : status(slot)}
+        {served ? latest(served) : line ? lineStatus(line) : status(slot)}
       </span>
     </>
   );
