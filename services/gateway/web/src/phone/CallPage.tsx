@@ -7,6 +7,7 @@ import { Problem } from '../api/problem';
 import { useLanguage } from '../app/shell/Language';
 import { useText } from '../i18n/text';
 import { Since } from '../parts/Since';
+import { DoubleClickGuard } from './doubleClick';
 import { Link, type Command, type NodeState } from './link';
 import { permissionDenied, Sound } from './sound';
 
@@ -83,6 +84,7 @@ export function CallPage({ flowId }: { flowId: string }): ReactNode {
   const { whole } = useLanguage();
   const button = useQuery({ queryKey: ['button', flowId], queryFn: () => ask<{ companyName: string }>(flowId) });
   const { progress, start, send, hangUp } = useVisitorCall(flowId);
+  const [clicks] = useState(() => new DoubleClickGuard());
   const company = button.data?.companyName;
   if (!whole || button.isPending) return null;
   const title = company ? t('callUs.title', { company }) : t('callUs.missing');
@@ -111,12 +113,15 @@ export function CallPage({ flowId }: { flowId: string }): ReactNode {
           {progress.phase === 'talking' && (
             <button
               aria-pressed={progress.muted}
-              onClick={() => send((call) => ({ type: 'mute', call, on: !progress.muted }))}
+              onClick={(click) => click.detail < 2 && send((call) => ({ type: 'mute', call, on: !progress.muted }))}
             >
               {t('callUs.mute')}
             </button>
           )}
-          <button className={inCall ? 'hang-up' : 'main'} onClick={inCall ? hangUp : () => void start()}>
+          <button
+            className={inCall ? 'hang-up' : 'main'}
+            onClick={(click) => clicks.accepts(click) && (inCall ? hangUp() : void start())}
+          >
             {t(inCall ? 'callUs.hangUp' : 'callUs.call')}
           </button>
         </div>

@@ -91,6 +91,7 @@ function Phone({ agentId, className }: { agentId: string; className: string }): 
   );
 }
 
+/** Mute takes the place of Answer, so it ignores the second half of a double click. */
 function CallButtons(): ReactNode {
   const t = useText();
   const { call, muted } = usePhone();
@@ -104,7 +105,7 @@ function CallButtons(): ReactNode {
             {t('phone.answer')}
           </button>
         ) : (
-          <button aria-pressed={muted} onClick={() => phone.setMuted(!muted)}>
+          <button aria-pressed={muted} onClick={(click) => click.detail < 2 && phone.setMuted(!muted)}>
             {t('phone.mute')}
           </button>
         )}

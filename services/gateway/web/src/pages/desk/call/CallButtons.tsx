@@ -38,7 +38,9 @@ export function Mute({ of: { call, control, browserPhone } }: { of: Line }): Rea
   const t = useText();
   // A headset's button mutes the browser phone itself.
   const muted = Boolean(call?.muted || browserPhone?.muted);
-  const toggle = async () => {
+  const toggle = async ({ detail: clickCount }: MouseEvent) => {
+    // Mute takes the place of Answer, which may have been double-clicked.
+    if (clickCount > 1) return;
     browserPhone?.setMuted(!muted);
     // The browser phone's own mute outlasts the loss of a media node, and the headset's button can end it.
     if (!muted && browserPhone?.status === 'ready') return;
