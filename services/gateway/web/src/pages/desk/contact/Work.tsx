@@ -27,6 +27,7 @@ import { History } from './History';
 import { Notes } from './Notes';
 import { ResultAndNote } from './ResultAndNote';
 import { Scripts } from './Scripts';
+import { subjectOf } from './subject';
 import { useContact } from './useContact';
 import { WrapUpControls } from './WrapUpControls';
 
@@ -167,7 +168,7 @@ function Customer({ of, title, children }: { of: AtDesk | undefined; title: stri
   const t = useText();
   const name = useNames();
   const contact = of?.contact;
-  const about = contact?.about;
+  const subject = contact?.about && subjectOf(contact.about);
   const from = contact?.agentSegments.findLast((it) => it.transferred)?.agentId ?? '';
   const details = [
     [t('desk.dialled'), phone(contact?.dialled ?? '')],
@@ -178,7 +179,7 @@ function Customer({ of, title, children }: { of: AtDesk | undefined; title: stri
     <section className="pane customer" aria-label={t('desk.customer')} tabIndex={0}>
       <CustomerHeading of={of} title={title} />
       {children}
-      {about && <p className="said">{about.subject || about.reference}</p>}
+      {subject && <p className="said">{subject}</p>}
       <dl className="pairs">
         {details.map(([label, value]) => (
           <div key={label}>
