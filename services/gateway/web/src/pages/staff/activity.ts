@@ -32,6 +32,9 @@ const OF_ACTIVITY = {
 /** The reason for which agents are not ready while they call each other. */
 export const INTERNAL_CALL = 'internal_call';
 
+/** The time at which a timed break ends; zero without one. The end of an internal call is only a lease. */
+export const breakEndsAtMs = ({ reason, untilMs }: Agent): number => (reason === INTERNAL_CALL ? 0 : Number(untilMs));
+
 /** The API uses the zero value of `Channel` for voice. */
 export const isVoice = ({ channel }: Pick<Slot, 'channel'>): boolean => channel === 'CHANNEL_UNSPECIFIED';
 

@@ -11,7 +11,7 @@ import { Action } from '../../../parts/Action';
 import { Since } from '../../../parts/Since';
 import { Why } from '../../../parts/Why';
 import { usePhone } from '../../../phone';
-import type { State } from '../../staff/activity';
+import { breakEndsAtMs, type State } from '../../staff/activity';
 import { AgentState, StateMark } from '../../staff/AgentState';
 import { BreakFields, breakIn } from '../../staff/BreakFields';
 import { shortcutProps } from '../Command';
@@ -99,7 +99,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
         )}
       </div>
       {next && !leaving && <p className="small quiet">{t('desk.thenBreak', { reason: next.reason })}</p>}
-      {Number(agent.untilMs) > 0 && <p className="small quiet">{t('desk.until', { time: clock(agent.untilMs) })}</p>}
+      {breakEndsAtMs(agent) > 0 && <p className="small quiet">{t('desk.until', { time: clock(agent.untilMs) })}</p>}
       <p role="alert" className="small missed">
         {why && choosing.isPending ? (
           <Text id="desk.waits" values={{ choice: choosing.variables.title, why: <Why of={why} /> }} />
