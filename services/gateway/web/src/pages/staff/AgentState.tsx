@@ -5,7 +5,16 @@ import type { ReactNode } from 'react';
 import type { Slot } from '../../api/desk/desk';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';
-import { INTERNAL_CALL, liveCall, slotState, standsBy, STATE_NAMES, stateOf, type State } from './activity';
+import {
+  INTERNAL_CALL,
+  liveCall,
+  notReadyName,
+  slotState,
+  standsBy,
+  STATE_NAMES,
+  stateOf,
+  type State,
+} from './activity';
 
 export function StateMark({ of }: { of: State }): ReactNode {
   return <i className={`state-mark state-${of}`} />;
@@ -17,7 +26,7 @@ export function useStateName(): (agent: Agent) => string {
   return (agent) => {
     const state = stateOf(agent);
     if (agent.reason === INTERNAL_CALL) return t('agent.internalCall');
-    if (state === 'break') return agent.reason ? t('agent.breakFor', { reason: agent.reason }) : t('agent.notReady');
+    if (state === 'break') return t(notReadyName(agent.reason), { reason: agent.reason });
     if (state === 'available' && agent.slots.some(standsBy)) return t('campaign.standingBy');
     if (state === 'talking' && liveCall(agent)) return t('agent.onCall');
     if (state === 'ringing' && !liveCall(agent)) return t('agent.offered');

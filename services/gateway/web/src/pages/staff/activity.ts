@@ -32,6 +32,17 @@ const OF_ACTIVITY = {
 /** The reason for which agents are not ready while they call each other. */
 export const INTERNAL_CALL = 'internal_call';
 
+/** The not-ready reasons that the system sets. */
+const SYSTEM_REASONS = new Map<string, MessageId>([
+  ['', 'agent.notReady'],
+  ['signed in', 'agent.notReady'],
+  ['desktop gone', 'agent.disconnected'],
+  ['missed offers', 'agent.missedOffers'],
+]);
+
+/** The message for a not-ready reason, with the value `reason`. Only a reason that a person chose is a break. */
+export const notReadyName = (reason: string): MessageId => SYSTEM_REASONS.get(reason) ?? 'agent.breakFor';
+
 /** The time at which a timed break ends; zero without one. The end of an internal call is only a lease. */
 export const breakEndsAtMs = ({ reason, untilMs }: Agent): number => (reason === INTERNAL_CALL ? 0 : Number(untilMs));
 

@@ -5,7 +5,7 @@ import { useNames } from '../../../api/names';
 import { phone } from '../../../format/names';
 import { useText } from '../../../i18n/text';
 import { Since } from '../../../parts/Since';
-import { INTERNAL_CALL } from '../../staff/activity';
+import { INTERNAL_CALL, notReadyName } from '../../staff/activity';
 import { StateMark } from '../../staff/AgentState';
 import { Icon } from '../Icon';
 import type { Destination } from './destinations';
@@ -49,14 +49,13 @@ function ColleagueRow({ of }: { of: Colleague }): ReactNode {
   const name = useNames();
   const internal = of.reason === INTERNAL_CALL;
   const [mark, title] = PRESENCES[internal ? 'COLLEAGUE_PRESENCE_ON_CALL' : of.presence];
-  // The reason of an agent that has chosen no state yet.
-  const reason = internal || of.reason === 'signed in' ? '' : of.reason;
+  const reason = internal ? '' : of.reason;
   return (
     <>
       <StateMark of={mark} />
       <span className="cut destination">{name(of.colleagueId)}</span>
       <span className="small">
-        {reason ? t('agent.breakFor', { reason }) : t(title)}{' '}
+        {reason ? t(notReadyName(reason), { reason }) : t(title)}{' '}
         {mark !== 'out' && Number(of.sinceMs) > 0 && <Since at={of.sinceMs} />}
       </span>
       <span className="cut small quiet">{[of.teamId, ...of.skills].filter(Boolean).map(name).join(' · ')}</span>
