@@ -12,7 +12,14 @@ const WRITTEN = {
   CHANNEL_TASK: 'caller.task',
 } as const;
 
+/** A call from a call button has no numbers. Any other inbound call finds its company by the dialled number. */
+export const isWebCall = (of: Contact): boolean =>
+  of.channel === 'voice' && of.origin === 'inbound' && of.companyId !== '' && !of.caller && !of.dialled;
+
 export function useCaller(write: (number: string) => string): (of: Contact) => string {
   const t = useText();
-  return useCallback((of) => write(of.caller) || t(WRITTEN[of.about?.channel ?? 'CHANNEL_UNSPECIFIED']), [t, write]);
+  return useCallback(
+    (of) => write(of.caller) || t(isWebCall(of) ? 'caller.web' : WRITTEN[of.about?.channel ?? 'CHANNEL_UNSPECIFIED']),
+    [t, write],
+  );
 }

@@ -12,6 +12,7 @@ import { phone } from '../../../format/names';
 import { Text, useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { Since } from '../../../parts/Since';
+import { isWebCall } from '../../../report/contacts/caller';
 import { isConnected, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
 import { useLineStatus, type Line } from '../call/line';
@@ -104,7 +105,8 @@ function Summary({ agentId, slot, item, line }: SummaryProps): ReactNode {
   const client = data?.companyName || name(slot.companyId);
   const own = data?.contact?.agentSegments.findLast((it) => it.agentId === agentId);
   const thread = item?.threadId ? item : undefined;
-  const anonymous = thread?.inboxKind === 'web_chat' && t('thread.visitor');
+  const webCall = data?.contact && isWebCall(data.contact) && t('caller.web');
+  const anonymous = thread?.inboxKind === 'web_chat' ? t('thread.visitor') : webCall;
   const title =
     phone(thread?.customerName || data?.contact?.caller || '') || anonymous || data?.contact?.about?.subject;
   const served = isConnected(slot) ? thread : undefined;
