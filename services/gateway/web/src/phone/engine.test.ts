@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 import { Engine } from './engine';
-import { OFF } from './store';
+import { OFF, statusMessage } from './store';
 
 const fake = vi.hoisted(() => ({ links: [], microphone: new EventTarget(), refusal: '' }));
 const TALKING = { registered: true, call: { id: 1, state: 'talking' }, muted: false, opus: false, closed: null };
@@ -153,4 +153,13 @@ test('a lost connection has no quality', async () => {
   fake.links[0].onLost();
   await pass(3000);
   expect(tab.state).toMatchObject({ reconnecting: true, quality: undefined });
+});
+
+test('the status tells a call and the end of the shift from a phone that is ready or switched off', async () => {
+  const tab = await openTab();
+  expect(statusMessage(tab.state)).toBe('phone.status.inCall');
+  fake.links[0].onState({ ...TALKING, call: null });
+  expect(statusMessage(tab.state)).toBe('phone.status.ready');
+  fake.links[0].onState({ ...TALKING, call: null, closed: 'signedOut' });
+  expect(statusMessage(tab.state)).toBe('phone.status.signedOut');
 });

@@ -72,9 +72,9 @@ export class Engine {
   }
 
   /** Stops the phone, and leaves the reason on the screen. */
-  private end(status: PhoneState['status'], trouble?: Trouble): void {
+  private end(status: PhoneState['status'], trouble?: Trouble, signedOut = false): void {
     if (this.stopped) return;
-    const last = { ...OFF, status, trouble };
+    const last = { ...OFF, status, trouble, signedOut };
     this.release(last);
     this.publish(last);
   }
@@ -263,7 +263,7 @@ export class Engine {
     if (this.stopped) return;
     // While this tab connects, its own new connection is the one that replaces the old.
     if (closed === 'replaced' && !this.connecting) return this.end('elsewhere');
-    if (closed === 'signedOut' || closed === 'removed') return this.end('off');
+    if (closed === 'signedOut' || closed === 'removed') return this.end('off', undefined, closed === 'signedOut');
     if (closed) {
       if (closed !== 'replaced') this.update({ call: undefined, muted: false });
       this.link?.close();

@@ -5,7 +5,7 @@ import './phone.css';
 import { lazy, Suspense, useEffect, useState, useSyncExternalStore, type ReactNode } from 'react';
 
 import { useText } from '../i18n/text';
-import { attach, phone, usePhone } from './store';
+import { attach, phone, statusMessage, usePhone } from './store';
 
 export { usePhone } from './store';
 
@@ -55,7 +55,8 @@ export function PhonePanel({ agentId }: { agentId: string }): ReactNode {
 
 function Phone({ agentId, className }: { agentId: string; className: string }): ReactNode {
   const t = useText();
-  const { status, trouble, warning, microphone, call } = usePhone();
+  const state = usePhone();
+  const { status, trouble, warning, microphone, call } = state;
   const [settingsOpen, setSettingsOpen] = useState(false);
   const running = status === 'ready' || status === 'connecting';
   return (
@@ -72,7 +73,7 @@ function Phone({ agentId, className }: { agentId: string; className: string }): 
         )}
       </header>
       <p role="status" className={trouble ? 'trouble' : ''}>
-        {trouble ? t(`phone.trouble.${trouble}`) : t(`phone.status.${status}`, { microphone })}
+        {t(statusMessage(state), { microphone })}
       </p>
       {warning && (
         <p role="alert" className="trouble">

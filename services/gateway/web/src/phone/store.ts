@@ -2,6 +2,7 @@
 
 import { useSyncExternalStore } from 'react';
 
+import type { MessageId } from '../i18n/languages';
 import type { Engine } from './engine';
 import type { Call, Quality } from './link';
 
@@ -20,12 +21,22 @@ export interface PhoneState {
   quality?: Quality | undefined;
   /** The connection was lost, and no other one works yet. */
   reconnecting?: boolean;
+  /** The phone is off because the agent has signed out. */
+  signedOut?: boolean;
   testing: boolean;
   /** The name of the headset whose buttons work. */
   headset?: string | undefined;
 }
 
 export const OFF: PhoneState = { status: 'off', muted: false, microphone: '', testing: false };
+
+/** The message that describes the phone, with the value `microphone`. */
+export function statusMessage({ status, trouble, call, signedOut }: PhoneState): MessageId {
+  if (trouble) return `phone.trouble.${trouble}`;
+  if (signedOut) return 'phone.status.signedOut';
+  return status === 'ready' && call && call.state !== 'ringing' ? 'phone.status.inCall' : `phone.status.${status}`;
+}
+
 /** How long a call that the person places waits for the phone to connect. */
 const PREPARE_MS = 5000;
 
