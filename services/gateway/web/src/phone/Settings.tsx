@@ -4,6 +4,7 @@ import { useEffect, useState, type ReactNode } from 'react';
 import { Dialog, Heading, Modal, ModalOverlay } from 'react-aria-components';
 
 import { useText } from '../i18n/text';
+import { DialogButton } from './DialogButton';
 import { hid, pairHeadset } from './headset';
 import { chosenDevice, prefer, preferences, type DeviceRole, type Preferences } from './preferences';
 import { phone, usePhone } from './store';
@@ -50,9 +51,12 @@ export function Settings({ onClose }: { onClose: () => void }): ReactNode {
               </label>
             ))}
             <div className="phone-test">
-              <button disabled={status !== 'ready' || Boolean(call) || testing} onClick={() => phone.engine()?.test()}>
+              <DialogButton
+                disabled={status !== 'ready' || Boolean(call) || testing}
+                act={() => phone.engine()?.test()}
+              >
                 {t('phone.test')}
-              </button>
+              </DialogButton>
               <Level />
               <p role="status">{t(testing ? 'phone.test.running' : 'phone.test.hint')}</p>
             </div>
@@ -76,9 +80,9 @@ export function Settings({ onClose }: { onClose: () => void }): ReactNode {
               <button className="main" onClick={onClose}>
                 {t('phone.done')}
               </button>
-              <button disabled={Boolean(call)} onClick={phone.switchOff}>
+              <DialogButton disabled={Boolean(call)} act={phone.switchOff}>
                 {t('phone.switchOff')}
-              </button>
+              </DialogButton>
             </div>
           </div>
         </Dialog>
