@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-CZOY5n96.js";

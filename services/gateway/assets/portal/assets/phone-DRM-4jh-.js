@@ -1,1 +1,0 @@
-import"./store-BVRa36vj.js";export{n as PhoneDock}from"./phone-50i3OObJ.js";
