@@ -7,7 +7,7 @@
 //! Wall time ([`Timestamp`]) is for facts and absolute deadlines. Timers that only limit an attempt (a retry, a
 //! connect) use tokio's monotonic time directly and never become a fact.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use parking_lot::Mutex;
@@ -21,6 +21,14 @@ const LOOK_AGAIN: Duration = Duration::from_secs(1);
 /// While the system clock is behind this one, this one runs slower by one part in this many: an hour in three days, too little
 /// to matter for a lease.
 const CATCH_UP_PARTS: i64 = 64;
+
+/// The first multiple of `interval` at or after `at`, counted from one origin for the whole process. Timers that use it fire
+/// together, so that a thread is woken once for all of them.
+pub fn aligned(at: tokio::time::Instant, interval: Duration) -> tokio::time::Instant {
+    static ORIGIN: LazyLock<tokio::time::Instant> = LazyLock::new(tokio::time::Instant::now);
+    let (since, step) = (at.saturating_duration_since(*ORIGIN).as_nanos(), interval.as_nanos().max(1));
+    at + Duration::from_nanos(u64::try_from(since.next_multiple_of(step) - since).unwrap_or(0))
+}
 
 /// Reads the wall time and sleeps until a time. Cheap to clone.
 #[derive(Clone)]

@@ -73,7 +73,7 @@ impl Checkpoints {
                 Err(error) => return Err(error.into()),
             }
         };
-        reader.pace(Pace::Unhurried);
+        reader.pace(Pace::Background);
         loop {
             self.0.send_replace(Some(series.clone()));
             file.save(StateFile::encode(&series)).await?;

@@ -94,11 +94,11 @@ impl Inputs {
         positions.into_iter().filter_map(known).collect()
     }
 
-    /// Sets the readers to [`Pace::Unhurried`]: pricing is not latency-sensitive.
+    /// Sets the readers to [`Pace::Background`]: pricing is not latency-sensitive.
     pub fn unhurried(&mut self) {
-        self.contacts.pace(Pace::Unhurried);
-        self.agents.pace(Pace::Unhurried);
-        self.campaigns.pace(Pace::Unhurried);
+        self.contacts.pace(Pace::Background);
+        self.agents.pace(Pace::Background);
+        self.campaigns.pace(Pace::Background);
     }
 
     /// The work ended by a contacts record and by the records already available after it.

@@ -107,8 +107,8 @@ impl LedgerStandby {
         let mut standby = reopen_after(&store, begun.await).await?;
         standby.due_at = Instant::now() + BATCH_EVERY / 4;
         standby.inputs.unhurried();
-        standby.ledger.reader.pace(Pace::Unhurried);
-        standby.directory.pace(Pace::Unhurried);
+        standby.ledger.reader.pace(Pace::Background);
+        standby.directory.pace(Pace::Background);
         view.lock().engagements.insert(cell, standby.inputs.engagements.clone());
         Ok(standby)
     }

@@ -13,6 +13,7 @@ use trunkline_model::facts::{AgentFact, ContactFact, Outcome, Recorded, ReleaseO
 use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Timestamp, is_sealed};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::event_log::LogError;
+use trunkline_runtime::event_log::Pace;
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::host::owner::Grant;
 use trunkline_runtime::host::rows::{CellError, RowFollower};
@@ -181,6 +182,11 @@ impl Owner {
                 _ => true,
             });
             self.run_batch(inputs, batch).await?;
+            self.follower.sources.pace(if self.state.live_count() > 0 {
+                Pace::Unhurried
+            } else {
+                Pace::Background
+            });
         }
     }
 

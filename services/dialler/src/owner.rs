@@ -15,6 +15,7 @@ use trunkline_model::facts::Outcome;
 use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::kernel::rows::RowsMut;
 use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_runtime::event_log::Pace;
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::host::owner::Grant;
 use trunkline_runtime::host::rows::{CellError, RowFollower};
@@ -141,6 +142,11 @@ impl Owner {
             }
             self.follower.take_ready(&mut inputs)?;
             self.run_batch(inputs, batch).await?;
+            self.follower.sources.pace(if self.state.needs_nodes() {
+                Pace::Unhurried
+            } else {
+                Pace::Background
+            });
         }
     }
 

@@ -137,8 +137,8 @@ async fn read<F: Folded + Traced>(
     }
     book.lock().caught_up(partition);
     catch_up.caught_up(partition);
-    // Reports can tolerate a tenth of a second of lag.
-    reader.pace(Pace::Unhurried);
+    // Reports can tolerate half a second of lag.
+    reader.pace(Pace::Background);
     loop {
         let delivered = reader.next().await?;
         if log.cell_count() > 1 && F::is_early(&book.lock(), &delivered.outcome) {

@@ -87,6 +87,19 @@ pub enum Pace {
     Prompt,
     /// In batches, within about a tenth of a second, so that broker and reader handle one fetch response for many records.
     Unhurried,
+    /// In batches, within about half a second: for a reader that commits each batch to a store.
+    Background,
+}
+
+impl Pace {
+    /// The time between two batches; `None` for a prompt reader.
+    fn interval(self) -> Option<std::time::Duration> {
+        match self {
+            Self::Prompt => None,
+            Self::Unhurried => Some(std::time::Duration::from_millis(100)),
+            Self::Background => Some(std::time::Duration::from_millis(500)),
+        }
+    }
 }
 
 /// The log of a cluster.

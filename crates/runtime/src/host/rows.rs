@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::FutureExt as _;
 use tokio::time::{Instant, sleep_until};
 use trunkline_model::kernel::rows::RowsMut;
 use trunkline_model::vocabulary::{Cell, LogName};
@@ -81,7 +80,7 @@ impl RowFollower {
             }
             Err(error) => return Err(error.into()),
         };
-        sources.pace(Pace::Unhurried);
+        sources.pace(Pace::Background);
         let mut follower = Self { store, sources, checkpoint_at: Instant::now(), fold, checkpointed: marks };
         follower.catch_up().await?;
         Ok(follower)
@@ -106,12 +105,7 @@ impl RowFollower {
 
     /// Adds the records that have arrived, without waiting for more.
     pub fn take_ready(&mut self, inputs: &mut Vec<Input>) -> Result<(), LogError> {
-        while inputs.len() < RECORD_COUNT_MAX
-            && let Some(input) = self.sources.next().now_or_never()
-        {
-            inputs.push(input?);
-        }
-        Ok(())
+        self.sources.take_ready(inputs, RECORD_COUNT_MAX)
     }
 
     /// Makes the rows durable. Every record that was read must have been folded.

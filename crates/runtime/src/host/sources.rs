@@ -187,6 +187,21 @@ impl Sources {
         heard
     }
 
+    /// Adds the records that have arrived, without waiting, until `inputs` has `count_max`.
+    ///
+    /// # Errors
+    /// As of [`Sources::next`].
+    pub fn take_ready(&mut self, inputs: &mut Vec<Input>, count_max: usize) -> Result<(), LogError> {
+        for reader in &mut self.readers {
+            while inputs.len() < count_max
+                && let Some(input) = reader.next().now_or_never()
+            {
+                inputs.push(input?);
+            }
+        }
+        Ok(())
+    }
+
     /// Folds everything up to the ends as they are now.
     ///
     /// # Errors

@@ -5,7 +5,6 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::Duration;
 
 use async_trait::async_trait;
 use tokio::sync::watch;
@@ -15,13 +14,12 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 use super::frame::{self, HEADER_LEN};
 use super::partition::{Durable, Partition};
 use super::segment::{self, Damage};
+use crate::clock::aligned;
 use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
 /// How much is read at once, in bytes.
 const CHUNK_LEN: u64 = 256 * 1024;
-/// On a busy log, an unhurried reader is woken once in this time.
-const BATCH_INTERVAL: Duration = Duration::from_millis(100);
-/// On a quiet log, it is woken at once this many times: rare wake-ups cost nothing worth a delay.
+/// On a quiet log, a reader that takes batches is woken at once this many times: rare wake-ups cost nothing worth a delay.
 const BURST_COUNT: u32 = 50;
 
 /// A place in the files of a partition.
@@ -110,14 +108,14 @@ impl Cursor {
     }
 
     /// Loads what was written a moment ago, up to `limit`, on this thread: it is in the page cache, and the way to another
-    /// thread and back costs more than the read. Leaves larger amounts and errors to [`Cursor::load`].
-    fn load_fresh(&mut self, limit: u64) {
+    /// thread and back costs more than the read. Returns whether `need` bytes are loaded, and leaves larger amounts and errors
+    /// to [`Cursor::load`].
+    fn load_fresh(&mut self, need: usize, limit: u64) -> bool {
         let len = limit.saturating_sub(self.offset);
-        if let Some(file) = self.file.as_ref().filter(|_| len <= CHUNK_LEN)
-            && let Ok(bytes) = read_window(file, self.base, self.offset, len as usize)
-        {
-            (self.window, self.window_offset) = (bytes, self.offset);
-        }
+        let Some(file) = self.file.as_ref().filter(|_| len <= CHUNK_LEN) else { return false };
+        let Ok(bytes) = read_window(file, self.base, self.offset, len as usize) else { return false };
+        (self.window, self.window_offset) = (bytes, self.offset);
+        self.window.len() >= need
     }
 
     /// Whether no buffered bytes remain after the cursor.
@@ -157,8 +155,8 @@ pub struct FileStream {
     durable: watch::Receiver<Durable>,
     cursor: Cursor,
     pace: Pace,
-    /// The earliest time at which an unhurried reader looks for new records again.
-    rests_until: Instant,
+    /// The earliest time at which a reader that takes batches looks for new records again.
+    rests_until: Option<Instant>,
 }
 
 impl FileStream {
@@ -168,28 +166,31 @@ impl FileStream {
         let Partition { log, cell, ref dir, .. } = *partition;
         let place = partition.locate(next).unwrap_or((0, 0, segment::SEGMENT_HEADER_LEN));
         let cursor = Cursor::new(log, cell, dir.clone(), place);
-        let mut stream = Self { partition, durable, cursor, pace: Pace::Prompt, rests_until: burst_start() };
+        let mut stream = Self { partition, durable, cursor, pace: Pace::Prompt, rests_until: None };
         while stream.cursor.next < next {
             stream.next().await?;
         }
         Ok(stream)
     }
 
-    /// Waits at the end of the partition until it grows or ends, and loads what is new. Cancel-safe.
+    /// Waits at the end of the partition until it grows or ends. Cancel-safe.
     async fn wait(&mut self) {
-        let unhurried = self.pace == Pace::Unhurried;
-        if unhurried && self.rests_until > Instant::now() {
-            sleep_until(self.rests_until).await;
+        let interval = self.pace.interval();
+        if let Some((until, interval)) =
+            self.rests_until.zip(interval).filter(|(until, _)| *until > Instant::now())
+        {
+            sleep_until(aligned(until, interval)).await;
         }
         // The sender lives in the partition we hold.
         let _ = self.durable.changed().await;
-        if unhurried {
-            self.rests_until = self.rests_until.max(burst_start()) + BATCH_INTERVAL;
-        }
-        let durable = *self.durable.borrow();
-        if durable.base == self.cursor.base {
-            self.cursor.load_fresh(durable.end);
-        }
+    }
+
+    /// Charges one batch to a reader that takes batches. Its credit is at most one burst, and its debt at most one interval.
+    fn count_batch(&mut self) {
+        let (Some(interval), now) = (self.pace.interval(), Instant::now()) else { return };
+        let earliest = now.checked_sub(interval * BURST_COUNT).unwrap_or(now);
+        let charged = self.rests_until.map_or(earliest, |until| until.max(earliest)) + interval;
+        self.rests_until = Some(charged.min(aligned(now, interval)));
     }
 
     /// The error when retention has deleted the next record.
@@ -201,12 +202,6 @@ impl FileStream {
     fn damaged(&self, reason: String) -> LogError {
         self.partition.quarantine(&self.cursor.damage(reason))
     }
-}
-
-/// The value of `rests_until` that allows a whole burst.
-fn burst_start() -> Instant {
-    let now = Instant::now();
-    now.checked_sub(BATCH_INTERVAL * BURST_COUNT).unwrap_or(now)
 }
 
 #[async_trait]
@@ -241,6 +236,11 @@ impl RecordStream for FileStream {
             match self.cursor.take() {
                 Step::Record(stored) => return Ok(stored),
                 Step::Bad(reason) => return Err(self.damaged(reason)),
+                Step::Short(need)
+                    if self.cursor.base == durable.base && self.cursor.load_fresh(need, limit) =>
+                {
+                    self.count_batch();
+                }
                 Step::Short(need) => match self.cursor.load(need, limit).await {
                     Ok(true) => {}
                     Ok(false) => {

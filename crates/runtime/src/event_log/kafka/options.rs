@@ -189,7 +189,7 @@ impl KafkaOptions {
         let mut config = self.client();
         let (queued_min, look_again_ms) = match pace {
             Pace::Prompt => ("2000", "10"),
-            Pace::Unhurried => ("1", "50"),
+            Pace::Unhurried | Pace::Background => ("1", "50"),
         };
         config
             // librdkafka hands out records only in the name of a group, which is never joined.

@@ -15,11 +15,10 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::client::{ErrorRecorder, MetadataClient, locks_out, log_error, partition_of, passes, unknown};
 use super::{KafkaOptions, threads, wire};
+use crate::clock::aligned;
 use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
 const READ: &str = "read the records";
-/// The poll interval of an unhurried reader.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 /// The minimum interval between replacements of a stuck consumer. One that the brokers refuse reads its certificate only at
 /// creation, and that may have been renewed. One that got "unknown topic" once, as from a broker that has just started, does not
@@ -156,8 +155,8 @@ impl RecordStream for KafkaStream {
                 continue;
             }
             let Some(consumer) = &self.consumer else { return Err(LogError::Closed { log, cell }) };
-            let received = match (self.pace, self.rests_until) {
-                (Pace::Unhurried, Some(until)) => {
+            let received = match (self.pace.interval(), self.rests_until) {
+                (Some(_), Some(until)) => {
                     tokio::select! {
                         biased;
                         () = sleep_until(until) => self.rests_until = None,
@@ -165,14 +164,14 @@ impl RecordStream for KafkaStream {
                     }
                     continue;
                 }
-                (Pace::Unhurried, None) => match consumer.recv().now_or_never() {
+                (Some(interval), None) => match consumer.recv().now_or_never() {
                     Some(received) => received,
                     None => {
-                        self.rests_until = Some(Instant::now() + LOOK_EVERY);
+                        self.rests_until = Some(aligned(Instant::now(), interval));
                         continue;
                     }
                 },
-                (Pace::Prompt, _) => tokio::select! {
+                (None, _) => tokio::select! {
                     biased;
                     received = consumer.recv() => received,
                     _ = self.closed.wait_for(|closed| *closed) => return Err(LogError::Closed { log, cell }),
@@ -214,12 +213,12 @@ impl RecordStream for KafkaStream {
         }
     }
 
-    /// The pace of a consumer is fixed, so a new one continues at the same offset.
+    /// Whether a consumer is prompt is fixed, so a new one continues at the same offset.
     fn pace(&mut self, pace: Pace) {
-        if pace == self.pace {
-            return;
+        match (pace == Pace::Prompt) == (self.pace == Pace::Prompt) {
+            true => self.pace = pace,
+            false => self.replace(pace),
         }
-        self.replace(pace);
     }
 }
 

@@ -38,7 +38,7 @@ pub async fn a_reader_that_changes_its_pace_misses_nothing_and_sees_nothing_twic
     let log = bed.log();
     let mut stream = reader(&log, ReadFrom::Start).await;
     let (mut seen, mut next) = (Vec::new(), 0);
-    for pace in [Pace::Unhurried, Pace::Prompt, Pace::Unhurried, Pace::Prompt] {
+    for pace in [Pace::Unhurried, Pace::Prompt, Pace::Background, Pace::Prompt] {
         for _ in 0..4 {
             append(&log, record(next, next.to_string())).await;
             next += 1;
