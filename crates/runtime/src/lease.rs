@@ -3,6 +3,8 @@
 //! A holder never relies on a lease for longer than agent-state does, and checks the time before every step. A process
 //! that was suspended and resumes therefore finds its lease lapsed before it does anything.
 
+mod renewer;
+
 use std::future::poll_fn;
 use std::pin::pin;
 use std::sync::Arc;
@@ -15,6 +17,7 @@ use tonic::{Code, Status};
 use trunkline_model::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 use trunkline_proto::agent_state::v1::{AcquireLeaseRequest, ReleaseLeaseRequest, RenewLeaseRequest};
 
+use self::renewer::LeaseRenewer;
 use crate::agent_state_client::{AgentStateClient, CALL_TIME_MAX};
 use crate::clock::Clock;
 use crate::grpc;
@@ -473,75 +476,6 @@ impl Drop for Renewals {
         self.task.abort();
         self.tenure.end(None);
     }
-}
-
-struct LeaseRenewer {
-    client: AgentStateClient,
-    request: RenewLeaseRequest,
-    ttl: Millis,
-    tenure: Tenure,
-}
-
-impl LeaseRenewer {
-    async fn keep(self, mut until: Timestamp) {
-        let clock = &self.tenure.0.clock;
-        let lasts = self.tenure.0.doubt == ExpiryPolicy::Lasts;
-        // A lease that stays in doubt never ends by expiry alone.
-        let over_at = |until| if lasts { None } else { Some(until) };
-        let pause = Millis(self.ttl.0 / 3);
-        let mut renew_at = until - self.ttl + pause;
-        loop {
-            tokio::select! {
-                biased;
-                () = clock.sleep_until(over_at(until)) => return self.tenure.end(Some("it ran out unrenewed")),
-                () = clock.sleep_until(Some(renew_at)) => {}
-            }
-            let sent_at = clock.now();
-            let answer = tokio::select! {
-                biased;
-                () = clock.sleep_until(over_at(until)) => return self.tenure.end(Some("it ran out unrenewed")),
-                answer = self.client.renew_lease(self.request.clone()) => answer,
-            };
-            match answer {
-                Ok(renewed) => {
-                    if let Some(by) = ahead(sent_at, renewed.expires_at_ms, self.ttl) {
-                        // The clock was set forward, so this renewal does not extend the tenure.
-                        tracing::warn!(
-                            resource = self.request.resource,
-                            ahead_ms = by.0,
-                            "this clock is ahead of agent-state's"
-                        );
-                        renew_at = sent_at + pause;
-                        continue;
-                    }
-                    let moved = clock.not_before(Timestamp(renewed.expires_at_ms) - self.ttl);
-                    until = sent_at + moved + self.ttl;
-                    if !self.tenure.prolong(until) {
-                        return;
-                    }
-                    renew_at = sent_at + moved + pause;
-                }
-                Err(status) if unreachable(&status) => {
-                    renew_at = clock.now() + Millis((pause.0 / 4).max(5));
-                }
-                Err(status) => return self.tenure.end(Some(status.message())),
-            }
-        }
-    }
-}
-
-/// Whether no replica that can decide has answered. The lease then stays valid until it expires.
-fn unreachable(status: &Status) -> bool {
-    status.metadata().contains_key(crate::agent_state_client::LEADER_KEY)
-        || matches!(
-            status.code(),
-            Code::Unavailable
-                | Code::ResourceExhausted
-                | Code::DeadlineExceeded
-                | Code::Unknown
-                | Code::Internal
-                | Code::Cancelled
-        )
 }
 
 #[cfg(test)]
