@@ -30,7 +30,8 @@ struct State {
 }
 
 enum Entropy {
-    System,
+    /// Numbers from the operating system that are not used yet. A call draws about forty.
+    System(Vec<[u8; 8]>),
     /// For tests.
     Seeded(Rng),
 }
@@ -38,7 +39,7 @@ enum Entropy {
 impl IdGenerator {
     /// A generator that draws random bits from the operating system.
     pub fn system(clock: Clock) -> Self {
-        Self::new(clock, Entropy::System)
+        Self::new(clock, Entropy::System(Vec::new()))
     }
 
     /// A generator whose names are a function of the seed alone: its clock stands at the epoch. For tests.
@@ -124,12 +125,14 @@ impl State {
 impl Entropy {
     fn draw(&mut self) -> u64 {
         match self {
-            Entropy::System => {
-                let mut bytes = [0; 8];
-                getrandom::fill(&mut bytes)
+            Entropy::System(unused) => loop {
+                if let Some(bytes) = unused.pop() {
+                    break u64::from_le_bytes(bytes);
+                }
+                unused.resize(32, [0; 8]);
+                getrandom::fill(unused.as_flattened_mut())
                     .expect("getrandom(2) with a small buffer cannot fail once the kernel has booted");
-                u64::from_le_bytes(bytes)
-            }
+            },
             Entropy::Seeded(rng) => rng.next_u64(),
         }
     }
