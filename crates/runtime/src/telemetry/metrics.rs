@@ -159,7 +159,7 @@ impl Registry {
     ) -> Metric {
         let mut series = self.0.lock();
         let key = (name, render_labels(labels));
-        if !series.by_key.contains_key(&key) && series.by_key.len() >= SERIES_COUNT_MAX {
+        if series.by_key.len() >= SERIES_COUNT_MAX && !series.by_key.contains_key(&key) {
             series.dropped_count += 1;
             return make();
         }
