@@ -44,17 +44,16 @@ impl Ports {
         Err(none_free())
     }
 
-    /// Asks the system for ports until one is even and the next one is free. Ports that do not fit stay open until
+    /// Asks the system for ports until the other one of its pair is free. Ports that do not fit stay open until
     /// then, so that the system does not choose them again.
     fn bind_ephemeral(&self, ip: IpAddr) -> Result<Option<Sockets>, PlaneError> {
         let mut unfit = Vec::new();
         for _ in 0..EPHEMERAL_ATTEMPT_COUNT_MAX {
             let Some(first) = open(ip, 0)? else { return Ok(None) };
             let port = first.local_addr().map_err(|source| system("read a media port", source))?.port();
-            if port % 2 == 0
-                && let Some(rtcp) = open(ip, port + 1)?
-            {
-                return Sockets::new(first, rtcp).map(Some);
+            if let Some(other) = open(ip, port ^ 1)? {
+                let (rtp, rtcp) = if port % 2 == 0 { (first, other) } else { (other, first) };
+                return Sockets::new(rtp, rtcp).map(Some);
             }
             unfit.push(first);
         }
