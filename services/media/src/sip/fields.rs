@@ -6,39 +6,35 @@ pub fn is_token(text: &str) -> bool {
 }
 
 /// Splits at `separator`, except inside quotes and angle brackets.
-fn split_outside(text: &str, separator: char) -> Vec<&str> {
-    let (mut parts, mut from, mut quoted, mut depth, mut escaped) = (Vec::new(), 0, false, 0u32, false);
-    for (at, c) in text.char_indices() {
-        match c {
-            _ if escaped => escaped = false,
-            '\\' if quoted => escaped = true,
-            '"' => quoted = !quoted,
-            '<' if !quoted => depth += 1,
-            '>' if !quoted => depth = depth.saturating_sub(1),
-            c if c == separator && !quoted && depth == 0 => {
-                parts.push(&text[from..at]);
-                from = at + c.len_utf8();
+fn split_outside(text: &str, separator: u8) -> impl Iterator<Item = &str> {
+    let mut rest = Some(text);
+    std::iter::from_fn(move || {
+        let (text, mut quoted, mut depth, mut escaped) = (rest?, false, 0u32, false);
+        let end = text.bytes().position(|byte| {
+            match byte {
+                _ if escaped => escaped = false,
+                b'\\' if quoted => escaped = true,
+                b'"' => quoted = !quoted,
+                b'<' if !quoted => depth += 1,
+                b'>' if !quoted => depth = depth.saturating_sub(1),
+                _ => return byte == separator && !quoted && depth == 0,
             }
-            _ => {}
-        }
-    }
-    parts.push(&text[from..]);
-    parts
+            false
+        });
+        rest = end.map(|end| &text[end + 1..]);
+        Some(&text[..end.unwrap_or(text.len())])
+    })
 }
 
 /// The elements of a comma-separated value.
 pub fn split_list(value: &str) -> Vec<String> {
-    split_outside(value, ',')
-        .into_iter()
-        .map(|part| part.trim().to_owned())
-        .filter(|part| !part.is_empty())
-        .collect()
+    split_outside(value, b',').map(|part| part.trim().to_owned()).filter(|part| !part.is_empty()).collect()
 }
 
 /// A parameter of the header, without quotes; empty when it has no value. Parameters inside angle brackets belong to
 /// the URI.
 pub fn param(value: &str, name: &str) -> Option<String> {
-    split_outside(value, ';').into_iter().skip(1).find_map(|part| {
+    split_outside(value, b';').skip(1).find_map(|part| {
         let (key, val) = part.split_once('=').unwrap_or((part, ""));
         key.trim().eq_ignore_ascii_case(name).then(|| val.trim().trim_matches('"').to_owned())
     })
@@ -217,7 +213,7 @@ pub struct Via {
 impl Via {
     /// Reads one Via value.
     pub fn parse(text: &str) -> Option<Self> {
-        let mut parts = split_outside(text, ';').into_iter();
+        let mut parts = split_outside(text, b';');
         let head = parts.next()?;
         if parts.any(|part| part.trim().is_empty()) {
             return None;

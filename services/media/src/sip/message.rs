@@ -17,6 +17,10 @@ pub(super) const NOT_SENT: &str = "Request Not Sent";
 /// How many headers a message may have.
 const HEADER_COUNT_MAX: usize = 256;
 
+/// The sizes that a message's buffers begin with, so that most never grow.
+const USUAL_HEADER_COUNT: usize = 12;
+const USUAL_HEAD_LEN: usize = 768;
+
 /// The method of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each is the method of that name")]
@@ -169,7 +173,7 @@ impl Message {
             head.split(|byte| *byte == b'\n').map(|line| line.strip_suffix(b"\r").unwrap_or(line));
         let first = String::from_utf8_lossy(lines.next().unwrap_or_default()).into_owned();
         let (start, wrong) = parse_start(&first)?;
-        let mut message = Self { start, headers: Vec::new(), body: Vec::new() };
+        let mut message = Self { start, headers: Vec::with_capacity(USUAL_HEADER_COUNT), body: Vec::new() };
         let mut problem = wrong;
         for line in lines.take_while(|line| !line.is_empty()) {
             if let (Some(b' ' | b'\t'), Some((_, value))) = (line.first(), message.headers.last_mut()) {
@@ -350,13 +354,14 @@ impl Message {
 
     /// The bytes to send, with Content-Length.
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut head = match &self.start {
-            Start::Request { method, uri } => format!("{} {uri} SIP/2.0\r\n", method.as_str()),
-            Start::Response { status, reason } => format!("SIP/2.0 {status} {reason}\r\n"),
+        let mut head = String::with_capacity(USUAL_HEAD_LEN + self.body.len());
+        let _ = match &self.start {
+            Start::Request { method, uri } => write!(head, "{} {uri} SIP/2.0\r\n", method.as_str()),
+            Start::Response { status, reason } => write!(head, "SIP/2.0 {status} {reason}\r\n"),
         };
         for (name, value) in &self.headers {
             if !name.eq_ignore_ascii_case("content-length") {
-                let _ = write!(head, "{name}: {value}\r\n");
+                head.extend([name.as_str(), ": ", value.as_str(), "\r\n"]);
             }
         }
         let _ = write!(head, "Content-Length: {}\r\n\r\n", self.body.len());
@@ -418,7 +423,11 @@ fn parse_start(line: &str) -> Result<(Start, Problem), Malformed> {
 
 /// Removes outer white space and replaces control characters, so that the value cannot end its line.
 fn clean(value: &str) -> String {
-    value.trim().chars().map(|c| if c.is_control() && c != '\t' { ' ' } else { c }).collect()
+    let value = value.trim();
+    if value.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        return value.to_owned();
+    }
+    value.chars().map(|c| if c.is_control() && c != '\t' { ' ' } else { c }).collect()
 }
 
 fn expand(name: &str) -> &str {

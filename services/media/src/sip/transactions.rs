@@ -193,7 +193,7 @@ pub(super) fn sip_addr(peer: &Peer) -> SipAddr {
 }
 
 fn serve(shared: &Arc<Shared>, mut transaction: Transaction) -> Option<ServerTransaction> {
-    let request = ours(&SipMessage::Request(transaction.original.clone()))?;
+    let request = Message::parse(&transaction.original.to_bytes()).ok()?;
     let source = source_of(shared, &transaction, &request);
     if source.transport == Transport::Udp {
         let to = response_address(&request, source.address);

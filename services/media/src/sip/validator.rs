@@ -140,7 +140,7 @@ fn request_key(request: &Message) -> String {
 fn normalize(message: &mut Message) {
     for (name, value) in &mut message.headers {
         let parsed = ["via", "from", "to", "contact", "route", "record-route"];
-        if parsed.iter().any(|it| name.eq_ignore_ascii_case(it)) {
+        if parsed.iter().any(|it| name.eq_ignore_ascii_case(it)) && value.contains([' ', '\t']) {
             *value = fields::without_optional_space(value);
         }
     }
