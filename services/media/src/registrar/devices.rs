@@ -13,7 +13,7 @@ use trunkline_proto::agent_state::v1 as api;
 use crate::node::Node;
 use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
 use crate::sip::message::{Message, Method};
-use crate::sip::outbound::{Binding, Flow, home_of};
+use crate::sip::outbound::{Binding, Flow, home_of, is_connectionless};
 use crate::sip::stack::Transport;
 
 /// How often flows and home nodes are checked.
@@ -185,7 +185,7 @@ fn registered_where(node: &Node, wanted: impl Fn(&str, &DeviceId, &Phone) -> boo
 /// This node's devices whose connection has closed, or belonged to an earlier run of the node.
 fn with_closed_flow(node: &Node) -> Vec<Device> {
     registered_where(node, |home, device_id, phone| {
-        if home != node.platform.node_id.as_str() {
+        if home != node.platform.node_id.as_str() || is_connectionless(&phone.contact_uri) {
             return false;
         }
         let current =

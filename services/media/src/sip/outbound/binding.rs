@@ -172,6 +172,12 @@ pub fn home_of(uri: &str) -> Option<&str> {
     }
 }
 
+/// Whether a stored URI is that of a SIP phone that has no connection to lose. Much cheaper than [`Binding::parse`].
+pub fn is_connectionless(uri: &str) -> bool {
+    uri.rsplit_once(HOME)
+        .is_some_and(|(_, tail)| tail.split_once(";flow=").is_none_or(|(_, flow)| flow.starts_with("UDP_")))
+}
+
 fn escape(text: &str) -> String {
     let mut escaped = String::new();
     for byte in text.bytes() {
@@ -215,8 +221,11 @@ mod tests {
             Binding { path, instance: "1f".to_owned(), direct: true, answers_options: true, ..plain.clone() },
         ] {
             assert_eq!(home_of(&it.to_uri()), Some("nod_a"));
+            assert_eq!(is_connectionless(&it.to_uri()), it.flow.is_none());
             assert_eq!(Binding::parse(&it.to_uri()), Some(it));
         }
+        assert!(is_connectionless(&binding("sip:anna@10.0.0.7", "192.0.2.1:4000", Transport::Udp).to_uri()));
+        assert!(!is_connectionless("sip:webrtc-00ff.nod_b@192.0.2.1:5060"));
         assert_eq!(contact_of(&plain.to_uri()), "sip:anna@10.0.0.7");
         assert_eq!(Binding::parse("sip:anna@10.0.0.7;received=192.0.2.1:4000"), None);
         assert_eq!(home_of("sip:webrtc-00ff.nod_b@192.0.2.1:5060"), Some("nod_b"));

@@ -9,7 +9,7 @@ mod flow_token;
 pub(super) mod keepalive;
 mod relay;
 
-pub use binding::{Binding, Flow, contact_of, home_of};
+pub use binding::{Binding, Flow, contact_of, home_of, is_connectionless};
 pub use flow_token::FlowKey;
 pub(super) use relay::Relay;
 pub use relay::SipRelayApi;
