@@ -23,6 +23,7 @@ mod voicemail;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use futures::future::OptionFuture;
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
 use tracing::{error, info, warn};
 use trunkline_media_rules::{Contact, HangUpCause, Input, LegRef, Output, with_dialogs, with_rtp_counts};
@@ -371,16 +372,18 @@ impl ContactTask {
             self.node.campaigns.lock().abandoned(&self.stream.contact_id);
         }
         let ends = facts.iter().any(|fact| matches!(fact, ContactFact::ContactEnded { .. }));
-        if let Some(caller) = self.caller().filter(|_| ends) {
-            match self.node.plane.stats(caller).await {
-                Ok(stats) => facts = with_rtp_counts(facts, stats.rtp_received_count, stats.rtp_sent_count),
-                Err(error) => {
-                    warn!(contact_id = %self.stream.contact_id, %error, "could not read the packet counts of a leg");
-                }
+        // Both questions wake the audio thread once.
+        let (caller, plane) = (self.caller().filter(|_| ends), &self.node.plane);
+        let counts = OptionFuture::from(caller.map(|caller| plane.stats(caller)));
+        let (counts, measurements) = tokio::join!(counts, self.legs.take_measurements(ends));
+        match counts {
+            Some(Ok(stats)) => facts = with_rtp_counts(facts, stats.rtp_received_count, stats.rtp_sent_count),
+            Some(Err(error)) => {
+                warn!(contact_id = %self.stream.contact_id, %error, "could not read the packet counts of a leg");
             }
+            None => {}
         }
         // Measurements go with the next record, so they cost no append of their own. The contact's end stays its last fact.
-        let measurements = self.legs.take_measurements(ends).await;
         let end = facts.len() - usize::from(ends);
         facts
             .splice(end..end, measurements.into_iter().filter_map(|(role, it)| self.leg_measured(&role, it)));
