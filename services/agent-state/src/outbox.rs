@@ -31,7 +31,8 @@ use crate::raft::ProposeError;
 /// Facts taken out of the state at once.
 const TAKE_COUNT_MAX: usize = 1024;
 /// How long non-urgent facts may be held back for batching, so that the log's readers are woken once for all of them.
-const HELD_MAX: Duration = Duration::from_millis(25);
+/// Shorter than media's wait: routing would take an agent for free if it read of the answer before the reservation.
+const HELD_MAX: Duration = Duration::from_millis(12);
 /// The pause before the published index is proposed again.
 const TELL_AGAIN: Duration = Duration::from_millis(500);
 
