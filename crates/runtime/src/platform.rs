@@ -17,6 +17,10 @@ use crate::telemetry::Telemetry;
 /// The name of the file that keeps the node's identity, under the data directory.
 const NODE_ID_FILE: &str = "node_id";
 
+/// A running service. Its crate returns it boxed, because the body of an `async fn` is compiled in the crate that polls it: the
+/// program and every test would compile the whole service again.
+pub type ServiceFuture<E, T = ()> = futures::future::BoxFuture<'static, Result<T, E>>;
+
 /// The process-wide resources that a service uses.
 #[derive(Clone)]
 pub struct Platform {

@@ -31,7 +31,7 @@ use trunkline_model::vocabulary::Millis;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServiceServer;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::{Component, spawn_vital};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
 
@@ -102,28 +102,28 @@ pub async fn run(
 ///
 /// # Errors
 /// See [`run`].
-pub async fn run_with_own_log(
+pub fn run_with_own_log(
     config: Config,
     listener: TcpListener,
     platform: Platform,
     shutdown: Shutdown,
-) -> Result<(), AgentStateError> {
+) -> ServiceFuture<AgentStateError> {
     let clock = platform.clock.clone();
-    Box::pin(replicate(config, listener, platform, Arc::new(move || clock.afresh()), shutdown, false)).await
+    Box::pin(replicate(config, listener, platform, Arc::new(move || clock.afresh()), shutdown, false))
 }
 
 /// As [`run`], where `afresh` gives the machine's clock, which voters compare.
 ///
 /// # Errors
 /// See [`run`].
-pub async fn run_by(
+pub fn run_by(
     config: Config,
     listener: TcpListener,
     platform: Platform,
     afresh: ClockFactory,
     shutdown: Shutdown,
-) -> Result<(), AgentStateError> {
-    Box::pin(replicate(config, listener, platform, afresh, shutdown, true)).await
+) -> ServiceFuture<AgentStateError> {
+    Box::pin(replicate(config, listener, platform, afresh, shutdown, true))
 }
 
 async fn replicate(

@@ -32,7 +32,7 @@ use trunkline_proto::billing::v1::billing_service_server::BillingServiceServer;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::cells::each_cell;
 use trunkline_runtime::host::placement::Placement;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::BillingConfig;
@@ -68,42 +68,45 @@ pub enum BillingError {
 ///
 /// # Errors
 /// When gRPC cannot be served, or the store cannot be opened.
-pub async fn run(
+pub fn run(
     config: BillingConfig,
     listener: TcpListener,
     platform: Platform,
     shutdown: Shutdown,
-) -> Result<(), BillingError> {
-    let platform = platform.for_service("billing");
-    let fonts = config.read_fonts().map_err(BillingError::Fonts)?;
-    let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-    let cell_count = platform.log.cell_count();
-    let path = platform.data_dir.join("billing").join("ledger.redb");
-    let component = platform.health.component("billing");
-    let host = hosting::host(&platform, &shutdown, path.clone()).await;
-    let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
-    let view = SharedView::new(store, component, cell_count);
-    let ledger = HostedLedger { platform: platform.clone(), view: view.clone() };
-    let placement = Placement::join(&platform, "billing", &address, config.lease_ttl(), &shutdown);
-    each_cell(&platform.log, &shutdown, {
-        let (platform, view, group) = (platform.clone(), view.clone(), shutdown.clone());
-        move |cell| {
-            let (platform, view, placement) = (platform.clone(), view.clone(), placement.clone());
-            group.spawn("billing/owner", async move {
-                Box::pin(owner::run(&platform, cell, &placement, &view)).await;
-            });
-        }
-    });
-    let issuer = (platform.clone(), view.clone(), shutdown.clone());
-    let (component, ttl) = (platform.health.component("billing/documents"), config.lease_ttl());
-    shutdown.spawn("billing/issuer", async move {
-        let (platform, view, group) = issuer;
-        issuer::run(&platform, ttl, &address, &view, &component, &group).await;
-    });
-    let bills = Arc::new(BillingApi::new(view, platform.clock.clone()).beside(&platform).with_fonts(fonts));
-    let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
-        .add_service(AgreementServiceServer::from_arc(bills));
-    let routes = platform.audit_direct_calls("billing", routes, &shutdown);
-    host.run(ledger, platform.serve(listener, routes, &shutdown)).await??;
-    Ok(())
+) -> ServiceFuture<BillingError> {
+    Box::pin(async move {
+        let platform = platform.for_service("billing");
+        let fonts = config.read_fonts().map_err(BillingError::Fonts)?;
+        let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
+        let cell_count = platform.log.cell_count();
+        let path = platform.data_dir.join("billing").join("ledger.redb");
+        let component = platform.health.component("billing");
+        let host = hosting::host(&platform, &shutdown, path.clone()).await;
+        let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
+        let view = SharedView::new(store, component, cell_count);
+        let ledger = HostedLedger { platform: platform.clone(), view: view.clone() };
+        let placement = Placement::join(&platform, "billing", &address, config.lease_ttl(), &shutdown);
+        each_cell(&platform.log, &shutdown, {
+            let (platform, view, group) = (platform.clone(), view.clone(), shutdown.clone());
+            move |cell| {
+                let (platform, view, placement) = (platform.clone(), view.clone(), placement.clone());
+                group.spawn("billing/owner", async move {
+                    Box::pin(owner::run(&platform, cell, &placement, &view)).await;
+                });
+            }
+        });
+        let issuer = (platform.clone(), view.clone(), shutdown.clone());
+        let (component, ttl) = (platform.health.component("billing/documents"), config.lease_ttl());
+        shutdown.spawn("billing/issuer", async move {
+            let (platform, view, group) = issuer;
+            issuer::run(&platform, ttl, &address, &view, &component, &group).await;
+        });
+        let bills =
+            Arc::new(BillingApi::new(view, platform.clock.clone()).beside(&platform).with_fonts(fonts));
+        let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
+            .add_service(AgreementServiceServer::from_arc(bills));
+        let routes = platform.audit_direct_calls("billing", routes, &shutdown);
+        host.run(ledger, platform.serve(listener, routes, &shutdown)).await??;
+        Ok(())
+    })
 }

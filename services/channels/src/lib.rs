@@ -34,7 +34,7 @@ use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::cells::each_cell;
 use trunkline_runtime::host::placement::Placement;
 use trunkline_runtime::host::projection::ProjectionHost;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::cells::Cells;
@@ -58,41 +58,45 @@ pub enum ChannelsError {
 ///
 /// # Errors
 /// When gRPC cannot be served, or TLS cannot be set up.
-pub async fn run(
+pub fn run(
     config: ChannelsConfig,
     place: Option<Arc<dyn ArchiveStore>>,
     listener: TcpListener,
     platform: Platform,
     shutdown: Shutdown,
-) -> Result<(), ChannelsError> {
-    let platform = platform.for_service("channels");
-    let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-    let ttl = Millis(config.lease_ttl_ms);
-    let context = Arc::new(Context::new(config, place, platform.clone()).map_err(ChannelsError::Webhooks)?);
-    let cells = Cells::new(Arc::clone(&context));
-    let inboxes = Inboxes::new(&context).map_err(ChannelsError::Webhooks)?;
-    let directory = ProjectionHost {
-        log: platform.log.clone(),
-        sources: vec![(LogName::Directory, Cell(0))],
-        state: context.directory.clone(),
-        component: context.directory_health.clone(),
-        shutdown: shutdown.clone(),
-    };
-    shutdown.spawn("channels/directory", directory.run_retrying());
-    let placement = Placement::join(&platform, "channels", &address, ttl, &shutdown);
-    each_cell(&platform.log, &shutdown, {
-        let (cells, inboxes, group) = (cells.clone(), inboxes.clone(), shutdown.clone());
-        move |cell| {
-            cells.not_ready(cell, "starting".to_owned());
-            let (cells, inboxes, placement) = (cells.clone(), inboxes.clone(), placement.clone());
-            group.spawn("channels/owner", async move {
-                let idle = |reason| cells.idle(cell, reason);
-                let stand_by = || Box::pin(follower::begin(cells.context(), cell));
-                let tenure = |grant, follower| Box::pin(owner::own(&cells, &inboxes, cell, grant, follower));
-                Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
-            });
-        }
-    });
-    platform.serve(listener, api::routes(&cells, inboxes), &shutdown).await?;
-    Ok(())
+) -> ServiceFuture<ChannelsError> {
+    Box::pin(async move {
+        let platform = platform.for_service("channels");
+        let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
+        let ttl = Millis(config.lease_ttl_ms);
+        let context =
+            Arc::new(Context::new(config, place, platform.clone()).map_err(ChannelsError::Webhooks)?);
+        let cells = Cells::new(Arc::clone(&context));
+        let inboxes = Inboxes::new(&context).map_err(ChannelsError::Webhooks)?;
+        let directory = ProjectionHost {
+            log: platform.log.clone(),
+            sources: vec![(LogName::Directory, Cell(0))],
+            state: context.directory.clone(),
+            component: context.directory_health.clone(),
+            shutdown: shutdown.clone(),
+        };
+        shutdown.spawn("channels/directory", directory.run_retrying());
+        let placement = Placement::join(&platform, "channels", &address, ttl, &shutdown);
+        each_cell(&platform.log, &shutdown, {
+            let (cells, inboxes, group) = (cells.clone(), inboxes.clone(), shutdown.clone());
+            move |cell| {
+                cells.not_ready(cell, "starting".to_owned());
+                let (cells, inboxes, placement) = (cells.clone(), inboxes.clone(), placement.clone());
+                group.spawn("channels/owner", async move {
+                    let idle = |reason| cells.idle(cell, reason);
+                    let stand_by = || Box::pin(follower::begin(cells.context(), cell));
+                    let tenure =
+                        |grant, follower| Box::pin(owner::own(&cells, &inboxes, cell, grant, follower));
+                    Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
+                });
+            }
+        });
+        platform.serve(listener, api::routes(&cells, inboxes), &shutdown).await?;
+        Ok(())
+    })
 }

@@ -21,7 +21,7 @@ use trunkline_proto::directory::v1::traffic_service_server::TrafficServiceServer
 use trunkline_runtime::audit::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime::config::within;
 use trunkline_runtime::grpc::{self, RejectionKind};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::{lease, telemetry};
 
@@ -79,47 +79,50 @@ pub enum DirectoryError {
 /// # Errors
 /// When the socket cannot be used or the server fails. A log or lease that fails is not an error here: the owner reports it to
 /// health, and restarts.
-pub async fn run(
+pub fn run(
     config: DirectoryConfig,
     listener: std::net::TcpListener,
     platform: Platform,
     shutdown: Shutdown,
-) -> Result<(), DirectoryError> {
-    let platform = platform.for_service("directory");
-    let address = listener.local_addr().map_err(DirectoryError::Address)?.to_string();
-    let (gate, door, ttl) = (OwnerHandle::default(), AuditDoor::default(), Millis(config.lease_ttl_ms));
-    let trail = AuditTrail::open(&platform, "directory");
-    let api = Api { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
-    let access = Access { gate: gate.clone(), platform: platform.clone(), audit: door.clone() };
-    let sites = Sites { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
-    let alerts = AlertApi { gate: gate.clone(), clock: platform.clock.clone() };
-    let auditor = Auditor { log: platform.log.clone(), door: door.clone() };
-    let mut routes = Routes::builder();
-    routes
-        .add_service(
-            ConfigurationServiceServer::new(api.clone()).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX),
-        )
-        .add_service(ApprovalServiceServer::new(api.clone()))
-        .add_service(CertificationServiceServer::new(api.clone()))
-        .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX))
-        .add_service(AccessServiceServer::new(access))
-        .add_service(AlertServiceServer::new(alerts))
-        .add_service(TrafficServiceServer::new(sites))
-        .add_service(AuditServiceServer::new(auditor));
-    let own = owner::run(&platform, ttl, &address, &gate, &shutdown);
-    let serve = platform.serve(listener, routes.routes(), &shutdown);
-    let (served, (), (), ()) = tokio::join!(
-        async {
-            let served = serve.await;
-            // Without a server, the owner has no requests to serve.
-            shutdown.begin();
-            served
-        },
-        own,
-        audit::run(&platform, ttl, &gate, &door, &shutdown),
-        trail.carry(address.clone(), shutdown.clone()),
-    );
-    Ok(served?)
+) -> ServiceFuture<DirectoryError> {
+    Box::pin(async move {
+        let platform = platform.for_service("directory");
+        let address = listener.local_addr().map_err(DirectoryError::Address)?.to_string();
+        let (gate, door, ttl) = (OwnerHandle::default(), AuditDoor::default(), Millis(config.lease_ttl_ms));
+        let trail = AuditTrail::open(&platform, "directory");
+        let api = Api { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
+        let access = Access { gate: gate.clone(), platform: platform.clone(), audit: door.clone() };
+        let sites = Sites { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
+        let alerts = AlertApi { gate: gate.clone(), clock: platform.clock.clone() };
+        let auditor = Auditor { log: platform.log.clone(), door: door.clone() };
+        let mut routes = Routes::builder();
+        routes
+            .add_service(
+                ConfigurationServiceServer::new(api.clone())
+                    .max_decoding_message_size(grpc::MESSAGE_BYTES_MAX),
+            )
+            .add_service(ApprovalServiceServer::new(api.clone()))
+            .add_service(CertificationServiceServer::new(api.clone()))
+            .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX))
+            .add_service(AccessServiceServer::new(access))
+            .add_service(AlertServiceServer::new(alerts))
+            .add_service(TrafficServiceServer::new(sites))
+            .add_service(AuditServiceServer::new(auditor));
+        let own = owner::run(&platform, ttl, &address, &gate, &shutdown);
+        let serve = platform.serve(listener, routes.routes(), &shutdown);
+        let (served, (), (), ()) = tokio::join!(
+            async {
+                let served = serve.await;
+                // Without a server, the owner has no requests to serve.
+                shutdown.begin();
+                served
+            },
+            own,
+            audit::run(&platform, ttl, &gate, &door, &shutdown),
+            trail.carry(address.clone(), shutdown.clone()),
+        );
+        Ok(served?)
+    })
 }
 
 /// A request to the directory's owner.

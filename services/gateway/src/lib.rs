@@ -44,7 +44,7 @@ use trunkline_runtime::health::Component;
 use trunkline_runtime::host::projection::{ProjectionHost, Shared};
 use trunkline_runtime::host::sources::Sources;
 use trunkline_runtime::network::Network;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::session_token::LIFE_MAX;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -251,63 +251,67 @@ impl Gateway {
 ///
 /// # Errors
 /// When the schemas cannot be served or the socket cannot be used.
-pub async fn run(
+pub fn run(
     config: GatewayConfig,
     listener: std::net::TcpListener,
     platform: Platform,
     shutdown: Shutdown,
-) -> Result<(), GatewayError> {
-    let platform = platform.for_service("gateway");
-    let surface = Surface::of_schemas()?;
-    let keys = Shared::<DirectoryCopy>::default();
-    let following = platform.health.component("gateway/directory");
-    let fold = ProjectionHost {
-        log: platform.log.clone(),
-        sources: Sources::all_cells(&platform.log, &[LogName::Directory]),
-        state: keys.clone(),
-        component: following.clone(),
-        shutdown: shutdown.clone(),
-    };
-    shutdown.spawn("gateway/directory", fold.run_retrying());
-    let trail = AuditTrail::open(&platform, "gateway");
-    shutdown
-        .spawn("gateway/audit", trail.clone().carry(platform.endpoints.directory.clone(), shutdown.clone()));
-    let refused = |error: String| GatewayError::Listen(std::io::Error::other(error));
-    let origins = config.origins().map_err(refused)?;
-    let provider = |it: &ProviderConfig| Provider::new(it.clone(), &config.public_address);
-    let providers: Result<Vec<_>, _> = config.providers.iter().map(provider).collect();
-    let gateway = Arc::new(Gateway {
-        openapi: Bytes::from(api::openapi::document(&surface).to_string()),
-        upstreams: Arc::new(Upstreams::new(
-            &platform,
-            keys.clone(),
-            Duration::from_millis(config.request_ms_max),
-        )),
-        surface,
-        keys,
-        following,
-        receive_time_max: Duration::from_millis(config.receive_ms_max),
-        sign_ins: SignIns::default(),
-        audit: Audit::new(trail),
-        serving_agents: ServingAgents::default(),
-        scopes: SupervisorScopes::default(),
-        floor: FloorCache::default(),
-        session_lasts: Millis(config.session_ms_max),
-        proxies: config.networks().map_err(refused)?,
-        public_address: config.public_address.clone(),
-        passwords: config.passwords,
-        providers: providers.map_err(refused)?,
-        rates: Mutex::new(Rates::new(config.requests_per_second_max)),
-        visitor_limits: VisitorLimits::new(
-            config.visitor_messages_per_minute_max,
-            config.connection_count_max,
-        ),
-        shutdown: shutdown.clone(),
-        platform,
-    });
-    server::serve(&config, listener, edge::around(router(gateway), origins), &shutdown)
-        .await
-        .map_err(GatewayError::Listen)
+) -> ServiceFuture<GatewayError> {
+    Box::pin(async move {
+        let platform = platform.for_service("gateway");
+        let surface = Surface::of_schemas()?;
+        let keys = Shared::<DirectoryCopy>::default();
+        let following = platform.health.component("gateway/directory");
+        let fold = ProjectionHost {
+            log: platform.log.clone(),
+            sources: Sources::all_cells(&platform.log, &[LogName::Directory]),
+            state: keys.clone(),
+            component: following.clone(),
+            shutdown: shutdown.clone(),
+        };
+        shutdown.spawn("gateway/directory", fold.run_retrying());
+        let trail = AuditTrail::open(&platform, "gateway");
+        shutdown.spawn(
+            "gateway/audit",
+            trail.clone().carry(platform.endpoints.directory.clone(), shutdown.clone()),
+        );
+        let refused = |error: String| GatewayError::Listen(std::io::Error::other(error));
+        let origins = config.origins().map_err(refused)?;
+        let provider = |it: &ProviderConfig| Provider::new(it.clone(), &config.public_address);
+        let providers: Result<Vec<_>, _> = config.providers.iter().map(provider).collect();
+        let gateway = Arc::new(Gateway {
+            openapi: Bytes::from(api::openapi::document(&surface).to_string()),
+            upstreams: Arc::new(Upstreams::new(
+                &platform,
+                keys.clone(),
+                Duration::from_millis(config.request_ms_max),
+            )),
+            surface,
+            keys,
+            following,
+            receive_time_max: Duration::from_millis(config.receive_ms_max),
+            sign_ins: SignIns::default(),
+            audit: Audit::new(trail),
+            serving_agents: ServingAgents::default(),
+            scopes: SupervisorScopes::default(),
+            floor: FloorCache::default(),
+            session_lasts: Millis(config.session_ms_max),
+            proxies: config.networks().map_err(refused)?,
+            public_address: config.public_address.clone(),
+            passwords: config.passwords,
+            providers: providers.map_err(refused)?,
+            rates: Mutex::new(Rates::new(config.requests_per_second_max)),
+            visitor_limits: VisitorLimits::new(
+                config.visitor_messages_per_minute_max,
+                config.connection_count_max,
+            ),
+            shutdown: shutdown.clone(),
+            platform,
+        });
+        server::serve(&config, listener, edge::around(router(gateway), origins), &shutdown)
+            .await
+            .map_err(GatewayError::Listen)
+    })
 }
 
 fn router(gateway: Arc<Gateway>) -> Router {

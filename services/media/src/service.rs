@@ -26,7 +26,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::health::spawn_vital;
 use trunkline_runtime::host::cells;
 use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::api::call_control::CallApi;
@@ -99,81 +99,85 @@ impl Media {
     ///
     /// # Errors
     /// When a setting is wrong, a named prompt is missing, or the port is taken.
-    pub async fn start(config: MediaConfig, platform: Platform) -> Result<Self, MediaError> {
-        config.check().map_err(MediaError::Config)?;
-        let networks = config.networks().map_err(MediaError::Config)?;
-        let (plane, events) = MediaPlane::start(&config.plane)?;
-        let token = CancellationToken::new();
-        let address = config.sip_listen;
-        let certificates = |listen| match Certificates::open(&config.sip_tls) {
-            Ok(certificates) => Ok((listen, certificates)),
-            Err(error) => Err(MediaError::Config(format!("media.sip_tls: {}", error_chain(&error)))),
-        };
-        let tls = config.sip_tls.listen.map(certificates).transpose()?;
-        let key_file = platform.data_dir.join("media").join("flow.key");
-        let flow_key = FlowKey::open(&key_file)
-            .map_err(|error| MediaError::Config(format!("could not open {}: {error}", key_file.display())))?;
-        let stack_config = StackConfig {
-            advertised_host: config.advertised_host.clone(),
-            node_id: platform.node_id.clone(),
-            flow_key,
-            listen: address,
-            advertised: config.advertised_ip.map(|ip| SocketAddr::new(ip, address.port())),
-            ipv6: config.ipv6,
-            tls,
-            transaction_count_max: config.transaction_count_max,
-            connection_count_max: config.connection_count_max,
-            trunks: networks,
-            name_servers: config.name_servers.clone(),
-        };
-        let (clock, mint, telemetry) =
-            (platform.clock.clone(), platform.mint.clone(), platform.telemetry.clone());
-        let (stack, requests) = Stack::start(stack_config, clock, mint, telemetry, token.clone())
-            .await
-            .map_err(|BindError { address, source }| MediaError::Sip { address, source })?;
-        info!(address = %stack.local(), "listening for SIP over UDP and TCP");
-        if let Some(port) = stack.tls_port() {
-            info!(port, "listening for SIP over TLS");
-        }
-        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
-        let mut secret = [0; 32];
-        for part in secret.chunks_mut(8) {
-            part.copy_from_slice(&platform.mint.random().to_le_bytes());
-        }
-        let ip = config.rtp_ip.unwrap_or(stack.local().ip());
-        let audio = AudioAddress { ip, advertised: stack.advertised().ip() };
-        let recordings =
-            RecordingStore::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
-        let recordings = recordings.map_err(MediaError::Config)?;
-        recordings.migrate_voicemail(&platform.data_dir.join("media").join("voicemail"));
-        let passwords = DigestAuthenticator::new(secret);
-        let node = Node::new(config, platform, stack, plane, agent_state, audio, passwords, recordings);
-        let node = Arc::new(node);
-        let browsers = BrowserPhones::start(&node, &token).map_err(MediaError::Config)?;
-        let requests = browsers.intercept(requests);
-        let (known, known_browsers) = (Arc::downgrade(&node), Arc::downgrade(&browsers));
-        node.stack.admit(move |invite, source| {
-            if known_browsers.upgrade().is_some_and(|browsers| browsers.admits(invite)) {
-                return true;
+    pub fn start(config: MediaConfig, platform: Platform) -> ServiceFuture<MediaError, Self> {
+        Box::pin(async move {
+            config.check().map_err(MediaError::Config)?;
+            let networks = config.networks().map_err(MediaError::Config)?;
+            let (plane, events) = MediaPlane::start(&config.plane)?;
+            let token = CancellationToken::new();
+            let address = config.sip_listen;
+            let certificates = |listen| match Certificates::open(&config.sip_tls) {
+                Ok(certificates) => Ok((listen, certificates)),
+                Err(error) => Err(MediaError::Config(format!("media.sip_tls: {}", error_chain(&error)))),
+            };
+            let tls = config.sip_tls.listen.map(certificates).transpose()?;
+            let key_file = platform.data_dir.join("media").join("flow.key");
+            let flow_key = FlowKey::open(&key_file).map_err(|error| {
+                MediaError::Config(format!("could not open {}: {error}", key_file.display()))
+            })?;
+            let stack_config = StackConfig {
+                advertised_host: config.advertised_host.clone(),
+                node_id: platform.node_id.clone(),
+                flow_key,
+                listen: address,
+                advertised: config.advertised_ip.map(|ip| SocketAddr::new(ip, address.port())),
+                ipv6: config.ipv6,
+                tls,
+                transaction_count_max: config.transaction_count_max,
+                connection_count_max: config.connection_count_max,
+                trunks: networks,
+                name_servers: config.name_servers.clone(),
+            };
+            let (clock, mint, telemetry) =
+                (platform.clock.clone(), platform.mint.clone(), platform.telemetry.clone());
+            let (stack, requests) =
+                Stack::start(stack_config, clock, mint, telemetry, token.clone())
+                    .await
+                    .map_err(|BindError { address, source }| MediaError::Sip { address, source })?;
+            info!(address = %stack.local(), "listening for SIP over UDP and TCP");
+            if let Some(port) = stack.tls_port() {
+                info!(port, "listening for SIP over TLS");
             }
-            let node = known.upgrade();
-            node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_some())
-        });
-        let known = Arc::downgrade(&node);
-        node.stack.shed(move |invite, source| {
-            // An agent's call may be a consultation, which belongs to a contact that was taken.
-            let node = known.upgrade().filter(|node| node.sheds_calls());
-            node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_none())
-        });
-        let known = Arc::downgrade(&node);
-        node.stack.locate_nodes(move |node_id| {
-            let node = known.upgrade()?;
-            node.neighbours.lock().address(node_id).map(str::to_owned)
-        });
-        node.platform.health.component("media").not_ready("has no lease yet");
-        spawn_vital("media SIP requests", dispatch::requests(Arc::clone(&node), requests));
-        spawn_vital("media audio events", dispatch::audio(Arc::clone(&node), events));
-        Ok(Self { node, browsers, token })
+            let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+            let mut secret = [0; 32];
+            for part in secret.chunks_mut(8) {
+                part.copy_from_slice(&platform.mint.random().to_le_bytes());
+            }
+            let ip = config.rtp_ip.unwrap_or(stack.local().ip());
+            let audio = AudioAddress { ip, advertised: stack.advertised().ip() };
+            let recordings =
+                RecordingStore::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
+            let recordings = recordings.map_err(MediaError::Config)?;
+            recordings.migrate_voicemail(&platform.data_dir.join("media").join("voicemail"));
+            let passwords = DigestAuthenticator::new(secret);
+            let node = Node::new(config, platform, stack, plane, agent_state, audio, passwords, recordings);
+            let node = Arc::new(node);
+            let browsers = BrowserPhones::start(&node, &token).map_err(MediaError::Config)?;
+            let requests = browsers.intercept(requests);
+            let (known, known_browsers) = (Arc::downgrade(&node), Arc::downgrade(&browsers));
+            node.stack.admit(move |invite, source| {
+                if known_browsers.upgrade().is_some_and(|browsers| browsers.admits(invite)) {
+                    return true;
+                }
+                let node = known.upgrade();
+                node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_some())
+            });
+            let known = Arc::downgrade(&node);
+            node.stack.shed(move |invite, source| {
+                // An agent's call may be a consultation, which belongs to a contact that was taken.
+                let node = known.upgrade().filter(|node| node.sheds_calls());
+                node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_none())
+            });
+            let known = Arc::downgrade(&node);
+            node.stack.locate_nodes(move |node_id| {
+                let node = known.upgrade()?;
+                node.neighbours.lock().address(node_id).map(str::to_owned)
+            });
+            node.platform.health.component("media").not_ready("has no lease yet");
+            spawn_vital("media SIP requests", dispatch::requests(Arc::clone(&node), requests));
+            spawn_vital("media audio events", dispatch::audio(Arc::clone(&node), events));
+            Ok(Self { node, browsers, token })
+        })
     }
 
     /// The address on which the node listens for SIP.
@@ -190,116 +194,119 @@ impl Media {
     ///
     /// # Errors
     /// When a log cannot be read, the gRPC port fails, or the lease can never be granted.
-    pub async fn serve(self, listener: std::net::TcpListener, shutdown: Shutdown) -> Result<(), MediaError> {
-        let Self { node, browsers, token } = self;
-        let address = listener.local_addr().map(|address| address.to_string()).unwrap_or_default();
-        let address = match node.platform.endpoints.media.as_str() {
-            "" => address,
-            named => named.to_owned(),
-        };
-        let followers = Shutdown::new();
-        let (gone, lost_nodes) = mpsc::unbounded_channel();
-        tokio::select! {
-            biased;
-            () = shutdown.begun() => return Ok(()),
-            followed = follow::logs(&node, &followers, &gone) => followed?,
-        }
-        followers.spawn("media take-overs", {
-            let standby = Standby::begin(&node, &followers);
-            let (watched, ended) =
-                (takeover::watch(Arc::clone(&node), standby, lost_nodes), followers.clone());
-            async move {
-                tokio::select! {
-                    biased;
-                    () = ended.begun() => {}
-                    () = watched => {}
-                }
+    pub fn serve(self, listener: std::net::TcpListener, shutdown: Shutdown) -> ServiceFuture<MediaError> {
+        Box::pin(async move {
+            let Self { node, browsers, token } = self;
+            let address = listener.local_addr().map(|address| address.to_string()).unwrap_or_default();
+            let address = match node.platform.endpoints.media.as_str() {
+                "" => address,
+                named => named.to_owned(),
+            };
+            let followers = Shutdown::new();
+            let (gone, lost_nodes) = mpsc::unbounded_channel();
+            tokio::select! {
+                biased;
+                () = shutdown.begun() => return Ok(()),
+                followed = follow::logs(&node, &followers, &gone) => followed?,
             }
-        });
-        privacy::load_keys(&node).await;
-        followers.spawn("media privacy", {
-            let (maintained, ended) = (privacy::maintain(Arc::clone(&node)), followers.clone());
-            async move {
-                tokio::select! {
-                    biased;
-                    () = ended.begun() => {}
-                    () = maintained => {}
+            followers.spawn("media take-overs", {
+                let standby = Standby::begin(&node, &followers);
+                let (watched, ended) =
+                    (takeover::watch(Arc::clone(&node), standby, lost_nodes), followers.clone());
+                async move {
+                    tokio::select! {
+                        biased;
+                        () = ended.begun() => {}
+                        () = watched => {}
+                    }
                 }
-            }
-        });
-        read_music(&node).await;
-        let component = node.platform.health.component("media/log");
-        followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
-        let trunks = node.platform.health.component("media/trunks");
-        followers.spawn("media trunks", {
-            let (kept, ended) = (trunk_monitor::run(Arc::clone(&node), trunks), followers.clone());
-            async move {
-                tokio::select! {
-                    biased;
-                    () = ended.begun() => {}
-                    () = kept => {}
+            });
+            privacy::load_keys(&node).await;
+            followers.spawn("media privacy", {
+                let (maintained, ended) = (privacy::maintain(Arc::clone(&node)), followers.clone());
+                async move {
+                    tokio::select! {
+                        biased;
+                        () = ended.begun() => {}
+                        () = maintained => {}
+                    }
                 }
-            }
-        });
-        followers.spawn("media flows", {
-            let (monitored, ended) = (registrar::monitor_flows(Arc::clone(&node)), followers.clone());
-            async move {
-                tokio::select! {
-                    biased;
-                    () = ended.begun() => {}
-                    () = monitored => {}
+            });
+            read_music(&node).await;
+            let component = node.platform.health.component("media/log");
+            followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
+            let trunks = node.platform.health.component("media/trunks");
+            followers.spawn("media trunks", {
+                let (kept, ended) = (trunk_monitor::run(Arc::clone(&node), trunks), followers.clone());
+                async move {
+                    tokio::select! {
+                        biased;
+                        () = ended.begun() => {}
+                        () = kept => {}
+                    }
                 }
-            }
-        });
-        followers.spawn("media sites", {
-            let (watched, ended) = (sites::watch(Arc::clone(&node)), followers.clone());
-            async move {
-                tokio::select! {
-                    biased;
-                    () = ended.begun() => {}
-                    () = watched => {}
+            });
+            followers.spawn("media flows", {
+                let (monitored, ended) = (registrar::monitor_flows(Arc::clone(&node)), followers.clone());
+                async move {
+                    tokio::select! {
+                        biased;
+                        () = ended.begun() => {}
+                        () = monitored => {}
+                    }
                 }
-            }
-        });
-        let recordings = node.platform.health.component("media/recordings");
-        followers.spawn("media recordings", {
-            let (known, ended) = (Arc::clone(&node), followers.clone());
-            let retention = move || store::first_kept_days(&known.directory.read(), known.now());
-            let kept = store::maintain(node.recordings.clone(), recordings, retention);
-            async move {
-                tokio::select! {
-                    biased;
-                    () = ended.begun() => {}
-                    () = kept => {}
+            });
+            followers.spawn("media sites", {
+                let (watched, ended) = (sites::watch(Arc::clone(&node)), followers.clone());
+                async move {
+                    tokio::select! {
+                        biased;
+                        () = ended.begun() => {}
+                        () = watched => {}
+                    }
                 }
-            }
-        });
-        let campaigns = CampaignApi { node: Arc::clone(&node), lines: OpenLines::start(&node, &followers) };
-        let routes = Routes::new(MediaServiceServer::new(MediaApi(Arc::clone(&node))))
-            .add_service(ContactServiceServer::new(ContactApi(Arc::clone(&node))))
-            .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
-            .add_service(CampaignCallServiceServer::new(campaigns))
-            .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
-            .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
-            .add_service(VoicemailServiceServer::new(RecordingApi(
-                node.recordings.clone(),
-                node.platform.keys.clone(),
-            )))
-            .add_service(RecordingFileServiceServer::new(RecordingApi(
-                node.recordings.clone(),
-                node.platform.keys.clone(),
-            )))
-            .add_service(RecordingServiceServer::new(RecordingApi(
-                node.recordings.clone(),
-                node.platform.keys.clone(),
-            )));
-        let served = tokio::select! {
-            served = node.platform.serve(listener, routes, &followers) => served.map_err(MediaError::from),
-            owned = own(&node, &browsers, &address, &shutdown) => owned,
-        };
-        followers.drained(Duration::from_secs(1)).await;
-        token.cancel();
-        served
+            });
+            let recordings = node.platform.health.component("media/recordings");
+            followers.spawn("media recordings", {
+                let (known, ended) = (Arc::clone(&node), followers.clone());
+                let retention = move || store::first_kept_days(&known.directory.read(), known.now());
+                let kept = store::maintain(node.recordings.clone(), recordings, retention);
+                async move {
+                    tokio::select! {
+                        biased;
+                        () = ended.begun() => {}
+                        () = kept => {}
+                    }
+                }
+            });
+            let campaigns =
+                CampaignApi { node: Arc::clone(&node), lines: OpenLines::start(&node, &followers) };
+            let routes = Routes::new(MediaServiceServer::new(MediaApi(Arc::clone(&node))))
+                .add_service(ContactServiceServer::new(ContactApi(Arc::clone(&node))))
+                .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
+                .add_service(CampaignCallServiceServer::new(campaigns))
+                .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
+                .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
+                .add_service(VoicemailServiceServer::new(RecordingApi(
+                    node.recordings.clone(),
+                    node.platform.keys.clone(),
+                )))
+                .add_service(RecordingFileServiceServer::new(RecordingApi(
+                    node.recordings.clone(),
+                    node.platform.keys.clone(),
+                )))
+                .add_service(RecordingServiceServer::new(RecordingApi(
+                    node.recordings.clone(),
+                    node.platform.keys.clone(),
+                )));
+            let served = tokio::select! {
+                served = node.platform.serve(listener, routes, &followers) => served.map_err(MediaError::from),
+                owned = own(&node, &browsers, &address, &shutdown) => owned,
+            };
+            followers.drained(Duration::from_secs(1)).await;
+            token.cancel();
+            served
+        })
     }
 }
 

@@ -37,7 +37,7 @@ use trunkline_proto::reporting::v1::script_service_server::ScriptServiceServer;
 use trunkline_runtime::event_log::history::recoveries;
 use trunkline_runtime::event_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::store::rebuild_path;
 
@@ -79,80 +79,84 @@ pub enum ReportingError {
 ///
 /// # Errors
 /// When the store, the logs or the socket cannot be used.
-pub async fn run(
+pub fn run(
     config: ReportingConfig,
     listener: TcpListener,
     platform: Platform,
     shutdown: Shutdown,
-) -> Result<(), ReportingError> {
-    let platform = platform.for_service("reporting");
-    let component = platform.health.component("reporting");
-    let dir = platform.data_dir.join("reporting");
-    let path = dir.join("store.redb");
-    let host = hosting::host(&platform, &config, &shutdown, path.clone()).await;
-    let opened = path.clone();
-    let (published, (store, book)) = tokio::task::spawn_blocking(move || {
-        // The store of releases before redb; the logs have everything that was in it.
-        let _ = std::fs::remove_dir_all(dir.join("state"));
-        let published = Revisions::open(&dir.join("published.redb"))?;
-        Ok::<_, StoreError>((published, Store::open_or_quarantine(&opened)?))
-    })
-    .await??;
-    let published = publisher::up_to_date(&platform.log, &config, published).await?;
-    let (store, mut book) = up_to_date(&platform.log, store, book).await?;
-    // A book that starts empty answers nothing until it has caught up.
-    let anew = book.watermarks.is_empty();
-    let rebuilt = rebuild_path(&path);
-    if anew {
-        let _ = std::fs::remove_file(rebuilt);
-    } else if rebuilt.exists() {
-        // An earlier process began a rebuild.
-        store.file.rebuild().request();
-    }
-    let partitions = partitions(&platform.log, &config);
-    book.follow(partitions.iter().copied());
-    let book = SharedBook::new(book);
-    let catch_up = CatchUp::new(component.clone(), partitions);
-    let folds = Folds::begin(&platform, &config, &shutdown, &book, &catch_up);
+) -> ServiceFuture<ReportingError> {
+    Box::pin(async move {
+        let platform = platform.for_service("reporting");
+        let component = platform.health.component("reporting");
+        let dir = platform.data_dir.join("reporting");
+        let path = dir.join("store.redb");
+        let host = hosting::host(&platform, &config, &shutdown, path.clone()).await;
+        let opened = path.clone();
+        let (published, (store, book)) = tokio::task::spawn_blocking(move || {
+            // The store of releases before redb; the logs have everything that was in it.
+            let _ = std::fs::remove_dir_all(dir.join("state"));
+            let published = Revisions::open(&dir.join("published.redb"))?;
+            Ok::<_, StoreError>((published, Store::open_or_quarantine(&opened)?))
+        })
+        .await??;
+        let published = publisher::up_to_date(&platform.log, &config, published).await?;
+        let (store, mut book) = up_to_date(&platform.log, store, book).await?;
+        // A book that starts empty answers nothing until it has caught up.
+        let anew = book.watermarks.is_empty();
+        let rebuilt = rebuild_path(&path);
+        if anew {
+            let _ = std::fs::remove_file(rebuilt);
+        } else if rebuilt.exists() {
+            // An earlier process began a rebuild.
+            store.file.rebuild().request();
+        }
+        let partitions = partitions(&platform.log, &config);
+        book.follow(partitions.iter().copied());
+        let book = SharedBook::new(book);
+        let catch_up = CatchUp::new(component.clone(), partitions);
+        let folds = Folds::begin(&platform, &config, &shutdown, &book, &catch_up);
 
-    let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-    let figures = Arc::new(book.clone());
-    publisher::begin(&platform, &config, &shutdown, &address, figures, &component, &published);
-    let (log, clock) = (platform.log.clone(), platform.clock.clone());
-    let awaited = anew.then(|| catch_up.clone());
-    let reports = ReportingApi::new(book.clone(), log, &platform, clock, config.clone(), published, awaited);
-    let source = Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
-    let (exports, files) =
-        exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
-    let privacy = PrivacyApi::new(reports.clone(), files, &platform);
-    if platform.keys.is_configured() {
-        let (maintained, ended) = (privacy.clone().maintain(component.clone()), shutdown.clone());
-        shutdown.spawn("reporting/privacy", async move {
-            tokio::select! {
-                () = ended.begun() => {}
-                () = maintained => {}
-            }
-        });
-    }
-    let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
-        .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
-        .add_service(ActivitySpanServiceServer::new(reports.clone()))
-        .add_service(DemandServiceServer::new(reports.clone()))
-        .add_service(IntradayServiceServer::new(reports.with_workforce(&platform)))
-        .add_service(PrivacyServiceServer::new(privacy))
-        .add_service(exports);
-    let routes = platform.audit_direct_calls("reporting", routes, &shutdown);
-    let active = Mutex::new(ActiveStore::new(store, catch_up, folds));
-    let hosted = HostedReports {
-        platform: platform.clone(),
-        config,
-        shutdown: shutdown.clone(),
-        component,
-        book,
-        active,
-    };
-    host.run(hosted, platform.serve(listener, routes, &shutdown)).await??;
-    Ok(())
+        let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
+        let figures = Arc::new(book.clone());
+        publisher::begin(&platform, &config, &shutdown, &address, figures, &component, &published);
+        let (log, clock) = (platform.log.clone(), platform.clock.clone());
+        let awaited = anew.then(|| catch_up.clone());
+        let reports =
+            ReportingApi::new(book.clone(), log, &platform, clock, config.clone(), published, awaited);
+        let source =
+            Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
+        let (exports, files) =
+            exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
+        let privacy = PrivacyApi::new(reports.clone(), files, &platform);
+        if platform.keys.is_configured() {
+            let (maintained, ended) = (privacy.clone().maintain(component.clone()), shutdown.clone());
+            shutdown.spawn("reporting/privacy", async move {
+                tokio::select! {
+                    () = ended.begun() => {}
+                    () = maintained => {}
+                }
+            });
+        }
+        let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
+            .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
+            .add_service(ActivitySpanServiceServer::new(reports.clone()))
+            .add_service(DemandServiceServer::new(reports.clone()))
+            .add_service(IntradayServiceServer::new(reports.with_workforce(&platform)))
+            .add_service(PrivacyServiceServer::new(privacy))
+            .add_service(exports);
+        let routes = platform.audit_direct_calls("reporting", routes, &shutdown);
+        let active = Mutex::new(ActiveStore::new(store, catch_up, folds));
+        let hosted = HostedReports {
+            platform: platform.clone(),
+            config,
+            shutdown: shutdown.clone(),
+            component,
+            book,
+            active,
+        };
+        host.run(hosted, platform.serve(listener, routes, &shutdown)).await??;
+        Ok(())
+    })
 }
 
 /// The stored book, if the logs contain everything that it was folded from. Otherwise they are different logs, and it starts

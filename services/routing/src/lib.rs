@@ -26,7 +26,7 @@ use trunkline_proto::routing::v1::stand_by_service_server::StandByServiceServer;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::cells::each_cell;
 use trunkline_runtime::host::placement::Placement;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::RoutingConfig;
@@ -51,37 +51,40 @@ pub enum RoutingError {
 ///
 /// # Errors
 /// When gRPC cannot be served.
-pub async fn run(
+pub fn run(
     config: RoutingConfig,
     listener: TcpListener,
     platform: Platform,
     shutdown: Shutdown,
-) -> Result<(), RoutingError> {
-    let platform = platform.for_service("routing");
-    let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-    let readiness = Readiness::new(platform.health.component("routing"));
-    let placement = Placement::join(&platform, "routing", &address, config.lease_ttl(), &shutdown);
-    let handles = OwnerHandles::default();
-    each_cell(&platform.log, &shutdown, {
-        let (platform, handles, group) = (platform.clone(), handles.clone(), shutdown.clone());
-        move |cell| {
-            readiness.not_ready(cell, "starting".to_owned());
-            let (platform, placement, readiness) = (platform.clone(), placement.clone(), readiness.clone());
-            let handle = handles.of(cell);
-            group.spawn("routing/owner", async move {
-                let last = LastTakeOver::default();
-                let idle = |idle| readiness.idle(cell, idle);
-                // Boxed because the futures contain the router.
-                let stand_by = || Box::pin(WarmStandby::begin(&platform, cell, last.clone()));
-                let tenure =
-                    |grant, warm| Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &handle));
-                Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
-            });
-        }
-    });
-    let stand_bys = StandByApi { handles: handles.clone(), log: platform.log.clone() };
-    let routes = Routes::new(RoutingServiceServer::new(RoutingApi::new(handles, platform.log.clone())))
-        .add_service(StandByServiceServer::new(stand_bys));
-    platform.serve(listener, routes, &shutdown).await?;
-    Ok(())
+) -> ServiceFuture<RoutingError> {
+    Box::pin(async move {
+        let platform = platform.for_service("routing");
+        let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
+        let readiness = Readiness::new(platform.health.component("routing"));
+        let placement = Placement::join(&platform, "routing", &address, config.lease_ttl(), &shutdown);
+        let handles = OwnerHandles::default();
+        each_cell(&platform.log, &shutdown, {
+            let (platform, handles, group) = (platform.clone(), handles.clone(), shutdown.clone());
+            move |cell| {
+                readiness.not_ready(cell, "starting".to_owned());
+                let (platform, placement, readiness) =
+                    (platform.clone(), placement.clone(), readiness.clone());
+                let handle = handles.of(cell);
+                group.spawn("routing/owner", async move {
+                    let last = LastTakeOver::default();
+                    let idle = |idle| readiness.idle(cell, idle);
+                    // Boxed because the futures contain the router.
+                    let stand_by = || Box::pin(WarmStandby::begin(&platform, cell, last.clone()));
+                    let tenure =
+                        |grant, warm| Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &handle));
+                    Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
+                });
+            }
+        });
+        let stand_bys = StandByApi { handles: handles.clone(), log: platform.log.clone() };
+        let routes = Routes::new(RoutingServiceServer::new(RoutingApi::new(handles, platform.log.clone())))
+            .add_service(StandByServiceServer::new(stand_bys));
+        platform.serve(listener, routes, &shutdown).await?;
+        Ok(())
+    })
 }

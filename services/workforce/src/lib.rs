@@ -24,7 +24,7 @@ use std::sync::Arc;
 use trunkline_model::vocabulary::{Cell, LogName, Millis};
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::projection::ProjectionHost;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::WorkforceConfig;
@@ -34,24 +34,26 @@ use crate::context::Context;
 ///
 /// # Errors
 /// When gRPC cannot be served.
-pub async fn run(
+pub fn run(
     config: WorkforceConfig,
     listener: TcpListener,
     platform: Platform,
     shutdown: Shutdown,
-) -> Result<(), ServeError> {
-    let platform = platform.for_service("workforce");
-    let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-    let context = Arc::new(Context::new(platform.clone()));
-    let directory = ProjectionHost {
-        log: platform.log.clone(),
-        sources: vec![(LogName::Directory, Cell(0))],
-        state: context.directory.clone(),
-        component: context.directory_health.clone(),
-        shutdown: shutdown.clone(),
-    };
-    shutdown.spawn("workforce/directory", directory.run_retrying());
-    let ttl = Millis(config.lease_ttl_ms);
-    shutdown.spawn("workforce/owner", owner::run(Arc::clone(&context), address, ttl, shutdown.clone()));
-    platform.serve(listener, api::routes(&context), &shutdown).await
+) -> ServiceFuture<ServeError> {
+    Box::pin(async move {
+        let platform = platform.for_service("workforce");
+        let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
+        let context = Arc::new(Context::new(platform.clone()));
+        let directory = ProjectionHost {
+            log: platform.log.clone(),
+            sources: vec![(LogName::Directory, Cell(0))],
+            state: context.directory.clone(),
+            component: context.directory_health.clone(),
+            shutdown: shutdown.clone(),
+        };
+        shutdown.spawn("workforce/directory", directory.run_retrying());
+        let ttl = Millis(config.lease_ttl_ms);
+        shutdown.spawn("workforce/owner", owner::run(Arc::clone(&context), address, ttl, shutdown.clone()));
+        platform.serve(listener, api::routes(&context), &shutdown).await
+    })
 }
