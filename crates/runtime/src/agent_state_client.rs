@@ -13,6 +13,7 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 
 use crate::grpc;
+use crate::grpc::in_process::UnaryChannel;
 use crate::id_generator::IdGenerator;
 use crate::telemetry;
 use crate::tls::Identity;
@@ -54,7 +55,7 @@ struct LeaderCache {
     leader: Option<String>,
     /// The voter tried next when no leader is known.
     next: usize,
-    channels: BTreeMap<String, Channel>,
+    channels: BTreeMap<String, UnaryChannel>,
 }
 
 /// Requests that carry a command id.
@@ -200,7 +201,7 @@ impl AgentStateClient {
     async fn call<Q, A, F>(
         &self,
         mut command: Q,
-        attempt: impl Fn(AgentStateServiceClient<Channel>, Request<Q>) -> F,
+        attempt: impl Fn(AgentStateServiceClient<UnaryChannel>, Request<Q>) -> F,
     ) -> Result<A, Status>
     where
         Q: Command + Clone,
@@ -209,7 +210,7 @@ impl AgentStateClient {
         if let Some(command_id) = command.command_id().filter(|id| id.is_empty()) {
             *command_id = self.shared.mint.command().to_string();
         }
-        self.follow(|channel, time_max| {
+        self.ask_leader(|channel, time_max| {
             let mut request = Request::new(command.clone());
             request.set_timeout(time_max);
             telemetry::inject(&mut request, &self.traceparent);
@@ -224,6 +225,13 @@ impl AgentStateClient {
     /// # Errors
     /// The same as for the other calls.
     pub async fn follow<A, F>(&self, attempt: impl Fn(Channel, Duration) -> F) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        self.ask_leader(|channel, time_max| attempt(channel.into_remote(), time_max)).await
+    }
+
+    async fn ask_leader<A, F>(&self, attempt: impl Fn(UnaryChannel, Duration) -> F) -> Result<A, Status>
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
@@ -276,13 +284,16 @@ impl AgentStateClient {
         }
     }
 
-    fn voter(&self) -> Option<(String, Channel)> {
+    fn voter(&self) -> Option<(String, UnaryChannel)> {
         let mut known = self.known();
         let address = match &known.leader {
             Some(leader) => leader.clone(),
             None => self.shared.voters.get(known.next % self.shared.voters.len().max(1))?.clone(),
         };
-        let connect = || grpc::channel_to(Identity::AgentState, &address, grpc::DEADLINE_DEFAULT);
+        let connect = || {
+            let remote = grpc::channel_to(Identity::AgentState, &address, grpc::DEADLINE_DEFAULT);
+            UnaryChannel::new(&address, remote, grpc::DEADLINE_DEFAULT)
+        };
         let channel = known.channels.entry(address.clone()).or_insert_with(connect).clone();
         Some((address, channel))
     }

@@ -1,5 +1,7 @@
 //! Builds gRPC servers and clients with deadlines, and holds the only map from rejections to statuses.
 
+pub mod in_process;
+
 use std::time::Duration;
 
 use axum::extract::Request;
@@ -12,6 +14,7 @@ use tonic::transport::{Channel, Endpoint, Server};
 use tonic::{Code, Status};
 use tonic_health::ServingStatus;
 
+use self::in_process::Registration;
 use crate::health::Health;
 use crate::shutdown::Shutdown;
 use crate::tls::{self, ConnectionInfo, Identity, Mode, Tls};
@@ -88,6 +91,9 @@ pub async fn serve_as(
         }
     };
     let routes = routes.add_service(health_server);
+    // With TLS a client is known by its certificate, so it needs a connection.
+    let registration = listener.local_addr().ok().filter(|_| tls.is_none() && in_process::is_enabled());
+    let registration = registration.map(|address| Registration::new(address, routes.clone()));
     let mut server = Server::builder()
         .timeout(REQUEST_TIME_MAX)
         .initial_connection_window_size(UNREAD_BYTES_MAX)
@@ -114,6 +120,7 @@ pub async fn serve_as(
     };
     let overdue = async {
         shutdown.begun().await;
+        drop(registration);
         tokio::time::sleep(DRAIN_TIME_MAX).await;
     };
     tokio::select! {

@@ -20,6 +20,7 @@ use trunkline_routing_rules::{
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
+use trunkline_runtime::grpc::in_process::UnaryChannel;
 use trunkline_runtime::host::owner::Grant;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::lease::Tenure;
@@ -41,7 +42,7 @@ pub(crate) struct Effects {
     clock: Clock,
     mint: IdGenerator,
     client: AgentStateClient,
-    nodes: BTreeMap<String, MediaServiceClient<tonic::transport::Channel>>,
+    nodes: BTreeMap<String, MediaServiceClient<UnaryChannel>>,
     answers: mpsc::Sender<Input>,
     under_way: JoinSet<()>,
 }
@@ -231,9 +232,12 @@ impl Effects {
         });
     }
 
-    fn node(&mut self, node_id: &NodeId, address: &str) -> MediaServiceClient<tonic::transport::Channel> {
+    fn node(&mut self, node_id: &NodeId, address: &str) -> MediaServiceClient<UnaryChannel> {
         let service = if node_id.channels_cell().is_some() { Identity::Channels } else { Identity::Media };
-        let connect = || MediaServiceClient::new(grpc::channel_to(service, address, grpc::DEADLINE_DEFAULT));
+        let connect = || {
+            let remote = grpc::channel_to(service, address, grpc::DEADLINE_DEFAULT);
+            MediaServiceClient::new(UnaryChannel::new(address, remote, MEDIA_TRY_MAX))
+        };
         self.nodes.entry(address.to_owned()).or_insert_with(connect).clone()
     }
 }
