@@ -26,6 +26,8 @@ use std::time::Duration;
 
 use clap::{CommandFactory, Parser, Subcommand};
 
+use crate::server::runtimes::Runtimes;
+
 /// A message of a few hundred bytes is allocated, copied and freed a hundred times, on many threads.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -169,14 +171,14 @@ fn main() -> ExitCode {
             return if told.use_stderr() { ExitCode::from(EXIT_USAGE) } else { ExitCode::SUCCESS };
         }
     };
-    let runtime = match tokio::runtime::Builder::new_multi_thread().enable_all().build() {
-        Ok(runtime) => runtime,
+    let runtimes = match Runtimes::start(matches!(cli.command, Command::Dev(_) | Command::Serve(_))) {
+        Ok(runtimes) => runtimes,
         Err(error) => return report(&Failure::world(format!("could not start the runtime: {error}"))),
     };
-    let result = runtime.block_on(async {
+    let result = runtimes.main.block_on(async {
         match cli.command {
-            Command::Dev(args) => server::dev::run(args).await,
-            Command::Serve(args) => server::dev::serve(args).await,
+            Command::Dev(args) => server::dev::run(args, runtimes.call_path()).await,
+            Command::Serve(args) => server::dev::serve(args, runtimes.call_path()).await,
             Command::Apply(args) => config::apply::run(args).await,
             Command::Get(args) => config::get::run(args).await,
             Command::Check(args) => config::check::run(&args),
@@ -221,7 +223,7 @@ fn main() -> ExitCode {
             }
         }
     });
-    drop(runtime);
+    drop(runtimes);
     trunkline_runtime::event_log::kafka::ended(CLIENTS_END_WITHIN);
     match result {
         Ok(()) => ExitCode::SUCCESS,

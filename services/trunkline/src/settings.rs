@@ -56,6 +56,11 @@ impl Service {
         matches!(self, Self::Gateway | Self::Media | Self::AgentState)
     }
 
+    /// Whether a waiting caller waits for it.
+    pub(crate) fn is_on_call_path(self) -> bool {
+        matches!(self, Self::Media | Self::Routing | Self::AgentState)
+    }
+
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Gateway => "gateway",

@@ -4,6 +4,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use tokio::runtime::Handle;
 use trunkline_runtime::event_log::settings::settings;
 
 use crate::Failure;
@@ -44,7 +45,7 @@ pub(crate) struct ServeArgs {
 }
 
 impl ProcessArgs {
-    async fn run(self, services: &[Service]) -> Result<(), Failure> {
+    async fn run(self, services: &[Service], call_path: &Handle) -> Result<(), Failure> {
         let shorthand = [
             ("gateway.http_listen", &self.http),
             ("media.sip_listen", &self.sip),
@@ -59,16 +60,16 @@ impl ProcessArgs {
             .and_then(|settings| settings.flags(flags))
             .and_then(|settings| Config::read(settings, services))
             .map_err(|error| Failure::usage(error.to_string()))?;
-        process::run(config, &self.data, services).await
+        process::run(config, &self.data, services, call_path).await
     }
 }
 
-pub(crate) async fn run(args: ProcessArgs) -> Result<(), Failure> {
-    args.run(&Service::ALL).await
+pub(crate) async fn run(args: ProcessArgs, call_path: &Handle) -> Result<(), Failure> {
+    args.run(&Service::ALL, call_path).await
 }
 
-pub(crate) async fn serve(args: ServeArgs) -> Result<(), Failure> {
+pub(crate) async fn serve(args: ServeArgs, call_path: &Handle) -> Result<(), Failure> {
     let services: Vec<_> =
         Service::ALL.into_iter().filter(|service| args.services.contains(service)).collect();
-    args.process.run(&services).await
+    args.process.run(&services, call_path).await
 }

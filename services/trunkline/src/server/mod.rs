@@ -5,5 +5,6 @@ pub(crate) mod dev;
 mod disk;
 mod mirror;
 pub(crate) mod process;
+pub(crate) mod runtimes;
 pub(crate) mod snapshots;
 mod voter;

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use tokio::runtime::Handle;
 use trunkline_media::Media;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
@@ -89,9 +90,15 @@ fn endpoints(configured: &EndpointsSection, here: &BTreeMap<String, String>) -> 
 ///
 /// It prints one line of JSON, its addresses, when all of them are ready, and keeps it in the data directory for as long
 /// as it runs.
-pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Result<(), Failure> {
+pub(crate) async fn run(
+    config: Config,
+    data: &Path,
+    services: &[Service],
+    call_path: &Handle,
+) -> Result<(), Failure> {
     telemetry::start_logs(&config.telemetry).map_err(|error| Failure::usage(error.to_string()))?;
     identify(&config.tls)?;
+    trunkline_runtime::grpc::in_process::enable();
     let offset = Millis(config.process.clock_offset_ms);
     let clock = Clock::shifted(offset);
     if offset != Millis::ZERO {
@@ -188,6 +195,8 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
     let mut drain = Drain::new();
     for service in services {
         let stage = drain.stage(service.name());
+        // A service's tasks, sockets and timers belong to the runtime in which it starts.
+        let _runtime = service.is_on_call_path().then(|| call_path.enter());
         let (name, platform, shutdown) =
             (service.name(), platform.for_service(service.name()), stage.clone());
         macro_rules! run {
