@@ -127,7 +127,8 @@ impl CatchUp {
                 *now = position.0.clamp(*now, *to);
             }
             behind.fact_count += fact_count as u64;
-            if behind.told.elapsed() >= Duration::from_secs(1) {
+            // The partitions of a cell that was added later are read without the process becoming unready.
+            if !behind.partitions.is_empty() && behind.told.elapsed() >= Duration::from_secs(1) {
                 behind.told = Instant::now();
                 let slowest = behind.partitions.values().min().copied().unwrap_or(at);
                 let phrase = behind.phrase();
@@ -168,5 +169,25 @@ impl CatchUp {
         self.0.component.not_ready(format!("{log}/{cell} cannot be read: {error}"));
         drop(behind);
         self.0.moved.notify_waiters();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_model::vocabulary::{Cell, LogName};
+    use trunkline_runtime::health::Health;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_cell_that_is_added_leaves_the_process_ready() {
+        let (health, first, added) = (Health::new(), (LogName::Agents, Cell(0)), (LogName::Agents, Cell(1)));
+        let catch_up = CatchUp::new(health.component("reporting"), [first]);
+        catch_up.caught_up(first);
+        catch_up.behind().told -= Duration::from_secs(2);
+        catch_up.sets_out(added, None, Position(4));
+        catch_up.advanced(added, Position(3), Timestamp(1), 1).await;
+        catch_up.caught_up(added);
+        assert!(health.ready(), "{:?}", health.reasons());
     }
 }
