@@ -257,6 +257,11 @@ impl ReportState {
         self.behind.remove(&partition);
     }
 
+    /// Whether the directory log may define companies and queues that this book does not know yet, as after a restart.
+    pub fn lacks_definitions(&self) -> bool {
+        self.behind.iter().any(|(log, _)| *log == LogName::Directory)
+    }
+
     /// Takes over another book's directory state, which would otherwise be folded from the start of its log.
     pub fn take_definitions(&mut self, other: &mut ReportState) {
         self.directory = std::mem::take(&mut other.directory);

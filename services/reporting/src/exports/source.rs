@@ -105,7 +105,8 @@ impl ReportSource {
 
 impl Source for ReportSource {
     fn knows(&self, company_id: &CompanyId) -> bool {
-        self.book.lock().reporting.definitions.thresholds.contains_key(company_id)
+        let book = self.book.lock();
+        book.lacks_definitions() || book.reporting.definitions.thresholds.contains_key(company_id)
     }
 
     fn time_zone(&self) -> String {

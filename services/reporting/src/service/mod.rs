@@ -76,6 +76,18 @@ pub struct ReportingApi {
     awaited: Option<CatchUp>,
 }
 
+/// NOT_FOUND, unless the definition may be in the part of the directory log that is not read yet.
+fn undefined(book: &ReportState, reason: &'static str, message: String) -> Status {
+    match book.lacks_definitions() {
+        true => status_of(
+            RejectionKind::Unavailable,
+            "NOT_CAUGHT_UP",
+            "reporting is still reading the configuration",
+        ),
+        false => status_of(RejectionKind::NotFound, reason, message),
+    }
+}
+
 impl ReportingApi {
     /// Fails while reports are being rebuilt and no earlier ones exist.
     fn complete(&self) -> Result<(), Status> {
@@ -90,7 +102,7 @@ impl ReportingApi {
         let company_id = company_of(text)?;
         self.complete()?;
         if !book.reporting.definitions.thresholds.contains_key(&company_id) {
-            return Err(status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company"));
+            return Err(undefined(book, "UNKNOWN_COMPANY", "no such company".to_owned()));
         }
         if !self.config.reports(&book.directory, &company_id, self.clock.now()) {
             let message = "another process reports this company: one whose reporting.cells has every cell that it has been in";
@@ -108,8 +120,7 @@ impl ReportingApi {
         if known.is_some_and(|it| it.company_id == *company_id) {
             return Ok(());
         }
-        let message = format!("{company_id} has no queue {queue_id}");
-        Err(status_of(RejectionKind::NotFound, "UNKNOWN_QUEUE", message))
+        Err(undefined(&book, "UNKNOWN_QUEUE", format!("{company_id} has no queue {queue_id}")))
     }
 
     /// Answers from `book`, and from `log` for the stories.
@@ -434,4 +445,21 @@ fn read_token(token: &str) -> Result<Option<(Timestamp, ContactId)>, Status> {
         let message = "page_token is not one that an answer gave";
         status_of(RejectionKind::InvalidArgument, "MALFORMED_PAGE_TOKEN", message)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use tonic::Code;
+    use trunkline_model::vocabulary::{Cell, LogName};
+
+    use super::*;
+
+    #[test]
+    fn nothing_is_called_unknown_before_the_directory_log_is_read() {
+        let (mut book, directory) = (ReportState::default(), (LogName::Directory, Cell(0)));
+        book.follow([directory, (LogName::Contacts, Cell(0))]);
+        assert_eq!(undefined(&book, "UNKNOWN_COMPANY", String::new()).code(), Code::Unavailable);
+        book.caught_up(directory);
+        assert_eq!(undefined(&book, "UNKNOWN_COMPANY", String::new()).code(), Code::NotFound);
+    }
 }
