@@ -37,11 +37,12 @@ use trunkline_proto::billing::v1::{
     PreviewInvoiceRequest, PreviewInvoiceResponse, RecordCostsRequest, RecordCostsResponse,
     ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork, WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
+use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
-use trunkline_runtime::owners::Owners;
+use trunkline_runtime::owners::{Owners, addresses};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
@@ -55,8 +56,8 @@ pub(crate) struct BillingApi {
     view: SharedView,
     clock: Clock,
     pages: Pages,
-    /// The address of reporting; empty when unknown.
-    reporting: String,
+    /// The processes of reporting; `None` when no address is configured.
+    reporting: Option<Owners>,
     /// Quality, which has the agents' bonuses, and the log that tells whether it runs.
     quality: Option<(Owners, SharedLog)>,
     /// The folder in which files are generated for sending.
@@ -72,7 +73,7 @@ impl BillingApi {
             view,
             clock,
             pages: Pages::default(),
-            reporting: String::new(),
+            reporting: None,
             quality: None,
             folder: std::env::temp_dir(),
             fonts: Arc::default(),
@@ -86,7 +87,12 @@ impl BillingApi {
             Owners::by_lease(platform, Identity::Quality, "quality", DEADLINE_DEFAULT),
             platform.log.clone(),
         ));
-        Self { reporting: platform.endpoints.reporting.clone(), quality, folder, ..self }
+        let configured = addresses(&platform.endpoints.reporting);
+        let reporting = (!configured.is_empty()).then(|| {
+            let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+            Owners::new(Identity::Reporting, "reports", configured, Some(agent_state), DEADLINE_DEFAULT)
+        });
+        Self { reporting, quality, folder, ..self }
     }
 
     /// Adds fonts for PDFs.

@@ -1,6 +1,6 @@
 //! A company's revenue and agent cost. The agents' time comes from reporting, and their bonuses from quality.
 
-use tonic::{Code, Request, Status};
+use tonic::{Request, Status};
 use trunkline_billing_rules::{AgentTime, InvoiceError, MarginError, margin};
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, LogName, Millis, Timestamp};
 use trunkline_proto::billing::v1::{GetMarginRequest, GetMarginResponse, MarginHour};
@@ -8,9 +8,8 @@ use trunkline_proto::quality::v1::ListBonusesRequest;
 use trunkline_proto::quality::v1::kpi_service_client::KpiServiceClient;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{ListTimesheetsRequest, TimesheetLine};
-use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, channel_to, status_of};
-use trunkline_runtime::owners::{ever_owned, select_cell};
-use trunkline_runtime::tls::Identity;
+use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
+use trunkline_runtime::owners::{Owners, ever_owned, select_cell};
 
 use super::issued::company;
 use super::{BillingApi, caught_up, refused};
@@ -33,7 +32,7 @@ pub(super) async fn get(bills: &BillingApi, request: GetMarginRequest) -> Result
             month.bounds(zone).ok_or_else(|| refused(&InvoiceError::UnknownZone(zone.to_owned())))?;
         (month, bounds.0, bounds.1.min(bills.clock.now().floor_to(QUARTER) + QUARTER))
     };
-    let time = time(&bills.reporting, from, to).await?;
+    let time = Box::pin(time(bills.reporting.as_ref(), from, to)).await?;
     let present = bills.present(&company_id, &month.to_string())?;
     let whose = company_id.clone();
     let margin = bills.ask(move |store, terms| {
@@ -96,20 +95,11 @@ fn not_known(error: &MarginError) -> Status {
 }
 
 /// What all agents did between two instants, by quarter-hour.
-async fn time(reporting: &str, from: Timestamp, to: Timestamp) -> Result<Vec<AgentTime>, Status> {
+async fn time(reporting: Option<&Owners>, from: Timestamp, to: Timestamp) -> Result<Vec<AgentTime>, Status> {
     let message = "billing does not know where reporting answers, which has the agents' time: see `endpoints.reporting`";
-    let mut answer = Err(status_of(RejectionKind::FailedPrecondition, "NO_REPORTING", message));
-    for address in reporting.split(',').map(str::trim).filter(|it| !it.is_empty()) {
-        answer = time_at(address, from, to).await;
-        if answer.as_ref().err().is_none_or(|status| status.code() != Code::Unavailable) {
-            break;
-        }
-    }
-    answer
-}
-
-async fn time_at(address: &str, from: Timestamp, to: Timestamp) -> Result<Vec<AgentTime>, Status> {
-    let client = ReportingServiceClient::new(channel_to(Identity::Reporting, address, DEADLINE_DEFAULT));
+    let reporting =
+        reporting.ok_or_else(|| status_of(RejectionKind::FailedPrecondition, "NO_REPORTING", message))?;
+    let client = ReportingServiceClient::new(reporting.channel(DEADLINE_DEFAULT));
     let mut client = client.max_decoding_message_size(ANSWER_BYTES_MAX);
     let (mut time, mut begin) = (Vec::new(), from);
     while begin < to {
