@@ -151,7 +151,7 @@ pub(crate) async fn own(
     owner.look_back(&mut inputs).await?;
     tracing::info!(%cell, %epoch, "billing is owned");
 
-    view.lock().fell_behind(cell, "prices what happened before");
+    view.lock().fell_behind(cell, "it is rating the work that ended before the takeover");
     view.lock().engagements.insert(cell, inputs.engagements.clone());
     let mut kept_at = Instant::now();
     if let Some(end) = log.end(LogName::Contacts, cell).await? {
