@@ -101,6 +101,12 @@ impl Problem {
                 let detail = format!("{service} does not answer now");
                 Self::new(StatusCode::SERVICE_UNAVAILABLE, &reason("UNAVAILABLE"), detail)
             }
+            // A status that a service sent has no source. This one is from a connection that broke during the request.
+            Code::Unknown | Code::Internal if std::error::Error::source(status).is_some() => Self::new(
+                StatusCode::SERVICE_UNAVAILABLE,
+                "UNAVAILABLE",
+                format!("the connection to {service} broke"),
+            ),
             Code::Ok | Code::Unknown | Code::Internal | Code::DataLoss => {
                 // The details are for us, not for the client.
                 tracing::error!(service, code = ?status.code(), message = status.message(), "service failed");
@@ -144,5 +150,18 @@ impl IntoResponse for Problem {
             headers.insert(ALLOW, allow);
         }
         response
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_connection_that_breaks_is_no_internal_error() {
+        let http = |status: Status| Problem::of("billing", &status).into_response().status();
+        let reset = std::io::Error::from(std::io::ErrorKind::ConnectionReset);
+        assert_eq!(http(Status::from_error(Box::new(reset))), StatusCode::SERVICE_UNAVAILABLE);
+        assert_eq!(http(Status::internal("a bug")), StatusCode::INTERNAL_SERVER_ERROR);
     }
 }
