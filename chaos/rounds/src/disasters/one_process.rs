@@ -66,8 +66,16 @@ pub async fn fill_disk(stage: &mut Stage) -> Result<Value, Failure> {
     fill(&ballast, 0)?;
     stage.refuses("media", "is full").await?;
     // Whatever fills the disk takes the process's reserve too, so that nothing at all can be written.
-    fill(&ballast, 0)?;
-    stage.refuses("agent-state", "waits for room").await?;
+    // The process frees blocks of its own meanwhile, so the ballast goes on growing.
+    let filling = async {
+        while fill(&ballast, 0).is_ok() {
+            tokio::time::sleep(std::time::Duration::from_millis(200)).await;
+        }
+    };
+    tokio::select! {
+        refused = stage.refuses("agent-state", "waits for room") => refused?,
+        () = filling => return Err(Failure::new("could not fill the disk")),
+    }
     leaving.hang_up().await?;
     demand(stage.dial().await.is_err(), "a call was taken on a full disk")?;
     stage.still_talks(&staying).await?;
