@@ -119,7 +119,7 @@ pub async fn lose_kafka(stage: &mut Stage) -> Result<Value, Failure> {
     replace_kafka(stage).await?;
 
     until("topics", async || stage.trunkline.demand(&["topics", "create", "--replicas", "1"]).await).await?;
-    let lost = format!("the documents {} to {last_number} of seller sel_rescue", last_number - 1);
+    let lost = format!("the invoice numbers {} to {last_number} of seller sel_rescue", last_number - 1);
     let report = stage
         .recover(&[], &["restored: ", "lost: whatever the cluster did after", "contacts in progress", &lost])
         .await?;

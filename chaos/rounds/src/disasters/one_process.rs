@@ -24,6 +24,12 @@ pub async fn restore_backup(stage: &mut Stage) -> Result<Value, Failure> {
         unknown.stderr.contains("--last-invoice"),
         format!("invoice numbers could be used twice: {unknown:?}"),
     )?;
+    let mistyped =
+        stage.trunkline.run(&["recover", "--from", &backup, "--last-invoice", "sel_rescu=9"]).await?;
+    demand(
+        mistyped.stderr.contains("no number for sel_rescue"),
+        format!("a mistyped seller passed: {mistyped:?}"),
+    )?;
     let flags = ["--from", &backup, "--last-invoice", &format!("sel_rescue={last_number}")];
     let report = stage
         .recover(

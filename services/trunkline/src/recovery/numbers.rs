@@ -1,9 +1,11 @@
 //! Finds the invoice numbers that lost records may have used.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_model::facts::BillingFact;
-use trunkline_model::vocabulary::{Cell, SellerId};
+use trunkline_model::facts::{BillingFact, DirectoryFact};
+use trunkline_model::vocabulary::{Cell, LogName, Position, SellerId};
+use trunkline_proto::convert::WireFact as _;
+use trunkline_runtime::event_log::archive::Archive;
 use trunkline_runtime::event_log::history::recoveries;
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
@@ -18,8 +20,45 @@ pub(super) fn parse(text: &str) -> Result<(String, u64), String> {
     let seller = SellerId::parse(seller).map_err(|error| error.to_string())?;
     let number = number
         .parse::<u32>()
-        .map_err(|_| format!("`{number}` is not an invoice number without its prefix"))?;
+        .map_err(|_| format!("`{number}`: expected the number without its prefix, such as 117"))?;
     Ok((seller.to_string(), number.into()))
+}
+
+/// The sellers of the newest configuration, which is in the log or in the archive with the most of the directory log.
+pub(super) async fn sellers(whole: &SharedLog, archives: &[&Archive]) -> Result<BTreeSet<String>, LogError> {
+    let mut sellers = BTreeSet::new();
+    let mut fold = |fact: &DirectoryFact| {
+        if let DirectoryFact::OperatorDefined(operator) = fact {
+            sellers = operator.sellers.iter().map(|it| it.seller_id.to_string()).collect();
+        }
+    };
+    let mut reader = FactReader::<DirectoryFact>::open(whole, Cell(0), ReadFrom::Start).await?;
+    let end = reader.fold_to_end(|it| it.outcome.facts.iter().for_each(|it| fold(&it.fact))).await?;
+    let mut next = end.map_or(0, |end| end.0 + 1);
+    for archive in archives {
+        let mut reader = archive.reader(LogName::Directory, Cell(0), Position(next)).await?;
+        while let Some(records) = reader.next().await? {
+            for stored in records {
+                next = stored.position.0 + 1;
+                // Fence records hold no facts.
+                let outcome = DirectoryFact::decode_outcome(&stored.record.payload);
+                outcome.iter().flat_map(|it| &it.facts).for_each(|it| fold(&it.fact));
+            }
+        }
+    }
+    Ok(sellers)
+}
+
+/// Refuses `--last-invoice` unless it names every seller: a mistyped id would leave the real seller's numbers free.
+pub(super) fn check_named(sellers: &BTreeSet<String>, named: &[(String, u64)]) -> Result<(), String> {
+    let unnamed = sellers.iter().filter(|seller| named.iter().all(|(it, _)| it != *seller));
+    match unnamed.cloned().collect::<Vec<_>>().as_slice() {
+        [] => Ok(()),
+        unnamed => Err(format!(
+            "--last-invoice names no number for {}; name each seller, with 0 for one that has issued nothing",
+            unnamed.join(", ")
+        )),
+    }
 }
 
 impl UsedNumbers {
@@ -58,5 +97,22 @@ impl UsedNumbers {
             (seller, (first, last))
         });
         Ok(missing.filter(|(_, (first, last))| first <= last).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mistyped_seller_does_not_stand_for_the_real_one() {
+        let sellers = BTreeSet::from(["sel_north".to_owned(), "sel_south".to_owned()]);
+        let check = |flags: &[&str]| {
+            check_named(&sellers, &Vec::from_iter(flags.iter().map(|it| parse(it).unwrap())))
+        };
+        assert!(check(&["sel_nort=7", "sel_south=2"]).unwrap_err().contains("no number for sel_north;"));
+        assert_eq!(check(&["sel_north=7", "sel_south=0"]), Ok(()));
+        // A seller that only the lost records defined.
+        assert_eq!(check(&["sel_north=7", "sel_south=0", "sel_new=1"]), Ok(()));
     }
 }

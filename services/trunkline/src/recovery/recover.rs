@@ -22,7 +22,7 @@ use trunkline_runtime::id_generator::IdGenerator;
 
 use super::losses::Interrupted;
 use super::numbers::{self, UsedNumbers};
-use super::restore::{Appender, Difference, differences, last_records, partitions, restore};
+use super::restore::{Appender, Difference, differences, last_records, partitions, restore, shortfall};
 use super::stores::Stores;
 use super::{ClusterArgs, backup_place, failed, failed_at, manifest};
 use crate::config::apply::author;
@@ -222,8 +222,17 @@ async fn recover(
 ) -> Result<(), Failure> {
     let (found, log_is_older) = ask_voters(&args.cluster, section.kind).await?;
     let archive = sources.last().filter(|_| !section.archive.is_empty());
-    let mut plan = Vec::new();
+    let archives: Vec<&Archive> = sources.iter().map(|it| &it.archive).collect();
+    let mut plan: Vec<(&Source, Difference)> = Vec::new();
     for source in sources {
+        if let Some(point) = source.point.as_ref().filter(|it| !it.recovering && !args.keep_log)
+            && let Some(found) = shortfall(log, &archives, point).await.map_err(failed)?
+        {
+            return Err(Failure::world(format!(
+                "{} is incomplete: it has {found}; copy the missing files, or delete its `recent/point.json` to restore what is there",
+                source.name
+            )));
+        }
         plan.extend(lacking(args, log, source).await?.into_iter().map(|it| (source, it)));
     }
     let unfinished = archive.and_then(|it| it.point.as_ref()).is_some_and(|point| point.recovering);
@@ -237,10 +246,18 @@ async fn recover(
     }
     let (used, complete, newer_ledger) = used_numbers(args, log, sources, archive).await?;
     let log_lost = log_is_older || newer_ledger || unfinished || backup.is_some() || !plan.is_empty();
-    if log_lost && !complete && !args.dry_run {
+    if log_lost && !complete && !args.last_invoice.is_empty() {
+        let whole = section.whole(log.clone(), &section.cluster);
+        let sellers = numbers::sellers(&whole, &archives).await.map_err(failed)?;
+        numbers::check_named(&sellers, &args.last_invoice).map_err(Failure::usage)?;
+    } else if log_lost && !complete && !args.dry_run {
         return Err(Failure::usage(
             "the lost records may hold invoices, and neither the archive nor a ledger knows their numbers; name each seller's last with --last-invoice, or give --no-later-invoices",
         ));
+    }
+    match section.kind {
+        LogKind::Embedded => println!("target: the log in {}", args.cluster.data.join(LOG_DIR).display()),
+        LogKind::Kafka => println!("target: the topics of {} at {}", section.cluster, section.brokers),
     }
     print_plan(&plan, args.keep_log);
     if args.dry_run {
@@ -298,8 +315,10 @@ async fn recover(
     recovery.report.extend(Interrupted::read(&whole).await.map_err(failed)?.lines(until));
     recovery.skipped_numbers = used.missing_in(&whole).await.map_err(failed)?;
     for (seller, (first, last)) in &recovery.skipped_numbers {
+        let numbers =
+            if first == last { format!("number {first}") } else { format!("numbers {first} to {last}") };
         recovery.report.push(format!(
-            "lost: the documents {first} to {last} of seller {seller}, which may have been sent; the next number is {}",
+            "lost: the invoice {numbers} of seller {seller}, which may have been used; the next number is {}",
             last + 1
         ));
     }
@@ -333,7 +352,7 @@ async fn lacking(args: &RecoverArgs, log: &SharedLog, source: &Source) -> Result
     }
 }
 
-/// The invoice numbers that are known outside the log, whether those are all, and whether a ledger has read more than the log has.
+/// The invoice numbers that are known outside the log, whether those are all without `--last-invoice`, and whether a ledger has read more than the log has.
 async fn used_numbers(
     args: &RecoverArgs,
     log: &SharedLog,
@@ -364,7 +383,7 @@ async fn used_numbers(
             Err(error) => return Err(Failure::world(error_chain(&error))),
         }
     }
-    Ok((used, noted || has_ledger || args.no_later_invoices || !args.last_invoice.is_empty(), newer))
+    Ok((used, noted || has_ledger || args.no_later_invoices, newer))
 }
 
 fn print_plan(plan: &[(&Source, Difference)], keep_log: bool) {

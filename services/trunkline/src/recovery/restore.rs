@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use prost::Message as _;
 use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
 use trunkline_proto::envelope::v1 as wire;
-use trunkline_runtime::event_log::archive::{Archive, record_at, record_count};
+use trunkline_runtime::event_log::archive::{Archive, RecoveryPoint, record_at, record_count};
 use trunkline_runtime::event_log::{AppendTicket, LogError, ReadFrom, Record, SharedLog};
 
 use super::failed;
@@ -66,6 +66,25 @@ pub(super) async fn differences(log: &SharedLog, archive: &Archive) -> Result<Ve
         }
     }
     Ok(found)
+}
+
+/// The first partition of which neither the plain `log` nor any of `archives` has all that `point` promises, as a phrase.
+pub(super) async fn shortfall(
+    log: &SharedLog,
+    archives: &[&Archive],
+    point: &RecoveryPoint,
+) -> Result<Option<String>, LogError> {
+    for end in &point.ends {
+        let (Some(name), cell) = (LogName::parse(&end.log), Cell(end.cell)) else { continue };
+        let mut count = record_count(log, name, cell).await?;
+        for archive in archives {
+            count = count.max(archive.record_count(name, cell).await?);
+        }
+        if count <= end.position {
+            return Ok(Some(format!("{count} of the {} records of {name}/{cell}", end.position + 1)));
+        }
+    }
+    Ok(None)
 }
 
 /// Appends records that must land at consecutive positions.
@@ -217,6 +236,15 @@ mod tests {
         }
         let point = archive.recovery_point().await.unwrap().unwrap();
         assert_eq!(point.mismatch(&lost).await, None);
+
+        // A copy that lacks a file.
+        assert_eq!(shortfall(&older, &[&archive], &point).await, Ok(None));
+        let (recent, aside) = (dir.path().join("test/recent/contacts-1.piece"), dir.path().join("aside"));
+        std::fs::rename(&recent, &aside).unwrap();
+        let lacking = shortfall(&older, &[&archive], &point).await.unwrap().unwrap();
+        assert!(lacking.ends_with(" of the 700 records of contacts/1"), "{lacking}");
+        assert_eq!(shortfall(&lost, &[&archive], &point).await, Ok(None));
+        std::fs::rename(&aside, &recent).unwrap();
 
         append(&older, 0..25, "same").await;
         assert!(point.mismatch(&older).await.unwrap().contains("contacts/1 has 25 records, and had 700"));

@@ -22,7 +22,8 @@ use super::{failed_at, usage};
 use crate::Failure;
 
 /// The files of an all-in-one process that cannot be made again, by their paths in its data directory.
-const FILES: [&str; 3] = ["node_id", "keys/master.key", "media/recordings/key"];
+const FILES: [&str; 3] = ["node_id", MASTER_KEY, "media/recordings/key"];
+const MASTER_KEY: &str = "keys/master.key";
 /// Objects that are copied at a time.
 const COPY_COUNT: usize = 8;
 
@@ -113,8 +114,12 @@ impl Stores {
                 (name, count) => format!("restored: {count} files of {name}"),
             }));
         }
+        let has_keys = !backup.walk("keys").await.map_err(failed_at("keys"))?.is_empty();
         for (name, path) in self.files().filter(|(_, path)| !path.exists()) {
             match backup.get(&format!("files/{name}")).await {
+                Err(PlaceError::Missing) if name == MASTER_KEY && has_keys => lines.push(format!(
+                    "missing: {MASTER_KEY}; unless the settings name the master key, personal data cannot be read without it"
+                )),
                 Err(PlaceError::Missing) => {}
                 content => {
                     std::fs::create_dir_all(path.parent().unwrap_or(&path))?;
@@ -303,5 +308,10 @@ mod tests {
             [message, "keys/master.key", "keys/store/companies/cmp_a", key]
         );
         assert_eq!(std::fs::read_to_string(new.join(message)).unwrap(), "the second");
+
+        std::fs::remove_file(place.path().join("files").join(MASTER_KEY)).unwrap();
+        std::fs::remove_file(new.join(MASTER_KEY)).unwrap();
+        let lines = stores(new).restore(&backup).await.ok().unwrap();
+        assert!(lines.last().unwrap().starts_with("missing: keys/master.key"), "{lines:?}");
     }
 }
