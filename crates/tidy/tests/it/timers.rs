@@ -86,7 +86,9 @@ fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
     for (path, text) in
         named(&["rs"]).into_iter().filter(|(path, _)| way.iter().any(|it| path.starts_with(it)))
     {
-        let asleep = code(&text).filter(|(_, line)| line.contains("sleep") || line.contains("interval("));
+        // A timer takes its period, so `interval()` only reads one.
+        let ticks = |line: &str| line.contains("interval(") && !line.contains("interval()");
+        let asleep = code(&text).filter(|(_, line)| line.contains("sleep") || ticks(line));
         let count = asleep.filter(|(_, line)| line.contains('(') && !line.contains("fn ")).count();
         let known = ASLEEP.iter().find(|(file, ..)| *file == path).map_or(0, |(_, count, _)| *count);
         seen.insert(path.clone());
