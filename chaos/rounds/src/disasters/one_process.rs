@@ -82,7 +82,8 @@ pub async fn fill_disk(stage: &mut Stage) -> Result<Value, Failure> {
         refused = stage.refuses("agent-state", "waits for room") => refused?,
         () = filling => return Err(Failure::new("could not fill the disk")),
     }
-    leaving.hang_up().await?;
+    // The answer to a BYE waits until the call's end is stored. `all_ended` checks that it is, later.
+    drop(leaving.hang_up().await);
     demand(stage.dial().await.is_err(), "a call was taken on a full disk")?;
     stage.still_talks(&staying).await?;
 
