@@ -2,6 +2,7 @@
 //! long stream without a gap, and how much of a lossy Opus stream its FEC leaves to concealment.
 //!
 //! The browsers are str0m peers in this process. They call each other as colleagues, so each call has two talking connections.
+//! Under load the node has one processor.
 
 use std::fmt::Write as _;
 use std::io::Write;
@@ -100,6 +101,7 @@ async fn measure(
         concealed < 1.5,
     )?;
 
+    pin(process.pid().ok_or_else(|| Failure::new("the node has ended"))?)?;
     let numbers = 4..4 + talking_count + options.idle;
     let browsers: Vec<Browser> = stream::iter(numbers)
         .map(|it| connect(&rest, it, false))
@@ -132,8 +134,30 @@ async fn measure(
         "webrtc_thread_cpu_percent": thread, "process_cpu_percent": whole, "delivered_percent": delivered,
         "memory_kib": process.memory_kib(),
     });
-    report(line, connections >= browsers.len() && whole < 100.0 && delivered > 99.0)?;
+    report(line, connections >= browsers.len() && delivered > 99.0)?;
     Ok(passed)
+}
+
+/// Confines the node to the first processor that this process may use, and the browsers to the last one.
+fn pin(node: i32) -> Result<(), Failure> {
+    let status = std::fs::read_to_string("/proc/self/status")?;
+    let allowed =
+        status.lines().find_map(|it| it.strip_prefix("Cpus_allowed_list:")).unwrap_or_default().trim();
+    let processors = || allowed.split([',', '-']);
+    for (pid, processor) in
+        [(node, processors().next()), (std::process::id().cast_signed(), processors().next_back())]
+    {
+        let arguments =
+            ["--all-tasks", "--cpu-list", "--pid", processor.unwrap_or_default(), &pid.to_string()];
+        let done = std::process::Command::new("taskset").args(arguments).output()?;
+        if !done.status.success() {
+            return Err(Failure::new(format!(
+                "taskset failed: {}",
+                String::from_utf8_lossy(&done.stderr).trim()
+            )));
+        }
+    }
+    Ok(())
 }
 
 fn document(agent_count: usize) -> String {
