@@ -11,8 +11,10 @@ use std::convert::Infallible;
 use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use tokio::sync::Mutex;
 use trunkline_model::vocabulary::Millis;
 
 use super::owner::{ColdStandby, OwnerSpec, hold};
@@ -22,7 +24,8 @@ use crate::health::Component;
 use crate::platform::Platform;
 use crate::shutdown::Shutdown;
 use crate::store::{
-    FileCopies, LazyDownload, Schema, StoreError, StoreFile, discard_unfinished, is_downloading, rebuild_path,
+    FileCopies, LazyDownload, Schema, StoreError, StoreFile, UploadedCopy, discard_unfinished,
+    is_downloading, rebuild_path,
 };
 
 /// The pause after a failed checkpoint.
@@ -30,7 +33,7 @@ const CHECKPOINT_RETRY: Duration = Duration::from_secs(2);
 /// The pause after a failed rebuild. It doubles up to the maximum.
 const REBUILD_RETRY_MIN: Duration = Duration::from_secs(5);
 const REBUILD_RETRY_MAX: Duration = Duration::from_secs(60);
-/// How often the lease holder checks whether a copy is due.
+/// The longest time between two checks whether a copy is due.
 const COPY_CHECK_EVERY: Duration = Duration::from_secs(5);
 /// The pause after a copy is so many times as long as the copy took.
 const COPY_PAUSE_FACTOR: u32 = 20;
@@ -52,7 +55,8 @@ pub trait StoreService: Send + Sync + 'static {
     /// How many records the store has folded; `None` while it is catching up, when an older copy is as good.
     fn record_count(&self) -> Option<u64>;
 
-    /// Makes everything durable that was folded. After a failure it leaves the store ready for another attempt.
+    /// Makes everything durable that was folded. After a failure it leaves the store ready for another attempt. The host runs one
+    /// at a time, and never drops one.
     fn checkpoint(&self) -> impl Future<Output = Result<(), StoreError<Self::Schema>>> + Send;
 
     /// Resolves when a checkpoint is needed before its time. Cancel-safe.
@@ -65,6 +69,16 @@ pub trait StoreService: Send + Sync + 'static {
         std::future::ready(())
     }
 
+    /// Copies the file on this disk. No checkpoint runs meanwhile.
+    fn copy_to(&self, path: PathBuf) -> impl Future<Output = Result<(), StoreError<Self::Schema>>> + Send {
+        let file = self.file();
+        async {
+            tokio::task::spawn_blocking(move || file.copy_to(&path))
+                .await
+                .unwrap_or(Err(StoreError::Panicked))
+        }
+    }
+
     /// Folds the logs into a new store at `path`, while checkpoints of the old one go on. `progress` takes remarks for the operator.
     fn rebuild(
         &self,
@@ -72,7 +86,7 @@ pub trait StoreService: Send + Sync + 'static {
         progress: &Component,
     ) -> impl Future<Output = Result<(), Self::RebuildError>> + Send;
 
-    /// Switches queries to the store at `rebuilt`. No checkpoint starts meanwhile. A failure ends the service.
+    /// Switches queries to the store at `rebuilt`. No checkpoint runs meanwhile. A failure ends the service.
     fn switch(&self, rebuilt: &Path) -> impl Future<Output = Result<(), StoreError<Self::Schema>>> + Send;
 }
 
@@ -118,9 +132,24 @@ impl StoreHost {
         service: T,
         serving: impl Future<Output = O>,
     ) -> Result<O, StoreError<T::Schema>> {
-        let service = Arc::new(service);
-        self.spawn_copies(&service);
-        if let Some(download) = self.download.clone() {
+        let (platform, shutdown) = (self.platform.clone(), self.shutdown.clone());
+        let store = Arc::new(self.host(service));
+        if platform.log.snapshots().is_some() {
+            // One process at a time copies the store.
+            let resource = format!("copies/{}", store.copy_name());
+            let lease = OwnerSpec { resource, address: String::new(), ttl: COPY_LEASE_TTL };
+            let store = Arc::clone(&store);
+            shutdown.clone().spawn("copies", async move {
+                let tenure = |_, _| async { Ok::<(), Infallible>(match store.copy_when_due().await {}) };
+                hold(&platform, &lease, &shutdown, |_| {}, ColdStandby::begin, tenure).await;
+            });
+        }
+        store.run(serving).await
+    }
+
+    /// The store of a service that has a lease of its own under which to copy it.
+    pub(crate) fn host<T: StoreService>(self, service: T) -> HostedStore<T> {
+        if let Some(download) = self.download {
             let (rebuild, shutdown) = (service.file().rebuild().clone(), self.shutdown.clone());
             self.shutdown.spawn("store/download", async move {
                 tokio::select! {
@@ -129,27 +158,72 @@ impl StoreHost {
                 }
             });
         }
+        HostedStore {
+            service: Arc::new(service),
+            spec: self.spec,
+            snapshots: self.platform.log.snapshots(),
+            busy: Arc::default(),
+            copied_count: AtomicU64::new(0),
+        }
+    }
+}
+
+/// An open store.
+pub(crate) struct HostedStore<T> {
+    service: Arc<T>,
+    spec: StoreSpec,
+    snapshots: Option<Snapshots>,
+    /// Held by the checkpoint, copy or switch that is under way.
+    busy: Arc<Mutex<()>>,
+    /// The record count of the last copy that this process made.
+    copied_count: AtomicU64,
+}
+
+impl<T: StoreService> HostedStore<T> {
+    /// As [`StoreHost::run`], without copies.
+    pub async fn run<O>(&self, serving: impl Future<Output = O>) -> Result<O, StoreError<T::Schema>> {
         let output = tokio::select! {
             biased;
             output = serving => output,
-            error = Box::pin(self.host(&*service)) => return Err(error),
+            error = Box::pin(self.keep()) => return Err(error),
         };
         // The next start folds again what is not stored.
-        if let Err(error) = service.checkpoint().await {
+        if let Err(error) = self.checkpoint().await {
             tracing::warn!(reason = error_chain(&error), "{} is behind at the end", T::Schema::NAME);
         }
-        service.file().close();
+        self.service.file().close();
         Ok(output)
     }
 
-    async fn host<T: StoreService>(&self, service: &T) -> StoreError<T::Schema> {
-        let rebuilt = rebuild_path(&self.spec.path);
+    /// Runs one checkpoint, copy or switch at a time, each to its end. The blocking write of a dropped future goes on, so a lock
+    /// that the caller held would let the next one overlap it.
+    async fn exclusively<W>(&self, work: impl FnOnce(Arc<T>) -> W) -> Result<(), StoreError<T::Schema>>
+    where
+        W: Future<Output = Result<(), StoreError<T::Schema>>> + Send + 'static,
+    {
+        let busy = Arc::clone(&self.busy).lock_owned().await;
+        let work = Box::pin(work(Arc::clone(&self.service)));
+        let task = tokio::spawn(async move {
+            let _busy = busy;
+            work.await
+        });
+        task.await.unwrap_or(Err(StoreError::Panicked))
+    }
+
+    async fn checkpoint(&self) -> Result<(), StoreError<T::Schema>> {
+        self.exclusively(|service| async move { service.checkpoint().await }).await
+    }
+
+    async fn keep(&self) -> StoreError<T::Schema> {
         loop {
+            let rebuilt = rebuild_path(&self.spec.path);
             tokio::select! {
-                never = self.checkpoints(service) => match never {},
-                () = self.rebuild(service, &rebuilt) => {}
+                never = self.checkpoints() => match never {},
+                () = self.rebuild(&rebuilt) => {}
             }
-            if let Err(error) = service.switch(&rebuilt).await {
+            if let Err(error) =
+                self.exclusively(|service| async move { service.switch(&rebuilt).await }).await
+            {
                 return error;
             }
             self.spec.health.ready();
@@ -158,13 +232,13 @@ impl StoreHost {
         }
     }
 
-    async fn checkpoints<T: StoreService>(&self, service: &T) -> Infallible {
-        let (name, mut failing) = (T::Schema::NAME, false);
+    async fn checkpoints(&self) -> Infallible {
+        let (service, name, mut failing) = (&self.service, T::Schema::NAME, false);
         loop {
             if !failing {
                 service.maintain().await;
             }
-            match service.checkpoint().await {
+            match self.checkpoint().await {
                 Ok(()) if failing => {
                     tracing::info!("{name} is written again");
                     self.spec.health.ready();
@@ -188,12 +262,12 @@ impl StoreHost {
     }
 
     /// Waits until a rebuild is requested, and ends when it is complete.
-    async fn rebuild<T: StoreService>(&self, service: &T, path: &Path) {
-        let signal = service.file().rebuild().clone();
+    async fn rebuild(&self, path: &Path) {
+        let signal = self.service.file().rebuild().clone();
         signal.requested().await;
         let (name, progress, mut pause) = (T::Schema::NAME, &self.spec.rebuild_health, REBUILD_RETRY_MIN);
         tracing::info!("{name} is built anew; the old one answers until then");
-        while let Err(error) = service.rebuild(path, progress).await {
+        while let Err(error) = self.service.rebuild(path, progress).await {
             let reason = error_chain(&error);
             tracing::warn!(reason, "{name} could not be built anew; the old one goes on answering");
             progress.ready_with(format!("could not be built anew: {reason}"));
@@ -202,19 +276,54 @@ impl StoreHost {
         }
     }
 
-    /// One process at a time copies the store, under a lease.
-    fn spawn_copies<T: StoreService>(&self, service: &Arc<T>) {
-        let Some(snapshots) = self.platform.log.snapshots() else { return };
-        let name = format!("{}.v{}", self.spec.copy_name, T::Schema::VERSION);
-        let lease =
-            OwnerSpec { resource: format!("copies/{name}"), address: String::new(), ttl: COPY_LEASE_TTL };
-        let (platform, shutdown, service) =
-            (self.platform.clone(), self.shutdown.clone(), Arc::clone(service));
-        let every_count = self.spec.copy_every_count;
-        self.shutdown.spawn("copies", async move {
-            let tenure = |_, _| copy_when_due(&*service, snapshots.clone(), &name, every_count);
-            hold(&platform, &lease, &shutdown, |_| {}, ColdStandby::begin, tenure).await;
-        });
+    fn copy_name(&self) -> String {
+        format!("{}.v{}", self.spec.copy_name, T::Schema::VERSION)
+    }
+
+    /// Copies the store to the archive after enough new records. The caller holds a lease.
+    pub async fn copy_when_due(&self) -> Infallible {
+        let Some(snapshots) = self.snapshots.clone() else { return std::future::pending().await };
+        let (name, check_every) = (self.copy_name(), COPY_CHECK_EVERY.min(self.spec.checkpoint_every * 5));
+        let (mut copies, mut pause) = (FileCopies::new(snapshots, &name), Duration::ZERO);
+        loop {
+            tokio::time::sleep(check_every.max(pause)).await;
+            if is_downloading(&self.spec.path) {
+                continue;
+            }
+            let count = self.service.record_count().unwrap_or(0);
+            if count < self.copied_count.load(Ordering::Relaxed) + self.spec.copy_every_count {
+                continue;
+            }
+            let began = Instant::now();
+            match self.copy(&mut copies).await {
+                Ok(UploadedCopy { byte_count: bytes, part_count, written_count }) => {
+                    self.copied_count.store(count, Ordering::Relaxed);
+                    tracing::info!(name, bytes, part_count, written_count, "copied a store");
+                }
+                Err(reason) => {
+                    tracing::warn!(
+                        name,
+                        reason,
+                        "store could not be copied; an empty disk takes longer to start"
+                    );
+                }
+            }
+            pause = began.elapsed() * COPY_PAUSE_FACTOR;
+        }
+    }
+
+    /// Checkpoints wait only for the copy on this disk. The parts that changed are uploaded from there.
+    async fn copy(&self, copies: &mut FileCopies) -> Result<UploadedCopy, String> {
+        let local = self.spec.path.with_extension("copy");
+        let target = local.clone();
+        let copied = self.exclusively(|service| async move { service.copy_to(target).await }).await;
+        let uploaded = match copied {
+            Ok(()) => copies.upload(&local).await,
+            Err(error) => Err(error_chain(&error)),
+        };
+        // The next copy replaces it if it cannot be deleted now.
+        let _ = std::fs::remove_file(&local);
+        uploaded
     }
 }
 
@@ -238,50 +347,4 @@ async fn download<S: Schema>(platform: &Platform, spec: &StoreSpec) -> Option<Ar
         }
     }
     None
-}
-
-/// Never ends.
-async fn copy_when_due<T: StoreService>(
-    service: &T,
-    snapshots: Snapshots,
-    name: &str,
-    every_count: u64,
-) -> Result<(), Infallible> {
-    let mut copies = FileCopies::new(snapshots, name);
-    let (mut copied_count, mut pause) = (0, Duration::ZERO);
-    loop {
-        tokio::time::sleep(COPY_CHECK_EVERY.max(pause)).await;
-        let (count, file) = (service.record_count().unwrap_or(0), service.file());
-        if count < copied_count + every_count || is_downloading(file.path()) {
-            continue;
-        }
-        let began = Instant::now();
-        match copy(file, &mut copies, name).await {
-            Ok(()) => copied_count = count,
-            Err(reason) => {
-                tracing::warn!(
-                    name,
-                    reason,
-                    "store could not be copied; an empty disk takes longer to start"
-                );
-            }
-        }
-        pause = began.elapsed() * COPY_PAUSE_FACTOR;
-    }
-}
-
-/// Writers wait only for the copy on this disk. The parts that changed are uploaded from there.
-async fn copy<S: Schema>(file: StoreFile<S>, copies: &mut FileCopies, name: &str) -> Result<(), String> {
-    let local = file.path().with_extension("copy");
-    let target = local.clone();
-    let copied = tokio::task::spawn_blocking(move || file.copy_to(&target)).await;
-    copied.map_err(|error| error.to_string())?.map_err(|error| error_chain(&error))?;
-    let uploaded = copies.upload(&local).await;
-    // The next copy replaces it if it cannot be deleted now.
-    let _ = std::fs::remove_file(&local);
-    let uploaded = uploaded?;
-    let (bytes, part_count, written_count) =
-        (uploaded.byte_count, uploaded.part_count, uploaded.written_count);
-    tracing::info!(name, bytes, part_count, written_count, "copied a store");
-    Ok(())
 }

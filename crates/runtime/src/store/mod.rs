@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use redb::{Database, DatabaseError, TableDefinition, TableError, WriteTransaction};
 
-pub(crate) use self::copies::FileCopies;
+pub(crate) use self::copies::{FileCopies, UploadedCopy};
 pub use self::error::{RowError, StoreError};
 pub use self::file::{RebuildSignal, StoreFile};
 pub(crate) use self::lazy_download::{LazyDownload, discard_unfinished};
