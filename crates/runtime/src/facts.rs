@@ -5,12 +5,14 @@
 //! and the state, and begins again with a new epoch.
 
 use std::marker::PhantomData;
+use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use bytes::Bytes;
 use parking_lot::Mutex;
 use trunkline_model::facts::{Delivered, Outcome};
-use trunkline_model::vocabulary::{Cell, Epoch, Position};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_proto::convert::WireFact;
 
 use crate::error_chain;
@@ -25,15 +27,100 @@ pub const TRACEPARENT: &str = "traceparent";
 /// A reader yields after this many bytes: otherwise a long log would block, for seconds, a thread that also renews leases.
 const BYTES_AT_ONCE: usize = 64 * 1024;
 
+/// An outcome as a writer appends it.
+pub(crate) struct EncodedOutcome {
+    pub log: LogName,
+    traceparent: Option<String>,
+    payload: Bytes,
+}
+
+impl EncodedOutcome {
+    pub fn new<F: WireFact>(outcome: &Outcome<F>) -> Self {
+        let traceparent = outcome.facts.iter().map(|f| &f.meta.traceparent).find(|text| !text.is_empty());
+        Self { log: F::LOG, traceparent: traceparent.cloned(), payload: F::encode_outcome(outcome) }
+    }
+}
+
 /// The one writer of a lane in one epoch. It numbers the records; a failure poisons it permanently, so that no gap can arise.
-pub struct FactWriter<F> {
+pub struct LaneWriter {
     log: SharedLog,
+    name: LogName,
     cell: Cell,
     lane: String,
     epoch: Epoch,
     next_sequence: u64,
     poisoned: Arc<AtomicBool>,
-    facts: PhantomData<fn(F)>,
+}
+
+impl LaneWriter {
+    /// As [`FactWriter::open_with`].
+    pub(crate) async fn open(
+        log: &SharedLog,
+        name: LogName,
+        cell: Cell,
+        fence: Record,
+    ) -> Result<(Self, Position), LogError> {
+        let (lane, epoch) = (fence.lane.clone(), fence.epoch);
+        let position = log.append(name, cell, fence)?.await?;
+        Ok((
+            Self { log: log.clone(), name, cell, lane, epoch, next_sequence: 1, poisoned: Arc::default() },
+            position,
+        ))
+    }
+
+    /// As [`FactWriter::append`].
+    pub(crate) fn append_encoded(&mut self, outcome: EncodedOutcome) -> Result<AppendTicket, LogError> {
+        if self.poisoned() {
+            return Err(LogError::Interrupted { log: self.name, cell: self.cell, lane: self.lane.clone() });
+        }
+        let record = Record {
+            lane: self.lane.clone(),
+            epoch: self.epoch,
+            sequence: self.next_sequence,
+            headers: outcome.traceparent.map(|text| (TRACEPARENT.to_owned(), text)).into_iter().collect(),
+            payload: outcome.payload,
+        };
+        match self.log.append(self.name, self.cell, record) {
+            Ok(ticket) => {
+                self.next_sequence += 1;
+                Ok(ticket.poisoning(self.poisoned.clone()))
+            }
+            Err(error @ (LogError::Overloaded { .. } | LogError::TooLarge { .. })) => Err(error),
+            Err(error) => {
+                self.poisoned.store(true, Ordering::Release);
+                Err(error)
+            }
+        }
+    }
+
+    /// Whether an append was seen to fail. The owner then drops its state and begins again.
+    pub fn poisoned(&self) -> bool {
+        self.poisoned.load(Ordering::Acquire)
+    }
+
+    /// How many outcomes were appended under this epoch.
+    pub fn appended_count(&self) -> u64 {
+        self.next_sequence - 1
+    }
+
+    pub fn lane(&self) -> &str {
+        &self.lane
+    }
+
+    pub fn epoch(&self) -> Epoch {
+        self.epoch
+    }
+}
+
+/// A [`LaneWriter`] of the log that holds facts of type `F`.
+pub struct FactWriter<F>(LaneWriter, PhantomData<fn(F)>);
+
+impl<F> Deref for FactWriter<F> {
+    type Target = LaneWriter;
+
+    fn deref(&self) -> &LaneWriter {
+        &self.0
+    }
 }
 
 impl<F: WireFact> FactWriter<F> {
@@ -59,18 +146,8 @@ impl<F: WireFact> FactWriter<F> {
     /// # Errors
     /// When the fence record cannot be appended.
     pub async fn open_with(log: &SharedLog, cell: Cell, fence: Record) -> Result<(Self, Position), LogError> {
-        let (lane, epoch) = (fence.lane.clone(), fence.epoch);
-        let position = log.append(F::LOG, cell, fence)?.await?;
-        let writer = Self {
-            log: log.clone(),
-            cell,
-            lane,
-            epoch,
-            next_sequence: 1,
-            poisoned: Arc::default(),
-            facts: PhantomData,
-        };
-        Ok((writer, position))
+        let (writer, position) = LaneWriter::open(log, F::LOG, cell, fence).await?;
+        Ok((Self(writer, PhantomData), position))
     }
 
     /// Appends one outcome after all earlier ones. It is durable when the ticket resolves successfully.
@@ -83,48 +160,7 @@ impl<F: WireFact> FactWriter<F> {
     /// When the outcome carries another epoch than the writer's: a decision of another owner.
     pub fn append(&mut self, outcome: &Outcome<F>) -> Result<AppendTicket, LogError> {
         assert_eq!(outcome.epoch, self.epoch, "an outcome is appended by the owner who decided it");
-        if self.poisoned() {
-            return Err(LogError::Interrupted { log: F::LOG, cell: self.cell, lane: self.lane.clone() });
-        }
-        let traceparent = outcome.facts.iter().map(|f| &f.meta.traceparent).find(|text| !text.is_empty());
-        let record = Record {
-            lane: self.lane.clone(),
-            epoch: self.epoch,
-            sequence: self.next_sequence,
-            headers: traceparent.map(|text| (TRACEPARENT.to_owned(), text.clone())).into_iter().collect(),
-            payload: F::encode_outcome(outcome),
-        };
-        match self.log.append(F::LOG, self.cell, record) {
-            Ok(ticket) => {
-                self.next_sequence += 1;
-                Ok(ticket.poisoning(self.poisoned.clone()))
-            }
-            Err(error @ (LogError::Overloaded { .. } | LogError::TooLarge { .. })) => Err(error),
-            Err(error) => {
-                self.poisoned.store(true, Ordering::Release);
-                Err(error)
-            }
-        }
-    }
-
-    /// Whether an append was seen to fail. The owner then drops its state and begins again.
-    pub fn poisoned(&self) -> bool {
-        self.poisoned.load(Ordering::Acquire)
-    }
-
-    /// How many outcomes were appended under this epoch.
-    pub fn appended_count(&self) -> u64 {
-        self.next_sequence - 1
-    }
-
-    /// The lane written.
-    pub fn lane(&self) -> &str {
-        &self.lane
-    }
-
-    /// The epoch written under.
-    pub fn epoch(&self) -> Epoch {
-        self.epoch
+        self.0.append_encoded(EncodedOutcome::new(outcome))
     }
 }
 

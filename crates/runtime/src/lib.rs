@@ -6,6 +6,7 @@
 
 pub mod agent_state_client;
 pub mod audit;
+pub mod cell_host;
 pub mod clock;
 pub mod config;
 mod error_chain;

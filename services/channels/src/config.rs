@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use serde::Deserialize;
-use trunkline_runtime::config::{Secret, within};
+use trunkline_runtime::cell_host::HostSettings;
+use trunkline_runtime::config::Secret;
 use trunkline_runtime::event_log::archive::{ArchiveStore, Folder};
 use trunkline_runtime::event_log::settings::{BucketKey, place};
 use trunkline_runtime::network::Network;
@@ -37,6 +38,9 @@ pub struct ChannelsConfig {
     pub allowed_networks: Vec<String>,
     /// The cache of a cell's index, in bytes.
     pub cache_bytes: usize,
+    /// A cell's rows are copied to the archive after so many new records, 1 to 1,000,000,000. A process on an empty disk begins with
+    /// the copy.
+    pub copy_every_count: u64,
 }
 
 impl Default for ChannelsConfig {
@@ -51,6 +55,7 @@ impl Default for ChannelsConfig {
             secret_dir: PathBuf::new(),
             allowed_networks: Vec::new(),
             cache_bytes: 16 << 20,
+            copy_every_count: 20_000,
         }
     }
 }
@@ -61,10 +66,13 @@ impl ChannelsConfig {
     /// # Errors
     /// One sentence that begins with the wrong setting.
     pub fn check(&self) -> Result<(), String> {
-        within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)?;
-        within("cache_bytes", self.cache_bytes, 1 << 20..=1 << 31)?;
+        self.host().check()?;
         self.networks()?;
         self.named_place().map(drop)
+    }
+
+    pub(crate) fn host(&self) -> HostSettings {
+        HostSettings::new(self.lease_ttl_ms, self.cache_bytes, self.copy_every_count)
     }
 
     /// The place that the settings name. Otherwise, with an embedded log, a folder in its data directory, which is made.

@@ -1,21 +1,19 @@
 //! What all cells of a process share.
 
 use std::io;
+use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tonic::transport::Channel;
 use tonic::{Code, Status};
-use trunkline_directory_rules::Directory;
-use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadId};
 use trunkline_proto::channels::v1::MessageContent;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{ContactRecord, ListContactsRequest, LookUpContactRequest};
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::cell_host::ServiceContext;
 use trunkline_runtime::event_log::archive::ArchiveStore;
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
-use trunkline_runtime::health::Component;
-use trunkline_runtime::host::projection::{DirectoryFold, Shared};
 use trunkline_runtime::owners::{Owners, addresses};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::tls::Identity;
@@ -23,66 +21,59 @@ use trunkline_webhooks::{PersonalData, Sender, Webhooks};
 
 use crate::config::ChannelsConfig;
 use crate::content::ContentStore;
+use crate::inboxes::Inboxes;
 
 /// How long a timeline waits for a customer's calls.
 const CALLS_TIME_MAX: Duration = Duration::from_secs(2);
 
-/// The settings, the configuration and the clients of a process.
+/// The settings and the clients of a process.
 pub(crate) struct Context {
+    host: ServiceContext,
     pub config: ChannelsConfig,
-    pub platform: Platform,
     pub place: Option<Arc<dyn ArchiveStore>>,
-    pub directory: Shared<DirectoryFold>,
-    /// Ready once the configuration is folded.
-    pub directory_health: Component,
-    pub agent_state: AgentStateClient,
+    pub inboxes: Inboxes,
     /// `None` without a place.
     pub webhooks: Option<Webhooks>,
     reporting: Owners,
+}
+
+impl Deref for Context {
+    type Target = ServiceContext;
+
+    fn deref(&self) -> &Self::Target {
+        &self.host
+    }
 }
 
 impl Context {
     pub fn new(
         mut config: ChannelsConfig,
         place: Option<Arc<dyn ArchiveStore>>,
-        platform: Platform,
+        platform: &Platform,
     ) -> io::Result<Self> {
         if config.secret_dir.as_os_str().is_empty() {
             config.secret_dir = platform.data_dir.join("secrets");
         }
-        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+        let host = ServiceContext::new(platform, "channels");
         let configured = addresses(&platform.endpoints.reporting);
-        let reporting = Owners::new(
-            Identity::Reporting,
-            "reports",
-            configured,
-            Some(agent_state.clone()),
-            DEADLINE_DEFAULT,
-        );
-        let directory = Shared::<DirectoryFold>::default();
+        let reporting = host.owners(Identity::Reporting, "reports", configured, DEADLINE_DEFAULT);
         let sender = Sender::new(config.networks().map_err(io::Error::other)?)?;
         let webhooks = place.clone().map(|store| {
             let values = WebhookValues {
-                content: ContentStore::new(Some(Arc::clone(&store)), &platform),
+                content: ContentStore::new(Some(Arc::clone(&store)), &host.platform),
                 reporting: reporting.clone(),
-                directory: directory.clone(),
-                platform: platform.clone(),
+                host: host.clone(),
             };
             Webhooks::new(trunkline_webhooks::Context {
-                platform: platform.clone(),
+                platform: host.platform.clone(),
                 sender,
                 store,
                 secret_dir: config.secret_dir.clone(),
                 personal_data: Arc::new(values),
             })
         });
-        let directory_health = platform.health.component("channels/directory");
-        Ok(Self { config, platform, place, directory, directory_health, agent_state, webhooks, reporting })
-    }
-
-    /// Reads the configuration as it is now.
-    pub fn with_directory<T>(&self, read: impl FnOnce(&Directory, Timestamp) -> T) -> T {
-        read(&self.directory.read().0, self.platform.clock.now())
+        let inboxes = Inboxes::new(&config, &host.platform)?;
+        Ok(Self { host, config, place, inboxes, webhooks, reporting })
     }
 
     /// The latest calls from and to a number, newest first.
@@ -112,8 +103,7 @@ impl Context {
 struct WebhookValues {
     content: ContentStore,
     reporting: Owners,
-    directory: Shared<DirectoryFold>,
-    platform: Platform,
+    host: ServiceContext,
 }
 
 #[tonic::async_trait]
@@ -123,8 +113,7 @@ impl PersonalData for WebhookValues {
         company_id: &CompanyId,
         contact_id: &ContactId,
     ) -> Result<Option<ContactRecord>, String> {
-        let cell =
-            self.directory.read().0.last_company(company_id, self.platform.clock.now()).map(|it| it.cell);
+        let cell = self.host.with_directory(|it, now| Some(it.last_company(company_id, now)?.cell));
         let ask = |channel: Channel, _: Duration| {
             let request = LookUpContactRequest {
                 company_id: company_id.to_string(),

@@ -1,10 +1,10 @@
 //! Channels: threads, their messages, and all digital contacts (docs/channels.md, ADR 0047).
 //!
-//! `trunkline_channels_rules` makes every decision. One task owns a cell or stands by for it.
+//! `trunkline_channels_rules` makes every decision. `trunkline_runtime::cell_host` runs the cells.
 //!
 //! | job | file |
 //! |---|---|
-//! | follow the logs; decide, append and reply | `follower.rs`; `owner.rs` |
+//! | what the host calls: fold, decide, perform, take over | `service.rs` |
 //! | the encrypted objects | `content.rs` |
 //! | a tenure's handle for requests and inboxes; messages in and out | `port.rs`; `intake.rs`, `outbox.rs` |
 //! | reservations at agent-state; wake-ups of streams; erasure and retention | `reservations.rs`; `watchers.rs`; `erasure.rs` |
@@ -16,31 +16,26 @@ mod config;
 mod content;
 mod context;
 mod erasure;
-mod follower;
 mod inboxes;
 mod intake;
 mod outbox;
-mod owner;
 mod port;
 mod reservations;
+mod service;
 mod watchers;
 
 use std::net::TcpListener;
 use std::sync::Arc;
 
-use trunkline_model::vocabulary::{Cell, LogName, Millis};
+use trunkline_runtime::cell_host;
 use trunkline_runtime::event_log::archive::ArchiveStore;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::host::cells::each_cell;
-use trunkline_runtime::host::placement::Placement;
-use trunkline_runtime::host::projection::ProjectionHost;
 use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::cells::Cells;
 pub use crate::config::{ChannelsConfig, OBJECTS_DIR};
 use crate::context::Context;
-use crate::inboxes::Inboxes;
 
 /// Why channels ended without being asked to.
 #[derive(Debug, thiserror::Error)]
@@ -66,37 +61,9 @@ pub fn run(
     shutdown: Shutdown,
 ) -> ServiceFuture<ChannelsError> {
     Box::pin(async move {
-        let platform = platform.for_service("channels");
-        let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-        let ttl = Millis(config.lease_ttl_ms);
-        let context =
-            Arc::new(Context::new(config, place, platform.clone()).map_err(ChannelsError::Webhooks)?);
-        let cells = Cells::new(Arc::clone(&context));
-        let inboxes = Inboxes::new(&context).map_err(ChannelsError::Webhooks)?;
-        let directory = ProjectionHost {
-            log: platform.log.clone(),
-            sources: vec![(LogName::Directory, Cell(0))],
-            state: context.directory.clone(),
-            component: context.directory_health.clone(),
-            shutdown: shutdown.clone(),
-        };
-        shutdown.spawn("channels/directory", directory.run_retrying());
-        let placement = Placement::join(&platform, "channels", &address, ttl, &shutdown);
-        each_cell(&platform.log, &shutdown, {
-            let (cells, inboxes, group) = (cells.clone(), inboxes.clone(), shutdown.clone());
-            move |cell| {
-                cells.not_ready(cell, "starting".to_owned());
-                let (cells, inboxes, placement) = (cells.clone(), inboxes.clone(), placement.clone());
-                group.spawn("channels/owner", async move {
-                    let idle = |reason| cells.idle(cell, reason);
-                    let stand_by = || Box::pin(follower::begin(cells.context(), cell));
-                    let tenure =
-                        |grant, follower| Box::pin(owner::own(&cells, &inboxes, cell, grant, follower));
-                    Box::pin(placement.hold(cell, idle, stand_by, tenure)).await;
-                });
-            }
-        });
-        platform.serve(listener, api::routes(&cells, inboxes), &shutdown).await?;
-        Ok(())
+        let settings = config.host();
+        let context = Context::new(config, place, &platform).map_err(ChannelsError::Webhooks)?;
+        let cells = Cells(cell_host::Cells::new(context, settings, &shutdown));
+        Ok(cells.serve(listener, api::routes(&cells), &shutdown).await?)
     })
 }

@@ -1,47 +1,23 @@
 //! The handle through which requests and the tasks of inboxes reach a cell's owner. `intake.rs` and `outbox.rs` add the messages.
 
 use std::io;
+use std::ops::Deref;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use tokio::sync::{RwLock, mpsc, oneshot, watch};
+use tokio::sync::{RwLock, watch};
 use tonic::{Request, Status};
 use trunkline_channels_rules::{Decision, Index, Rejection};
 use trunkline_model::facts::Inbox;
-use trunkline_model::vocabulary::{Cell, Epoch, InboxId};
+use trunkline_model::vocabulary::{Epoch, InboxId};
+use trunkline_runtime::cell_host::{CellPort, RequestError};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::host::row_store::RowStore;
-use trunkline_runtime::owners::not_owned;
 use trunkline_runtime::platform::Platform;
-use trunkline_runtime::{error_chain, telemetry};
 
 use crate::config::ChannelsConfig;
 use crate::content::{ContentError, ContentStore};
 use crate::context::Context;
 use crate::watchers::Watchers;
-
-const TENURE_ENDED: &str = "this process no longer owns the cell";
-
-/// Gives a command's result to its client. The owner calls it when the command's facts are durable.
-pub(crate) type Reply = Box<dyn FnOnce() + Send>;
-type Command = Box<dyn FnOnce(&mut Decision<'_>) -> Reply + Send>;
-
-/// A command that waits for the owner.
-pub(crate) struct Job {
-    pub traceparent: String,
-    pub command: Command,
-}
-
-impl Job {
-    /// A command of the owner itself.
-    pub fn unanswered(command: impl FnOnce(&mut Decision<'_>) + Send + 'static) -> Self {
-        let command: Command = Box::new(move |decision: &mut Decision<'_>| -> Reply {
-            command(decision);
-            Box::new(|| {})
-        });
-        Self { traceparent: String::new(), command }
-    }
-}
 
 /// Why a request was not carried out.
 #[derive(Debug, thiserror::Error)]
@@ -49,6 +25,9 @@ pub(crate) enum PortError {
     /// It may or may not have had its effect, and can be repeated. A provider must not get an acknowledgement.
     #[error("{0}")]
     Unavailable(String),
+    /// As [`PortError::Unavailable`], because of the cell's owner.
+    #[error(transparent)]
+    Host(#[from] RequestError),
     #[error(transparent)]
     Rejected(#[from] Rejection),
 }
@@ -63,7 +42,7 @@ impl From<PortError> for Status {
     fn from(error: PortError) -> Self {
         match error {
             PortError::Rejected(rejection) => refused(rejection),
-            PortError::Unavailable(reason) if reason == TENURE_ENDED => not_owned(),
+            PortError::Host(error) => error.into(),
             PortError::Unavailable(reason) => {
                 // Paths and settings are the operator's business.
                 tracing::warn!(reason, "a request about a thread failed");
@@ -113,67 +92,50 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
     status_of(kind, rejection.code(), rejection.to_string())
 }
 
-/// One tenure of one cell. Cheap to clone. After the tenure every command fails.
 #[derive(Clone)]
 pub(crate) struct Port {
-    shared: Arc<Shared>,
-    traceparent: String,
+    host: CellPort<Context>,
+    shared: Arc<TenureResources>,
 }
 
-struct Shared {
-    context: Arc<Context>,
-    cell: Cell,
-    epoch: Epoch,
-    store: Arc<RowStore>,
+struct TenureResources {
     /// Its caches last for the tenure only: another owner may erase what they hold.
     content: ContentStore,
-    jobs: mpsc::Sender<Job>,
     watchers: Watchers,
     outgoing: watch::Sender<u64>,
     customers: RwLock<()>,
 }
 
+impl Deref for Port {
+    type Target = CellPort<Context>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.host
+    }
+}
+
 impl Port {
-    pub fn new(
-        context: Arc<Context>,
-        cell: Cell,
-        epoch: Epoch,
-        store: Arc<RowStore>,
-        jobs: mpsc::Sender<Job>,
-    ) -> Self {
-        let content = ContentStore::new(context.place.clone(), &context.platform);
+    pub fn new(host: CellPort<Context>) -> Self {
+        let content = ContentStore::new(host.context().place.clone(), &host.context().platform);
         let (watchers, outgoing, customers) = (Watchers::default(), watch::Sender::new(0), RwLock::new(()));
-        let shared = Shared { context, cell, epoch, store, content, jobs, watchers, outgoing, customers };
-        Self { shared: Arc::new(shared), traceparent: String::new() }
+        Self { host, shared: Arc::new(TenureResources { content, watchers, outgoing, customers }) }
     }
 
     /// The same port, whose facts belong to a request's trace.
     pub fn traced<T>(self, request: &Request<T>) -> Self {
-        Self { traceparent: telemetry::extract(request), ..self }
-    }
-
-    pub fn traceparent(&self) -> &str {
-        &self.traceparent
-    }
-
-    pub fn context(&self) -> &Context {
-        &self.shared.context
+        Self { host: self.host.traced(request), ..self }
     }
 
     pub fn platform(&self) -> &Platform {
-        &self.shared.context.platform
+        &self.context().platform
     }
 
     pub fn config(&self) -> &ChannelsConfig {
-        &self.shared.context.config
-    }
-
-    pub fn cell(&self) -> Cell {
-        self.shared.cell
+        &self.context().config
     }
 
     pub fn epoch(&self) -> Epoch {
-        self.shared.epoch
+        self.grant().epoch
     }
 
     pub fn content(&self) -> &ContentStore {
@@ -190,20 +152,8 @@ impl Port {
         &self.shared.customers
     }
 
-    /// Resolves when the tenure has ended.
-    pub async fn closed(&self) {
-        self.shared.jobs.closed().await;
-    }
-
-    /// Reads the durable state.
     pub fn read<T>(&self, query: impl FnOnce(Index<'_>) -> T) -> Result<T, PortError> {
-        if self.shared.jobs.is_closed() {
-            return Err(tenure_ended());
-        }
-        self.shared
-            .store
-            .read(|rows| query(Index(rows)))
-            .map_err(|error| PortError::Unavailable(error_chain(&error)))
+        Ok(self.rows(|rows| query(Index(rows)))?)
     }
 
     /// As [`Port::read`], for a query that the rules may refuse.
@@ -216,14 +166,7 @@ impl Port {
         &self,
         command: impl FnOnce(&mut Decision<'_>) -> T + Send + 'static,
     ) -> Result<T, PortError> {
-        let (sender, result) = oneshot::channel();
-        let command: Command = Box::new(move |decision: &mut Decision<'_>| -> Reply {
-            let value = command(decision);
-            Box::new(move || drop(sender.send(value)))
-        });
-        let job = Job { traceparent: self.traceparent.clone(), command };
-        self.shared.jobs.send(job).await.map_err(|_| tenure_ended())?;
-        result.await.map_err(|_| tenure_ended())
+        Ok(self.run(command).await?)
     }
 
     /// As [`Port::act`], for a command that the rules may refuse.
@@ -284,8 +227,4 @@ impl Port {
     pub async fn put_state(&self, inbox: &Inbox, name: &str, value: Bytes) -> Result<(), PortError> {
         Ok(self.content().set_inbox_state(inbox, name, &value).await?)
     }
-}
-
-fn tenure_ended() -> PortError {
-    PortError::Unavailable(TENURE_ENDED.to_owned())
 }

@@ -1,7 +1,7 @@
 //! The settings of the dialler.
 
 use serde::Deserialize;
-use trunkline_runtime::config::within;
+use trunkline_runtime::cell_host::HostSettings;
 
 /// Section `dialler`.
 #[derive(Debug, Clone, Deserialize)]
@@ -11,11 +11,14 @@ pub struct DiallerConfig {
     pub lease_ttl_ms: i64,
     /// The cache of a cell's leads, in bytes.
     pub cache_bytes: usize,
+    /// A cell's rows are copied to the archive after so many new records, 1 to 1,000,000,000. A process on an empty disk begins with
+    /// the copy.
+    pub copy_every_count: u64,
 }
 
 impl Default for DiallerConfig {
     fn default() -> Self {
-        Self { lease_ttl_ms: 2_000, cache_bytes: 32 << 20 }
+        Self { lease_ttl_ms: 2_000, cache_bytes: 32 << 20, copy_every_count: 20_000 }
     }
 }
 
@@ -25,7 +28,10 @@ impl DiallerConfig {
     /// # Errors
     /// One sentence that begins with the wrong setting.
     pub fn check(&self) -> Result<(), String> {
-        within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)?;
-        within("cache_bytes", self.cache_bytes, 1 << 20..=1 << 31)
+        self.host().check()
+    }
+
+    pub(crate) fn host(&self) -> HostSettings {
+        HostSettings::new(self.lease_ttl_ms, self.cache_bytes, self.copy_every_count)
     }
 }

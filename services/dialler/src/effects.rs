@@ -63,7 +63,7 @@ pub(crate) async fn dial(port: &Port, permit: Permit) -> Dialled {
     if let Dialled::Answered(answer, _) = &dialled {
         let answer = answer.clone();
         // After the end of the tenure, the next owner asks the node.
-        port.run(false, move |it| it.answer(&attempt_id, answer)).await.ok();
+        port.run(move |it| it.answer(&attempt_id, answer)).await.ok();
     }
     dialled
 }
@@ -132,7 +132,7 @@ async fn place_call(port: &Port, permit: Permit, number: String, values: LeadVal
 async fn inquire(port: &Port, attempt: AttemptRecord) {
     port.context().find_nodes().await;
     if ask_node(port, &attempt, DialLeadRequest::default()).await.is_some_and(|it| it.refusal != 0) {
-        port.run(true, move |it| it.answer(&attempt.attempt_id, DialAnswer::NotPlaced)).await.ok();
+        port.caught_up().run(move |it| it.answer(&attempt.attempt_id, DialAnswer::NotPlaced)).await.ok();
     }
 }
 

@@ -1,37 +1,24 @@
 //! The handle through which requests and tasks reach a cell's owner.
 
 use std::collections::BTreeMap;
+use std::ops::Deref;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use tokio::sync::{mpsc, oneshot};
 use tonic::Status;
 use trunkline_dialler_rules::{
     CampaignStatus, Decision, Index, LeadKeys, NewRow, Rejection, RowRecord, hex, split_cells,
 };
-use trunkline_model::vocabulary::{CampaignId, Cell, CompanyId, LeadId, ListId, Timestamp};
-use trunkline_runtime::error_chain;
+use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId, Timestamp};
+use trunkline_runtime::cell_host::CellPort;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::host::row_store::RowStore;
 use trunkline_runtime::key_store::{DigestKey, KeyStore};
-use trunkline_runtime::owners::not_owned;
 
 use crate::context::Context;
 
 /// The most rows and bytes of cells in one record. Ticks run between records.
 const RECORD_ROW_COUNT_MAX: usize = 100;
 const RECORD_BYTES_MAX: usize = 256 * 1024;
-
-/// Gives a command's result to its client. The owner calls it when the command's facts are durable.
-pub(crate) type Reply = Box<dyn FnOnce() + Send>;
-type Command = Box<dyn FnOnce(&mut Decision<'_>) -> Reply + Send>;
-
-/// A command that waits for the owner.
-pub(crate) struct Job {
-    /// Whether the logs must be read to their ends first.
-    pub caught_up: bool,
-    pub command: Command,
-}
 
 /// The answer to a command that the rules refuse.
 pub(crate) fn refused(rejection: Rejection) -> Status {
@@ -69,73 +56,44 @@ impl LeadKeys for CompanyKeys {
     }
 }
 
-/// One tenure of one cell. Cheap to clone. After the tenure every command fails.
 #[derive(Clone)]
-pub(crate) struct Port(Arc<Tenure>);
+pub(crate) struct Port {
+    host: CellPort<Context>,
+    statuses: Arc<Mutex<BTreeMap<CampaignId, CampaignStatus>>>,
+}
 
-struct Tenure {
-    context: Arc<Context>,
-    cell: Cell,
-    store: Arc<RowStore>,
-    jobs: mpsc::Sender<Job>,
-    statuses: Mutex<BTreeMap<CampaignId, CampaignStatus>>,
+impl Deref for Port {
+    type Target = CellPort<Context>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.host
+    }
 }
 
 impl Port {
-    pub fn new(context: Arc<Context>, cell: Cell, store: Arc<RowStore>, jobs: mpsc::Sender<Job>) -> Self {
-        Self(Arc::new(Tenure { context, cell, store, jobs, statuses: Mutex::default() }))
-    }
-
-    pub fn context(&self) -> &Context {
-        &self.0.context
-    }
-
-    pub fn cell(&self) -> Cell {
-        self.0.cell
+    pub fn new(host: CellPort<Context>) -> Self {
+        Self { host, statuses: Arc::default() }
     }
 
     /// A campaign at the last tick.
     pub fn status(&self, campaign_id: &CampaignId) -> CampaignStatus {
-        self.0.statuses.lock().get(campaign_id).cloned().unwrap_or_default()
+        self.statuses.lock().get(campaign_id).cloned().unwrap_or_default()
     }
 
     pub fn set_statuses(&self, statuses: BTreeMap<CampaignId, CampaignStatus>) {
-        *self.0.statuses.lock() = statuses;
+        *self.statuses.lock() = statuses;
     }
 
-    /// Reads the durable state.
     pub fn read<T>(&self, query: impl FnOnce(Index<'_>) -> T) -> Result<T, Status> {
-        if self.0.jobs.is_closed() {
-            return Err(not_owned());
-        }
-        self.0.store.read(|rows| query(Index(rows))).map_err(|error| {
-            // Paths are the operator's business.
-            tracing::warn!(error = error_chain(&error), "could not read leads");
-            status_of(RejectionKind::Unavailable, "LEADS_UNAVAILABLE", "leads cannot be read now")
-        })
+        Ok(self.rows(|rows| query(Index(rows)))?)
     }
 
-    /// Has the owner run a command, if `caught_up` after it has read the logs to their ends. Returns when its facts are durable.
-    pub async fn run<T: Send + 'static>(
-        &self,
-        caught_up: bool,
-        command: impl FnOnce(&mut Decision<'_>) -> T + Send + 'static,
-    ) -> Result<T, Status> {
-        let (sender, result) = oneshot::channel();
-        let command: Command = Box::new(move |decision: &mut Decision<'_>| -> Reply {
-            let value = command(decision);
-            Box::new(move || drop(sender.send(value)))
-        });
-        self.0.jobs.send(Job { caught_up, command }).await.map_err(|_| not_owned())?;
-        result.await.map_err(|_| not_owned())
-    }
-
-    /// As [`Port::run`], for a command that the rules may refuse.
+    /// Has the owner run a command that the rules may refuse. Returns when its facts are durable.
     pub async fn decide<T: Send + 'static>(
         &self,
         command: impl FnOnce(&mut Decision<'_>) -> Result<T, Rejection> + Send + 'static,
     ) -> Result<T, Status> {
-        self.run(false, command).await?.map_err(refused)
+        self.try_run(command).await?.map_err(refused)
     }
 
     /// A company's keys, for digests.

@@ -23,6 +23,8 @@ const OTHER_CALL_COUNT_MAX: usize = 500;
 /// Ticks until the tenure ends.
 pub(crate) async fn run(port: Port) {
     let (context, mut needs_nodes, mut leases_at) = (port.context(), false, Instant::now());
+    let [alarms, over_limits] =
+        [names::CAMPAIGN_ALARMS, names::CAMPAIGNS_OVER_LIMIT].map(|it| port.gauge(it));
     loop {
         let (next_at, mut nodes) =
             (Instant::now() + Duration::from_millis(POLL_MS.0.unsigned_abs()), Vec::new());
@@ -38,7 +40,7 @@ pub(crate) async fn run(port: Port) {
                     .flatten(),
             );
         }
-        let ticked = port.run(false, move |it| {
+        let ticked = port.run(move |it| {
             it.tick(nodes);
             let statuses: BTreeMap<_, _> =
                 it.state.statuses().map(|(id, it)| (id.clone(), it.clone())).collect();
@@ -48,26 +50,13 @@ pub(crate) async fn run(port: Port) {
         let stopped = [Constraint::Paused, Constraint::Alarm];
         let over_limit =
             statuses.values().filter(|it| !stopped.contains(&it.constraint) && !it.budget().within_limit());
-        meter(
-            &port,
-            statuses.values().filter(|it| it.constraint == Constraint::Alarm).count(),
-            over_limit.count(),
-        );
+        alarms.set(statuses.values().filter(|it| it.constraint == Constraint::Alarm).count());
+        over_limits.set(over_limit.count());
         port.set_statuses(statuses);
         // A campaign that has just started gets its first reports at once.
         if std::mem::replace(&mut needs_nodes, needs) || !needs {
             sleep_until(next_at).await;
         }
-    }
-}
-
-pub(crate) fn meter(port: &Port, alarm_count: usize, over_limit_count: usize) {
-    let cell = port.cell().to_string();
-    for (name, count) in
-        [(names::CAMPAIGN_ALARMS, alarm_count), (names::CAMPAIGNS_OVER_LIMIT, over_limit_count)]
-    {
-        let gauge = port.context().platform.telemetry.gauge(name, &[("cell", cell.as_str())]);
-        gauge.set(i64::try_from(count).unwrap_or(i64::MAX));
     }
 }
 
@@ -119,10 +108,8 @@ async fn count_some(port: &Port) -> Result<usize, Status> {
     }
     let count = calls.len();
     if count > 0 {
-        port.run(false, move |it| {
-            calls.into_iter().for_each(|(call, digest)| it.count_other_call(call, digest))
-        })
-        .await?;
+        port.run(move |it| calls.into_iter().for_each(|(call, digest)| it.count_other_call(call, digest)))
+            .await?;
     }
     Ok(count)
 }

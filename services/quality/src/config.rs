@@ -1,7 +1,7 @@
 //! The settings of quality.
 
 use serde::Deserialize;
-use trunkline_runtime::config::within;
+use trunkline_runtime::cell_host::HostSettings;
 
 use crate::speech::SpeechConfig;
 
@@ -13,13 +13,21 @@ pub struct QualityConfig {
     pub lease_ttl_ms: i64,
     /// The cache of a cell's rows, in bytes.
     pub cache_bytes: usize,
+    /// A cell's rows are copied to the archive after so many new records, 1 to 1,000,000,000. A process on an empty disk begins with
+    /// the copy.
+    pub copy_every_count: u64,
     /// The speech-to-text server.
     pub speech: SpeechConfig,
 }
 
 impl Default for QualityConfig {
     fn default() -> Self {
-        Self { lease_ttl_ms: 5_000, cache_bytes: 16 << 20, speech: Default::default() }
+        Self {
+            lease_ttl_ms: 5_000,
+            cache_bytes: 16 << 20,
+            copy_every_count: 20_000,
+            speech: Default::default(),
+        }
     }
 }
 
@@ -29,9 +37,12 @@ impl QualityConfig {
     /// # Errors
     /// One sentence that begins with the wrong setting.
     pub fn check(&self) -> Result<(), String> {
-        within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)?;
-        within("cache_bytes", self.cache_bytes, 1 << 20..=1 << 31)?;
+        self.host().check()?;
         self.speech.check().map_err(|reason| format!("speech.{reason}"))?;
         Ok(())
+    }
+
+    pub(crate) fn host(&self) -> HostSettings {
+        HostSettings::new(self.lease_ttl_ms, self.cache_bytes, self.copy_every_count)
     }
 }

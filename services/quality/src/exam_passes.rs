@@ -9,8 +9,8 @@ use trunkline_proto::directory::v1::RecordExamPassRequest;
 use trunkline_proto::directory::v1::certification_service_client::CertificationServiceClient;
 use trunkline_quality_rules::exams::{ExamPass, passes_since};
 
-use crate::context::Context;
 use crate::port::Port;
+use crate::service::Context;
 
 /// How far a new owner looks back for passes that its predecessor could not report.
 const LOOK_BACK: Millis = Millis(30 * 86_400_000);

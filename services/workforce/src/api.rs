@@ -2,7 +2,6 @@
 
 use std::fmt::Display;
 use std::str::FromStr;
-use std::sync::Arc;
 
 use tonic::Status;
 use tonic::service::Routes;
@@ -10,13 +9,13 @@ use trunkline_proto::workforce::v1::forecast_service_server::ForecastServiceServ
 use trunkline_proto::workforce::v1::what_if_service_server::WhatIfServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use crate::context::Context;
 use crate::forecast::{ForecastApi, WhatIfApi};
+use crate::service::Context;
 
-pub(crate) fn routes(context: &Arc<Context>) -> Routes {
+pub(crate) fn routes(context: &Context) -> Routes {
     crate::roster::add_routes(Routes::default(), context)
-        .add_service(ForecastServiceServer::new(ForecastApi(Arc::clone(context))))
-        .add_service(WhatIfServiceServer::new(WhatIfApi::new(Arc::clone(context))))
+        .add_service(ForecastServiceServer::new(ForecastApi(context.clone())))
+        .add_service(WhatIfServiceServer::new(WhatIfApi::new(context.clone())))
 }
 
 pub(crate) fn invalid(code: &'static str, why: impl Into<String>) -> Status {

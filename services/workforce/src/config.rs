@@ -1,7 +1,9 @@
 //! The settings of workforce.
 
 use serde::Deserialize;
-use trunkline_runtime::config::within;
+use trunkline_runtime::cell_host::HostSettings;
+
+const CACHE_BYTES: usize = 16 << 20;
 
 /// Section `workforce`.
 #[derive(Debug, Clone, Deserialize)]
@@ -9,11 +11,14 @@ use trunkline_runtime::config::within;
 pub struct WorkforceConfig {
     /// How long the owner's lease lasts without renewal, in milliseconds: 300 to 60,000.
     pub lease_ttl_ms: i64,
+    /// The rosters are copied to the archive after so many new records, 1 to 1,000,000,000. A process on an empty disk begins with
+    /// the copy.
+    pub copy_every_count: u64,
 }
 
 impl Default for WorkforceConfig {
     fn default() -> Self {
-        Self { lease_ttl_ms: 5_000 }
+        Self { lease_ttl_ms: 5_000, copy_every_count: 200 }
     }
 }
 
@@ -23,6 +28,10 @@ impl WorkforceConfig {
     /// # Errors
     /// One sentence that begins with the wrong setting.
     pub fn check(&self) -> Result<(), String> {
-        within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)
+        self.host().check()
+    }
+
+    pub(crate) fn host(&self) -> HostSettings {
+        HostSettings::new(self.lease_ttl_ms, CACHE_BYTES, self.copy_every_count)
     }
 }

@@ -5,30 +5,26 @@
 //!
 //! | job | file |
 //! |---|---|
-//! | fold the log; decide, append and reply | `owner.rs` |
-//! | what requests read, and their way to the owner | `context.rs` |
+//! | what the host calls: fold and decide; how requests read and decide | `service.rs` |
 //! | forecasts, staffing and what-if | `forecast/` |
 //! | rosters, requests and adherence; the solver's runs | `roster/` |
 //! | the gRPC services | `api.rs` |
 
 mod api;
 mod config;
-mod context;
 mod forecast;
-mod owner;
 mod roster;
+mod service;
 
 use std::net::TcpListener;
-use std::sync::Arc;
 
-use trunkline_model::vocabulary::{Cell, LogName, Millis};
+use trunkline_runtime::cell_host::Cells;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::host::projection::ProjectionHost;
 use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::WorkforceConfig;
-use crate::context::Context;
+use crate::service::{Context, Workforce};
 
 /// Runs workforce until shutdown: answers on `listener`, and owns the log or stands by for it.
 ///
@@ -41,19 +37,7 @@ pub fn run(
     shutdown: Shutdown,
 ) -> ServiceFuture<ServeError> {
     Box::pin(async move {
-        let platform = platform.for_service("workforce");
-        let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
-        let context = Arc::new(Context::new(platform.clone()));
-        let directory = ProjectionHost {
-            log: platform.log.clone(),
-            sources: vec![(LogName::Directory, Cell(0))],
-            state: context.directory.clone(),
-            component: context.directory_health.clone(),
-            shutdown: shutdown.clone(),
-        };
-        shutdown.spawn("workforce/directory", directory.run_retrying());
-        let ttl = Millis(config.lease_ttl_ms);
-        shutdown.spawn("workforce/owner", owner::run(Arc::clone(&context), address, ttl, shutdown.clone()));
-        platform.serve(listener, api::routes(&context), &shutdown).await
+        let cells = Cells::new(Workforce::new(&platform), config.host(), &shutdown);
+        cells.serve(listener, api::routes(&Context(cells.clone())), &shutdown).await
     })
 }

@@ -1,5 +1,8 @@
 //! The form that parts of facts have in snapshots and stores.
 
+use super::workforce::{
+    AdjustmentKind, ExcuseReason, ForecastAdjustment, PlannedActivity, PlannedKind, RequestStatus, Shift,
+};
 use super::{
     About, Activity, CaseStatus, DeliveryStatus, FlowOutReason, InvoiceLine, InvoiceLineKind, LineDetails,
     MessageKind, QueueMode, ReleaseOutcome, ServiceCredit, UsageUnit, WayOut, WorkSpan,
@@ -7,6 +10,11 @@ use super::{
 use crate::vocabulary::Party;
 
 crate::saved_records! {
+    Shift { agent_id, from, to, activities, pinned }
+    PlannedActivity { from, to, kind }
+    ForecastAdjustment {
+        adjustment_id, company_id, queue_ids, from, to, kind, factor_basis_points, contact_count, handle_ms, promotion, reason, author
+    }
     WayOut { reason, to }
     About { channel, reference, subject, link, author }
     WorkSpan { activity, from, to, at_once, place }
@@ -25,6 +33,10 @@ crate::saved_records! {
 }
 
 crate::saved_choices! {
+    PlannedKind { Break, Training }
+    RequestStatus { Requested, Accepted, Approved, Declined, Withdrawn }
+    ExcuseReason { Technical, OtherWork, Personal }
+    AdjustmentKind { Factor, Extra, Total, Exclusion }
     MessageKind { Customer, Automatic, Bulk, Agent, Bot, Receipt, Note }
     DeliveryStatus { Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read }
     CaseStatus { Open, Waiting, Solved, Closed }

@@ -5,22 +5,16 @@ pub mod roster;
 
 use trunkline_model::facts::Recorded;
 use trunkline_model::facts::workforce::WorkforceFact;
-use trunkline_model::kernel::Projection;
+use trunkline_model::kernel::rows::{Rows, RowsMut, read, write};
 
-/// The fold of the workforce log.
-#[derive(Debug, Default)]
-pub struct Workforce {
-    /// Rosters, absences, swaps and excuses.
-    pub rosters: roster::Rosters,
-    /// Adjustments of forecasts, and promotions.
-    pub adjustments: forecast::Adjustments,
+/// Folds a fact of the workforce log.
+pub fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<WorkforceFact>) {
+    write(rows, &format!("sequence/{}", meta.stream), &meta.sequence);
+    roster::fold(rows, fact, meta.occurred_at);
+    forecast::Adjustments::fold(rows, fact, meta.occurred_at);
 }
 
-impl Projection for Workforce {
-    type Event = Recorded<WorkforceFact>;
-
-    fn fold(&mut self, event: &Self::Event) {
-        self.rosters.fold(&event.fact, event.meta.occurred_at);
-        self.adjustments.fold(&event.fact, event.meta.occurred_at);
-    }
+/// The number of a stream's last fact; zero before the first.
+pub fn last_sequence(rows: &dyn Rows, stream: &str) -> u64 {
+    read(rows, &format!("sequence/{stream}")).unwrap_or(0)
 }

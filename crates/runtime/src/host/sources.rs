@@ -47,6 +47,20 @@ pub enum Input {
     Workforce(Cell, Delivered<WorkforceFact>),
 }
 
+impl Input {
+    /// The record's log, lane and position.
+    pub(crate) fn origin(&self) -> (LogName, &str, Position) {
+        macro_rules! origin {
+            ($($log:ident)*) => {
+                match self {
+                    $(Self::$log(_, record) => (LogName::$log, &record.lane, record.position),)*
+                }
+            };
+        }
+        origin!(Directory Contacts Routing Agents Billing Reports Audit Threads Campaigns Quality Workforce)
+    }
+}
+
 /// How far one partition was read, and the state of its lanes there: all that a reader needs to resume.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mark {
@@ -225,9 +239,22 @@ impl Sources {
     ) -> Result<(), LogError> {
         let reader = &mut self.readers[place];
         let (name, cell) = reader.partition();
-        match self.log.end(name, cell).await? {
-            Some(end) => reader.fold_to(until.map_or(end, |until| until.min(end)), fold).await,
-            None => Ok(()),
+        let Some(end) = self.log.end(name, cell).await? else { return Ok(()) };
+        while let Some(input) = reader.next_to(until.map_or(end, |until| until.min(end))).await? {
+            fold(input);
+        }
+        Ok(())
+    }
+
+    /// The next record of a partition up to and including `end`; `None` when that was read. Cancel-safe.
+    pub(crate) async fn next_to(
+        &mut self,
+        partition: (LogName, Cell),
+        end: Position,
+    ) -> Result<Option<Input>, LogError> {
+        match self.readers.iter_mut().find(|it| it.partition() == partition) {
+            Some(reader) => reader.next_to(end).await,
+            None => Ok(None),
         }
     }
 
@@ -299,8 +326,8 @@ impl Reader {
         each!(self, (cell, of, input) => async move { Ok(input(*cell, of.next().await?)) }.boxed())
     }
 
-    async fn fold_to(&mut self, to: Position, fold: &mut impl FnMut(Input)) -> Result<(), LogError> {
-        each!(self, (cell, of, input) => of.fold_to(to, |delivered| fold(input(*cell, delivered))).await)
+    fn next_to(&mut self, end: Position) -> BoxFuture<'_, Result<Option<Input>, LogError>> {
+        each!(self, (cell, of, input) => async move { Ok(of.next_to(end).await?.map(|it| input(*cell, it))) }.boxed())
     }
 
     fn pace(&mut self, pace: Pace) {

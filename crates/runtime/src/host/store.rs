@@ -14,6 +14,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use futures::FutureExt as _;
 use tokio::sync::Mutex;
 use trunkline_model::vocabulary::Millis;
 
@@ -140,7 +141,7 @@ impl StoreHost {
             let lease = OwnerSpec { resource, address: String::new(), ttl: COPY_LEASE_TTL };
             let store = Arc::clone(&store);
             shutdown.clone().spawn("copies", async move {
-                let tenure = |_, _| async { Ok::<(), Infallible>(match store.copy_when_due().await {}) };
+                let tenure = |_, _| store.copy_when_due().map(Err::<(), Infallible>);
                 hold(&platform, &lease, &shutdown, |_| {}, ColdStandby::begin, tenure).await;
             });
         }

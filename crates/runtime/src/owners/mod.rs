@@ -4,7 +4,6 @@
 //! needs no voter while the processes stay where they are.
 
 mod channel;
-pub mod owned_cells;
 pub mod queues;
 
 use std::collections::{BTreeMap, BTreeSet};

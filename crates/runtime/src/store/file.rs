@@ -16,7 +16,7 @@ use super::{META, Schema, StoreError, VERSION_KEY, open_database, quarantine};
 use crate::error_chain;
 use crate::files::rename_into_place;
 
-/// The page cache of a store, in bytes.
+/// The page cache of a store that has no setting for it, in bytes.
 const CACHE_BYTES: usize = 6 << 20;
 
 /// Asks the host to rebuild a store that still serves queries, at least in part. Cheap to clone.
@@ -55,6 +55,7 @@ pub struct StoreFile<S> {
 
 struct SharedFile {
     path: Box<Path>,
+    cache_bytes: usize,
     state: RwLock<OpenState>,
     /// A write is not durable yet.
     dirty: AtomicBool,
@@ -81,9 +82,14 @@ impl<S: Schema> StoreFile<S> {
     /// # Errors
     /// When it cannot be opened, or is of a version that cannot be read.
     pub fn open(path: &Path) -> Result<Self, StoreError<S>> {
-        let (db, version) = open_with_tables::<S>(path)?;
+        Self::open_with_cache(path, CACHE_BYTES)
+    }
+
+    pub(crate) fn open_with_cache(path: &Path, cache_bytes: usize) -> Result<Self, StoreError<S>> {
+        let (db, version) = open_with_tables::<S>(path, cache_bytes)?;
         let shared = SharedFile {
             path: path.into(),
+            cache_bytes,
             state: RwLock::new(OpenState { db: Some(Arc::new(db)), generation: 0, version }),
             dirty: AtomicBool::new(false),
             rebuild: RebuildSignal::default(),
@@ -165,8 +171,13 @@ impl<S: Schema> StoreFile<S> {
         change: impl FnOnce(&WriteTransaction) -> Result<T, StoreError<S>>,
     ) -> Result<T, StoreError<S>> {
         let changed = transact(&*self.db()?, false, change)?;
-        self.shared.dirty.store(true, Ordering::Release);
+        self.mark_dirty();
         Ok(changed)
+    }
+
+    /// Has the next [`Self::sync`] write.
+    pub(crate) fn mark_dirty(&self) {
+        self.shared.dirty.store(true, Ordering::Release);
     }
 
     /// Makes all writes durable.
@@ -223,7 +234,7 @@ impl<S: Schema> StoreFile<S> {
         state.db = None;
         state.generation += 1;
         change(self.path()).map_err(|error| StoreError::<S>::file(self.path(), error))?;
-        let (db, version) = open_with_tables::<S>(self.path())?;
+        let (db, version) = open_with_tables::<S>(self.path(), self.shared.cache_bytes)?;
         (state.db, state.version) = (Some(Arc::new(db)), version);
         Ok(())
     }
@@ -235,8 +246,8 @@ impl<S: Schema> StoreFile<S> {
 }
 
 /// The database at `path` with all tables, and the version of its rows.
-fn open_with_tables<S: Schema>(path: &Path) -> Result<(Database, u8), StoreError<S>> {
-    let db = open_database(path, CACHE_BYTES).map_err(|error| StoreError::<S>::database("open", error))?;
+fn open_with_tables<S: Schema>(path: &Path, cache_bytes: usize) -> Result<(Database, u8), StoreError<S>> {
+    let db = open_database(path, cache_bytes).map_err(|error| StoreError::<S>::database("open", error))?;
     let stored = stored_version(&db).map_err(|error| StoreError::<S>::database("read", error))?;
     let make = |tables: fn(&WriteTransaction) -> Result<(), TableError>| {
         transact(&db, true, |write| tables(write).map_err(|error| StoreError::<S>::database("make", error)))

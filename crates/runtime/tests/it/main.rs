@@ -8,6 +8,7 @@ mod spool_support;
 #[macro_use]
 mod support;
 
+mod cell_host;
 mod config;
 mod drain;
 mod event_log;

@@ -32,7 +32,6 @@ use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
 
 use crate::cells::Cells;
-use crate::inboxes::Inboxes;
 use crate::port::refused;
 
 /// The largest request with files.
@@ -42,8 +41,8 @@ const REQUEST_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
 #[derive(Clone)]
 struct ChannelsApi(Cells);
 
-pub(crate) fn routes(cells: &Cells, inboxes: Inboxes) -> Routes {
-    let api = ChannelsApi(cells.clone());
+pub(crate) fn routes(cells: &Cells) -> Routes {
+    let (api, inboxes) = (ChannelsApi(cells.clone()), cells.context().inboxes.clone());
     let routes = Routes::new(MediaServiceServer::new(api.clone()))
         .add_service(ContactServiceServer::new(api.clone()))
         .add_service(ThreadServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))

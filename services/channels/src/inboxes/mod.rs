@@ -29,11 +29,12 @@ use trunkline_proto::channels::v1::{
     FailingInbox, ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
 };
 use trunkline_runtime::network::is_public;
+use trunkline_runtime::platform::Platform;
 use trunkline_webhooks::Sender;
 
 use self::health::InboxHealth;
 use self::task::InboxTask;
-use crate::context::Context;
+use crate::config::ChannelsConfig;
 use crate::port::Port;
 
 /// How soon a changed definition takes effect.
@@ -52,12 +53,12 @@ impl Inboxes {
     ///
     /// # Errors
     /// When TLS cannot be set up.
-    pub(crate) fn new(context: &Context) -> io::Result<Self> {
-        let allowed = context.config.networks().map_err(io::Error::other)?;
+    pub(crate) fn new(config: &ChannelsConfig, platform: &Platform) -> io::Result<Self> {
+        let allowed = config.networks().map_err(io::Error::other)?;
         let webhooks = Sender::new(allowed.clone())?;
         let rule = move |ip| is_public(ip) || allowed.iter().any(|network| network.contains(ip));
         let dialer = Dialer::new(rule, Vec::new()).map_err(io::Error::other)?;
-        Ok(Self { dialer, webhooks, health: InboxHealth::new(&context.platform) })
+        Ok(Self { dialer, webhooks, health: InboxHealth::new(platform) })
     }
 
     /// Runs the inboxes of a cell. Dropping the future ends their tasks.

@@ -189,7 +189,7 @@ async fn record(
         let provider_ids = outcome.provider_id.iter().cloned().collect();
         let report = StatusReport { status: outcome.status, reason: outcome.reason.clone(), provider_ids };
         match task.port.report(thread_id, *number, report).await {
-            Err(PortError::Unavailable(_)) => tokio::time::sleep(TICK).await,
+            Err(PortError::Unavailable(_) | PortError::Host(_)) => tokio::time::sleep(TICK).await,
             result => return result.map(drop).map_err(not_stored),
         }
     }

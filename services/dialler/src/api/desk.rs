@@ -25,7 +25,7 @@ impl CampaignDeskService for DiallerApi {
         request: Request<api::ListPreviewCampaignsRequest>,
     ) -> Result<Response<api::ListPreviewCampaignsResponse>, Status> {
         let (port, agent_id) = self.agent(&request.get_ref().agent_id)?;
-        let campaigns = port.run(false, move |it| {
+        let campaigns = port.run(move |it| {
             let listed = it.preview_campaigns(&agent_id).into_iter().map(|subject| api::PreviewCampaign {
                 campaign_id: subject.campaign.campaign_id.to_string(),
                 company_id: subject.company.company_id.to_string(),
@@ -79,7 +79,8 @@ impl CampaignDeskService for DiallerApi {
         let it = request.into_inner();
         let ((port, agent_id), attempt_id) = (self.agent(&it.agent_id)?, attempt_id(&it.contact_id)?);
         // The desk may learn of the call before the dialler has read it.
-        let found = port.run(true, move |it| {
+        let fresh = port.caught_up();
+        let found = fresh.run(move |it| {
             let attempt = it.index().attempt_of(&agent_id, &attempt_id)?;
             let lead = it.index().lead_of(&attempt.company_id, &attempt.lead_id)?;
             let title =
@@ -102,7 +103,8 @@ impl CampaignDeskService for DiallerApi {
         let it = request.into_inner();
         let ((port, agent_id), attempt_id) = (self.agent(&it.agent_id)?, attempt_id(&it.contact_id)?);
         let (mark, due_at) = (it.mark(), Timestamp(it.due_at_ms));
-        let marked = port.run(true, move |it| match mark {
+        let fresh = port.caught_up();
+        let marked = fresh.run(move |it| match mark {
             api::AttemptMark::Machine => it.mark_machine(&agent_id, &attempt_id).map_err(refused),
             api::AttemptMark::CallLater => it.agree_callback(&agent_id, &attempt_id, due_at).map_err(refused),
             api::AttemptMark::NeverAgain => it.never_again(&agent_id, &attempt_id).map_err(refused),

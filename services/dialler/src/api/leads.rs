@@ -136,7 +136,7 @@ impl LeadService for DiallerApi {
         let (keys, mut added_count) = (port.sealing_keys(&company_id).await?, 0);
         for part in numbers.chunks(COMMAND_LEN_MAX) {
             let (part, company_id, keys) = (part.to_vec(), company_id.clone(), keys.clone());
-            let added = port.run(false, move |it| {
+            let added = port.run(move |it| {
                 part.iter().map(|number| u32::from(it.suppress(&company_id, number, &keys))).sum::<u32>()
             });
             added_count += added.await?;
@@ -169,7 +169,7 @@ impl LeadService for DiallerApi {
         let it = request.into_inner();
         let ((port, company_id), number) = (self.company(&it.company_id)?, address("number", &it.number)?);
         let digest = port.keys(&company_id).await?.digest(&number);
-        let lifted = port.run(false, move |it| it.lift_suppression(&company_id, &digest)).await?;
+        let lifted = port.run(move |it| it.lift_suppression(&company_id, &digest)).await?;
         Ok(Response::new(api::LiftSuppressionResponse { lifted }))
     }
 

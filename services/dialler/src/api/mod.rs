@@ -14,14 +14,13 @@ use tonic::Status;
 use tonic::service::Routes;
 use trunkline_dialler_rules::Rejection;
 use trunkline_model::facts::campaigns::Campaign;
-use trunkline_model::vocabulary::{AgentId, Cell, CompanyId};
+use trunkline_model::vocabulary::{AgentId, CompanyId};
 use trunkline_proto::dialler::v1::campaign_desk_service_server::CampaignDeskServiceServer;
 use trunkline_proto::dialler::v1::campaign_service_server::CampaignServiceServer;
 use trunkline_proto::dialler::v1::lead_data_service_server::LeadDataServiceServer;
 use trunkline_proto::dialler::v1::lead_service_server::LeadServiceServer;
+use trunkline_runtime::cell_host::Cells;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::owners::not_owned;
-use trunkline_runtime::owners::owned_cells::OwnedCells;
 
 use crate::context::Context;
 use crate::port::{Port, refused};
@@ -30,7 +29,7 @@ use crate::port::{Port, refused};
 #[derive(Clone)]
 pub(crate) struct DiallerApi {
     pub context: Arc<Context>,
-    cells: Arc<OwnedCells<Port>>,
+    cells: Cells<Context>,
 }
 
 pub(crate) fn routes(api: DiallerApi) -> Routes {
@@ -41,26 +40,14 @@ pub(crate) fn routes(api: DiallerApi) -> Routes {
 }
 
 impl DiallerApi {
-    pub fn new(context: Arc<Context>, cells: Arc<OwnedCells<Port>>) -> Self {
-        Self { context, cells }
-    }
-
-    /// A process that is still folding the configuration cannot tell that something does not exist.
-    fn port(&self, cell: Option<Cell>, code: &'static str, unknown: &str) -> Result<Port, Status> {
-        match cell {
-            Some(cell) => self.cells.port(cell),
-            None if self.context.directory_health.is_ready() => {
-                Err(status_of(RejectionKind::NotFound, code, unknown))
-            }
-            None => Err(not_owned()),
-        }
+    pub fn new(cells: Cells<Context>) -> Self {
+        Self { context: Arc::clone(cells.context()), cells }
     }
 
     /// A company, also a removed one, and the port of its cell.
     pub fn company(&self, company_id: &str) -> Result<(Port, CompanyId), Status> {
-        let company_id: CompanyId = id(company_id)?;
-        let cell = self.context.with_directory(|it, now| Some(it.last_company(&company_id, now)?.cell));
-        Ok((self.port(cell, "UNKNOWN_COMPANY", "no such company")?, company_id))
+        let company_id = id(company_id)?;
+        Ok((self.cells.of_company(&company_id)?, company_id))
     }
 
     /// A company's campaign, and the port of its cell.
@@ -78,7 +65,8 @@ impl DiallerApi {
     fn agent(&self, agent_id: &str) -> Result<(Port, AgentId), Status> {
         let agent_id: AgentId = id(agent_id)?;
         let cell = self.context.with_directory(|it, now| Some(it.agent(&agent_id, now)?.cell));
-        Ok((self.port(cell, "UNKNOWN_AGENT", "no such agent")?, agent_id))
+        let unknown = || status_of(RejectionKind::NotFound, "UNKNOWN_AGENT", "no such agent");
+        Ok((self.cells.port(self.cells.known(cell, unknown)?)?, agent_id))
     }
 }
 

@@ -93,7 +93,7 @@ impl LeadDataService for DiallerApi {
             .await?;
         } else {
             let (leads, _) = find(&port, &company_id, &it.address).await?;
-            port.run(false, move |it| leads.iter().for_each(|lead| it.erase_lead(&lead.lead_id))).await?;
+            port.run(move |it| leads.iter().for_each(|lead| it.erase_lead(&lead.lead_id))).await?;
         }
         Ok(Response::new(api::EraseLeadsResponse {}))
     }

@@ -19,7 +19,7 @@ use trunkline_proto::quality::v1::speech_service_server::SpeechServiceServer;
 use trunkline_proto::quality::v1::trial_service_server::TrialServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use crate::cells::Cells;
+use crate::service::Cells;
 use crate::speech::SpeechApi;
 
 /// Answers every service of quality.

@@ -17,8 +17,8 @@ use trunkline_speech::search::entry;
 
 use super::worker::POLL_INTERVAL;
 use super::{arrived_at, blocking, first_kept, is_deleted, speakers};
-use crate::context::Context;
 use crate::port::Port;
+use crate::service::Context;
 
 /// The transcripts between two writes of the position.
 const BATCH_LEN: usize = 100;

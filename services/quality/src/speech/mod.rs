@@ -34,8 +34,8 @@ pub use self::index::{Candidate, TranscriptIndex};
 pub(crate) use self::indexer::prune;
 pub use self::server::SpeechConfig;
 pub(crate) use self::service::SpeechApi;
-use crate::context::Context;
 use crate::port::Port;
+use crate::service::Context;
 
 const DAY_MS: i64 = 86_400_000;
 

@@ -19,8 +19,8 @@ use trunkline_speech::search::{QUERY_LEN_MAX, Query, QueryError};
 
 use super::worker::ANALYSIS_AGE_MAX;
 use super::{Candidate, arrived_at, blocking, indexer, is_deleted, speakers, transcription};
-use crate::cells::Cells;
 use crate::port::Port;
+use crate::service::Cells;
 
 const PAGE_LEN: usize = 20;
 /// The transcripts that one search reads at most.

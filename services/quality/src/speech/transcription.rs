@@ -14,8 +14,8 @@ use trunkline_speech::{Audio, Line, Piece, Span, Speaker, find_phrase, mask_card
 
 use super::analysis::{AgentPart, Conversation, not_audio};
 use super::{blocking, is_deleted, server, wire_spans};
-use crate::context::Context;
 use crate::port::Port;
+use crate::service::Context;
 
 /// The settings of a recording's company, while it consents to transcripts.
 pub(super) fn consent(context: &Context, key: &RecordingKey) -> Option<SpeechSettings> {

@@ -1,7 +1,6 @@
 //! Answers `ForecastService`.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use jiff::civil::Date;
 use tonic::{Request, Response, Status};
@@ -12,21 +11,21 @@ use trunkline_proto::workforce::v1 as api;
 use trunkline_proto::workforce::v1::forecast_service_server::ForecastService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_rules::forecast::{
-    AdjustmentRejection, CompanyForecaster, HISTORY_DAY_COUNT_MIN, SCORED_DAY_COUNT, SCORED_LEADS, add_days,
-    midnight,
+    AdjustmentRejection, Adjustments, CompanyForecaster, HISTORY_DAY_COUNT_MIN, SCORED_DAY_COUNT,
+    SCORED_LEADS, add_days, midnight,
 };
 
 use super::answers;
 use super::history::{DaySpan, blocking, day, forecaster, today, unknown_company, zone_name, zone_of};
 use super::workload::Workload;
 use crate::api::{id, invalid};
-use crate::context::Context;
+use crate::service::Context;
 
 /// The days of a request by default, and at most.
 const DAY_COUNTS: (u32, u32) = (7, 42);
 const AUTHOR_LEN_MAX: usize = 256;
 
-pub(crate) struct ForecastApi(pub Arc<Context>);
+pub(crate) struct ForecastApi(pub Context);
 
 type Answer<T> = Result<Response<T>, Status>;
 
@@ -98,9 +97,9 @@ impl ForecastService for ForecastApi {
         request: Request<api::ListAdjustmentsRequest>,
     ) -> Answer<api::ListAdjustmentsResponse> {
         let company_id: CompanyId = id(&request.get_ref().company_id)?;
-        self.0.read(|state, directory, now| {
+        self.0.read(|rows, directory, now| {
             directory.company(&company_id, now).ok_or_else(unknown_company)?;
-            let adjustments = adjustments(state.adjustments.in_force(&company_id));
+            let adjustments = adjustments(Adjustments(rows).in_force(&company_id).iter());
             Ok(Response::new(api::ListAdjustmentsResponse { adjustments }))
         })
     }
@@ -208,9 +207,9 @@ impl ForecastApi {
             self.knows_handle_time(&adjustment).await?;
         }
         self.0
-            .decide(move |state, directory, now| {
+            .decide(move |rows, directory, now| {
                 directory.company(&adjustment.company_id, now).ok_or_else(unknown_company)?;
-                state.adjustments.adjust(directory, now, adjustment).map_err(refused)
+                Adjustments(rows).adjust(directory, now, adjustment).map_err(refused)
             })
             .await?;
         Ok(adjustment_id.to_string())
@@ -242,8 +241,8 @@ impl ForecastApi {
         let (company_id, adjustment_id): (CompanyId, AdjustmentId) = (id(company_id)?, id(adjustment_id)?);
         let author: String = author.chars().take(AUTHOR_LEN_MAX).collect();
         self.0
-            .decide(move |state, _, _| {
-                state.adjustments.withdraw(&company_id, adjustment_id, by_client, author).map_err(refused)
+            .decide(move |rows, _, _| {
+                Adjustments(rows).withdraw(&company_id, adjustment_id, by_client, author).map_err(refused)
             })
             .await
     }

@@ -14,11 +14,11 @@ use trunkline_proto::reporting::v1::demand_service_client::DemandServiceClient;
 use trunkline_proto::reporting::v1::{DemandDay, GetDemandRequest};
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
 use trunkline_workforce_rules::forecast::{
-    CompanyForecaster, DayDemand, QueueHistory, add_days, days_between, local_slot,
+    Adjustments, CompanyForecaster, DayDemand, QueueHistory, add_days, days_between, local_slot,
 };
 
 use crate::api::invalid;
-use crate::context::Context;
+use crate::service::Context;
 
 /// It leaves a third of a long-running request's time for the computation.
 const HISTORY_TIME_MAX: Duration = Duration::from_secs(20);
@@ -121,8 +121,8 @@ pub(super) async fn forecaster(
             read_day(day).ok_or_else(|| Status::internal("reporting sent a malformed day"))?;
         histories.entry(queue_id).or_default().insert(date, demand);
     }
-    context.read(|state, directory, now| {
-        let adjustments = state.adjustments.of(company_id).to_vec();
+    context.read(|rows, directory, now| {
+        let adjustments = Adjustments(rows).of(company_id);
         Ok(CompanyForecaster::new(
             directory,
             company_id,

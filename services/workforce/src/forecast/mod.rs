@@ -22,7 +22,7 @@ pub(crate) use self::api::ForecastApi;
 use self::history::{DaySpan, blocking, zone_of};
 pub(crate) use self::what_if::WhatIfApi;
 use self::workload::Workload;
-use crate::context::Context;
+use crate::service::Context;
 
 /// The agents that a staff group needs on queue in each quarter-hour of `from..to`.
 pub(crate) async fn agents_needed(

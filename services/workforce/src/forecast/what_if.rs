@@ -14,12 +14,13 @@ use trunkline_proto::workforce::v1::what_if_service_server::WhatIfService;
 use trunkline_replay::what_if::{CompanyMoney, Floor, PriceList, QueueLoad, RosteredAgent, ServiceTally};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_rules::forecast::{DayDemand, StaffingRules, add_days, midnight};
+use trunkline_workforce_rules::roster::Rosters;
 
 use super::history::{DaySpan, blocking, unknown_company};
 use super::scenario::{Changes, bounds, needed, unrostered};
 use super::workload::{CompanyDays, Workload, is_backlog};
 use crate::api::{id, invalid};
-use crate::context::Context;
+use crate::service::Context;
 
 /// The days of a request by default, and at most.
 const DAY_COUNTS: (u32, u32) = (1, 7);
@@ -33,7 +34,7 @@ const AT_ONCE_MAX: usize = 2;
 const PATIENCE_MS_USUAL: f64 = 600_000.0;
 
 pub(crate) struct WhatIfApi {
-    context: Arc<Context>,
+    context: Context,
     running: Arc<Semaphore>,
 }
 
@@ -88,7 +89,7 @@ impl WhatIfService for WhatIfApi {
 }
 
 impl WhatIfApi {
-    pub fn new(context: Arc<Context>) -> Self {
+    pub fn new(context: Context) -> Self {
         Self { context, running: Arc::new(Semaphore::new(AT_ONCE_MAX)) }
     }
 
@@ -121,9 +122,13 @@ impl WhatIfApi {
         let permit = self.permit()?;
         let workload = Workload::of_group(context, &staff_group_id, span).await?;
         let (from, to) = bounds(&workload);
-        let (rosters, operator, prices) = context.read(|state, directory, now| {
+        let (rosters, operator, prices) = context.read(|rows, directory, now| {
             let shifts = |draft| {
-                state.rosters.shifts_of_group(&staff_group_id, from, to, draft).into_iter().cloned().collect()
+                Rosters::new(rows)
+                    .shifts_of_group(&staff_group_id, from, to, draft)
+                    .into_iter()
+                    .cloned()
+                    .collect()
             };
             let rosters: [Vec<Shift>; 2] = [shifts(false), shifts(scenario.drafted)];
             // Imported days lie before the first contract; today's stands in for them.

@@ -14,7 +14,7 @@ use trunkline_workforce_rules::forecast::{
 };
 
 use super::history::{DaySpan, forecaster, unknown_company, zone_of};
-use crate::context::Context;
+use crate::service::Context;
 
 /// Some queues with everything that their forecasts need, copied out of the shared state.
 pub(super) struct Workload {

@@ -181,17 +181,16 @@ fn plans(
     let Planner { rosters, directory, now, .. } = planner;
     group.map(|it| planner.week_at(it, *now)).transpose()?;
     let mut plans = PlansByCell::new();
-    for agent_id in rosters.agents().filter(|it| agents.is_empty() || agents.contains(*it)) {
+    for agent_id in rosters.agents().iter().filter(|it| agents.is_empty() || agents.contains(*it)) {
         let versions: Vec<_> =
             rosters.versions(agent_id, from - NEAR_SHIFT, to + NEAR_SHIFT).cloned().collect();
         if versions.iter().any(|it| group.is_none_or(|group| it.staff_group_id == *group)) {
-            let excuses =
-                rosters.excuses.get(agent_id).into_iter().flatten().filter(|it| it.from < to && from < it.to);
+            let excuses = rosters.excuses(agent_id).into_iter().filter(|it| it.from < to && from < it.to);
             let cell = directory.last_agent(agent_id, *now).map_or(Cell(0), |it| it.cell);
             plans
                 .entry(cell)
                 .or_default()
-                .push((agent_id.clone(), AgentPlan { versions, excuses: excuses.cloned().collect() }));
+                .push((agent_id.clone(), AgentPlan { versions, excuses: excuses.collect() }));
         }
     }
     Ok((directory.operator(to).map(|it| it.rostering.adherence.clone()).unwrap_or_default(), plans))

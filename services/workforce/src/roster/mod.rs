@@ -20,19 +20,19 @@ use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
 
 use self::solver::SolverRuns;
 use crate::api::{id, invalid};
-use crate::context::Context;
+use crate::service::Context;
 
 /// The first instant of the year 2200.
 const INSTANT_MAX: i64 = 7_258_118_400_000;
 
 #[derive(Clone)]
 struct RosterApi {
-    context: Arc<Context>,
+    context: Context,
     runs: Arc<SolverRuns>,
 }
 
-pub(crate) fn add_routes(routes: Routes, context: &Arc<Context>) -> Routes {
-    let api = RosterApi { context: Arc::clone(context), runs: Arc::default() };
+pub(crate) fn add_routes(routes: Routes, context: &Context) -> Routes {
+    let api = RosterApi { context: context.clone(), runs: Arc::default() };
     routes
         .add_service(RosterServiceServer::new(api.clone()))
         .add_service(ShiftRequestServiceServer::new(api.clone()))
@@ -45,11 +45,9 @@ impl RosterApi {
         &self,
         read: impl FnOnce(&Planner<'_>) -> Result<T, Rejection> + Send + 'static,
     ) -> Result<T, Status> {
-        let context = Arc::clone(&self.context);
+        let context = self.context.clone();
         let work = move || {
-            context.read(|state, directory, now| {
-                read(&Planner::new(&state.rosters, directory, now)).map_err(refused)
-            })
+            context.read(|rows, directory, now| read(&Planner::new(rows, directory, now)).map_err(refused))
         };
         tokio::task::spawn_blocking(work).await.map_err(|error| Status::internal(error.to_string()))?
     }
@@ -59,16 +57,14 @@ impl RosterApi {
         decide: impl FnOnce(&Planner<'_>) -> Result<Vec<WorkforceFact>, Rejection> + Send + 'static,
     ) -> Result<(), Status> {
         self.context
-            .decide(move |state, directory, now| {
-                decide(&Planner::new(&state.rosters, directory, now)).map_err(refused)
-            })
+            .decide(move |rows, directory, now| decide(&Planner::new(rows, directory, now)).map_err(refused))
             .await
     }
 
     fn week(&self, staff_group_id: &str, date: &str) -> Result<Week, Status> {
         let staff_group_id = id(staff_group_id)?;
-        self.context.read(|state, directory, now| {
-            Planner::new(&state.rosters, directory, now).week(&staff_group_id, date).map_err(refused)
+        self.context.read(|rows, directory, now| {
+            Planner::new(rows, directory, now).week(&staff_group_id, date).map_err(refused)
         })
     }
 

@@ -129,10 +129,10 @@ impl ShiftRequestService for RosterApi {
     ) -> Answer<wire::GetCalendarFeedResponse> {
         let wanted = digest(&request.get_ref().token);
         let content = self.read(move |planner| {
-            let agent_id = planner.rosters.feeds.iter().find(|(_, digest)| **digest == wanted).map(|it| it.0);
+            let agent_id = planner.rosters.agent_of_feed(&wanted);
             let agent_id =
                 agent_id.filter(|it| known(planner, it).is_ok()).ok_or(Rejection::UnknownRequest)?;
-            Ok(calendar::feed(planner, agent_id))
+            Ok(calendar::feed(planner, &agent_id))
         });
         Ok(Response::new(wire::GetCalendarFeedResponse { content: content.await? }))
     }
@@ -201,13 +201,12 @@ fn digest(token: &str) -> String {
 
 fn agent_view(planner: &Planner<'_>, agent_id: &AgentId) -> Result<wire::ListAgentShiftsResponse, Rejection> {
     known(planner, agent_id)?;
-    let (rosters, today) = (planner.rosters, planner.today_and_month().0);
-    let leave = rosters.absences.iter().filter(|(_, it)| it.agent_id == *agent_id && it.to > today);
-    let swaps = rosters.swaps.iter().filter(|(_, it)| {
-        let shift = it.terms.shift();
-        shift.to > today && (shift.agent_id == *agent_id || it.terms.addressee() == agent_id)
-    });
-    let leave = leave.map(|(absence_id, it)| views::leave(planner, absence_id, it));
+    let (rosters, today) = (&planner.rosters, planner.today_and_month().0);
+    let (leave, swaps) = (rosters.absences_after(agent_id, today), rosters.swaps_after(today));
+    let swaps = swaps
+        .iter()
+        .filter(|(_, it)| it.terms.shift().agent_id == *agent_id || it.terms.addressee() == agent_id);
+    let leave = leave.iter().map(|(absence_id, it)| views::leave(planner, absence_id, it));
     let mut requests: Vec<_> =
         leave.chain(swaps.map(|(swap_id, it)| views::swap(planner, swap_id, it))).collect();
     requests.sort_by_key(|it| it.from_ms);
@@ -215,7 +214,7 @@ fn agent_view(planner: &Planner<'_>, agent_id: &AgentId) -> Result<wire::ListAge
         time_zone: planner.zone_name(),
         shifts: shifts(rosters.shifts_of(agent_id, today, today + AHEAD).map(|it| &it.shift)),
         requests,
-        feed_issued: rosters.feeds.contains_key(agent_id),
+        feed_issued: rosters.feed(agent_id).is_some(),
     })
 }
 
@@ -228,8 +227,10 @@ fn open_requests(
     let mut members = planner.members(&planner.week_at(staff_group_id, planner.now)?);
     members.retain(|it| only.is_empty() || it.as_str() == only);
     let (mut requests, mut weeks) = (Vec::new(), BTreeMap::new());
-    for (absence_id, it) in &planner.rosters.absences {
-        if it.status == RequestStatus::Requested && it.to > planner.now && members.contains(&it.agent_id) {
+    let leave: BTreeMap<_, _> =
+        members.iter().flat_map(|it| planner.rosters.absences_after(it, planner.now)).collect();
+    for (absence_id, it) in &leave {
+        if it.status == RequestStatus::Requested {
             requests.push(views::leave(planner, absence_id, it));
             for version in planner.rosters.shifts_of(&it.agent_id, it.from, it.to) {
                 let week = planner.week_at(staff_group_id, version.shift.from)?;
@@ -237,7 +238,7 @@ fn open_requests(
             }
         }
     }
-    for (swap_id, it) in &planner.rosters.swaps {
+    for (swap_id, it) in &planner.rosters.swaps_after(planner.now) {
         if planner.is_open(it) && members.contains(&it.terms.shift().agent_id) {
             let violations = views::violations(planner.swap_violations(&it.terms));
             requests.push(wire::ShiftRequest { violations, ..views::swap(planner, swap_id, it) });

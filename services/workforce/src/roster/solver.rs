@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32};
 use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_model::facts::workforce::WorkforceFact;
+use trunkline_model::vocabulary::Cell;
 use trunkline_proto::workforce::v1::{SolverStatus, StartSolverRequest};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_rules::roster::{Rejection, SolverInput, Week};
@@ -106,12 +107,12 @@ impl RosterApi {
     ) -> Result<(), Status> {
         let StartSolverRequest { seed_number, move_count, author, .. } = request;
         let move_count = if move_count == 0 { input.move_count() } else { move_count };
-        let (context, week) = (Arc::clone(&self.context), week.clone());
+        let (context, week) = (self.context.clone(), week.clone());
         let solve = move || {
             let go_on = |done: u64| {
                 run.done_basis_points.store((done * 10_000 / move_count) as u32, Relaxed);
                 // The port closes at shutdown and when the lease is lost.
-                !run.stopped.load(Relaxed) && context.port.lock().is_some()
+                !run.stopped.load(Relaxed) && context.0.port(Cell(0)).is_ok()
             };
             (input.solve(seed_number, move_count, go_on), input)
         };

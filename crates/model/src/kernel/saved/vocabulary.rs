@@ -22,6 +22,7 @@ ids!(
 );
 ids!(
     AbsenceId,
+    AdjustmentId,
     AttemptId,
     CalibrationId,
     CampaignId,

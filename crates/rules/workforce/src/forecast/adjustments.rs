@@ -1,9 +1,8 @@
 //! What planners and clients have entered about volume.
 
-use std::collections::BTreeMap;
-
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment, WorkforceFact};
+use trunkline_model::kernel::rows::{Rows, RowsMut, read, write};
 use trunkline_model::vocabulary::{AdjustmentId, CompanyId, Millis, QueueId, Timestamp};
 
 const DAY_MS: i64 = 86_400_000;
@@ -12,11 +11,9 @@ const REASON_LEN_MAX: usize = 200;
 /// The adjustments of one company that are not over, at most.
 const PENDING_COUNT_MAX: usize = 200;
 
-/// The fold of the adjustments of all companies. Withdrawn ones stay, because the track record judges what was known at the time.
-#[derive(Debug, Default)]
-pub struct Adjustments {
-    by_company: BTreeMap<CompanyId, Vec<AdjustmentRecord>>,
-}
+/// The adjustments of all companies. Withdrawn ones stay, because the track record judges what was known at the time.
+#[derive(Clone, Copy)]
+pub struct Adjustments<'a>(pub &'a dyn Rows);
 
 /// An adjustment and the time in which it was in force.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -28,6 +25,8 @@ pub struct AdjustmentRecord {
     /// When it was withdrawn.
     pub withdrawn_at: Option<Timestamp>,
 }
+
+trunkline_model::saved_records!(AdjustmentRecord { adjustment, made_at, withdrawn_at });
 
 /// Why an adjustment is not made or withdrawn.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -46,34 +45,49 @@ pub enum AdjustmentRejection {
     Invalid(&'static str),
 }
 
-impl Adjustments {
+impl Adjustments<'_> {
     /// Applies a fact of the workforce log.
-    pub fn fold(&mut self, fact: &WorkforceFact, at: Timestamp) {
-        match fact {
+    pub fn fold(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
+        let (company_id, all) = match fact {
             WorkforceFact::ForecastAdjusted { adjustment } => {
-                let record =
-                    AdjustmentRecord { adjustment: adjustment.clone(), made_at: at, withdrawn_at: None };
-                self.by_company.entry(adjustment.company_id.clone()).or_default().push(record);
+                write(rows, &format!("adjustment/{}", adjustment.adjustment_id), &adjustment.company_id);
+                let mut all = Adjustments(&*rows).of(&adjustment.company_id);
+                all.push(AdjustmentRecord {
+                    adjustment: adjustment.clone(),
+                    made_at: at,
+                    withdrawn_at: None,
+                });
+                (adjustment.company_id.clone(), all)
             }
             WorkforceFact::AdjustmentWithdrawn { adjustment_id, .. } => {
-                let mut all = self.by_company.values_mut().flatten();
-                if let Some(record) = all.find(|it| it.adjustment.adjustment_id == *adjustment_id) {
-                    record.withdrawn_at = Some(at);
-                }
+                let Some(company_id) = Adjustments(&*rows).company_of(adjustment_id) else { return };
+                let mut all = Adjustments(&*rows).of(&company_id);
+                let named = all.iter_mut().filter(|it| it.adjustment.adjustment_id == *adjustment_id);
+                named.for_each(|it| it.withdrawn_at = Some(at));
+                (company_id, all)
             }
             // The other facts are about rosters.
-            _ => {}
-        }
+            _ => return,
+        };
+        write(rows, &format!("adjustments/{company_id}"), &all);
     }
 
     /// Every adjustment of a company, in the order in which they were made.
-    pub fn of(&self, company_id: &CompanyId) -> &[AdjustmentRecord] {
-        self.by_company.get(company_id).map(Vec::as_slice).unwrap_or_default()
+    pub fn of(self, company_id: &CompanyId) -> Vec<AdjustmentRecord> {
+        read(self.0, &format!("adjustments/{company_id}")).unwrap_or_default()
     }
 
     /// Those that are not withdrawn.
-    pub fn in_force(&self, company_id: &CompanyId) -> impl Iterator<Item = &ForecastAdjustment> + use<'_> {
-        self.of(company_id).iter().filter(|it| it.withdrawn_at.is_none()).map(|it| &it.adjustment)
+    pub fn in_force(self, company_id: &CompanyId) -> Vec<ForecastAdjustment> {
+        self.of(company_id)
+            .into_iter()
+            .filter(|it| it.withdrawn_at.is_none())
+            .map(|it| it.adjustment)
+            .collect()
+    }
+
+    fn company_of(self, adjustment_id: &AdjustmentId) -> Option<CompanyId> {
+        read(self.0, &format!("adjustment/{adjustment_id}"))
     }
 
     /// Decides on a new adjustment. A retry gives no fact.
@@ -81,14 +95,14 @@ impl Adjustments {
     /// # Errors
     /// When a field is out of range, a queue is another company's, or the id is taken.
     pub fn adjust(
-        &self,
+        self,
         directory: &Directory,
         now: Timestamp,
         adjustment: ForecastAdjustment,
     ) -> Result<Vec<WorkforceFact>, AdjustmentRejection> {
-        let mut all = self.by_company.values().flatten().map(|it| &it.adjustment);
-        match all.find(|it| it.adjustment_id == adjustment.adjustment_id) {
-            Some(same) if *same == adjustment => return Ok(Vec::new()),
+        let all = self.company_of(&adjustment.adjustment_id).into_iter().flat_map(|it| self.of(&it));
+        match all.map(|it| it.adjustment).find(|it| it.adjustment_id == adjustment.adjustment_id) {
+            Some(same) if same == adjustment => return Ok(Vec::new()),
             Some(_) => return Err(AdjustmentRejection::IdTaken(adjustment.adjustment_id)),
             None => {}
         }
@@ -97,7 +111,7 @@ impl Adjustments {
         if let Some(queue_id) = adjustment.queue_ids.iter().find(|it| !own(it)) {
             return Err(AdjustmentRejection::UnknownQueue(queue_id.clone()));
         }
-        let pending_count = self.in_force(&adjustment.company_id).filter(|it| it.to > now).count();
+        let pending_count = self.in_force(&adjustment.company_id).iter().filter(|it| it.to > now).count();
         match fault(&adjustment, now, pending_count) {
             Some(why) => Err(AdjustmentRejection::Invalid(why)),
             None => Ok(vec![WorkforceFact::ForecastAdjusted { adjustment }]),
@@ -109,13 +123,13 @@ impl Adjustments {
     /// # Errors
     /// When the company has no such adjustment.
     pub fn withdraw(
-        &self,
+        self,
         company_id: &CompanyId,
         adjustment_id: AdjustmentId,
         by_client: bool,
         author: String,
     ) -> Result<Vec<WorkforceFact>, AdjustmentRejection> {
-        let named = self.of(company_id).iter().find(|it| it.adjustment.adjustment_id == adjustment_id);
+        let named = self.of(company_id).into_iter().find(|it| it.adjustment.adjustment_id == adjustment_id);
         match named.filter(|it| it.adjustment.promotion || !by_client) {
             None => Err(AdjustmentRejection::UnknownAdjustment(adjustment_id)),
             Some(it) if it.withdrawn_at.is_some() => Ok(Vec::new()),

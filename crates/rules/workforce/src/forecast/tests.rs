@@ -198,7 +198,7 @@ fn the_range_holds_about_four_days_of_five() {
 
 #[test]
 fn an_adjustment_is_made_once_and_a_client_withdraws_only_its_promotions() {
-    let (mut all, directory) = (Adjustments::default(), Directory::default());
+    let (mut rows, directory) = (std::collections::BTreeMap::<String, Vec<u8>>::new(), Directory::default());
     let good = adjustment(AdjustmentKind::Factor, 12_000, (0, 1));
     for (bad, why) in [
         (ForecastAdjustment { queue_ids: vec![id("que_other")], ..good.clone() }, "no queue que_other"),
@@ -207,17 +207,21 @@ fn an_adjustment_is_made_once_and_a_client_withdraws_only_its_promotions() {
         (adjustment(AdjustmentKind::Extra, 5, (-3, -2)), "is over"),
         (adjustment(AdjustmentKind::Total, 5, (0, 93)), "at most 92 days"),
     ] {
-        assert!(all.adjust(&directory, start(0), bad).unwrap_err().to_string().contains(why), "{why}");
+        assert!(
+            Adjustments(&rows).adjust(&directory, start(0), bad).unwrap_err().to_string().contains(why),
+            "{why}"
+        );
     }
-    let facts = all.adjust(&directory, start(0), good.clone()).unwrap();
-    all.fold(&facts[0], start(0));
-    assert_eq!(all.adjust(&directory, start(0), good), Ok(Vec::new()));
-    let withdraw =
-        |company: &str, by_client| all.withdraw(&id(company), id("adj_1"), by_client, String::new());
+    let facts = Adjustments(&rows).adjust(&directory, start(0), good.clone()).unwrap();
+    Adjustments::fold(&mut rows, &facts[0], start(0));
+    assert_eq!(Adjustments(&rows).adjust(&directory, start(0), good), Ok(Vec::new()));
+    let withdraw = |company: &str, by_client| {
+        Adjustments(&rows).withdraw(&id(company), id("adj_1"), by_client, String::new())
+    };
     assert!(withdraw("cmp_a", true).is_err() && withdraw("cmp_b", false).is_err());
     let facts = withdraw("cmp_a", false).unwrap();
-    all.fold(&facts[0], start(1));
-    assert_eq!(all.in_force(&id("cmp_a")).count(), 0);
+    Adjustments::fold(&mut rows, &facts[0], start(1));
+    assert_eq!(Adjustments(&rows).in_force(&id("cmp_a")).len(), 0);
 }
 
 fn staffed(volume: &[f64], work_secs: f64, deadline: Option<Millis>) -> StaffedQueue {

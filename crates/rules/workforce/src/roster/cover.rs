@@ -40,7 +40,7 @@ impl<'a> Planner<'a> {
     }
 
     /// The published shifts of other weeks that overlap this one or the next Monday.
-    pub(super) fn neighbours(&self, week: &Week) -> Vec<&'a Shift> {
+    pub(super) fn neighbours(&self, week: &Week) -> Vec<&Shift> {
         let mut shifts =
             self.rosters.shifts_of_group(&week.staff_group_id, week.midnight(0), week.midnight(8), false);
         shifts.retain(|it| !week.contains(it.from));

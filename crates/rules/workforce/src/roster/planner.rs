@@ -1,16 +1,18 @@
 //! Judges and changes the roster of a week.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use jiff::tz::TimeZone;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::calendar::{parse_date, time_zone};
 use trunkline_model::facts::workforce::{PlannedKind, RequestStatus, Shift, WorkforceFact};
 use trunkline_model::facts::{Agent, WorkRules};
+use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp, WorkRuleId};
 
 use super::check::{AgentLimits, Rule, Violation};
-use super::fold::{Absence, Rosters, SHIFT_LENGTH_MAX, WeekRoster};
+use super::records::{SHIFT_LENGTH_MAX, WeekRoster};
+use super::rosters::Rosters;
 use super::week::{MARGIN_DAY_COUNT, Week, instant, local};
 use super::{Rejection, breaks};
 
@@ -22,31 +24,21 @@ const ACTIVITY_COUNT_MAX: usize = 16;
 /// The rosters and the configuration at one instant.
 pub struct Planner<'a> {
     /// The rosters.
-    pub rosters: &'a Rosters,
+    pub rosters: Rosters<'a>,
     /// The configuration.
     pub directory: &'a Directory,
     /// The instant.
     pub now: Timestamp,
     /// The operator's time zone.
     pub zone: TimeZone,
-    /// Leave that is requested or approved.
-    absences: BTreeMap<&'a AgentId, Vec<&'a Absence>>,
 }
 
 impl<'a> Planner<'a> {
     /// The rosters as of `now`.
-    pub fn new(rosters: &'a Rosters, directory: &'a Directory, now: Timestamp) -> Self {
+    pub fn new(rows: &'a dyn Rows, directory: &'a Directory, now: Timestamp) -> Self {
         let zone =
             directory.operator(now).and_then(|it| time_zone(&it.time_zone).ok()).unwrap_or(TimeZone::UTC);
-        let mut absences: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for it in rosters
-            .absences
-            .values()
-            .filter(|it| matches!(it.status, RequestStatus::Requested | RequestStatus::Approved))
-        {
-            absences.entry(&it.agent_id).or_default().push(it);
-        }
-        Self { rosters, directory, now, zone, absences }
+        Self { rosters: Rosters::new(rows), directory, now, zone }
     }
 
     /// The name of the time zone.
@@ -82,9 +74,8 @@ impl<'a> Planner<'a> {
     }
 
     /// The roster of a week.
-    pub fn roster(&self, week: &Week) -> &'a WeekRoster {
-        static EMPTY: WeekRoster = WeekRoster { published: BTreeSet::new(), published_at: None, draft: None };
-        self.rosters.week(&week.staff_group_id, &week.monday.to_string()).unwrap_or(&EMPTY)
+    pub fn roster(&self, week: &Week) -> &WeekRoster {
+        self.rosters.week(&week.staff_group_id, &week.monday.to_string())
     }
 
     /// The agents that are in the staff group at the start or the end of the week.
@@ -105,10 +96,8 @@ impl<'a> Planner<'a> {
         from: Timestamp,
         to: Timestamp,
     ) -> Vec<(Timestamp, Timestamp)> {
-        let all = self.absences.get(agent_id).into_iter().flatten();
-        all.filter(|it| it.status == status && it.from < to && from < it.to)
-            .map(|it| (it.from, it.to))
-            .collect()
+        let all = self.rosters.absences_after(agent_id, from).into_iter().map(|(_, it)| it);
+        all.filter(|it| it.status == status && it.from < to).map(|it| (it.from, it.to)).collect()
     }
 
     /// An agent's work in the week's shifts, and its hours by contract.
@@ -241,7 +230,7 @@ impl<'a> Planner<'a> {
     }
 
     /// An agent's shifts in the week, and its published ones in the margins and in other staff groups; in order.
-    pub(super) fn shifts_around(&self, week: &Week, agent_id: &AgentId, draft: bool) -> Vec<&'a Shift> {
+    pub(super) fn shifts_around(&self, week: &Week, agent_id: &AgentId, draft: bool) -> Vec<&Shift> {
         let (from, to) = (week.midnight(-MARGIN_DAY_COUNT), week.midnight(7 + MARGIN_DAY_COUNT));
         let published = self.rosters.shifts_of(agent_id, from, to);
         let others =

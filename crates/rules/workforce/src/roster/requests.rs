@@ -106,12 +106,9 @@ impl<'a> Planner<'a> {
         let taken = other_from
             .map(|from| theirs(from).ok_or_else(|| Rejection::ShiftGone(other_id.clone())))
             .transpose()?;
-        let open = self
-            .rosters
-            .swaps
-            .values()
-            .filter(|it| self.is_open(it) && it.terms.shift().agent_id == *agent_id);
-        let open: Vec<&Swap> = open.collect();
+        let swaps = self.rosters.swaps_after(self.now).into_iter().map(|(_, it)| it);
+        let open: Vec<Swap> =
+            swaps.filter(|it| self.is_open(it) && it.terms.shift().agent_id == *agent_id).collect();
         if open.iter().any(|it| it.terms.shift() == given && it.terms.addressee() == other_id) {
             return Err(Rejection::NotPossible("this colleague has been asked about this shift already"));
         }
@@ -145,7 +142,7 @@ impl<'a> Planner<'a> {
         &self,
         agent_id: &AgentId,
         from: Timestamp,
-    ) -> Result<Vec<(&'a AgentId, Option<&'a Shift>)>, Rejection> {
+    ) -> Result<Vec<(&'a AgentId, Option<&Shift>)>, Rejection> {
         let (week, given) = self.published(agent_id, from)?;
         let day = week.day_of(from);
         let mut options = Vec::new();
@@ -224,7 +221,7 @@ impl<'a> Planner<'a> {
                 if open { Ok(vec![fact]) } else { Err(CLOSED) }
             }
             RequestId::Swap(swap_id) => {
-                let swap = self.rosters.swaps.get(swap_id).ok_or(Rejection::UnknownRequest)?;
+                let swap = self.rosters.swap(swap_id).ok_or(Rejection::UnknownRequest)?;
                 let status = match &swap.terms {
                     terms if terms.addressee() == agent_id && !accepted => Declined,
                     SwapTerms::Extra { shift, .. } if shift.agent_id == *agent_id => Approved,
@@ -232,7 +229,7 @@ impl<'a> Planner<'a> {
                     terms if terms.shift().agent_id == *agent_id => own()?,
                     _ => return Err(Rejection::UnknownRequest),
                 };
-                self.settle(swap_id, swap, status, author)
+                self.settle(swap_id, &swap, status, author)
             }
         }
     }
@@ -252,7 +249,7 @@ impl<'a> Planner<'a> {
             RequestId::Absence(absence_id) => {
                 let absence = self.absence(agent_id, absence_id)?;
                 match (absence.status, approved) {
-                    (Requested, true) => Ok(self.grant_leave(absence_id, absence, author)),
+                    (Requested, true) => Ok(self.grant_leave(absence_id, &absence, author)),
                     (Requested | Approved, false) => Ok(vec![WorkforceFact::AbsenceDecided {
                         absence_id: absence_id.clone(),
                         status: Declined,
@@ -263,13 +260,12 @@ impl<'a> Planner<'a> {
                 }
             }
             RequestId::Swap(swap_id) => {
-                let swap =
-                    self.rosters.swaps.get(swap_id).filter(|it| it.terms.shift().agent_id == *agent_id);
+                let swap = self.rosters.swap(swap_id).filter(|it| it.terms.shift().agent_id == *agent_id);
                 let swap = swap.ok_or(Rejection::UnknownRequest)?;
                 if approved && swap.status == Requested {
                     return Err(Rejection::NotPossible("the recipient has not accepted yet"));
                 }
-                self.settle(swap_id, swap, if approved { Approved } else { Declined }, author)
+                self.settle(swap_id, &swap, if approved { Approved } else { Declined }, author)
             }
         }
     }
@@ -287,10 +283,9 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn absence(&self, agent_id: &AgentId, absence_id: &AbsenceId) -> Result<&'a Absence, Rejection> {
+    fn absence(&self, agent_id: &AgentId, absence_id: &AbsenceId) -> Result<Absence, Rejection> {
         self.rosters
-            .absences
-            .get(absence_id)
+            .absence(absence_id)
             .filter(|it| it.agent_id == *agent_id)
             .ok_or(Rejection::UnknownRequest)
     }
@@ -325,7 +320,7 @@ impl<'a> Planner<'a> {
         std::iter::once(decided).chain(removals).collect()
     }
 
-    fn published(&self, agent_id: &AgentId, from: Timestamp) -> Result<(Week, &'a Shift), Rejection> {
+    fn published(&self, agent_id: &AgentId, from: Timestamp) -> Result<(Week, &Shift), Rejection> {
         let mut coming = self.rosters.shifts_of(agent_id, self.now, Timestamp(i64::MAX));
         let version =
             coming.find(|it| it.shift.from == from).ok_or_else(|| Rejection::ShiftGone(agent_id.clone()))?;

@@ -46,6 +46,8 @@ pub struct State {
     pub index: u64,
     /// Holder and epoch, by resource.
     pub leases: BTreeMap<String, (String, u64)>,
+    /// Whether every lease counts as lapsed when another process asks for it.
+    pub lapsed: bool,
     /// By command id, how often it came.
     pub seen: BTreeMap<String, u32>,
     /// Answers by command id.
@@ -154,7 +156,7 @@ macro_rules! fake {
                 let traceparent = trunkline_runtime::telemetry::extract(&request);
                 let it = request.into_inner();
                 let epoch = self.once(&it.command_id, traceparent, |state| match state.leases.get(&it.resource) {
-                    Some((holder, _)) if *holder != it.holder => Err(held()),
+                    Some((holder, _)) if *holder != it.holder && !state.lapsed => Err(held()),
                     _ => {
                         state.leases.insert(it.resource.clone(), (it.holder.clone(), state.index));
                         Ok(state.index)

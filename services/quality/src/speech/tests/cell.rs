@@ -7,14 +7,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use futures::stream::BoxStream;
 use parking_lot::Mutex;
-use tokio::task::JoinSet;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 use trunkline_model::facts::{Company, ContactFact, DirectoryFact, Outcome};
 use trunkline_model::samples::{self, Call, FactRecorder};
-use trunkline_model::vocabulary::{
-    Cell, ContactEndCause, Epoch, LogName, Millis, Party, RecordingEnd, Timestamp,
-};
+use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch, Millis, Party, RecordingEnd, Timestamp};
 use trunkline_proto::media::v1 as media;
 use trunkline_proto::media::v1::recording_file_service_server::{
     RecordingFileService, RecordingFileServiceServer,
@@ -29,7 +26,6 @@ use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::host::owner::Grant;
-use trunkline_runtime::host::projection::ProjectionHost;
 use trunkline_runtime::id_generator::{IdGenerator, time_prefix};
 use trunkline_runtime::lease::{ExpiryPolicy, Tenure};
 use trunkline_runtime::platform::{Endpoints, Platform};
@@ -37,9 +33,8 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
 
 use super::super::{SpeechApi, SpeechConfig};
-use crate::cells::Cells;
-use crate::context::Context;
-use crate::{QualityConfig, owner};
+use crate::QualityConfig;
+use crate::service::{Cells, Context};
 
 /// The time at which the clock stands. Calls begin in the hour before.
 const NOW: Timestamp = Timestamp(1_800_000_000_000);
@@ -119,7 +114,13 @@ pub struct World {
 pub struct Process {
     pub cells: Cells,
     pub api: SpeechApi,
-    _owner: JoinSet<()>,
+    shutdown: Shutdown,
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        self.shutdown.begin();
+    }
 }
 
 impl World {
@@ -176,25 +177,15 @@ impl World {
             tenure: Tenure::new("quality/0", epoch, &platform.clock, until, ExpiryPolicy::Ends),
             client: AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone()),
         };
-        let context = Arc::new(Context::new(QualityConfig { speech, ..QualityConfig::default() }, platform));
         let facts = [samples::revision(self.epoch, 0), DirectoryFact::OperatorDefined(samples::operator())];
         let facts = facts.into_iter().chain(companies.into_iter().map(DirectoryFact::CompanyDefined));
         let (writer, pen) = &mut self.directory;
         writer.append(&Outcome { epoch: Epoch(1), ..pen.outcome(0, facts) }).unwrap().await.unwrap();
-        let directory = ProjectionHost {
-            log: context.platform.log.clone(),
-            sources: vec![(LogName::Directory, Cell(0))],
-            state: context.directory.clone(),
-            component: context.directory_health.clone(),
-            shutdown: Shutdown::new(),
-        };
-        tokio::spawn(directory.run_retrying());
-        let follower = Box::pin(owner::stand_by(&context, Cell(0))).await.unwrap();
-        let (cells, mut owner) = (Cells::new(context), JoinSet::new());
-        let owned = cells.clone();
-        owner.spawn(async move { drop(Box::pin(owner::own(&owned, Cell(0), grant, follower)).await) });
+        let (config, shutdown) = (QualityConfig { speech, ..QualityConfig::default() }, Shutdown::new());
+        let cells = Cells::new(Context::new(config.clone(), &platform), config.host(), &shutdown);
+        cells.own_with(Cell(0), grant, &shutdown);
         until_some(async || cells.port(Cell(0)).ok()).await;
-        Process { api: SpeechApi(cells.clone()), cells, _owner: owner }
+        Process { api: SpeechApi(cells.clone()), cells, shutdown }
     }
 
     /// A recorded call. `during` are its other facts, each with its time in the recording; `last` hangs up.

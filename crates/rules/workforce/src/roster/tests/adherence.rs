@@ -24,8 +24,8 @@ fn minutes(centre: &Centre, rules: &AdherenceRules, day: &str) -> [i64; 5] {
     let spans: Vec<ActualSpan> = steps.windows(2).filter_map(span).collect();
     let period = (week.midnight(0), week.midnight(1));
     let plan = AgentPlan {
-        versions: centre.rosters.versions(&anna, period.0, period.1).cloned().collect(),
-        excuses: centre.rosters.excuses.get(&anna).cloned().unwrap_or_default(),
+        versions: centre.planner().rosters.versions(&anna, period.0, period.1).cloned().collect(),
+        excuses: centre.planner().rosters.excuses(&anna),
     };
     // In two parts, as a month is.
     let (mut sum, cut) = (Adherence::default(), week.at(0, 542));

@@ -5,6 +5,8 @@ mod draft;
 mod requests;
 mod rules;
 
+use std::collections::BTreeMap;
+
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::workforce::{Shift, WorkforceFact};
 use trunkline_model::facts::{
@@ -15,13 +17,13 @@ use trunkline_model::samples::{self, id, revision};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::sheet::{self, SheetRow};
-use super::{Planner, Rejection, Rosters, Week};
+use super::{Planner, Rejection, Week};
 
 const HOUR: i64 = 3_600_000;
 
 struct Centre {
     directory: Directory,
-    rosters: Rosters,
+    rows: BTreeMap<String, Vec<u8>>,
     now: Timestamp,
 }
 
@@ -63,11 +65,11 @@ impl Centre {
             |name| DirectoryFact::AgentDefined(Agent { week_ms: Millis(40 * HOUR), ..samples::agent(name) });
         facts.extend(names.iter().copied().map(agent));
         // 1 March 2027.
-        Self { directory: replay(&facts), rosters: Rosters::default(), now: Timestamp(1_803_859_200_000) }
+        Self { directory: replay(&facts), rows: BTreeMap::new(), now: Timestamp(1_803_859_200_000) }
     }
 
     fn planner(&self) -> Planner<'_> {
-        Planner::new(&self.rosters, &self.directory, self.now)
+        Planner::new(&self.rows, &self.directory, self.now)
     }
 
     fn week_of(&self, date: &str) -> Week {
@@ -79,7 +81,7 @@ impl Centre {
     }
 
     fn fold(&mut self, facts: impl IntoIterator<Item = WorkforceFact>) {
-        facts.into_iter().for_each(|fact| self.rosters.fold(&fact, self.now));
+        facts.into_iter().for_each(|fact| super::fold(&mut self.rows, &fact, self.now));
     }
 
     /// Rows such as `anna,22,09:00,17:30`, separated by `|`. The number is the day of March.

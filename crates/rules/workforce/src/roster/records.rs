@@ -1,0 +1,151 @@
+//! What the rows hold of rosters, absences, swaps and excuses.
+
+use std::collections::BTreeSet;
+
+use trunkline_model::facts::workforce::{ExcuseReason, RequestStatus, Shift};
+use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp};
+
+/// No shift is longer.
+pub(super) const SHIFT_LENGTH_MAX: Millis = Millis::from_secs(24 * 3_600);
+
+/// The roster of one staff group and week.
+#[derive(Debug, Clone, Default)]
+pub struct WeekRoster {
+    /// The shifts that agents see.
+    pub published: BTreeSet<Shift>,
+    /// When the week was last published.
+    pub published_at: Option<Timestamp>,
+    /// The planners' working copy.
+    pub draft: Option<Draft>,
+}
+
+impl WeekRoster {
+    /// The draft's shifts if `draft` is set and there is one, else the published ones.
+    pub fn shifts(&self, draft: bool) -> &BTreeSet<Shift> {
+        self.draft.as_ref().filter(|_| draft).map_or(&self.published, |it| &it.shifts)
+    }
+
+    /// One agent's part of [`WeekRoster::shifts`], by start.
+    pub fn shifts_of<'a>(
+        &'a self,
+        agent_id: &AgentId,
+        draft: bool,
+    ) -> impl Iterator<Item = &'a Shift> + use<'a> {
+        let edge = |ms| Shift {
+            agent_id: agent_id.clone(),
+            from: Timestamp(ms),
+            to: Timestamp(ms),
+            activities: Vec::new(),
+            pinned: false,
+        };
+        self.shifts(draft).range(edge(i64::MIN)..edge(i64::MAX))
+    }
+}
+
+/// A roster that agents do not see yet.
+#[derive(Debug, Clone, Default)]
+pub struct Draft {
+    /// Its shifts.
+    pub shifts: BTreeSet<Shift>,
+    /// The solver's seed.
+    pub seed: u64,
+    /// The moves that the solver tried; zero for a draft by hand.
+    pub move_count: u64,
+}
+
+/// A shift, and the time during which it was published.
+#[derive(Debug, Clone)]
+pub struct ShiftVersion {
+    /// The shift.
+    pub shift: Shift,
+    /// The staff group whose roster has it.
+    pub staff_group_id: StaffGroupId,
+    /// When it was published.
+    pub since: Timestamp,
+    /// When it was removed or replaced.
+    pub until: Option<Timestamp>,
+}
+
+/// Leave, requested or granted.
+#[derive(Debug, Clone)]
+pub struct Absence {
+    /// The agent.
+    pub agent_id: AgentId,
+    /// Its start.
+    pub from: Timestamp,
+    /// Its end.
+    pub to: Timestamp,
+    /// Its status.
+    pub status: RequestStatus,
+}
+
+/// A swap or an offered shift.
+#[derive(Debug, Clone)]
+pub struct Swap {
+    /// What would change.
+    pub terms: SwapTerms,
+    /// Its status.
+    pub status: RequestStatus,
+}
+
+/// What a swap would change.
+#[derive(Debug, Clone)]
+pub enum SwapTerms {
+    /// A colleague takes a shift, and may give one in return.
+    Exchange {
+        /// The requester's shift.
+        given: Shift,
+        /// The colleague.
+        other_agent_id: AgentId,
+        /// The colleague's shift.
+        taken: Option<Shift>,
+    },
+    /// An agent works one more shift.
+    Extra {
+        /// The staff group whose roster gets it.
+        staff_group_id: StaffGroupId,
+        /// The shift.
+        shift: Shift,
+    },
+}
+
+impl SwapTerms {
+    /// The shift that is given away or offered.
+    pub fn shift(&self) -> &Shift {
+        match self {
+            Self::Exchange { given: shift, .. } | Self::Extra { shift, .. } => shift,
+        }
+    }
+
+    /// The recipient of the request.
+    pub fn addressee(&self) -> &AgentId {
+        match self {
+            Self::Exchange { other_agent_id, .. } => other_agent_id,
+            Self::Extra { shift, .. } => &shift.agent_id,
+        }
+    }
+}
+
+/// A span in which an agent's exceptions do not count.
+#[derive(Debug, Clone)]
+pub struct Excuse {
+    /// Its start.
+    pub from: Timestamp,
+    /// Its end.
+    pub to: Timestamp,
+    /// The reason.
+    pub reason: ExcuseReason,
+}
+
+trunkline_model::saved_records! {
+    WeekRoster { published, published_at, draft }
+    Draft { shifts, seed, move_count }
+    ShiftVersion { shift, staff_group_id, since, until }
+    Absence { agent_id, from, to, status }
+    Swap { terms, status }
+    Excuse { from, to, reason }
+}
+
+trunkline_model::saved_choices! {
+    SwapTerms { Exchange { given, other_agent_id, taken }, Extra { staff_group_id, shift } }
+}

@@ -1,0 +1,108 @@
+//! The dialler as the host runs it.
+
+use tokio::task::JoinSet;
+use trunkline_dialler_rules::{
+    Decision, DiallerState, Effect, Outputs, fold_agents, fold_campaigns, fold_contacts, fold_other_calls,
+};
+use trunkline_model::facts::campaigns::CampaignFact;
+use trunkline_model::kernel::rows::RowsMut;
+use trunkline_model::vocabulary::LogName;
+use trunkline_runtime::cell_host::{CellPort, CellService, Records, ServiceSpec, Turn};
+use trunkline_runtime::event_log::Pace;
+use trunkline_runtime::host::sources::Input;
+use trunkline_runtime::telemetry::names;
+
+use crate::context::Context;
+use crate::port::Port;
+use crate::{effects, ticks};
+
+impl CellService for Context {
+    const SPEC: ServiceSpec = ServiceSpec {
+        name: "dialler",
+        file: "leads",
+        version: 1,
+        writes: &[LogName::Campaigns],
+        reads: &[LogName::Contacts, LogName::Agents],
+        single: false,
+        // A permit's two seconds run while the rest of its batch is decided.
+        batch_len_max: 16,
+        waiting_count_max: 1_024,
+        unavailable: "LEADS_UNAVAILABLE",
+    };
+
+    type State = DiallerState;
+    type Port = Port;
+    type Decision<'a> = Decision<'a>;
+    type Effect = Effect;
+
+    fn fold(rows: &mut dyn RowsMut, input: &Input) {
+        match input {
+            Input::Campaigns(_, record) => {
+                record.outcome.facts.iter().for_each(|it| fold_campaigns(rows, it))
+            }
+            Input::Contacts(_, record) => {
+                record.outcome.facts.iter().for_each(|it| fold_contacts(rows, it));
+                fold_other_calls(rows, &record.outcome.facts);
+            }
+            Input::Agents(_, record) => {
+                record.outcome.facts.iter().for_each(|it| fold_agents(rows, &it.fact))
+            }
+            // No other log is read.
+            _ => {}
+        }
+    }
+
+    fn begin(port: CellPort<Self>) -> (DiallerState, Port) {
+        (
+            DiallerState::new(port.cell(), port.grant().epoch, port.context().platform.clock.now()),
+            Port::new(port),
+        )
+    }
+
+    fn decide(
+        &self,
+        state: &mut DiallerState,
+        turn: Turn<'_>,
+        records: &mut Records,
+        command: impl FnOnce(&mut Self::Decision<'_>),
+    ) -> Vec<Effect> {
+        let mut decision = Decision::new(state, turn.rows, turn.directory, turn.now);
+        command(&mut decision);
+        let Outputs { records: decided, effects } = decision.finish();
+        for facts in decided {
+            facts.iter().for_each(|it| report(self, &it.fact));
+            records.push(facts);
+        }
+        effects
+    }
+
+    fn perform(port: &Port, effect: Effect) {
+        effects::carry_out(port, effect);
+    }
+
+    fn spawn_workers(port: &Port, workers: &mut JoinSet<()>) {
+        workers.spawn(Box::pin(ticks::run(port.clone())));
+        workers.spawn(Box::pin(ticks::count_other_calls(port.clone())));
+    }
+
+    fn pace(state: &DiallerState) -> Pace {
+        if state.needs_nodes() { Pace::Unhurried } else { Pace::Background }
+    }
+}
+
+fn report(context: &Context, fact: &CampaignFact) {
+    match fact {
+        CampaignFact::AttemptSettled { outcome, .. } => {
+            context
+                .platform
+                .telemetry
+                .counter(names::CAMPAIGN_ATTEMPTS, &[("outcome", outcome.as_str())])
+                .inc();
+        }
+        CampaignFact::CampaignSwitched { campaign_id, alarm, .. } if !alarm.is_empty() => {
+            tracing::warn!(%campaign_id, alarm, "an alarm paused a campaign");
+        }
+        // The other facts need no attention.
+        _ => {}
+    }
+}
