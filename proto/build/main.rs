@@ -1,5 +1,7 @@
 //! Compiles the schemas with protox: no protoc is needed.
 
+mod stubs;
+
 use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
@@ -26,8 +28,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     compiler.include_source_info(true).include_imports(true).open_files(files)?;
     let out = PathBuf::from(env::var("OUT_DIR")?);
     fs::write(out.join("descriptor.binpb"), compiler.encode_file_descriptor_set())?;
-    tonic_prost_build::configure()
-        .bytes(".")
+    prost_build::Config::new()
+        .service_generator(Box::new(stubs::Stubs))
+        .bytes(["."])
         .include_file("trunkline.rs")
         .compile_fds(compiler.file_descriptor_set())?;
     Ok(())
