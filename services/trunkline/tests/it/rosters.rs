@@ -84,8 +84,7 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
         .to_owned();
 
     let paused_at = adherence_follows_the_timesheet(&cluster, today);
-    cluster.stop();
-    let cluster = Cluster::start(&dir.path().join("data"), &[]);
+    let cluster = cluster.restart_from_copy("workforce", "rows-0.v1.redb");
     assert_eq!(start(&cluster, "agt_anna"), late);
     until("the stored spans", || {
         let period =

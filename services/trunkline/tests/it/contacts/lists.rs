@@ -109,6 +109,12 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert_eq!(status(ALPHA_KEY, "GET", &page, None), 200);
     assert_eq!(status(BETA_KEY, "GET", &page.replace("cmp_alpha", "cmp_beta"), None), 404);
 
+    // The command went straight to the dialler.
+    until("the import in the audit log", || {
+        let (_, entries, _) = told(&trunkline(&["audit", "--json", "--data", &cluster.data()]));
+        hold(entries.matches("list_imported").count() == 1, &entries)
+    });
+
     let data = cluster.data.clone();
     cluster.kill();
     let cluster = Cluster::start(&data, &[]);
@@ -118,6 +124,8 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert!(again.starts_with(&format!("{list_id} was imported before")), "{again}");
     assert_eq!(results(&cluster, dir, list_id), rows);
     assert_eq!(std::fs::read_dir(data.join("dialler/scratch")).unwrap().count(), 0);
+    let cluster = cluster.restart_from_copy("dialler", "leads-0.v1.redb");
+    assert_eq!(results(&cluster, dir, list_id), rows);
     cluster.stop();
     verify(&data);
 }

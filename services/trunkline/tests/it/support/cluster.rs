@@ -198,6 +198,28 @@ impl Cluster {
         assert!(loud.is_empty(), "{loud:#?}");
     }
 
+    /// Has a service copy its rows to an archive, and starts again without the file.
+    #[track_caller]
+    pub fn restart_from_copy(self, service: &str, file: &str) -> Self {
+        let (data, name) = (self.data.clone(), format!("{service}-0-rows1.v1"));
+        self.stop();
+        let archive = data.with_file_name("archive");
+        std::fs::create_dir_all(&archive).unwrap();
+        let settings =
+            [format!("log.archive=file://{}", archive.display()), format!("{service}.copy_every_count=1")];
+        let start = || Self::start(&data, &["--set", &settings[0], "--set", &settings[1]]);
+        let says = |cluster: &Self, words: &str| {
+            cluster.logged().lines().any(|it| it.contains(words) && it.contains(&name))
+        };
+        let cluster = start();
+        until("the copy", || hold(says(&cluster, "copied a store"), &name));
+        cluster.stop();
+        std::fs::remove_file(data.join(service).join(file)).unwrap();
+        let cluster = start();
+        assert!(says(&cluster, "store begins with a copy"), "{}", cluster.logged());
+        cluster
+    }
+
     /// kill -9.
     pub fn kill(self) {
         drop(self);
