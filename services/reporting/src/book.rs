@@ -2,6 +2,7 @@
 //! and the log positions of these contacts' facts. Finished contacts are in the store.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use trunkline_directory_rules::{AgentNumbers, Directory};
 use trunkline_model::facts::{
@@ -58,7 +59,7 @@ pub struct Watermark {
 pub struct ReportState {
     /// The projections.
     pub reporting: Reporting,
-    /// For each contact in memory: its records, each with the preceding non-void record of its partition.
+    /// What each agent's desktop shows.
     pub desks: Desks,
     /// Every definition. It is folded from the start of its log each time, because that log is short.
     pub directory: Directory,
@@ -77,22 +78,18 @@ pub struct ReportState {
     /// A negative cache of contacts that the store did not have. Only a checkpoint can add them to the store, so it clears this
     /// set.
     strangers: BTreeSet<ContactId>,
-    /// Recalled contacts that a checkpoint is removing from the store's closed contacts.
-    reopening: BTreeMap<ContactId, Recalled>,
     /// Partitions that have not reached the end that they had at the start.
     behind: BTreeSet<Partition>,
-    /// Booked time that a checkpoint is writing.
-    writing: BTreeMap<(Timestamp, AgentId), Quarter>,
     /// The audio quality of the legs since the last checkpoint.
     audio: AudioQuarters,
-    /// The audio quality that a checkpoint is writing.
-    writing_audio: AudioQuarters,
+    /// The checkpoint that is being written. A failed write may have reached the disk, so it is repeated unchanged.
+    pending: Option<Arc<Checkpoint>>,
     /// The number of the last checkpoint.
     checkpoint_number: u64,
     /// Whether the last checkpoint hit the eviction limit, so that the next one has work at once.
     pub crowded: bool,
-    /// Whether the last checkpoint could not be stored.
-    refused: bool,
+    /// Whether the pending checkpoint could not be stored.
+    pub refused: bool,
     changed: Changed,
     store: Option<Store>,
 }
@@ -337,6 +334,11 @@ impl ReportState {
         self.reporting.agents.handlings.of_contact(contact_id).unwrap_or(&NONE)
     }
 
+    /// The store that has its history.
+    pub fn store(&self) -> Option<&Store> {
+        self.store.as_ref()
+    }
+
     /// Whether its store is of an earlier version.
     pub fn outdated(&self) -> bool {
         self.store.as_ref().is_some_and(|store| store.file.outdated())
@@ -365,8 +367,11 @@ impl ReportState {
         over.into_iter().map(|(_, contact_id)| contact_id.clone()).collect()
     }
 
-    /// What changed since the last checkpoint; `None` when nothing did.
-    pub fn checkpoint(&mut self) -> Option<Checkpoint> {
+    /// The checkpoint to write: the same one until it is [stored](Self::stored), then what changed since. `None` when nothing did.
+    pub fn checkpoint(&mut self) -> Option<Arc<Checkpoint>> {
+        if self.pending.is_some() {
+            return self.pending.clone();
+        }
         let Changed { contacts, agents, partitions } = std::mem::take(&mut self.changed);
         if partitions.is_empty() && contacts.is_empty() && !self.crowded {
             return None;
@@ -381,7 +386,6 @@ impl ReportState {
             }
         }
         checkpoint.recalled = std::mem::take(&mut self.recalled);
-        self.reopening.clone_from(&checkpoint.recalled);
         for contact_id in contacts.difference(&over) {
             let folder = self.folder(contact_id);
             if folder.record.is_none() && folder.work.is_empty() {
@@ -394,9 +398,7 @@ impl ReportState {
             agents.iter().filter_map(|agent_id| Some((agent_id.clone(), sheets.get(agent_id)?.into())));
         checkpoint.sheets = changed.collect::<Vec<(AgentId, SheetRow)>>();
         checkpoint.quarters = self.reporting.agents.take_quarters();
-        self.writing.clone_from(&checkpoint.quarters);
         checkpoint.audio = std::mem::take(&mut self.audio);
-        self.writing_audio.clone_from(&checkpoint.audio);
         for partition in partitions {
             // The directory is folded again at each start.
             if let Some(it) = self.watermarks.get(&partition).filter(|_| partition.0 != LogName::Directory) {
@@ -408,7 +410,13 @@ impl ReportState {
         self.closing = over;
         self.checkpoint_number += 1;
         checkpoint.number = self.checkpoint_number;
-        Some(checkpoint)
+        self.pending = Some(Arc::new(checkpoint));
+        self.pending.clone()
+    }
+
+    /// The pending checkpoint, unless `past` has it already.
+    fn unwritten<'a>(&'a self, past: Option<&StoreSnapshot>) -> Option<&'a Checkpoint> {
+        self.pending.as_deref().filter(|it| past.is_none_or(|past| past.checkpoint_number() < it.number))
     }
 
     /// Booked time that is not in `past`.
@@ -416,8 +424,7 @@ impl ReportState {
         &'a self,
         past: Option<&StoreSnapshot>,
     ) -> impl Iterator<Item = (&'a (Timestamp, AgentId), &'a Quarter)> + use<'a> {
-        let stored = past.is_some_and(|it| it.checkpoint_number() >= self.checkpoint_number);
-        let writing = self.writing.iter().filter(move |_| !stored);
+        let writing = self.unwritten(past).into_iter().flat_map(|it| &it.quarters);
         self.reporting.agents.quarters().iter().chain(writing)
     }
 
@@ -426,8 +433,7 @@ impl ReportState {
         &'a self,
         past: Option<&StoreSnapshot>,
     ) -> impl Iterator<Item = (&'a (Timestamp, AudioPeer), &'a AudioTotals)> + use<'a> {
-        let stored = past.is_some_and(|it| it.checkpoint_number() >= self.checkpoint_number);
-        self.audio.iter().chain(self.writing_audio.iter().filter(move |_| !stored))
+        self.audio.iter().chain(self.unwritten(past).into_iter().flat_map(|it| &it.audio))
     }
 
     /// Whether a checkpoint should flush booked time before more is added. While the store cannot be written, memory has to hold
@@ -455,21 +461,21 @@ impl ReportState {
     /// When the store cannot be read.
     pub fn whole(&self) -> Result<(Option<StoreSnapshot>, impl Iterator<Item = &ContactRecord>), StoreError> {
         let past = self.store.as_ref().map(Store::past).transpose()?;
-        let stored = past.as_ref().is_some_and(|it| it.checkpoint_number() >= self.checkpoint_number);
-        let here = move |it: &&ContactRecord| !stored || !self.closing.contains(&it.contact_id);
-        let recalled = self.recalled.iter().chain(self.reopening.iter().filter(|_| !stored));
+        let unwritten = self.unwritten(past.as_ref());
+        let here = move |it: &&ContactRecord| unwritten.is_some() || !self.closing.contains(&it.contact_id);
+        let recalled = self.recalled.iter().chain(unwritten.into_iter().flat_map(|it| &it.recalled));
         let past = past.map(|it| it.without(recalled));
         Ok((past, self.reporting.contacts.records().filter(here)))
     }
 
-    /// Handles a stored checkpoint: evicts the finished contacts.
-    pub fn stored(&mut self, checkpoint: &Checkpoint, applied: &Applied) {
+    /// Handles a stored checkpoint: evicts the finished contacts. Does nothing unless it is the pending one.
+    pub fn stored(&mut self, checkpoint: &Arc<Checkpoint>, applied: &Applied) {
+        if self.pending.take_if(|it| Arc::ptr_eq(it, checkpoint)).is_none() {
+            return;
+        }
         self.refused = false;
         self.closing.clear();
         self.strangers.clear();
-        self.reopening.clear();
-        self.writing.clear();
-        self.writing_audio.clear();
         for ((contact_id, folder), digest) in checkpoint.closed.iter().zip(&applied.closed) {
             if self.changed.contacts.contains(contact_id) {
                 // A new fact arrived during the write, so count the contact from memory instead of the store.
@@ -500,24 +506,5 @@ impl ReportState {
         for contact_id in applied.late.iter().filter(|it| !self.changed.contacts.contains(it)) {
             self.stories.remove(contact_id);
         }
-    }
-
-    /// Handles a failed checkpoint: marks all its content as changed again.
-    pub fn not_stored(&mut self, checkpoint: Checkpoint) {
-        self.refused = true;
-        self.closing.clear();
-        self.reopening.clear();
-        self.writing.clear();
-        for (key, totals) in std::mem::take(&mut self.writing_audio) {
-            self.audio.entry(key).or_default().merge(&totals);
-        }
-        let Checkpoint { open, closed, recalled, sheets, quarters, marks, .. } = checkpoint;
-        // A contact that is recalled now was read after the last stored checkpoint.
-        self.recalled.extend(recalled);
-        self.changed.contacts.extend(open.into_iter().map(|(contact_id, _)| contact_id));
-        self.changed.contacts.extend(closed.into_iter().map(|(contact_id, _)| contact_id));
-        self.changed.agents.extend(sheets.into_iter().map(|(agent_id, _)| agent_id));
-        self.changed.partitions.extend(marks.into_iter().map(|(partition, _)| partition));
-        self.reporting.agents.return_quarters(quarters);
     }
 }

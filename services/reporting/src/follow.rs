@@ -32,6 +32,8 @@ pub struct SharedBook(Arc<Shared>);
 #[derive(Default)]
 struct Shared {
     book: Mutex<ReportState>,
+    /// Locked before the book.
+    writer: Mutex<()>,
     /// A fold waits for a checkpoint.
     wanted: Notify,
     /// A checkpoint was written, or could not be.
@@ -47,6 +49,12 @@ impl SharedBook {
     /// Locks the book. A panic under the lock has already stopped the process's task group.
     pub fn lock(&self) -> MutexGuard<'_, ReportState> {
         self.0.book.lock()
+    }
+
+    /// Excludes checkpoints and the switch to another store. Taken on the blocking thread that does the work, because that thread
+    /// goes on when its future is dropped.
+    pub fn writer(&self) -> MutexGuard<'_, ()> {
+        self.0.writer.lock()
     }
 
     /// Resolves when a fold waits for a checkpoint. Cancel-safe.
@@ -238,7 +246,7 @@ mod tests {
                 () = catch_up.done() => {}
             }
             most = most.max(book.lock().reporting.agents.quarters().len());
-            store_now(&store, &book).await.unwrap();
+            store_now(&book).await.unwrap();
             checkpoint_count += 1;
         }
         fold.abort();

@@ -117,7 +117,7 @@ impl StoreService for HostedReports {
     }
 
     async fn checkpoint(&self) -> Result<(), StoreError> {
-        store_now(&self.store(), &self.book).await
+        store_now(&self.book).await
     }
 
     async fn checkpoint_wanted(&self) {
@@ -157,18 +157,19 @@ impl StoreService for HostedReports {
         }
         // The old store answers from its open file until the new one is loaded.
         let (rebuilt, path) = (rebuilt.to_owned(), self.file().path().to_owned());
-        let (store, mut book) = blocking(move || {
-            rename_into_place(&rebuilt, &path).map_err(|error| StoreError::file(&path, error))?;
-            Store::open_or_quarantine(&path)
-        })
-        .await?;
         let partitions = partitions(&self.platform.log, &self.config);
-        book.follow(partitions.iter().copied());
-        {
-            let mut old = self.book.lock();
+        let (shared, followed) = (self.book.clone(), partitions.clone());
+        let store = blocking(move || {
+            let _writer = shared.writer();
+            rename_into_place(&rebuilt, &path).map_err(|error| StoreError::file(&path, error))?;
+            let (store, mut book) = Store::open_or_quarantine(&path)?;
+            book.follow(followed);
+            let mut old = shared.lock();
             book.take_definitions(&mut old);
             *old = book;
-        }
+            Ok(store)
+        })
+        .await?;
         self.file().close();
         let catch_up = CatchUp::beside(self.component.clone(), partitions);
         let folds = Folds::begin(&self.platform, &self.config, &self.shutdown, &self.book, &catch_up);
@@ -187,26 +188,28 @@ async fn blocking<T: Send + 'static>(
 ///
 /// # Errors
 /// When the store cannot be written; the book keeps the changes.
-pub(crate) async fn store_now(store: &Store, book: &SharedBook) -> Result<(), StoreError> {
-    let (store, changed) = (store.clone(), book.clone());
-    let written = blocking(move || write_changes(&store, &changed)).await;
+pub(crate) async fn store_now(book: &SharedBook) -> Result<(), StoreError> {
+    let changed = book.clone();
+    let written = blocking(move || write_changes(&changed)).await;
     book.checkpoint_over();
     written
 }
 
-fn write_changes(store: &Store, book: &SharedBook) -> Result<(), StoreError> {
+fn write_changes(book: &SharedBook) -> Result<(), StoreError> {
+    let _writer = book.writer();
+    let Some(store) = book.lock().store().cloned() else { return Ok(()) };
     loop {
         let Some(checkpoint) = book.lock().checkpoint() else { return Ok(()) };
-        match store.apply(&checkpoint) {
-            Ok(applied) => book.lock().stored(&checkpoint, &applied),
-            Err(error) => {
-                book.lock().not_stored(checkpoint);
-                // If this fails, the next checkpoint reports it.
-                let _ = store.file.reopen();
-                return Err(error);
-            }
-        }
-        if !book.lock().crowded {
+        let applied = store.apply(&checkpoint).inspect_err(|_| {
+            book.lock().refused = true;
+            // If this fails, the next checkpoint reports it.
+            let _ = store.file.reopen();
+        })?;
+        let mut book = book.lock();
+        // A repeated checkpoint lacks what was folded since its first attempt.
+        let more = book.crowded || book.refused;
+        book.stored(&checkpoint, &applied);
+        if !more {
             return Ok(());
         }
     }

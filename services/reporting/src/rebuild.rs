@@ -50,7 +50,7 @@ pub(crate) async fn build(
     let folds = Folds::begin(platform, config, process, &book, &catch_up);
     let built = async {
         while catch_up.progress().is_some() {
-            store_now(&store, &book).await?;
+            store_now(&book).await?;
             tokio::select! {
                 () = tokio::time::sleep(STORE_EVERY) => {}
                 () = book.checkpoint_wanted() => {}
@@ -63,7 +63,7 @@ pub(crate) async fn build(
     };
     let built = built.await;
     folds.stop().await;
-    let stored = store_now(&store, &book).await;
+    let stored = store_now(&book).await;
     store.file.close();
     Ok(built.and(stored)?)
 }

@@ -439,12 +439,6 @@ impl Agents {
         &self.quarters
     }
 
-    /// Returns taken quarters that could not be stored.
-    pub fn return_quarters(&mut self, quarters: BTreeMap<(Timestamp, AgentId), Quarter>) {
-        let later = std::mem::replace(&mut self.quarters, quarters);
-        later.into_iter().for_each(|(key, quarter)| self.quarters.entry(key).or_default().append(&quarter));
-    }
-
     /// When the newest fact happened.
     pub fn newest_at(&self) -> Option<Timestamp> {
         self.newest_at

@@ -16,7 +16,7 @@ use crate::rows::{RowError, seal, unseal};
 pub type AudioQuarters = BTreeMap<(Timestamp, AudioPeer), AudioTotals>;
 
 /// The peer is the id of an agent or a trunk, or empty.
-const AUDIO_QUALITY: TableDefinition<(i64, &str), &[u8]> = TableDefinition::new("audio_quality");
+pub(super) const AUDIO_QUALITY: TableDefinition<(i64, &str), &[u8]> = TableDefinition::new("audio_quality");
 
 #[derive(Clone, PartialEq, Message)]
 struct TotalsRow {

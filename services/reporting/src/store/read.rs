@@ -13,10 +13,9 @@ use super::names::Names;
 use super::numbers::NumberCache;
 use super::stays::{self, StayDecoder};
 use super::tables::{
-    CLOSED, ChunkKey, HEADS, MARKS, META, NUMBER_KEY, OPEN, QUARTERS, SHEETS, STAYS, TAKEN_OUT_KEY,
-    VOICEMAILS,
+    CLOSED, ChunkKey, HEADS, MARKS, META, OPEN, QUARTERS, SHEETS, STAYS, TAKEN_OUT_KEY, VOICEMAILS,
 };
-use super::write::{Recalled, TakenOutRow, set_hash};
+use super::write::{Recalled, TakenOutRow, set_hash, stored_number};
 use super::{Store, StoreError, bad_row, failed};
 use crate::book::{ReportState, Watermark};
 use crate::rows::{FolderRow, QuarterRow, RowError, SheetRow, StoredContact, WatermarkRow, unseal};
@@ -40,9 +39,7 @@ impl Store {
     /// When the database fails.
     pub fn past(&self) -> Result<StoreSnapshot, StoreError> {
         let read = self.file.reading()?;
-        let meta = read.open_table(META).map_err(failed("read"))?;
-        let number = meta.get(NUMBER_KEY).map_err(failed("read"))?;
-        let number = number.and_then(|it| it.value().try_into().ok()).map_or(0, u64::from_le_bytes);
+        let number = stored_number(&read.open_table(META).map_err(failed("read"))?)?.unwrap_or(0);
         Ok(StoreSnapshot {
             read,
             names: self.names.clone(),

@@ -1,5 +1,7 @@
 //! The store against the fold that keeps everything in memory.
 
+mod repeated;
+
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 

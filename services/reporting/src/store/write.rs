@@ -95,10 +95,10 @@ pub(super) fn set_hash(numbers: &[u64]) -> SetHash {
 }
 
 impl Store {
-    /// Writes a checkpoint atomically. Blocks.
+    /// Writes a checkpoint atomically, unless the store has it or a later one. Blocks.
     ///
     /// # Errors
-    /// When the database fails; nothing is stored then.
+    /// When the database fails. The store then has all of the checkpoint or nothing.
     pub fn apply(&self, checkpoint: &Checkpoint) -> Result<Applied, StoreError> {
         let digests = |folders: &[(ContactId, StoredContact)]| {
             folders.iter().map(|(contact_id, folder)| Digest::of(contact_id, folder)).collect()
@@ -109,13 +109,22 @@ impl Store {
         write.set_durability(Durability::Immediate).map_err(failed("write"))?;
         // Else a process that was killed reads the whole file at its next start.
         write.set_quick_repair(true);
-        reopen(&write, checkpoint)?;
-        self.close_and_open(&write, checkpoint, &mut applied)?;
-        add_taken_out(&write, checkpoint, &applied)?;
-        audio_quality::add(&write, &checkpoint.audio)?;
-        let names = self.note(&write, checkpoint)?;
+        // Chunks, booked time, audio quality and digests are added to, so a second write would count everything twice.
+        let is_new =
+            stored_number(&write.open_table(META).map_err(failed("read"))?)? < Some(checkpoint.number);
+        let mut name_count = None;
+        if is_new {
+            reopen(&write, checkpoint)?;
+            self.close_and_open(&write, checkpoint, &mut applied)?;
+            add_taken_out(&write, checkpoint, &applied)?;
+            audio_quality::add(&write, &checkpoint.audio)?;
+            name_count = Some(self.note(&write, checkpoint)?);
+        }
+        applied.late = closed_among_late(&write, checkpoint)?;
         write.commit().map_err(failed("write"))?;
-        self.names.saved(names);
+        if let Some(count) = name_count {
+            self.names.saved(count);
+        }
         Ok(applied)
     }
 
@@ -135,13 +144,18 @@ impl Store {
         if !it.closed.is_empty() {
             let mut voicemails = write.open_table(VOICEMAILS).map_err(failed("write"))?;
             let mut chunks = Chunks::open(write)?;
-            for (contact_id, folder) in &it.closed {
+            for ((contact_id, folder), digest) in it.closed.iter().zip(&mut applied.closed) {
                 let Some(record) = &folder.record else { continue };
+                let key = contact_id.as_str();
+                open.remove(key).map_err(failed("write"))?;
+                if closed.get(key).map_err(failed("read"))?.is_some() {
+                    // It was not reloaded, so this copy comes from repeated facts.
+                    *digest = Digest::default();
+                    continue;
+                }
                 let place = chunks.add(&self.names, folder, record)?;
                 let row = FolderRow::from(folder).at(Some(place));
-                let key = contact_id.as_str();
                 closed.insert(key, seal(&row).as_slice()).map_err(failed("write"))?;
-                open.remove(key).map_err(failed("write"))?;
                 if let Some(voicemail) = &record.voicemail {
                     let key = (place.company, voicemail.left_at.0, key);
                     voicemails.insert(key, ()).map_err(failed("write"))?;
@@ -162,7 +176,6 @@ impl Store {
             let row = FolderRow::from(&folder).at(place);
             closed.insert(contact_id.as_str(), seal(&row).as_slice()).map_err(failed("write"))?;
             open.remove(contact_id.as_str()).map_err(failed("write"))?;
-            applied.late.push(contact_id.clone());
         }
         Ok(())
     }
@@ -196,6 +209,24 @@ impl Store {
         let mut names = write.open_table(NAMES).map_err(failed("write"))?;
         self.names.save(&mut names)
     }
+}
+
+/// The number of the last checkpoint in the store.
+pub(super) fn stored_number(
+    meta: &impl ReadableTable<&'static str, &'static [u8]>,
+) -> Result<Option<u64>, StoreError> {
+    let number = meta.get(NUMBER_KEY).map_err(failed("read"))?;
+    Ok(number.and_then(|it| it.value().try_into().ok()).map(u64::from_le_bytes))
+}
+
+fn closed_among_late(write: &WriteTransaction, it: &Checkpoint) -> Result<Vec<ContactId>, StoreError> {
+    let (closed, mut found) = (write.open_table(CLOSED).map_err(failed("read"))?, Vec::new());
+    for (contact_id, _) in &it.late {
+        if closed.get(contact_id.as_str()).map_err(failed("read"))?.is_some() {
+            found.push(contact_id.clone());
+        }
+    }
+    Ok(found)
 }
 
 /// Removes the reloaded contacts from the closed ones.
