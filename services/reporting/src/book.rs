@@ -80,6 +80,8 @@ pub struct ReportState {
     strangers: BTreeSet<ContactId>,
     /// Partitions that have not reached the end that they had at the start.
     behind: BTreeSet<Partition>,
+    /// Whether it follows the agents of a cell whose contacts another process reports.
+    shares_cells: bool,
     /// The audio quality of the legs since the last checkpoint.
     audio: AudioQuarters,
     /// The checkpoint that is being written. A failed write may have reached the disk, so it is repeated unchanged.
@@ -247,6 +249,8 @@ impl ReportState {
     /// Marks these partitions as not caught up yet.
     pub fn follow(&mut self, partitions: impl IntoIterator<Item = Partition>) {
         self.behind = partitions.into_iter().collect();
+        let elsewhere = |cell: Cell| !self.behind.contains(&(LogName::Contacts, cell));
+        self.shares_cells = self.behind.iter().any(|(_, cell)| elsewhere(*cell));
     }
 
     /// Marks a partition as caught up, or as unreadable for now.
@@ -444,6 +448,10 @@ impl ReportState {
 
     /// Work that ended an hour ago for contacts that never appeared here: another process reports them.
     fn orphans(&self) -> Vec<(ContactId, StoredContact)> {
+        // Imported work is old when it is read, and its contact may be in the part of the log that is not read yet.
+        if !self.shares_cells && self.behind.iter().any(|(log, _)| *log == LogName::Contacts) {
+            return Vec::new();
+        }
         let Reporting { contacts, agents, .. } = &self.reporting;
         let newest_at = agents.newest_at().unwrap_or_default();
         let orphan = |contact_id: &&ContactId| {

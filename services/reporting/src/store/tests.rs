@@ -13,7 +13,8 @@ use trunkline_model::kernel::Projection;
 use trunkline_model::kernel::Rng;
 use trunkline_model::samples::{self, Call, FactRecorder, id, revision, signed_in, signed_out};
 use trunkline_model::vocabulary::{
-    AgentId, Cell, CompanyId, ContactEndCause, ContactId, Millis, PhoneNumber, Position, QueueId, Timestamp,
+    AgentId, Cell, CompanyId, ContactEndCause, ContactId, LogName, Millis, PhoneNumber, Position, QueueId,
+    Timestamp,
 };
 use trunkline_reporting_rules::{
     CountedVisit, DrillDown, DrillTarget, FIGURE_COUNTS, Figures, INTERVAL, IntervalCell, Quarter, Reporting,
@@ -298,6 +299,21 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
         book.reporting.definitions = whole.definitions.clone();
         StoreAndModel { store, book, whole, pen, positions }.agree(&company_id, last);
     }
+}
+
+#[test]
+fn old_work_waits_for_its_contact_while_the_contacts_log_is_behind() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut twins = StoreAndModel::new(&dir.path().join("store.redb"));
+    twins.book.follow([LogName::Agents, LogName::Contacts].map(|log| (log, Cell(0))));
+    let (call, today) = (samples::call("imported"), 9 * 86_400_000);
+    twins.agent(today, [signed_in(&id("agt_present"))]);
+    twins.agent(1_000, [call.accepted(), call.held(true)]);
+    twins.agent(5_000, [call.released(ReleaseOutcome::Completed)]);
+    twins.checkpoint();
+    twins.contact(1_000, [call.arrived(), call.requested(), call.connected()]);
+    twins.contact(5_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]);
+    twins.agree(&call.company_id, today);
 }
 
 /// Retention erases first the caller, later the contact; the figures stay.
