@@ -10,6 +10,7 @@ use trunkline_model::vocabulary::{Cell, CompanyId, EventId, LogName, Position};
 use trunkline_runtime::host::sources::{Mark, Marks};
 
 use super::documents::put_document;
+use super::read::read_position;
 use super::rows::{fact_of, fact_row, state_of, state_row};
 use super::settled::unsettle;
 use super::tables::{COMPANIES, FIGURES, ITEMS, Key, MARKS, META, TOTALS_KEY, number_of, table_of};
@@ -136,13 +137,7 @@ impl Store {
                 entering.waits.put(&mut entering.companies, &entering.items, it)?;
             }
             entering.save(write)?;
-            let marks = Marks(BTreeMap::from([((LogName::Billing, cell), read.mark.clone())]));
-            let mut table = write.open_table(MARKS).map_err(failed("write"))?;
-            let name = mark_name(fold, cell);
-            let proof = read.proof.clone();
-            let row = state_row(&(marks.to_bytes(), proof));
-            table.insert(name.as_str(), row.as_slice()).map_err(failed("write"))?;
-            Ok(())
+            advance(write, fold, (LogName::Billing, cell), read)
         })
     }
 
@@ -189,13 +184,26 @@ impl Store {
                 unsettle(write, known, from, to)?;
             }
             companies.save()?;
-            let marks = Marks(BTreeMap::from([((log, cell), mark.clone())]));
-            let mut table = write.open_table(MARKS).map_err(failed("write"))?;
-            let row = state_row(&(marks.to_bytes(), None::<(Option<Position>, EventId)>));
-            table.insert(mark_name(log.as_str(), cell).as_str(), row.as_slice()).map_err(failed("write"))?;
-            Ok(())
+            advance(write, log.as_str(), (log, cell), &ReadPosition { mark: mark.clone(), proof: None })
         })
     }
+}
+
+/// Stores how far `fold` has read, unless it has read further: the write of a cancelled task may arrive after its successor's.
+fn advance(
+    write: &WriteTransaction,
+    fold: &str,
+    (log, cell): (LogName, Cell),
+    read: &ReadPosition,
+) -> Result<(), StoreError> {
+    let mut table = write.open_table(MARKS).map_err(failed("write"))?;
+    if read_position(&table, fold, log, cell)?.is_some_and(|it| it.mark.position > read.mark.position) {
+        return Ok(());
+    }
+    let marks = Marks(BTreeMap::from([((log, cell), read.mark.clone())]));
+    let row = state_row(&(marks.to_bytes(), read.proof.clone()));
+    table.insert(mark_name(fold, cell).as_str(), row.as_slice()).map_err(failed("write"))?;
+    Ok(())
 }
 
 fn revision_of(row: &[u8]) -> Result<u32, StoreError> {

@@ -184,14 +184,21 @@ impl Store {
     /// # Errors
     /// When the store cannot be read.
     pub fn read_to(&self, fold: &str, log: LogName, cell: Cell) -> Result<Option<ReadPosition>, StoreError> {
-        let read = self.reading()?;
-        let marks = read.open_table(MARKS).map_err(failed("read"))?;
-        let name = mark_name(fold, cell);
-        let Some(row) = marks.get(name.as_str()).map_err(failed("read"))? else { return Ok(None) };
-        let (marks, proof): (Vec<u8>, Option<(Option<Position>, EventId)>) =
-            state_of(row.value()).map_err(bad_row(&name))?;
-        let marks = Marks::from_bytes(&marks).ok_or(RowError::State).map_err(bad_row(&name))?;
-        let mark: Option<Mark> = marks.0.get(&(log, cell)).cloned();
-        Ok(mark.map(|mark| ReadPosition { mark, proof }))
+        read_position(&self.reading()?.open_table(MARKS).map_err(failed("read"))?, fold, log, cell)
     }
+}
+
+pub(super) fn read_position(
+    marks: &impl ReadableTable<&'static str, &'static [u8]>,
+    fold: &str,
+    log: LogName,
+    cell: Cell,
+) -> Result<Option<ReadPosition>, StoreError> {
+    let name = mark_name(fold, cell);
+    let Some(row) = marks.get(name.as_str()).map_err(failed("read"))? else { return Ok(None) };
+    let (marks, proof): (Vec<u8>, Option<(Option<Position>, EventId)>) =
+        state_of(row.value()).map_err(bad_row(&name))?;
+    let marks = Marks::from_bytes(&marks).ok_or(RowError::State).map_err(bad_row(&name))?;
+    let mark: Option<Mark> = marks.0.get(&(log, cell)).cloned();
+    Ok(mark.map(|mark| ReadPosition { mark, proof }))
 }

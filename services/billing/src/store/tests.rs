@@ -5,7 +5,7 @@ use trunkline_billing_rules::{Ledger, Month};
 use trunkline_model::facts::{Activity, BillingFact, Delivered, Outcome, Recorded, UsageUnit, WorkSpan};
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::samples::{FactRecorder, euros, id};
-use trunkline_model::vocabulary::{Cell, Channel, CompanyId, Epoch, Millis, Position, Timestamp};
+use trunkline_model::vocabulary::{Cell, Channel, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::FenceState;
 use trunkline_runtime::host::sources::Mark;
 
@@ -115,6 +115,32 @@ proptest! {
             };
             prop_assert_eq!(shown(&part), shown(&memory));
         }
+    }
+}
+
+#[test]
+fn a_write_that_arrives_again_after_later_ones_changes_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(&dir.path().join("ledger.redb")).unwrap();
+    let mut pen = FactRecorder::default();
+    // The last one releases the unrated work of the third.
+    let records = [(0, 1), (1, 2), (2, 3), (3, 3)].map(|(kind, n)| {
+        let (at, fact) = fact(kind, n, 10);
+        record(kind.into(), &pen.write(at, fact))
+    });
+    let enter = |it: &Delivered<BillingFact>| {
+        store.enter("ledger", Cell(0), std::slice::from_ref(it), &[], &read(it.position.0)).unwrap();
+    };
+    let state = || {
+        let read = store.read_to("ledger", LogName::Billing, Cell(0)).unwrap().unwrap();
+        (store.state_hash().unwrap(), store.totals().unwrap(), read.mark)
+    };
+    records.iter().for_each(enter);
+    let once = state();
+    assert_eq!((once.1.item_count, once.1.unrated_count, once.2.position), (2, 0, Position(3)));
+    for it in &records {
+        enter(it);
+        assert_eq!(state(), once);
     }
 }
 
