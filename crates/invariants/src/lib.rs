@@ -6,6 +6,7 @@
 
 pub mod checks;
 mod history;
+pub mod recount;
 mod recovered;
 
 pub use checks::{INVARIANTS, Invariant, Violation, check_all};

@@ -30,6 +30,7 @@ pub mod shutdown;
 pub mod snapshots;
 pub mod spool;
 pub mod store;
+pub mod store_admin;
 pub mod telemetry;
 pub mod tls;
 

@@ -4,17 +4,21 @@
 //! store.
 
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use trunkline_billing_rules::{Terms, Work, rate};
 use trunkline_model::facts::{BillingFact, DirectoryFact, LogFact as _};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_runtime::error_chain;
+use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::store::{StoreHost, StoreService, StoreSpec};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::store::StoreFile;
+use trunkline_runtime::store_admin::{ServedStore, StoreSummary, is_rebuilding, request_rebuild};
 
 use crate::figures::Figures;
 use crate::inputs::{DIRECTORY, Inputs, WORK_COUNT_MAX, reader};
@@ -23,13 +27,18 @@ use crate::price::waiting_of;
 use crate::store::{LedgerSchema, OpenWork, Store, StoreError};
 use crate::view::SharedView;
 
+/// The name of the store's copies in the archive.
+pub(crate) const COPY_NAME: &str = "billing";
+/// The store is copied after so many new records.
+const COPY_EVERY_COUNT: u64 = 100_000;
+
 /// Prepares the host of the store at `path`.
 pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf) -> StoreHost {
     let health = platform.health.component("billing/store");
     let spec = StoreSpec {
         path,
-        copy_name: "billing".to_owned(),
-        copy_every_count: 100_000,
+        copy_name: COPY_NAME.to_owned(),
+        copy_every_count: COPY_EVERY_COUNT,
         checkpoint_every: Duration::from_secs(1),
         health: health.clone(),
         rebuild_health: health,
@@ -39,13 +48,44 @@ pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf
 
 /// The ledger, as the host sees it.
 pub(crate) struct HostedLedger {
-    pub platform: Platform,
-    pub view: SharedView,
+    platform: Platform,
+    view: SharedView,
+    /// The records of the stores that were replaced.
+    replaced_count: AtomicU64,
 }
 
 impl HostedLedger {
+    pub fn new(platform: &Platform, view: &SharedView) -> Self {
+        Self { platform: platform.clone(), view: view.clone(), replaced_count: AtomicU64::new(0) }
+    }
+
     fn store(&self) -> Store {
         self.view.lock().store.clone()
+    }
+
+    /// Counts the records of the input logs: one record of billing's own log can price thousands of calls.
+    fn input_count(&self) -> Option<u64> {
+        let (store, mut count) = (self.store(), 0);
+        for cell in (0..self.platform.log.cell_count()).map(Cell) {
+            let marks = store.open_work(cell).ok()?.unwrap_or_default().marks.0;
+            count +=
+                marks.iter().filter(|((_, of), _)| *of == cell).map(|(_, it)| it.position.0 + 1).sum::<u64>();
+        }
+        Some(count)
+    }
+}
+
+impl ServedStore for HostedLedger {
+    fn summary(&self) -> Result<StoreSummary, String> {
+        let store = self.store();
+        store
+            .rebuild()
+            .watch(store.summary(self.platform.log.cell_count()))
+            .map_err(|error| error_chain(&error))
+    }
+
+    fn request_rebuild(&self) -> Result<(), String> {
+        request_rebuild(&self.file())
     }
 }
 
@@ -58,18 +98,12 @@ impl StoreService for HostedLedger {
         StoreFile::clone(&self.store())
     }
 
-    /// Counts the records of the input logs: one record of billing's own log can price thousands of calls.
     fn record_count(&self) -> Option<u64> {
-        if self.view.lock().behind().is_some() {
+        // A store that is being replaced may be damaged. Its successor is copied at once.
+        if is_rebuilding(self.store().path()) || self.view.lock().behind().is_some() {
             return None;
         }
-        let (store, mut count) = (self.store(), 0);
-        for cell in (0..self.platform.log.cell_count()).map(Cell) {
-            let marks = store.open_work(cell).ok()?.unwrap_or_default().marks.0;
-            count +=
-                marks.iter().filter(|((_, of), _)| *of == cell).map(|(_, it)| it.position.0 + 1).sum::<u64>();
-        }
-        Some(count)
+        Some(self.replaced_count.load(Ordering::Relaxed) + self.input_count()?)
     }
 
     async fn checkpoint(&self) -> Result<(), StoreError> {
@@ -83,9 +117,13 @@ impl StoreService for HostedLedger {
     }
 
     async fn rebuild(&self, path: &Path, progress: &Component) -> Result<(), Stopped> {
-        let _ = std::fs::remove_file(path);
         let path = path.to_owned();
-        let new = self.store().run(move |_| Store::open_or_quarantine(&path)).await?;
+        let empty = move |_: &Store| {
+            // Emptied and not removed, because the file says that a rebuild is under way.
+            write_atomically(&path, b"").map_err(|error| StoreError::file(&path, error))?;
+            Store::open_or_quarantine(&path)
+        };
+        let new = self.store().run(empty).await?;
         for cell in (0..self.platform.log.cell_count()).map(Cell) {
             progress.ready_with(format!("is built anew: cell {cell}"));
             fold(&self.platform, &self.view, cell, &new).await?;
@@ -98,6 +136,7 @@ impl StoreService for HostedLedger {
     /// Ends the owners' store sessions; their next tenures resume from the new store.
     async fn switch(&self, rebuilt: &Path) -> Result<(), StoreError> {
         let rebuilt = rebuilt.to_owned();
+        self.replaced_count.fetch_add(self.input_count().unwrap_or(COPY_EVERY_COUNT), Ordering::Relaxed);
         self.store().run(move |store| store.replace_with(&rebuilt)).await
     }
 }

@@ -29,17 +29,24 @@ use std::sync::Arc;
 use tonic::service::Routes;
 use trunkline_proto::agreements::v1::agreement_service_server::AgreementServiceServer;
 use trunkline_proto::billing::v1::billing_service_server::BillingServiceServer;
+use trunkline_proto::billing::v1::ledger_service_server::LedgerServiceServer;
+use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
+use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::cells::each_cell;
 use trunkline_runtime::host::placement::Placement;
 use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::store_admin::{StoreAdmin, is_rebuilding};
 
 pub use crate::config::BillingConfig;
-use crate::hosting::HostedLedger;
+use crate::hosting::{COPY_NAME, HostedLedger};
 use crate::service::BillingApi;
-use crate::store::{Store, StoreError};
+use crate::store::{LedgerSchema, Store, StoreError};
 use crate::view::SharedView;
+
+/// The ledger, in a data directory.
+pub const STORE_FILE: &str = "billing/ledger.redb";
 
 /// Why billing stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
@@ -53,6 +60,9 @@ pub enum BillingError {
     /// The store cannot be opened.
     #[error("could not keep the ledger")]
     Store(#[from] StoreError),
+    /// A log cannot be read.
+    #[error("could not look at a log")]
+    Log(#[from] LogError),
     /// The owner of a cell ended.
     #[error("could not price: {0}")]
     Offline(String),
@@ -79,12 +89,19 @@ pub fn run(
         let fonts = config.read_fonts().map_err(BillingError::Fonts)?;
         let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
         let cell_count = platform.log.cell_count();
-        let path = platform.data_dir.join("billing").join("ledger.redb");
+        let path = platform.data_dir.join(STORE_FILE);
         let component = platform.health.component("billing");
         let host = hosting::host(&platform, &shutdown, path.clone()).await;
-        let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
+        let opened = path.clone();
+        let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&opened)).await??;
+        if is_rebuilding(&path) && !store.outdated() {
+            // An earlier process began a rebuild.
+            store.rebuild().request();
+        }
         let view = SharedView::new(store, component, cell_count);
-        let ledger = HostedLedger { platform: platform.clone(), view: view.clone() };
+        let ledger = HostedLedger::new(&platform, &view);
+        let admin =
+            StoreAdmin::new::<LedgerSchema>(&platform, &path, COPY_NAME, HostedLedger::new(&platform, &view));
         let placement = Placement::join(&platform, "billing", &address, config.lease_ttl(), &shutdown);
         each_cell(&platform.log, &shutdown, {
             let (platform, view, group) = (platform.clone(), view.clone(), shutdown.clone());
@@ -104,7 +121,9 @@ pub fn run(
         let bills =
             Arc::new(BillingApi::new(view, platform.clock.clone()).beside(&platform).with_fonts(fonts));
         let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
-            .add_service(AgreementServiceServer::from_arc(bills));
+            .add_service(AgreementServiceServer::from_arc(bills))
+            .add_service(StoreServiceServer::new(admin.clone()))
+            .add_service(LedgerServiceServer::new(admin));
         let routes = platform.audit_direct_calls("billing", routes, &shutdown);
         host.run(ledger, platform.serve(listener, routes, &shutdown)).await??;
         Ok(())

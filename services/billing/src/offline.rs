@@ -4,11 +4,14 @@ use std::path::Path;
 use std::time::Duration;
 
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
+use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::platform::Platform;
+use trunkline_runtime::store_admin::StoreSummary;
 
 use crate::BillingError;
+use crate::ledger_log::{LedgerLog, Stopped};
 use crate::owner::own;
-use crate::store::Store;
+use crate::store::{Store, StoreError};
 use crate::view::SharedView;
 
 /// The ledger's totals once all priceable work is priced.
@@ -63,7 +66,7 @@ pub struct Series {
 /// # Errors
 /// When the file is missing, damaged or in use.
 pub fn read_series(path: &Path) -> Result<Series, BillingError> {
-    std::fs::metadata(path).map_err(|error| crate::store::StoreError::file(path, error))?;
+    std::fs::metadata(path).map_err(|error| StoreError::file(path, error))?;
     let store = Store::open(path)?;
     let mut record_count = 0;
     for fold in ["ledger", "documents"] {
@@ -71,4 +74,23 @@ pub fn read_series(path: &Path) -> Result<Series, BillingError> {
         record_count = record_count.max(read.map_or(0, |it| it.mark.position.0 + 1));
     }
     Ok(Series { last_numbers: store.last_numbers()?, record_count })
+}
+
+/// Reads a copy of a stopped process's ledger, and may change or move it. `None` when it has records that `log` lacks, so that the next
+/// start sets it aside.
+///
+/// # Errors
+/// When the file or a log cannot be read.
+pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<StoreSummary>, BillingError> {
+    let (path, cell_count) = (path.to_owned(), log.cell_count());
+    let store = tokio::task::spawn_blocking(move || Store::open(&path)).await??;
+    for cell in (0..cell_count).map(Cell) {
+        match LedgerLog::open(log, cell, &store, "ledger").await {
+            Ok(_) => {}
+            Err(Stopped::Store(StoreError::Replaced)) => return Ok(None),
+            Err(Stopped::Store(error)) => return Err(error.into()),
+            Err(Stopped::Log(error)) => return Err(error.into()),
+        }
+    }
+    Ok(Some(store.run(move |store| store.summary(cell_count)).await?))
 }

@@ -59,7 +59,7 @@ pub struct Watermark {
 pub struct ReportState {
     /// The projections.
     pub reporting: Reporting,
-    /// What each agent's desktop shows.
+    /// The present contacts of each agent.
     pub desks: Desks,
     /// Every definition. It is folded from the start of its log each time, because that log is short.
     pub directory: Directory,
@@ -92,6 +92,8 @@ pub struct ReportState {
     pub crowded: bool,
     /// Whether the pending checkpoint could not be stored.
     pub refused: bool,
+    /// When its store replaced another one.
+    pub rebuilt_at: Option<Timestamp>,
     changed: Changed,
     store: Option<Store>,
 }
@@ -256,6 +258,11 @@ impl ReportState {
     /// Marks a partition as caught up, or as unreadable for now.
     pub fn caught_up(&mut self, partition: Partition) {
         self.behind.remove(&partition);
+    }
+
+    /// Whether a partition has not caught up yet.
+    pub fn is_behind(&self) -> bool {
+        !self.behind.is_empty()
     }
 
     /// Whether the directory log may define companies and queues that this book does not know yet, as after a restart.

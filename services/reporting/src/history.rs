@@ -15,7 +15,7 @@ const BATCH_LEN: usize = 20_000;
 /// # Errors
 /// When the store cannot be made or written.
 pub fn write(data_dir: &Path, contacts: impl IntoIterator<Item = ContactRecord>) -> Result<u64, StoreError> {
-    let (store, _) = Store::open(&data_dir.join("reporting").join("store.redb"))?;
+    let (store, _) = Store::open(&data_dir.join(crate::STORE_FILE))?;
     let (mut batch, mut count) = (Checkpoint::default(), 0);
     let mut contacts = contacts.into_iter().peekable();
     while let Some(record) = contacts.next() {

@@ -15,6 +15,7 @@ use trunkline_runtime::host::store::{StoreHost, StoreService, StoreSpec};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::store::StoreFile;
+use trunkline_runtime::store_admin::is_rebuilding;
 
 use crate::catch_up::CatchUp;
 use crate::folds::{Folds, partitions};
@@ -25,6 +26,12 @@ use crate::{ReportingConfig, ReportingError, rebuild};
 /// How often the companies' retention is applied.
 const RETENTION_EVERY: Duration = Duration::from_secs(600);
 
+/// The name of the store's copies. A process that reports only some cells has them in the name, as `reporting-1-3`.
+pub(crate) fn copy_name(config: &ReportingConfig) -> String {
+    let cells: String = config.cells.iter().map(|cell| format!("-{cell}")).collect();
+    format!("reporting{cells}")
+}
+
 /// Prepares the host of the store at `path`.
 pub(crate) async fn host(
     platform: &Platform,
@@ -32,11 +39,9 @@ pub(crate) async fn host(
     shutdown: &Shutdown,
     path: PathBuf,
 ) -> StoreHost {
-    // A process that reports only some cells has them in the name, as `reporting-1-3`.
-    let cells: String = config.cells.iter().map(|cell| format!("-{cell}")).collect();
     let spec = StoreSpec {
         path,
-        copy_name: format!("reporting{cells}"),
+        copy_name: copy_name(config),
         copy_every_count: config.copy_every_count,
         checkpoint_every: Duration::from_millis(config.checkpoint_every_ms),
         health: platform.health.component("reporting/store"),
@@ -64,11 +69,13 @@ pub(crate) struct ActiveStore {
     folds: Option<Folds>,
     /// When retention was applied last, and how many erasures with it.
     retention_applied: Option<(Instant, usize)>,
+    /// The records of the stores that it has replaced.
+    replaced_count: u64,
 }
 
 impl ActiveStore {
     pub fn new(store: Store, catch_up: CatchUp, folds: Folds) -> Self {
-        Self { store, catch_up, folds: Some(folds), retention_applied: None }
+        Self { store, catch_up, folds: Some(folds), retention_applied: None, replaced_count: 0 }
     }
 }
 
@@ -113,7 +120,11 @@ impl StoreService for HostedReports {
     }
 
     fn record_count(&self) -> Option<u64> {
-        self.catch_up().progress().is_none().then(|| self.book.lock().record_count())
+        // A store that is being replaced may be damaged. Its successor is copied at once.
+        let file = self.file();
+        let replaced_count = self.active.lock().replaced_count;
+        let sound = self.catch_up().progress().is_none() && !file.outdated() && !is_rebuilding(file.path());
+        sound.then(|| replaced_count + self.book.lock().record_count())
     }
 
     async fn checkpoint(&self) -> Result<(), StoreError> {
@@ -147,7 +158,7 @@ impl StoreService for HostedReports {
     async fn rebuild(&self, path: &Path, progress: &Component) -> Result<(), ReportingError> {
         self.catch_up().done().await;
         progress.ready_with("begins");
-        rebuild::build(&self.platform, &self.config, &self.shutdown, path, &self.book, progress).await
+        rebuild::build(&self.platform, &self.config, &self.shutdown, path, progress).await
     }
 
     async fn switch(&self, rebuilt: &Path) -> Result<(), StoreError> {
@@ -158,6 +169,7 @@ impl StoreService for HostedReports {
         // The old store answers from its open file until the new one is loaded.
         let (rebuilt, path) = (rebuilt.to_owned(), self.file().path().to_owned());
         let partitions = partitions(&self.platform.log, &self.config);
+        let old_count = self.book.lock().record_count();
         let (shared, followed) = (self.book.clone(), partitions.clone());
         let store = blocking(move || {
             let _writer = shared.writer();
@@ -173,12 +185,14 @@ impl StoreService for HostedReports {
         self.file().close();
         let catch_up = CatchUp::beside(self.component.clone(), partitions);
         let folds = Folds::begin(&self.platform, &self.config, &self.shutdown, &self.book, &catch_up);
-        *self.active.lock() = ActiveStore::new(store, catch_up, folds);
+        let mut active = self.active.lock();
+        let replaced_count = active.replaced_count + old_count;
+        *active = ActiveStore { replaced_count, ..ActiveStore::new(store, catch_up, folds) };
         Ok(())
     }
 }
 
-async fn blocking<T: Send + 'static>(
+pub(crate) async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
 ) -> Result<T, StoreError> {
     tokio::task::spawn_blocking(work).await.unwrap_or(Err(StoreError::Panicked))

@@ -22,6 +22,7 @@ mod rows;
 mod service;
 mod store;
 mod story;
+mod summary;
 
 use std::net::TcpListener;
 use std::sync::Arc;
@@ -32,14 +33,17 @@ use trunkline_proto::reporting::v1::activity_span_service_server::ActivitySpanSe
 use trunkline_proto::reporting::v1::demand_service_server::DemandServiceServer;
 use trunkline_proto::reporting::v1::intraday_service_server::IntradayServiceServer;
 use trunkline_proto::reporting::v1::privacy_service_server::PrivacyServiceServer;
+use trunkline_proto::reporting::v1::report_store_service_server::ReportStoreServiceServer;
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
 use trunkline_proto::reporting::v1::script_service_server::ScriptServiceServer;
+use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
 use trunkline_runtime::event_log::history::recoveries;
 use trunkline_runtime::event_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::store::rebuild_path;
+use trunkline_runtime::store_admin::StoreAdmin;
 
 use crate::book::ReportState;
 use crate::catch_up::CatchUp;
@@ -51,7 +55,11 @@ use crate::hosting::{ActiveStore, HostedReports};
 use crate::privacy::PrivacyApi;
 use crate::publisher::Revisions;
 use crate::service::{ReportingApi, ScriptApi};
-use crate::store::{Store, StoreError};
+use crate::store::{ReportSchema, Store, StoreError};
+pub use crate::summary::summary_of_file;
+
+/// The report store, in a data directory.
+pub const STORE_FILE: &str = "reporting/store.redb";
 
 /// Why reporting stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
@@ -89,7 +97,7 @@ pub fn run(
         let platform = platform.for_service("reporting");
         let component = platform.health.component("reporting");
         let dir = platform.data_dir.join("reporting");
-        let path = dir.join("store.redb");
+        let path = platform.data_dir.join(STORE_FILE);
         let host = hosting::host(&platform, &config, &shutdown, path.clone()).await;
         let opened = path.clone();
         let (published, (store, book)) = tokio::task::spawn_blocking(move || {
@@ -137,12 +145,16 @@ pub fn run(
                 }
             });
         }
+        let admin =
+            StoreAdmin::new::<ReportSchema>(&platform, &path, &hosting::copy_name(&config), book.clone());
         let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
             .add_service(ScriptServiceServer::new(ScriptApi::new(reports.clone(), &platform)))
             .add_service(ActivitySpanServiceServer::new(reports.clone()))
             .add_service(DemandServiceServer::new(reports.clone()))
             .add_service(IntradayServiceServer::new(reports.with_workforce(&platform)))
             .add_service(PrivacyServiceServer::new(privacy))
+            .add_service(StoreServiceServer::new(admin.clone()))
+            .add_service(ReportStoreServiceServer::new(admin))
             .add_service(exports);
         let routes = platform.audit_direct_calls("reporting", routes, &shutdown);
         let active = Mutex::new(ActiveStore::new(store, catch_up, folds));
@@ -166,6 +178,16 @@ async fn up_to_date(
     store: Store,
     book: ReportState,
 ) -> Result<(Store, ReportState), ReportingError> {
+    if !is_ahead(log, &book).await? {
+        return Ok((store, book));
+    }
+    tracing::warn!("report store is ahead of the log; it is set aside and rebuilt");
+    drop(book);
+    Ok(tokio::task::spawn_blocking(move || store.begin_anew()).await??)
+}
+
+/// Whether a book was folded from records that the logs lack.
+async fn is_ahead(log: &SharedLog, book: &ReportState) -> Result<bool, LogError> {
     let recoveries = if book.watermarks.is_empty() { Vec::new() } else { recoveries(log).await? };
     for ((name, cell), watermark) in &book.watermarks {
         let known = cell.0 < log.cell_count();
@@ -173,10 +195,9 @@ async fn up_to_date(
         let lost =
             recoveries.iter().any(|it| it.outdates(*name, *cell, watermark.position, &watermark.fence));
         if lost || end < Some(watermark.position) {
-            tracing::warn!(log = %name, %cell, stored = %watermark.position, "report store is ahead of the log; it is set aside and rebuilt");
-            drop(book);
-            return Ok(tokio::task::spawn_blocking(move || store.begin_anew()).await??);
+            tracing::info!(log = %name, %cell, stored = %watermark.position, "the log lacks a record of the report store");
+            return Ok(true);
         }
     }
-    Ok((store, book))
+    Ok(false)
 }

@@ -18,6 +18,7 @@ mod reference;
 mod reports;
 mod server;
 mod settings;
+mod stores;
 mod table;
 mod voters;
 
@@ -89,8 +90,10 @@ enum Command {
     Export(inspect::export::ExportArgs),
     /// Import another ACD's call history into the logs of a data directory, for a company of their own.
     Import(reports::import::ImportArgs),
-    /// Check the invariants of the cluster over its logs.
+    /// Check the invariants of the cluster over its logs, and compare the stores of reporting and billing with them.
     Verify(inspect::verify::VerifyArgs),
+    /// Rebuild the stores of reporting or billing from the logs, while the old ones answer.
+    Rebuild(stores::rebuild::RebuildArgs),
     /// Show the audit log (access, playback, changes), or verify that it is unaltered.
     Audit(inspect::audit::AuditArgs),
     /// Show, export or erase the personal data of one customer, or erase that of all customers of a company.
@@ -198,7 +201,8 @@ fn main() -> ExitCode {
             Command::Backup(args) => Box::pin(recovery::backup::run(args)).await,
             Command::Recover(args) => Box::pin(recovery::recover::run(args)).await,
             Command::Export(args) => inspect::export::run(args).await,
-            Command::Verify(args) => inspect::verify::run(args).await,
+            Command::Verify(args) => Box::pin(inspect::verify::run(args)).await,
+            Command::Rebuild(args) => stores::rebuild::run(args).await,
             Command::Audit(args) => inspect::audit::run(args).await,
             Command::Erase(args) => privacy::erase::run(args).await,
             Command::RotateKey(args) => privacy::rotate_key::run(args).await,

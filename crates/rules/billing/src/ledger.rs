@@ -316,6 +316,27 @@ impl Ledger {
         waived.filter(move |it| it.company_id == *company_id && (from..to).contains(&it.occurred_at))
     }
 
+    /// Gives what each entry adds to the sums by which a ledger on disk is compared with the logs, with its company and time.
+    pub fn totals(&self, mut add: impl FnMut(&str, Timestamp, &[(&'static str, u64)])) {
+        for it in self.items.values() {
+            let micros = it.amount().round_half_up(1).map_or(0, i64::unsigned_abs);
+            let figures =
+                [("items", 1), ("billed_ms", it.billed_ms.0.unsigned_abs()), ("amount_micros", micros)];
+            add(it.company_id.as_str(), it.occurred_at, &figures);
+        }
+        for it in self.measured.values() {
+            let measured_ms = it.spans.iter().map(|span| span.to.since(span.from).0.unsigned_abs()).sum();
+            add(it.company_id.as_str(), it.began_at, &[("measured", 1), ("measured_ms", measured_ms)]);
+        }
+        for it in self.entries() {
+            match it.kind {
+                EntryKind::Unrated => add(it.company_id.as_str(), it.from, &[("unrated", 1)]),
+                EntryKind::Released => add(it.company_id.as_str(), it.from, &[("released", 1)]),
+                EntryKind::Priced | EntryKind::Measured => {}
+            }
+        }
+    }
+
     /// What could not be priced, by item.
     pub fn unrated(&self) -> &BTreeMap<ItemId, UnratedItem> {
         &self.unrated

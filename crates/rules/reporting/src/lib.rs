@@ -58,7 +58,7 @@ pub use thresholds::Thresholds;
 pub use timesheet::{
     Account, Activity, ActivitySpan, Agents, Engagement, Presence, Quarter, SIGNED_IN, Session, Timesheet,
 };
-pub use visits::{CountedVisit, stays, stays_with};
+pub use visits::{CountedVisit, LISTED, contact_totals, stays, stays_with};
 pub use work::Work;
 
 use trunkline_model::kernel::{StateHash, StateHasher};

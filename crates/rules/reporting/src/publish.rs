@@ -124,9 +124,18 @@ impl Published {
 
     /// The periods whose last revision was computed under earlier counting rules.
     pub fn under_earlier_rules(&self) -> impl Iterator<Item = Span> {
-        self.periods.iter().flat_map(|(company_id, periods)| {
-            let earlier = periods.iter().filter(|(_, it)| it.rules_version < RULES_VERSION);
-            earlier.map(move |(period, it)| it.span(company_id, period))
+        self.spans(|it| it.rules_version < RULES_VERSION)
+    }
+
+    /// The periods that began before an instant.
+    pub fn begun_before(&self, at: Timestamp) -> impl Iterator<Item = Span> {
+        self.spans(move |it| it.from < at)
+    }
+
+    fn spans(&self, wanted: impl Fn(&Outline) -> bool + Copy) -> impl Iterator<Item = Span> {
+        self.periods.iter().flat_map(move |(company_id, periods)| {
+            let periods = periods.iter().filter(move |(_, it)| wanted(it));
+            periods.map(move |(period, it)| it.span(company_id, period))
         })
     }
 

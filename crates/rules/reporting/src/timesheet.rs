@@ -213,6 +213,17 @@ impl Quarter {
         later.spans.iter().for_each(|span| span.clone().append_to(&mut self.spans));
     }
 
+    /// What it adds to the totals by which a store is compared with the logs, by company. Pauses and idle time have an empty one.
+    pub fn totals(&self) -> impl Iterator<Item = (&str, (&'static str, u64))> {
+        [("agent_time_ms", &self.booked), ("contact_time_ms", &self.contact_time)].into_iter().flat_map(
+            |(name, spans)| {
+                spans.iter().map(move |(account, span)| {
+                    (account.company_id.as_ref().map_or("", CompanyId::as_str), (name, span.0.unsigned_abs()))
+                })
+            },
+        )
+    }
+
     /// Adds the time of another one, without its spans.
     pub fn merge(&mut self, other: &Quarter) {
         for (sum, added) in [(&mut self.booked, &other.booked), (&mut self.contact_time, &other.contact_time)]

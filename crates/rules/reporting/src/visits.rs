@@ -4,10 +4,11 @@ use crate::contacts::ContactRecord;
 use crate::handling::{ContactHandlings, Handling, HandlingIndex};
 use crate::measured::{Measured, VisitExit};
 use crate::responses::response_times;
+use crate::scope::{Scope, WaitKind};
 use crate::work::Work;
 use trunkline_model::contact::{QueueEntry, QueueOutcome, QueueSegment};
 use trunkline_model::facts::FlowOutReason;
-use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
 
 /// A queue segment with the agent segments that followed it. [`Scope`](crate::Scope) decides how it counts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -52,6 +53,27 @@ pub fn stays_with(record: &ContactRecord, handlings: &ContactHandlings, now: Tim
         }
     }
     stays
+}
+
+/// The name of the total that counts the rows in the list of contacts.
+pub const LISTED: &str = "listed";
+
+/// What the visits of one contact add to the totals by which a store is compared with the logs. None depends on the present time.
+pub fn contact_totals(stays: &[CountedVisit]) -> [(&'static str, u64); 7] {
+    let offered =
+        Scope::COMPANY.count(stays).find(|it| it.kind == WaitKind::Offered).map(|it| it.wait.leaving);
+    let sum = |span: fn(&Measured) -> Millis| {
+        stays.iter().map(|it| u64::try_from(span(&it.measured).0).unwrap_or(0)).sum::<u64>()
+    };
+    [
+        ("contacts", u64::from(!stays.is_empty())),
+        ("offered", u64::from(offered.is_some())),
+        ("answered", u64::from(offered == Some(VisitExit::Answered))),
+        ("abandoned", u64::from(offered == Some(VisitExit::Abandoned))),
+        ("talk_ms", sum(|it| it.talk_ms)),
+        ("hold_ms", sum(|it| it.hold_ms)),
+        ("wrap_up_ms", sum(|it| it.wrap_up_ms)),
+    ]
 }
 
 fn stay(record: &ContactRecord, segment: &QueueSegment, now: Timestamp) -> CountedVisit {

@@ -312,6 +312,15 @@ impl Owners {
         if answers.is_empty() { Err(self.unavailable(None, refused)) } else { Ok(answers) }
     }
 
+    /// A connection to every address that is configured or in a lease, for requests about one process.
+    pub async fn processes(&self) -> Vec<(String, Channel)> {
+        self.read_leases(PAUSE).await;
+        self.candidates(None)
+            .into_iter()
+            .map(|address| (address.clone(), (self.0.connect)(&address)))
+            .collect()
+    }
+
     async fn ask_at<A, F>(
         &self,
         address: &str,

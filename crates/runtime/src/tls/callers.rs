@@ -59,6 +59,7 @@ const TABLE: &[(&str, &[Row])] = &[
             "MarkInvoicePaid", "GetBillingOverview", "GetQueueCharges",
         ]),
     ]),
+    ("trunkline.billing.v1.LedgerService", &[(&[Gateway], &["RebuildLedger"])]),
     ("trunkline.channels.v1.CustomerDataService", &[
         (&[Reporting], &["ExportCustomer", "EraseCustomer"]),
     ]),
@@ -258,6 +259,9 @@ const TABLE: &[(&str, &[Row])] = &[
         // A margin compares charges with the agents' time.
         (&[Gateway, Billing], &["ListTimesheets"]),
     ]),
+    ("trunkline.reporting.v1.ReportStoreService", &[(&[Gateway], &["RebuildReportStore"])]),
+    // `trunkline verify` runs beside one of these.
+    ("trunkline.stores.v1.StoreService", &[(&[Gateway, Billing, Reporting], &["GetStore", "ListStoreTotals"])]),
     ("trunkline.reporting.v1.ScriptService", &[
         (&[Gateway], &["SaveScriptAnswers"]),
     ]),

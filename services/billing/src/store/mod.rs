@@ -14,6 +14,7 @@ mod open_work;
 mod read;
 mod rows;
 mod settled;
+mod summary;
 mod tables;
 #[cfg(test)]
 mod tests;

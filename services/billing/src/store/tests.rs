@@ -2,12 +2,14 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use trunkline_billing_rules::{Ledger, Month};
+use trunkline_invariants::{History, recount};
 use trunkline_model::facts::{Activity, BillingFact, Delivered, Outcome, Recorded, UsageUnit, WorkSpan};
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::samples::{FactRecorder, euros, id};
 use trunkline_model::vocabulary::{Cell, Channel, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::FenceState;
 use trunkline_runtime::host::sources::Mark;
+use trunkline_runtime::store_admin::{DayDifference, StoreSummary};
 
 use super::enter::Totals;
 use super::*;
@@ -79,6 +81,12 @@ fn read(position: u64) -> ReadPosition {
     ReadPosition { mark: Mark { position: Position(position), fence: FenceState::new() }, proof: None }
 }
 
+fn differences(store: &Store, history: &History) -> Vec<DayDifference> {
+    let (stored, mut logged) = (store.summary(1).unwrap(), StoreSummary::default());
+    recount::ledger(history, &stored.read, |company, at, sums| logged.add(company, at, sums));
+    stored.differences(&logged)
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 16, ..ProptestConfig::default() })]
 
@@ -102,6 +110,8 @@ proptest! {
             let records: Vec<_> = facts.iter().map(|it| record(nth as u64, it)).collect();
             store.enter("ledger", Cell(0), &records, &[], &read(nth as u64)).unwrap();
         }
+        let billing = all.iter().map(|it| (Cell(0), record(0, it))).collect();
+        prop_assert_eq!(differences(&store, &History { billing, ..History::default() }), []);
         prop_assert_eq!(store.state_hash().unwrap(), memory.state_hash());
         prop_assert_eq!(store.totals().unwrap().item_count as usize, memory.item_count());
         for (month, company_id) in ["2026-03", "2026-04"].into_iter().flat_map(|it| (0..3).map(move |n| (it, company(n)))) {
@@ -142,6 +152,30 @@ fn a_write_that_arrives_again_after_later_ones_changes_nothing() {
         enter(it);
         assert_eq!(state(), once);
     }
+}
+
+#[test]
+fn a_lost_item_differs_from_the_log_and_an_unread_one_does_not() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(&dir.path().join("ledger.redb")).unwrap();
+    let mut pen = FactRecorder::default();
+    let records = [0, 1, 2].map(|n| {
+        let (at, fact) = fact(0, n * 3, 6);
+        record(n.into(), &pen.write(at, fact))
+    });
+    let history = History { billing: records.clone().map(|it| (Cell(0), it)).into(), ..History::default() };
+    store.enter("ledger", Cell(0), &records[..1], &[], &read(0)).unwrap();
+    assert_eq!(differences(&store, &history), []);
+    store.enter("documents", Cell(0), &records[2..], &[], &read(2)).unwrap();
+    assert!(!recount::is_determined(&history, &store.summary(1).unwrap().read));
+    store.enter("ledger", Cell(0), &[], &[], &read(2)).unwrap();
+    assert!(recount::is_determined(&history, &store.summary(1).unwrap().read));
+    let figures = [("amount_micros", 200, 300), ("billed_ms", 12, 18), ("items", 2, 3)];
+    let figures = figures.map(|(name, stored, logged)| (name.to_owned(), stored, logged)).into();
+    assert_eq!(
+        differences(&store, &history),
+        [DayDifference { company_id: "cmp_0".to_owned(), day: Timestamp(MARCH), figures }]
+    );
 }
 
 #[test]

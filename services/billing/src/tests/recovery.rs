@@ -141,7 +141,7 @@ async fn a_store_with_a_flaw_answers_until_a_new_one_is_there() {
 
     let shutdown = Shutdown::new();
     let host = hosting::host(&world.platform, &shutdown, store.path().to_owned()).await;
-    let ledger = HostedLedger { platform: world.platform.clone(), view: owned.view.clone() };
+    let ledger = HostedLedger::new(&world.platform, &owned.view);
     let stop = shutdown.clone();
     let hosted = tokio::spawn(async move { host.run(ledger, stop.begun()).await });
     store.rebuild().request();

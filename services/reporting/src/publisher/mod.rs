@@ -7,7 +7,8 @@
 //! outcomes record that position. After a restart the owner rereads the facts since the second-last round, because the last one
 //! may have been interrupted. A period whose figures did not change is not published again.
 //!
-//! An owner also measures every period that was published under earlier counting rules, a few in each round.
+//! An owner also measures every period that was published under earlier counting rules, or that began before the store was
+//! rebuilt, a few in each round.
 
 mod revisions;
 mod source;
@@ -250,8 +251,18 @@ impl Publisher {
         let directory = FactReader::open(log, DIRECTORY, ReadFrom::Start).await?;
         let (definitions, touched, search) = (Directory::default(), BTreeMap::new(), Search::default());
         let earlier = self.published.published().under_earlier_rules().collect();
-        let mut owner =
-            Owner { of: self, writer, ledger, directory, definitions, news, touched, search, earlier };
+        let mut owner = Owner {
+            of: self,
+            writer,
+            ledger,
+            directory,
+            definitions,
+            news,
+            touched,
+            search,
+            earlier,
+            rebuilt_at: None,
+        };
         self.component.ready();
         tracing::info!(cell = %self.cell, %epoch, "published figures are owned");
         loop {
@@ -296,8 +307,10 @@ struct Owner<'a> {
     /// Published periods affected by new facts, each with the last such fact and its contact.
     touched: BTreeMap<Span, (EventId, ContactId)>,
     search: Search,
-    /// Periods that were published under earlier counting rules, and that this owner has not measured yet.
+    /// Periods that were published under earlier counting rules or from an earlier store, and that this owner has not measured yet.
     earlier: BTreeSet<Span>,
+    /// The last rebuild whose periods were added to `earlier`.
+    rebuilt_at: Option<Timestamp>,
 }
 
 /// The search for periods that are over and not published.
@@ -314,6 +327,10 @@ struct Search {
 impl Owner<'_> {
     /// Publishes what is due; returns whether more may be due.
     async fn round(&mut self) -> Result<bool, Stopped> {
+        if let Some(at) = self.of.source.rebuilt_at().filter(|at| Some(*at) != self.rebuilt_at) {
+            self.earlier.extend(self.of.published.published().begun_before(at));
+            self.rebuilt_at = Some(at);
+        }
         let reached = self.of.source.reached(self.of.cell);
         self.hear(&reached).await?;
         let Some(heard_to) = reached.heard_to else { return Ok(false) };

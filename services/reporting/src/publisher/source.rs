@@ -34,8 +34,10 @@ pub(crate) struct Reached {
 pub(crate) trait FigureSource: Send + Sync + 'static {
     /// How far it has folded a cell's logs.
     fn reached(&self, cell: Cell) -> Reached;
-    /// Whether it answers from a store of an earlier version, whose figures must not be published.
+    /// Whether it is catching up or answers from a store of an earlier version, so that its figures must not be published.
     fn outdated(&self) -> bool;
+    /// When its store replaced one whose figures may have been wrong. `None` until it has caught up.
+    fn rebuilt_at(&self) -> Option<Timestamp>;
     /// The start of a company's first visit since a time.
     fn first_visit_since(&self, company_id: &CompanyId, since: Timestamp) -> Option<Timestamp>;
     /// The company and the begin of each visit of a contact.
@@ -51,7 +53,13 @@ impl FigureSource for SharedBook {
     }
 
     fn outdated(&self) -> bool {
-        self.lock().outdated()
+        let book = self.lock();
+        book.outdated() || book.is_behind()
+    }
+
+    fn rebuilt_at(&self) -> Option<Timestamp> {
+        let book = self.lock();
+        book.rebuilt_at.filter(|_| !book.is_behind())
     }
 
     fn first_visit_since(&self, company_id: &CompanyId, since: Timestamp) -> Option<Timestamp> {

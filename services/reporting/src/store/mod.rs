@@ -14,9 +14,10 @@ mod pages;
 mod read;
 mod retention;
 mod stays;
+mod summary;
 mod tables;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod write;
 
 use std::path::Path;

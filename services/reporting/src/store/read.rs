@@ -13,7 +13,8 @@ use super::names::Names;
 use super::numbers::NumberCache;
 use super::stays::{self, StayDecoder};
 use super::tables::{
-    CLOSED, ChunkKey, HEADS, MARKS, META, OPEN, QUARTERS, SHEETS, STAYS, TAKEN_OUT_KEY, VOICEMAILS,
+    CLOSED, ChunkKey, HEADS, MARKS, META, OPEN, QUARTERS, REBUILT_KEY, SHEETS, STAYS, TAKEN_OUT_KEY,
+    VOICEMAILS,
 };
 use super::write::{Recalled, TakenOutRow, set_hash, stored_number};
 use super::{Store, StoreError, bad_row, failed};
@@ -93,6 +94,9 @@ impl Store {
             book.restore_mark(partition, Watermark { position, fence: row.fence(), newest_at, fact_count });
         }
         let meta = past.read.open_table(META).map_err(failed("read"))?;
+        let rebuilt_at = meta.get(REBUILT_KEY).map_err(failed("read"))?;
+        book.rebuilt_at =
+            rebuilt_at.and_then(|it| it.value().try_into().ok()).map(i64::from_le_bytes).map(Timestamp);
         if let Some(row) = meta.get(TAKEN_OUT_KEY).map_err(failed("read"))? {
             let row: TakenOutRow = unseal(row.value()).map_err(bad_row(TAKEN_OUT_KEY))?;
             *book.reporting.contacts.taken_out() = set_hash(&row.contacts);

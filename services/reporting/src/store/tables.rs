@@ -8,6 +8,8 @@ pub use crate::rows::ReportSchema;
 
 /// The number of the last checkpoint.
 pub const NUMBER_KEY: &str = "checkpoint";
+/// When the store was built beside another one, in milliseconds.
+pub const REBUILT_KEY: &str = "rebuilt_at";
 /// The digests of the evicted contacts and work.
 pub const TAKEN_OUT_KEY: &str = "taken_out";
 

@@ -5,6 +5,7 @@ mod repeated;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+use trunkline_invariants::{History, recount};
 use trunkline_model::contact::Origin;
 use trunkline_model::facts::{
     AgentFact, ContactFact, Delivered, DirectoryFact, FlowOutReason, ReleaseOutcome,
@@ -21,6 +22,7 @@ use trunkline_reporting_rules::{
     Scope, stays,
 };
 use trunkline_runtime::event_log::FenceState;
+use trunkline_runtime::store_admin::StoreSummary;
 
 use super::*;
 use crate::book::Folded;
@@ -33,13 +35,14 @@ struct StoreAndModel {
     whole: Reporting,
     pen: FactRecorder,
     positions: BTreeMap<&'static str, u64>,
+    history: History,
 }
 
 impl StoreAndModel {
     fn new(path: &Path) -> Self {
         let (store, book) = Store::open_or_quarantine(path).unwrap();
         let (whole, pen, positions) = (Reporting::default(), FactRecorder::default(), BTreeMap::new());
-        Self { store, book, whole, pen, positions }
+        Self { store, book, whole, pen, positions, history: History::default() }
     }
 
     fn say<F: Folded>(
@@ -47,21 +50,24 @@ impl StoreAndModel {
         at: i64,
         facts: impl IntoIterator<Item = F>,
         fold: fn(&mut Reporting, &trunkline_model::facts::Recorded<F>),
-    ) {
+    ) -> (Cell, Delivered<F>) {
         let outcome = self.pen.outcome(at, facts);
         outcome.facts.iter().for_each(|event| fold(&mut self.whole, event));
         let position = self.positions.entry(F::LOG.as_str()).or_default();
         *position += 1;
         let delivered = Delivered { position: Position(*position), lane: String::new(), outcome };
         self.book.take(Cell(0), &delivered, &FenceState::new());
+        (Cell(0), delivered)
     }
 
     fn contact(&mut self, at: i64, facts: impl IntoIterator<Item = ContactFact>) {
-        self.say(at, facts, |whole, event| whole.contacts.fold(event));
+        let record = self.say(at, facts, |whole, event| whole.contacts.fold(event));
+        self.history.contacts.push(record);
     }
 
     fn agent(&mut self, at: i64, facts: impl IntoIterator<Item = AgentFact>) {
-        self.say(at, facts, |whole, event| whole.agents.fold(event));
+        let record = self.say(at, facts, |whole, event| whole.agents.fold(event));
+        self.history.agents.push(record);
     }
 
     fn directory(&mut self, at: i64, facts: impl IntoIterator<Item = DirectoryFact>) {
@@ -74,8 +80,19 @@ impl StoreAndModel {
         self.book.stored(&checkpoint, &late);
     }
 
+    /// Compares the totals as `trunkline verify` does.
+    fn agree_on_totals(&self) {
+        let (mut stored, past) = crate::summary::in_memory(&self.book).unwrap();
+        past.unwrap().summarise(&mut stored).unwrap();
+        let mut logged = StoreSummary::default();
+        recount::reports(&self.history, &stored.read, |company, at, sums| logged.add(company, at, sums));
+        assert_ne!(logged, StoreSummary::default());
+        assert_eq!(stored.differences(&logged), []);
+    }
+
     /// Compares the results of all queries on both.
     fn agree(&self, company_id: &CompanyId, now: i64) {
+        self.agree_on_totals();
         assert_eq!(self.book.reporting.state_hash(), self.whole.state_hash());
         let (past, records) = self.book.whole().unwrap();
         let past = past.unwrap();
@@ -293,11 +310,11 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
         twins.agree(&company_id, last);
         twins.checkpoint();
         twins.agree(&company_id, last);
-        let StoreAndModel { store, book, whole, pen, positions } = twins;
+        let StoreAndModel { store, book, whole, pen, positions, history } = twins;
         drop((store, book));
         let (store, mut book) = Store::open(&path).unwrap();
         book.reporting.definitions = whole.definitions.clone();
-        StoreAndModel { store, book, whole, pen, positions }.agree(&company_id, last);
+        StoreAndModel { store, book, whole, pen, positions, history }.agree(&company_id, last);
     }
 }
 
@@ -334,6 +351,7 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
     twins.contact(6 * day, [samples::call("c3").arrived()]);
     twins.checkpoint();
     let left = |twins: &StoreAndModel| {
+        twins.agree_on_totals();
         let past = twins.store.past().unwrap();
         let mut visits = 0;
         past.stays(&company_id, (Timestamp(0), Timestamp(i64::MAX)), |_| visits += 1).unwrap();

@@ -11,7 +11,8 @@ use trunkline_reporting_rules::{HandlingIndex, Quarter};
 use super::audio_quality::{self, AudioQuarters};
 use super::chunks::{Chunks, forget_lines};
 use super::tables::{
-    CLOSED, ChunkKey, MARKS, META, NAMES, NUMBER_KEY, OPEN, QUARTERS, SHEETS, TAKEN_OUT_KEY, VOICEMAILS,
+    CLOSED, ChunkKey, MARKS, META, NAMES, NUMBER_KEY, OPEN, QUARTERS, REBUILT_KEY, SHEETS, TAKEN_OUT_KEY,
+    VOICEMAILS,
 };
 use super::{Store, StoreError, bad_row, failed};
 use crate::book::Partition;
@@ -126,6 +127,19 @@ impl Store {
             self.names.saved(count);
         }
         Ok(applied)
+    }
+
+    /// Records that this store replaces one from which figures may have been published until `at`. Blocks.
+    ///
+    /// # Errors
+    /// When the database fails.
+    pub fn mark_rebuilt(&self, at: Timestamp) -> Result<(), StoreError> {
+        self.file.write(|write| {
+            let mut meta = write.open_table(META).map_err(failed("write"))?;
+            meta.insert(REBUILT_KEY, at.0.to_le_bytes().as_slice()).map_err(failed("write"))?;
+            Ok(())
+        })?;
+        self.file.sync()
     }
 
     /// Writes what is known of contacts.

@@ -2,11 +2,23 @@
 
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use redb::{Database, DatabaseError, ReadableTable, TableDefinition};
 use tonic::Code;
-use trunkline_proto::reporting::v1::{GetReportRequest, ListContactsRequest};
+use trunkline_invariants::{History, recount};
+use trunkline_model::facts::Delivered;
+use trunkline_model::vocabulary::Cell;
+use trunkline_proto::convert::WireFact;
+use trunkline_proto::reporting::v1::report_store_service_client::ReportStoreServiceClient;
+use trunkline_proto::reporting::v1::{GetReportRequest, ListContactsRequest, RebuildReportStoreRequest};
+use trunkline_reporting::{STORE_FILE, summary_of_file};
+use trunkline_runtime::event_log::archive::{Archive, Folder};
+use trunkline_runtime::event_log::{ReadFrom, SharedLog, WholeLog};
+use trunkline_runtime::facts::FactReader;
+use trunkline_runtime::grpc;
+use trunkline_runtime::store_admin::{StoreSummary, fetch_summary};
 
 use crate::support::*;
 
@@ -123,5 +135,65 @@ async fn an_older_or_damaged_store_answers_until_a_new_one_is_there() {
         }
     };
     assert_eq!(entered.unwrap(), 4);
+    running.stop().await;
+}
+
+async fn records<F: WireFact>(log: &SharedLog) -> Vec<(Cell, Delivered<F>)> {
+    let (mut reader, mut records) =
+        (FactReader::<F>::open(log, Cell(0), ReadFrom::Start).await.unwrap(), Vec::new());
+    reader.fold_to_end(|it| records.push((Cell(0), it))).await.unwrap();
+    records
+}
+
+/// Each figure that differs from the logs, with its sum in the store and there.
+async fn differences(log: &SharedLog, stored: &StoreSummary) -> Vec<(String, u64, u64)> {
+    let history = History { contacts: records(log).await, agents: records(log).await, ..History::default() };
+    let mut logged = StoreSummary::default();
+    recount::reports(&history, &stored.read, |company, at, sums| logged.add(company, at, sums));
+    stored.differences(&logged).into_iter().flat_map(|it| it.figures).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn doubled_rows_differ_from_the_logs_and_a_rebuild_replaces_the_store_and_its_copies() {
+    let dir = tempfile::tempdir().unwrap();
+    let (dir, store) = (dir.path(), dir.path().join(STORE_FILE));
+    let archive = Archive::new(Arc::new(Folder::new(dir)), "test");
+    let log: SharedLog = Arc::new(WholeLog::new(open_log(dir), archive));
+    let mut scribes = LogWriters::open(&log).await;
+    let mut running = Running::start(&log, dir, 50).await;
+    let served = async |running: &Running| fetch_summary(grpc::channel(&running.address)).await.unwrap();
+    for (n, at) in [(1, 10_000), (2, 100_000), (3, 3_600_000)] {
+        let earlier = served(&running).await;
+        scribes.call(n, at).await;
+        assert_eq!(differences(&log, &earlier).await, [], "the logs have gone on");
+    }
+    running.hash_at(OPENED + 3 * CALL).await;
+    running.stop().await;
+
+    change(&store, |write| {
+        for name in ["heads", "lines", "ids", "stays"] {
+            let mut table = write.open_table(TableDefinition::<(u32, i32, u32), &[u8]>::new(name)).unwrap();
+            let first = table.first().unwrap().map(|(key, rows)| (key.value(), rows.value().to_vec()));
+            let ((company, day, chunk), rows) = first.unwrap();
+            table.insert((company, day, chunk + 1), rows.as_slice()).unwrap();
+        }
+    });
+    let found = differences(&log, &summary_of_file(&log, &store).await.unwrap().unwrap()).await;
+    for (name, stored, logged) in [("listed", 5, 3), ("answered", 5, 3), ("talk_ms", 150_000, 90_000)] {
+        assert!(found.contains(&(name.to_owned(), stored, logged)), "{found:?}");
+    }
+    let copies = dir.join(format!("test/snapshots/reporting.v{}", version(&store)));
+    std::fs::create_dir_all(&copies).unwrap();
+    std::fs::write(copies.join("0.list"), "a copy").unwrap();
+    let mut running = Running::start(&log, dir, 50).await;
+    assert_eq!(differences(&log, &served(&running).await).await, found);
+
+    let number = number_of(&store);
+    let mut client = ReportStoreServiceClient::new(grpc::channel(&running.address));
+    client.rebuild_report_store(RebuildReportStoreRequest {}).await.unwrap();
+    assert!(!copies.join("0.list").exists());
+    replaced(&store, number).await;
+    assert_eq!(differences(&log, &served(&running).await).await, []);
+    assert_eq!(entered(&mut running).await.unwrap(), 3);
     running.stop().await;
 }

@@ -1,10 +1,11 @@
-//! `trunkline verify`: checks the promises over the logs.
+//! `trunkline verify`: checks the promises over the logs, and the served stores against them.
 
 use clap::Args;
 use trunkline_invariants::{INVARIANTS, RecoveryCut};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::event_log::history::{Recovery, recoveries};
 
+use crate::stores::compare;
 use crate::{Failure, history, table};
 
 #[derive(Args)]
@@ -18,6 +19,7 @@ pub(crate) struct VerifyArgs {
 
 pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     let log = args.source.open().await?;
+    let stores = compare::read(&args.source, &log).await;
     let history = history::read(&log).await?;
     let mut rows = Vec::new();
     let mut checks = Vec::new();
@@ -26,6 +28,11 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     let losses: Vec<_> =
         recoveries.iter().map(|it| (&it.history_id, cut(it, log.cell_count()).explained(&history))).collect();
     let mut explained = Vec::new();
+    let mut note = |name: &str, promise: &str, found: Vec<String>| {
+        rows.push(vec![name.to_owned(), found.len().to_string(), promise.to_owned()]);
+        checks.push(serde_json::json!({"invariant": name, "violations": &found}));
+        violations.extend(found);
+    };
     for invariant in INVARIANTS {
         let mut found = Vec::new();
         for violation in (invariant.check)(&history) {
@@ -36,18 +43,18 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
                 None => found.push(violation.to_string()),
             }
         }
-        rows.push(vec![invariant.name.to_owned(), found.len().to_string(), invariant.promise.to_owned()]);
-        checks.push(serde_json::json!({"invariant": invariant.name, "violations": &found}));
-        violations.extend(found);
+        note(invariant.name, invariant.promise, found);
     }
+    let stores = compare::compare(stores, &history, &args.source);
+    note(compare::NAME, compare::PROMISE, stores.violations);
     if args.json {
         println!(
             "{}",
-            serde_json::json!({"violation_count": violations.len(), "checks": checks, "explained": explained})
+            serde_json::json!({"violation_count": violations.len(), "checks": checks, "explained": explained, "stores": stores.remarks})
         );
     } else {
         print!("{}", table::render(&["invariant", "violations", "promise"], &rows));
-        explained.iter().chain(&violations).for_each(|violation| println!("{violation}"));
+        explained.iter().chain(&violations).chain(&stores.remarks).for_each(|line| println!("{line}"));
     }
     match violations.len() {
         0 => Ok(()),

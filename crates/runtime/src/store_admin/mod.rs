@@ -1,0 +1,165 @@
+//! The RPCs with which an operator checks a store against the logs, and has it rebuilt.
+
+mod summary;
+
+use std::fs::File;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use futures::StreamExt as _;
+use futures::stream::BoxStream;
+use redb::{DatabaseError, ReadOnlyDatabase};
+use tonic::transport::Channel;
+use tonic::{Request, Response, Status};
+use trunkline_proto::billing::v1::ledger_service_server::LedgerService;
+use trunkline_proto::billing::v1::{RebuildLedgerRequest, RebuildLedgerResponse};
+use trunkline_proto::reporting::v1::report_store_service_server::ReportStoreService;
+use trunkline_proto::reporting::v1::{RebuildReportStoreRequest, RebuildReportStoreResponse};
+use trunkline_proto::stores::v1::store_service_client::StoreServiceClient;
+use trunkline_proto::stores::v1::store_service_server::StoreService;
+use trunkline_proto::stores::v1::{
+    GetStoreRequest, GetStoreResponse, ListStoreTotalsRequest, ListStoreTotalsResponse,
+};
+
+pub use self::summary::{DayDifference, StoreSummary};
+use crate::error_chain;
+use crate::grpc::{RejectionKind, status_of};
+use crate::platform::Platform;
+use crate::store::{Schema, StoreFile, rebuild_path};
+
+/// The store from which a service answers. Its methods block, and their errors are messages.
+pub trait ServedStore: Send + Sync + 'static {
+    /// Reads all of it.
+    ///
+    /// # Errors
+    /// When it cannot be read.
+    fn summary(&self) -> Result<StoreSummary, String>;
+
+    /// Calls [`request_rebuild`] with its present file.
+    ///
+    /// # Errors
+    /// Those of that function.
+    fn request_rebuild(&self) -> Result<(), String>;
+}
+
+/// Asks for a rebuild unless one is under way. The new store's file is made at once, so that the request outlasts a restart.
+///
+/// # Errors
+/// A message, when that file cannot be made.
+pub fn request_rebuild<S: Schema>(file: &StoreFile<S>) -> Result<(), String> {
+    let path = rebuild_path(file.path());
+    match File::create_new(&path) {
+        Ok(_) => file.rebuild().request(),
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+        Err(error) => return Err(format!("could not make {}: {error}", path.display())),
+    }
+    Ok(())
+}
+
+/// Whether the store at `path` is about to be replaced.
+pub fn is_rebuilding(path: &Path) -> bool {
+    rebuild_path(path).exists()
+}
+
+/// Whether a process has the store at `path` open. Blocks.
+pub fn is_open(path: &Path) -> bool {
+    matches!(ReadOnlyDatabase::open(path), Err(DatabaseError::DatabaseAlreadyOpen))
+}
+
+/// Asks a process for the summary of its store.
+///
+/// # Errors
+/// The status of the call.
+pub async fn fetch_summary(channel: Channel) -> Result<StoreSummary, Status> {
+    let mut parts =
+        StoreServiceClient::new(channel).list_store_totals(ListStoreTotalsRequest {}).await?.into_inner();
+    let mut summary = StoreSummary::default();
+    while let Some(part) = parts.message().await? {
+        summary.take_part(part);
+    }
+    Ok(summary)
+}
+
+/// Answers for the store of one process. Cheap to clone.
+#[derive(Clone)]
+pub struct StoreAdmin {
+    platform: Platform,
+    path: PathBuf,
+    /// The folder of its copies in the archive. Those of earlier versions are rebuilt when they are downloaded.
+    copies: String,
+    store: Arc<dyn ServedStore>,
+}
+
+impl StoreAdmin {
+    /// `path` and `copy_name` are those of the store's [`StoreSpec`](crate::host::store::StoreSpec).
+    pub fn new<S: Schema>(
+        platform: &Platform,
+        path: &Path,
+        copy_name: &str,
+        store: impl ServedStore,
+    ) -> Self {
+        let copies = format!("{copy_name}.v{}", S::VERSION);
+        Self { platform: platform.clone(), path: path.to_owned(), copies, store: Arc::new(store) }
+    }
+
+    async fn blocking<T: Send + 'static>(
+        &self,
+        work: fn(&dyn ServedStore) -> Result<T, String>,
+    ) -> Result<T, Status> {
+        let store = Arc::clone(&self.store);
+        let done = tokio::task::spawn_blocking(move || work(&*store)).await;
+        done.unwrap_or_else(|error| Err(error.to_string()))
+            .map_err(|reason| status_of(RejectionKind::Unavailable, "STORE_UNREADABLE", reason))
+    }
+
+    async fn rebuild(&self) -> Result<(), Status> {
+        self.blocking(|store| store.request_rebuild()).await?;
+        let Some(snapshots) = self.platform.log.snapshots() else { return Ok(()) };
+        snapshots.remove_folder(&self.copies).await.map_err(|error| {
+            let reason = error_chain(&error);
+            let message = format!(
+                "the rebuild has begun, but the old copies are still in the archive; ask again: {reason}"
+            );
+            status_of(RejectionKind::Unavailable, "COPIES_KEPT", message)
+        })
+    }
+}
+
+#[tonic::async_trait]
+impl StoreService for StoreAdmin {
+    type ListStoreTotalsStream = BoxStream<'static, Result<ListStoreTotalsResponse, Status>>;
+
+    async fn get_store(&self, _: Request<GetStoreRequest>) -> Result<Response<GetStoreResponse>, Status> {
+        let node_id = self.platform.node_id.to_string();
+        Ok(Response::new(GetStoreResponse { node_id, rebuilding: is_rebuilding(&self.path) }))
+    }
+
+    async fn list_store_totals(
+        &self,
+        _: Request<ListStoreTotalsRequest>,
+    ) -> Result<Response<Self::ListStoreTotalsStream>, Status> {
+        let parts = self.blocking(|store| store.summary().map(StoreSummary::into_parts)).await?;
+        Ok(Response::new(futures::stream::iter(parts).map(Ok).boxed()))
+    }
+}
+
+#[tonic::async_trait]
+impl ReportStoreService for StoreAdmin {
+    async fn rebuild_report_store(
+        &self,
+        _: Request<RebuildReportStoreRequest>,
+    ) -> Result<Response<RebuildReportStoreResponse>, Status> {
+        self.rebuild().await.map(|()| Response::new(RebuildReportStoreResponse {}))
+    }
+}
+
+#[tonic::async_trait]
+impl LedgerService for StoreAdmin {
+    async fn rebuild_ledger(
+        &self,
+        _: Request<RebuildLedgerRequest>,
+    ) -> Result<Response<RebuildLedgerResponse>, Status> {
+        self.rebuild().await.map(|()| Response::new(RebuildLedgerResponse {}))
+    }
+}

@@ -1,0 +1,74 @@
+//! The totals of what reporting answers from, for `trunkline verify`.
+
+use std::path::Path;
+
+use trunkline_model::vocabulary::LogName;
+use trunkline_reporting_rules::{LISTED, contact_totals, stays};
+use trunkline_runtime::error_chain;
+use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime::store_admin::{ServedStore, StoreSummary, request_rebuild};
+
+use crate::book::ReportState;
+use crate::follow::SharedBook;
+use crate::store::{Store, StoreError, StoreSnapshot};
+use crate::{ReportingError, is_ahead};
+
+/// Reads a copy of a stopped process's store, and may change it. `None` when it has records that `log` lacks, so that the next start
+/// sets it aside.
+///
+/// # Errors
+/// When the file or a log cannot be read.
+pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<StoreSummary>, ReportingError> {
+    let path = path.to_owned();
+    let (_, book) = tokio::task::spawn_blocking(move || Store::open(&path)).await??;
+    if is_ahead(log, &book).await? {
+        return Ok(None);
+    }
+    Ok(Some(tokio::task::spawn_blocking(move || summary(&SharedBook::new(book))).await??))
+}
+
+impl ServedStore for SharedBook {
+    fn summary(&self) -> Result<StoreSummary, String> {
+        summary(self).map_err(|error| error_chain(&error))
+    }
+
+    fn request_rebuild(&self) -> Result<(), String> {
+        let _writer = self.writer();
+        let store = self.lock().store().cloned();
+        store.map_or(Ok(()), |store| request_rebuild(&store.file))
+    }
+}
+
+fn summary(book: &SharedBook) -> Result<StoreSummary, StoreError> {
+    let (mut summary, past) = {
+        // During a checkpoint, a contact that it evicts may be counted without its newest facts.
+        let _writer = book.writer();
+        in_memory(&book.lock())?
+    };
+    if let Some(past) = past {
+        past.summarise(&mut summary)?;
+    }
+    Ok(summary)
+}
+
+/// The totals of what is in memory, and the snapshot that has the rest.
+pub(crate) fn in_memory(book: &ReportState) -> Result<(StoreSummary, Option<StoreSnapshot>), StoreError> {
+    let mut summary = StoreSummary::default();
+    for (partition, mark) in &book.watermarks {
+        if [LogName::Contacts, LogName::Agents].contains(&partition.0) {
+            let end = mark.position.0 + 1;
+            summary.read.insert(*partition, end..end);
+        }
+    }
+    let (past, records) = book.whole()?;
+    for record in records {
+        let Some(company_id) = &record.company_id else { continue };
+        let (company_id, at) = (company_id.as_str(), record.arrived_at);
+        summary.add(company_id, at, &[(LISTED, 1)]);
+        summary.add(company_id, at, &contact_totals(&stays(record, &book.reporting.agents.handlings, at)));
+    }
+    for ((at, _), quarter) in book.unstored(past.as_ref()) {
+        quarter.totals().for_each(|(company_id, figure)| summary.add(company_id, *at, &[figure]));
+    }
+    Ok((summary, past))
+}

@@ -1,0 +1,155 @@
+//! Compares the stores of reporting and billing with the logs, each at the position that it has reached.
+
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::Path;
+
+use trunkline_invariants::{History, recount};
+use trunkline_runtime::error_chain;
+use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime::store_admin::{DayDifference, StoreSummary, fetch_summary, is_open};
+
+use super::processes::{StoreKind, find};
+use crate::endpoints::Addresses;
+use crate::history::Source;
+
+/// The name and the promise of this check.
+pub(crate) const NAME: &str = "stores_match_logs";
+pub(crate) const PROMISE: &str =
+    "the stores that reports and running invoices come from equal a recount of the logs";
+
+/// One store as it was read.
+pub(crate) struct StoreReading {
+    kind: StoreKind,
+    /// As `the ledger at 10.0.0.7:7405`.
+    name: String,
+    /// Or why it is not compared.
+    summary: Result<StoreSummary, String>,
+}
+
+/// The result of comparing stores.
+#[derive(Default)]
+pub(crate) struct Comparison {
+    /// One for each store, company and day that differ.
+    pub violations: Vec<String>,
+    /// Which stores were compared, why others were not, and how to rebuild those that differ.
+    pub remarks: Vec<String>,
+}
+
+/// Reads the stores of all processes that answer, and those in the data directory that no process has open. Call it before the logs
+/// are read, so that they have every record that a store has.
+pub(crate) async fn read(source: &Source, log: &SharedLog) -> Vec<StoreReading> {
+    let mut readings = Vec::new();
+    for kind in [StoreKind::Reporting, StoreKind::Billing] {
+        let (store, path) = (kind.store_name(), source.data.join(kind.file()));
+        let opened = path.clone();
+        // A file on which the database panics is not open.
+        let stopped =
+            path.exists() && !tokio::task::spawn_blocking(move || is_open(&opened)).await.unwrap_or(false);
+        let mut stale = None;
+        if stopped {
+            let summary = read_file(kind, log, &path).await;
+            readings.push(StoreReading { kind, name: format!("the {store} {}", path.display()), summary });
+            // Another process may have the address of one that was killed.
+            stale = Addresses::read(&source.data).and_then(|it| it.service(kind.service().name())).ok();
+        }
+        // An exported copy of the logs names no process.
+        let processes = find(kind, &[], source, stale.as_deref()).await.unwrap_or_default();
+        if processes.is_empty() && !stopped {
+            readings.push(StoreReading {
+                kind,
+                name: format!("the {store}"),
+                summary: Err("none was found".to_owned()),
+            });
+        }
+        for (process, state) in processes {
+            let summary = match state {
+                Ok(_) => fetch_summary(process.channel).await,
+                Err(status) => Err(status),
+            };
+            let summary = summary.map_err(|status| format!("{:?}: {}", status.code(), status.message()));
+            readings.push(StoreReading {
+                kind,
+                name: format!("the {store} at {}", process.address),
+                summary,
+            });
+        }
+    }
+    readings
+}
+
+/// Reads a private copy: opening a store changes its file, and would keep its process from starting.
+async fn read_file(kind: StoreKind, log: &SharedLog, path: &Path) -> Result<StoreSummary, String> {
+    let not_copied = |error: std::io::Error| format!("could not copy it: {error}");
+    let dir =
+        tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir().map_err(not_copied)?;
+    let copy = dir.path().join("store.redb");
+    let changed_at = || std::fs::metadata(path).and_then(|it| it.modified()).map_err(not_copied);
+    let before = changed_at()?;
+    std::fs::copy(path, &copy).map_err(not_copied)?;
+    if changed_at()? != before || path.with_extension("coming").exists() {
+        return Err("it is being written or downloaded".to_owned());
+    }
+    let summary = match kind {
+        StoreKind::Reporting => {
+            trunkline_reporting::summary_of_file(log, &copy).await.map_err(|it| error_chain(&it))
+        }
+        StoreKind::Billing => {
+            trunkline_billing::offline::summary_of_file(log, &copy).await.map_err(|it| error_chain(&it))
+        }
+    };
+    summary?.ok_or_else(|| "it has records that the logs lack, and is set aside at the next start".to_owned())
+}
+
+pub(crate) fn compare(readings: Vec<StoreReading>, history: &History, source: &Source) -> Comparison {
+    let mut comparison = Comparison::default();
+    for StoreReading { kind, name, summary } in readings {
+        let remark = match summary.and_then(|it| differences(kind, &it, history)) {
+            Err(reason) => format!("{name} was not compared: {reason}"),
+            Ok(found) if found.is_empty() => format!("{name} agrees with the logs"),
+            Ok(found) => {
+                comparison
+                    .violations
+                    .extend(found.iter().map(|it| format!("{NAME}: {name}: {}", describe(it))));
+                let config = source.config.as_ref().map(|it| format!(" --config {}", it.display()));
+                format!(
+                    "{name} differs from the logs. While the cluster runs, rebuild it with `trunkline rebuild {} --data {}{}`. \
+                     Do not delete its file: a copy from the archive may have the same damage.",
+                    kind.service().name(),
+                    source.data.display(),
+                    config.unwrap_or_default(),
+                )
+            }
+        };
+        comparison.remarks.push(remark);
+    }
+    comparison
+}
+
+fn differences(
+    kind: StoreKind,
+    stored: &StoreSummary,
+    history: &History,
+) -> Result<Vec<DayDifference>, String> {
+    if !recount::is_determined(history, &stored.read) {
+        return Err("it was read in the middle of a change; verify again".to_owned());
+    }
+    let mut logged = StoreSummary::default();
+    match kind {
+        StoreKind::Reporting => {
+            recount::reports(history, &stored.read, |company, at, sums| logged.add(company, at, sums))
+        }
+        StoreKind::Billing => {
+            recount::ledger(history, &stored.read, |company, at, sums| logged.add(company, at, sums))
+        }
+    }
+    Ok(stored.differences(&logged))
+}
+
+fn describe(it: &DayDifference) -> String {
+    let company = if it.company_id.is_empty() { "no company" } else { &it.company_id };
+    let day = jiff::Timestamp::from_millisecond(it.day.0).unwrap_or_default().strftime("%F");
+    let figures =
+        it.figures.iter().map(|(name, stored, logged)| format!("{name} is {stored}, in the logs {logged}"));
+    format!("{company} on {day} (UTC): {}", figures.collect::<Vec<_>>().join("; "))
+}
