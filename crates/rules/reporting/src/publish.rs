@@ -19,9 +19,10 @@ pub const PAST_MS_MAX: Millis = Millis::from_secs(62 * 24 * 3600);
 
 /// What each correction of the counting rules changed. Append an entry with any change that can alter a published
 /// figure: every period that was published under earlier rules is then measured again.
-const RULE_CHANGES: [&str; 1] = [
+const RULE_CHANGES: [&str; 2] = [
     "A caller is offered once and waits from first queueing, across overflows. A transfer is no second \
      call. Handle time includes every agent of a contact. Outbound calls are not callbacks, and a callback counts once.",
+    "A contact that the report store held twice counts once.",
 ];
 
 /// The version of the counting rules.

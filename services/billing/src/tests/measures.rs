@@ -214,10 +214,17 @@ async fn service_below_a_term_takes_a_part_off_as_soon_as_its_figures_are_publis
         rules_version: 0,
         rule_change: String::new(),
     };
-    reports.write(0, [ReportFact::FiguresPublished(month)]).await;
+    reports.write(0, [ReportFact::FiguresPublished(month.clone())]).await;
     // Five points of 1 % each.
     let lines = lines_when(&bills, &company_id, |lines| amount_of(lines, TERM) != Some(0)).await;
     assert_eq!(amount_of(&lines, TERM), Some(-50_000_000));
+
+    // A correction after a rebuild of the report store has no late fact as its cause.
+    let figures = vec![Figure { numerator: 39, denominator: 50, ..month.figures[0].clone() }];
+    let corrected = FiguresPublished { revision: 2, figures, rules_version: 2, ..month };
+    reports.write(1, [ReportFact::FiguresPublished(corrected)]).await;
+    let lines = lines_when(&bills, &company_id, |lines| amount_of(lines, TERM) != Some(-50_000_000)).await;
+    assert_eq!(amount_of(&lines, TERM), Some(-20_000_000));
     owned.kill().await;
 }
 

@@ -5,17 +5,23 @@ use trunkline_model::facts::{AgentFact, ContactFact, Figure, FlowOutReason, LogF
 use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
+use trunkline_reporting_rules::RULES_VERSION;
 use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::Endpoints;
+use trunkline_runtime::store_admin::ServedStore as _;
 use trunkline_runtime::telemetry::Telemetry;
 
 use super::*;
 use crate::book::ReportState;
 use crate::catch_up::CatchUp;
+use crate::folds::{Folds, partitions};
 use crate::follow::{SharedBook, follow};
+use crate::hosting::{self, ActiveStore, HostedReports};
+use crate::store::Store;
+use crate::store::tests::store_twice;
 
 /// 2026-01-01T09:00:00Z; the day of the operator, who is in Berlin, ends 14 hours later.
 const START: i64 = 1_767_258_000_000;
@@ -258,4 +264,76 @@ async fn a_day_that_was_published_under_earlier_rules_changes_only_by_a_dated_co
     assert_eq!(as_of(20).map(|(at, it)| (at, it.revision)), Some((Timestamp(START + 20 * HOUR), 2)));
     owner.abort();
     world.folds.iter().for_each(JoinHandle::abort);
+}
+
+/// Opens the store at `path`, and folds the logs into its book without a checkpoint.
+async fn folded(
+    platform: &Platform,
+    shutdown: &Shutdown,
+    path: &Path,
+) -> (Store, SharedBook, CatchUp, Folds) {
+    let (config, (store, book)) = (ReportingConfig::default(), Store::open(path).unwrap());
+    let book = SharedBook::new(book);
+    let catch_up = CatchUp::new(Health::new().component("reporting"), partitions(&platform.log, &config));
+    let folds = Folds::begin(platform, &config, shutdown, &book, &catch_up);
+    catch_up.done().await;
+    (store, book, catch_up, folds)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_day_that_was_published_from_doubled_rows_is_corrected_after_an_upgrade_or_a_rebuild() {
+    for (version, rules_version, told) in
+        [(8, 1, "A contact that the report store held twice counts once."), (9, RULES_VERSION, "")]
+    {
+        let dir = tempfile::tempdir().unwrap();
+        let mut world = World::new(dir.path()).await;
+        let (platform, shutdown, path) =
+            (world.platform.clone(), Shutdown::new(), dir.path().join("store.redb"));
+        let call = samples::call("c1");
+        world.contacts.write(0, [call.arrived(), call.requested(), call.connected()]).await;
+        world.contacts.write(60_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]).await;
+        world.contacts.write(15 * HOUR, [samples::call("c2").arrived()]).await;
+        let (store, book, _, folds) = folded(&platform, &shutdown, &path).await;
+        folds.stop().await;
+        store_twice(&store, &mut book.lock(), version);
+        store.file.close();
+
+        let (store, book, catch_up, folds) = folded(&platform, &shutdown, &path).await;
+        let day = Span {
+            company_id: call.company_id.clone(),
+            period: DAY.to_owned(),
+            time_zone: "Europe/Berlin".to_owned(),
+            from: Timestamp(START - 10 * HOUR),
+            to: Timestamp(START + 14 * HOUR),
+        };
+        let measured = book.measure(Cell(0), std::slice::from_ref(&day)).unwrap().1.remove(0);
+        let doubled = day.decide(None, measured, Timestamp(START + 15 * HOUR), None).unwrap();
+        let doubled = FiguresPublished { rules_version, ..doubled };
+        assert_eq!(value(&doubled, "answered"), (2, 1), "the old store answers");
+        let mut reports = LogWriter::open(&platform.log, "reports/0").await;
+        reports.write(15 * HOUR, [ReportFact::FiguresPublished(doubled.clone())]).await;
+
+        world.clock.advance(Millis(20 * HOUR));
+        world.book = book.clone();
+        let (published, owner) = world.own(2);
+        if !store.file.outdated() {
+            book.request_rebuild().unwrap();
+        }
+        let (config, component) = (ReportingConfig::default(), Health::new().component("reporting"));
+        let host = hosting::host(&platform, &config, &shutdown, path).await;
+        let active = parking_lot::Mutex::new(ActiveStore::new(store, catch_up, folds));
+        let hosted = HostedReports { platform, config, shutdown: shutdown.clone(), component, book, active };
+        let corrected = host.run(hosted, revision_of(&published, DAY, 2)).await.unwrap();
+
+        let answered = corrected.corrections.iter().find(|it| it.queue_id.is_none() && it.name == "answered");
+        assert_eq!(answered.map(|it| (it.old_numerator, it.new_numerator)), Some((2, 1)));
+        assert_eq!(corrected.rule_change, told);
+        let as_of =
+            |hours: i64| published.as_of(&day.company_id, DAY, Timestamp(START + hours * HOUR)).unwrap();
+        assert_eq!(as_of(19).map(|(_, it)| it), convert::figures_published(&doubled));
+        assert_eq!(as_of(20).map(|(at, it)| (at, it.revision)), Some((Timestamp(START + 20 * HOUR), 2)));
+        owner.abort();
+        shutdown.begin();
+        world.folds.iter().for_each(JoinHandle::abort);
+    }
 }

@@ -43,9 +43,10 @@ pub const STAYS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("stays"
 
 impl Schema for ReportSchema {
     const NAME: &'static str = "report store";
-    const VERSION: u8 = 8;
+    const VERSION: u8 = 9;
     /// Version 5 has no checksums of columns, and version 6 no segments, results or notes: their figures are approximate.
     /// Version 7 has no response times, and counts closed digital contacts as calls in the channel mix.
+    /// Version 8 has the same rows as 9, but a stop during a checkpoint may have stored contacts twice.
     const VERSION_READ_MIN: u8 = 5;
 
     fn create_tables(write: &WriteTransaction) -> Result<(), TableError> {

@@ -28,6 +28,20 @@ use super::*;
 use crate::book::Folded;
 use crate::rows::StoredContact;
 
+/// Stores the closed contacts of `book` twice, as version 8 did when it was stopped during a checkpoint.
+pub(crate) fn store_twice(store: &Store, book: &mut ReportState, version: u8) {
+    let first = book.checkpoint().unwrap();
+    store.apply(&first).unwrap();
+    let forgotten = store.file.write(|write| {
+        write.open_table(tables::CLOSED).unwrap().retain(|_, _| false).unwrap();
+        write.open_table(tables::META).unwrap().insert("version", [version].as_slice()).unwrap();
+        Ok(())
+    });
+    forgotten.unwrap();
+    let closed = first.closed.clone();
+    store.apply(&Checkpoint { number: first.number + 1, closed, ..Checkpoint::default() }).unwrap();
+}
+
 /// A book with its store, and the fold that keeps everything.
 struct StoreAndModel {
     store: Store,
