@@ -156,6 +156,14 @@ mod tests {
         assert_eq!(drain(&mut assembly, INCOMPLETE_MS), [("half".to_owned(), Some(Notice::Incomplete))]);
     }
 
+    /// It is stored, and compared after the restart for an upgrade.
+    #[test]
+    fn the_digest_of_the_last_part_is_pinned() {
+        let mut assembly = SmsAssembly::default();
+        assembly.add(part("\"Zoë's\" \\", 1, 2, "yes\0"), 0);
+        assert_eq!(assembly.last_digest, "PIN");
+    }
+
     #[test]
     fn the_same_text_twice_is_two_messages_unless_a_new_bind_lies_between() {
         let mut assembly = SmsAssembly::default();

@@ -24,6 +24,9 @@ use crate::vocabulary::IdError;
 /// The default company: `cmp_aurora`.
 pub const COMPANY: &str = "aurora";
 
+/// Quotes, a backslash, control characters, letters outside ASCII, a combining accent and an invisible space.
+pub const AWKWARD_TEXT: &str = "\"it's\" \\ \0\t\r\n\u{1b}\u{7f} Zoë 語 🙂 e\u{301}\u{200b}";
+
 /// Reads an id of whatever kind is wanted: `id("que_orders")`.
 ///
 /// # Panics

@@ -6,8 +6,10 @@ use jiff::tz::TimeZone;
 use trunkline_billing_rules::Engagements;
 use trunkline_model::contact::{AgentRole, ContactHistory, Origin, QueueEntry};
 use trunkline_model::facts::{Activity, AgentFact, ContactFact, Meta, Outcome, Recorded};
+use trunkline_model::samples::AWKWARD_TEXT;
 use trunkline_model::vocabulary::{Cell, ContactId, Epoch, Timestamp};
 use trunkline_replay::import::{Definitions, Import, ImportedCalls};
+use trunkline_replay::{Shift, cdr};
 
 use crate::cdr::read;
 
@@ -173,4 +175,19 @@ fn a_call_that_the_first_release_imported_is_not_imported_again() {
     let duplicates: Vec<&str> =
         imported.duplicates().into_iter().map(|call| later.calls[call].id.as_str()).collect();
     assert_eq!(duplicates, ["1"]);
+}
+
+/// The name is part of every imported id. Under another name, the same files would be imported twice.
+#[test]
+fn the_name_of_an_import_is_pinned() {
+    let mut records = read(&format!("call_id,start,queue,agent,wait,talk\n1,{BEGIN},sales,anna,5,60\n"));
+    let call = &mut records.calls[0];
+    call.customer = AWKWARD_TEXT.to_owned();
+    for outcome in [cdr::Outcome::Abandoned, cdr::Outcome::FlowedOut] {
+        call.segments.push(cdr::Segment { outcome, ..call.segments[0].clone() });
+    }
+    let signed_in = vec![Shift { from: call.started_at, until: call.ended_at }];
+    records.attendance.insert("Zoë".to_owned(), cdr::Attendance { signed_in, paused: Vec::new() });
+    let import = Import::new("cmp_aurora".parse().unwrap(), &Definitions::default(), TimeZone::UTC, records);
+    assert_eq!(import.name, "PIN");
 }

@@ -43,8 +43,8 @@ pub use invoice::{
 };
 pub use issue::{
     ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs, LineCredit,
-    Payment, Problem, Refused, Settled, cancel, correction_cause, credit, draft, issue, issued_terms,
-    mark_paid, month_again, pinned_terms, tariff_items_of_contact, unreproducible_lines,
+    Payment, Problem, Refused, Settled, cancel, correction_cause, credit, credit_request_key, draft, issue,
+    issued_terms, mark_paid, month_again, pinned_terms, tariff_items_of_contact, unreproducible_lines,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};

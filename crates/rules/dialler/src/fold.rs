@@ -32,6 +32,11 @@ pub(crate) fn short_name(text: &str) -> String {
     hex(&Sha256::digest(text), 8)
 }
 
+/// The name of the leads of one list in one place. Stored keys contain it.
+pub(crate) fn group_name(list_id: &ListId, place: &Place) -> String {
+    short_name(&format!("{list_id} {place:?}"))
+}
+
 /// Whether the calls of a mode go to agents that stand by, and count in the abandon budget.
 pub(crate) fn is_pooled(mode: DialMode) -> bool {
     matches!(mode, DialMode::Progressive | DialMode::Predictive)
@@ -279,7 +284,7 @@ pub(crate) fn enqueue(rows: &mut dyn RowsMut, lead: &mut LeadRecord, not_before:
     }
     let state = lead.state();
     if state.closed.is_none() && !state.calling {
-        let name = short_name(&format!("{} {:?}", lead.list_id, lead.place));
+        let name = group_name(&lead.list_id, &lead.place);
         let (group_key, (cause, due_at)) = (key::group(&lead.campaign_id, &name), state.turn());
         let due_at = due_at.max(not_before);
         lead.queue_key = key::queued(&name, cause as u8, due_at.0, &lead.lead_id);

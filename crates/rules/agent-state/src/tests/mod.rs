@@ -2,6 +2,7 @@
 
 mod bad_input;
 mod complaints;
+mod digests;
 mod lifecycle;
 mod properties;
 mod table_channels;

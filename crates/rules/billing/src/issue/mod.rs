@@ -25,6 +25,7 @@ use crate::costs::CostError;
 use crate::invoice::InvoiceError;
 use draft::local_day;
 use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument};
+use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{CompanyId, EventId, InvoiceId, Money, Month, Timestamp};
 
 /// The longest reason, claim or answer, in characters.
@@ -219,6 +220,13 @@ pub fn cancel(
     let lines = lines.map(|(line, left)| given_back(line, left)).collect();
     let note = Note { lines, reason, request_key: "", cause: None };
     Ok(Decision::Decided(credit_note_id.clone(), vec![note.pin(documents, invoice, credit_note_id, now)?]))
+}
+
+/// The `request_key` of a credit that the operator gave none: the same command a second time credits nothing more.
+pub fn credit_request_key(invoice_id: &str, reason: &str, credits: &[String]) -> String {
+    let mut hasher = StateHasher::new();
+    hasher.text(invoice_id).text(reason).debug(&credits);
+    hasher.finish().to_string()
 }
 
 /// Credits part of an invoice. A repeated `request_key` returns the same credit note.

@@ -1,6 +1,7 @@
 mod balance;
 mod campaigns;
 mod costs;
+mod digests;
 mod margin;
 mod messages;
 mod month;

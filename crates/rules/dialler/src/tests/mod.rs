@@ -15,11 +15,12 @@ use trunkline_model::facts::{
 use trunkline_model::kernel::{Engine, Projection};
 use trunkline_model::samples::{self, FactRecorder, id};
 use trunkline_model::vocabulary::{
-    CampaignId, Cell, CompanyId, ContactEndCause, Epoch, LeadId, Millis, Party, Timestamp,
+    CampaignId, Cell, CompanyId, ContactEndCause, Epoch, LeadId, ListId, Millis, Party, Timestamp,
 };
 
-use crate::fold::short_name;
+use crate::fold::{group_name, short_name};
 use crate::list::ListedLead;
+use crate::records::Place;
 use crate::{
     Answer, CampaignAt, CampaignStatus, Decision, Dialler, Effect, Input, LeadKeys, NewRow, NodeReport,
     Output, Permit, PoolReport, Verdict, verdict,
@@ -348,4 +349,12 @@ impl World {
         });
         outcomes.collect()
     }
+}
+
+/// Stored rows have the name in their keys.
+#[test]
+fn the_name_of_a_group_of_leads_is_pinned() {
+    let regions = vec!["US-FL".to_owned(), samples::AWKWARD_TEXT.to_owned()];
+    let place = Place { regions, time_zones: Vec::new() };
+    assert_eq!(group_name(&ListId::from_name("spring").unwrap(), &place), "PIN");
 }

@@ -440,3 +440,24 @@ fn a_warning_begins_two_weeks_before_a_queue_loses_its_last_certified_agent() {
     assert_eq!(warnings(&story, end - CERTIFICATION_WARNING - Millis(1)), []);
     assert_eq!(warnings(&story, end - CERTIFICATION_WARNING), [(id("que_aurora"), Some(end))]);
 }
+
+/// The directory log holds the digests of proposals, and `trunkline replay` prints the state hash.
+#[test]
+fn the_digest_of_a_proposal_and_the_state_hash_are_pinned() {
+    let awkward: Edit = |it| it.companies[0].wanted.wrap_up_codes[0].meaning = "\"Zoë's\" \\ 語".to_owned();
+    let mut story = Story::of(&[]);
+    story.revise(Some(document(&[CODES, awkward, SHORTER])), "d", Some(LATER), None).unwrap();
+    let digest = story.last().digest;
+    story.decide(Rejected).unwrap();
+    let trunk = Trunk::new(TrunkId::from_name("main").unwrap(), samples::AWKWARD_TEXT.to_owned());
+    let limited = Trunk { line_count: 30, caller_id: Some(samples::phone("+4930555012")), ..trunk.clone() };
+    let (shares, author) = (vec![SiteShare { site: "north".to_owned(), percent: 100 }], "ada".to_owned());
+    story.take(&[
+        samples::revision(9, LATER.0),
+        DirectoryFact::OperatorDefined(Operator { trunks: vec![trunk, limited], ..samples::operator() }),
+        DirectoryFact::DefinitionRetired { kind: DefinitionKind::Person, key: "ines".to_owned() },
+        DirectoryFact::CertificationGranted(samples::certification("anna", "aurora", LATER)),
+        DirectoryFact::TrafficMoved { shares, percent_per_minute: 10, at_once: false, author, moved_at: NOW },
+    ]);
+    assert_eq!([digest, story.directory.state_hash().to_string()], ["PIN", "PIN"]);
+}

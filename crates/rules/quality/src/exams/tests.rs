@@ -120,3 +120,28 @@ fn an_agent_whom_no_queue_of_the_company_could_ring_does_not_see_its_questions()
         .for_each(|it| sitting.directory.evolve(it));
     assert_eq!(sitting.begin(0, "a").err(), Some(ExamRejection::UnknownExam));
 }
+
+/// Logged seeds end in the digest of the pool. An attempt whose digest no longer matches is void.
+#[test]
+fn seeds_and_the_papers_that_they_draw_are_pinned() {
+    let mut sitting = Sitting::new();
+    [samples::revision(2, 0), company(samples::AWKWARD_TEXT)]
+        .iter()
+        .for_each(|it| sitting.directory.evolve(it));
+    let paper = sitting.begin(0, "a").unwrap();
+    let paper = paper
+        .iter()
+        .map(|it| format!("{} {}", it.text.replace(samples::AWKWARD_TEXT, "no."), it.options.join(",")));
+    let seed = last_attempt(&sitting.rows, &id("cmp_aurora"), &id("agt_anna")).unwrap().seed;
+    assert_eq!(
+        [seed].into_iter().chain(paper).collect::<Vec<_>>(),
+        ["PIN", "PIN", "PIN", "PIN", "PIN", "PIN"]
+    );
+}
+
+#[test]
+fn the_digest_of_a_question_with_every_unicode_character_is_pinned() {
+    let mut exam = samples::exam("aurora");
+    exam.questions[0].text = ('\0'..=char::MAX).collect();
+    assert_eq!(pool_digest(&exam), "PIN");
+}

@@ -1,3 +1,4 @@
+mod digests;
 mod periods;
 mod publish;
 mod responses;

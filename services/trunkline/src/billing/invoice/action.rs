@@ -1,7 +1,7 @@
 //! What an operator does with invoices.
 
 use clap::Args;
-use trunkline_model::kernel::StateHasher;
+use trunkline_billing_rules::credit_request_key;
 use trunkline_model::vocabulary::{Currency, Money};
 use trunkline_proto::billing::v1::{
     CancelInvoiceRequest, CreditInvoiceRequest, Invoice, IssueInvoiceRequest, LineCredit,
@@ -99,11 +99,8 @@ impl Credit {
         let invoice = billing.invoice(&self.company, &self.invoice).await?;
         let credits: Result<Vec<LineCredit>, String> =
             self.credits.iter().map(|it| credit(it, &invoice.currency)).collect();
-        let request_key = self.key.unwrap_or_else(|| {
-            let mut hasher = StateHasher::new();
-            hasher.text(&invoice.invoice_id).text(&self.reason).debug(&self.credits);
-            hasher.finish().to_string()
-        });
+        let request_key =
+            self.key.unwrap_or_else(|| credit_request_key(&invoice.invoice_id, &self.reason, &self.credits));
         let request = CreditInvoiceRequest {
             company_id: self.company,
             invoice_id: invoice.invoice_id,
