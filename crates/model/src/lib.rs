@@ -4,6 +4,7 @@
 //! numbers), [`facts`] (the content of each log), [`contact`] (a contact's origin and segments). The rules of each service are
 //! in `crates/rules`. Tests take definitions and facts from `samples`.
 
+mod canonical;
 pub mod contact;
 pub mod csv;
 pub mod facts;

@@ -32,6 +32,19 @@ pub struct SmsPart {
     pub data: Vec<u8>,
 }
 
+impl SmsPart {
+    /// The digest is stored, so these bytes never change.
+    fn digest_v1(&self) -> String {
+        let Self { from, reference, number, count, coding, data } = self;
+        let from = from.replace('\\', "\\\\").replace('"', "\\\"");
+        let data = data.iter().map(u8::to_string).collect::<Vec<_>>().join(", ");
+        let text = format!(
+            "SmsPart {{ from: \"{from}\", reference: {reference}, number: {number}, count: {count}, coding: {coding}, data: [{data}] }}"
+        );
+        hex::encode(&Sha256::digest(text)[..16])
+    }
+}
+
 /// The texts of one inbox that are being received.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct SmsAssembly {
@@ -68,7 +81,7 @@ impl SmsAssembly {
 
     /// Adds a part.
     pub fn add(&mut self, part: SmsPart, now_ms: i64) {
-        let digest = hex::encode(&Sha256::digest(format!("{part:?}"))[..16]);
+        let digest = part.digest_v1();
         let first_after_bind = self.bound_at_ms.take().is_some_and(|at| now_ms - at < REDELIVERY_MS);
         if first_after_bind && digest == self.last_digest {
             return;
@@ -161,7 +174,7 @@ mod tests {
     fn the_digest_of_the_last_part_is_pinned() {
         let mut assembly = SmsAssembly::default();
         assembly.add(part("\"Zoë's\" \\", 1, 2, "yes\0"), 0);
-        assert_eq!(assembly.last_digest, "PIN");
+        assert_eq!(assembly.last_digest, "4d2158afaa86f27e2a43b504f21f58fe");
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use crate::vocabulary::{PhoneNumber, TrunkId};
 
 /// A SIP trunk to the telephone network.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trunk {
     /// Its id.
     pub trunk_id: TrunkId,
@@ -26,20 +26,6 @@ pub struct Trunk {
     pub inbound_line_count: u32,
     /// How many calls campaigns may begin in a second; zero for no limit.
     pub per_second_count: u32,
-}
-
-/// The directory's state hash includes this text, so a trunk without limits reads as it did before they existed.
-impl std::fmt::Debug for Trunk {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let mut text = f.debug_struct("Trunk");
-        text.field("trunk_id", &self.trunk_id).field("address", &self.address);
-        text.field("caller_id", &self.caller_id).field("number_plan", &self.number_plan);
-        text.field("user", &self.user).field("registers", &self.registers).field("weight", &self.weight);
-        if self.limited() {
-            text.field("limits", &(self.line_count, self.inbound_line_count, self.per_second_count));
-        }
-        text.finish()
-    }
 }
 
 impl Trunk {

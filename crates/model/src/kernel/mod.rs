@@ -1,5 +1,6 @@
 //! The three shapes of all code that decides, and the parts that they share.
 
+mod canonical;
 mod decider;
 mod engine;
 mod index;
@@ -10,6 +11,7 @@ mod saved;
 mod state_hash;
 mod timers;
 
+pub use canonical::{Canonical, NamedTuple, canonical_v1, names_checksum, write_fields};
 pub use decider::{Decider, replay};
 pub use engine::Engine;
 pub use index::Index;

@@ -4,8 +4,7 @@ use std::fmt;
 
 use sha2::{Digest, Sha256};
 
-/// As long as most `Debug` texts of a record.
-const TEXT_LEN: usize = 1_024;
+use super::{Canonical, NamedTuple, Saved, canonical_v1, saved};
 
 /// SHA-256 over a canonical sequence of labelled values. Prints as 64 hex digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,17 +49,16 @@ impl StateHasher {
         self.bytes(&number.to_le_bytes())
     }
 
-    /// Adds a value by its `Debug` text. For states made of ordered maps and plain data, whose `Debug` is derived.
-    pub fn debug(&mut self, value: &dyn fmt::Debug) -> &mut Self {
-        use fmt::Write as _;
-        // Preallocated, because most values would outgrow a small initial buffer.
-        let mut text = String::with_capacity(TEXT_LEN);
-        // Writing to a `String` cannot fail.
-        let _ = write!(text, "{value:?}");
-        self.text(&text)
+    /// Adds a value to a digest that is stored, or compared between releases.
+    pub fn canonical_v1(&mut self, value: &(impl Canonical + ?Sized)) -> &mut Self {
+        self.text(&canonical_v1(value))
     }
 
-    /// The digest.
+    /// Adds a value in its snapshot form, which a later release may change. Only for digests that stay in memory.
+    pub fn saved(&mut self, value: &impl Saved) -> &mut Self {
+        self.bytes(&saved(value))
+    }
+
     pub fn finish(self) -> StateHash {
         StateHash(self.0.finalize().into())
     }
@@ -109,6 +107,10 @@ impl SetHash {
     pub fn from_numbers(numbers: [u64; 4]) -> Self {
         Self(numbers)
     }
+}
+
+crate::canonical! {
+    custom { SetHash = |SetHash(lanes)| NamedTuple("SetHash", &[&lanes.as_slice()]); }
 }
 
 #[cfg(test)]

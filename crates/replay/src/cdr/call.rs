@@ -135,3 +135,15 @@ impl Segment {
         }
     }
 }
+
+trunkline_model::canonical! {
+    checksum 787072
+    records {
+        Call { id, customer, outbound, started_at, ended_at, segments }
+        Segment { queue, queued_at, wait, outcome }
+        Handling { agent, endpoint, unmeasured, ring, talk, hold, wrap_up, result }
+        Attendance { signed_in, paused }
+        Shift { from, until }
+    }
+    choices { Outcome { Answered(it), Abandoned, FlowedOut } }
+}

@@ -52,9 +52,9 @@ impl Import {
     ) -> Self {
         let CallRecords { mut calls, attendance, .. } = records;
         let mut digest = StateHasher::new();
-        digest.text(company_id.as_str()).debug(&attendance);
+        digest.text(company_id.as_str()).canonical_v1(&attendance);
         for call in &calls {
-            digest.debug(call);
+            digest.canonical_v1(call);
         }
         let name = digest.finish().to_string().chars().take(NAME_LEN).collect();
         let names = Names::of(&company_id);

@@ -189,5 +189,5 @@ fn the_name_of_an_import_is_pinned() {
     let signed_in = vec![Shift { from: call.started_at, until: call.ended_at }];
     records.attendance.insert("Zoë".to_owned(), cdr::Attendance { signed_in, paused: Vec::new() });
     let import = Import::new("cmp_aurora".parse().unwrap(), &Definitions::default(), TimeZone::UTC, records);
-    assert_eq!(import.name, "PIN");
+    assert_eq!(import.name, "0e9af72027887bae");
 }

@@ -8,6 +8,7 @@
 //! States and edges: `LIFECYCLE.md` beside this file.
 
 mod agent;
+mod canonical;
 pub mod clocks;
 mod command;
 mod history;

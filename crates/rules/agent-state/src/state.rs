@@ -150,28 +150,28 @@ impl State {
             .number(self.last_term.into())
             .number(self.last_index.into())
             .number(self.published.into());
-        hasher.number(self.fact_count.into()).number(self.wish_count.into()).debug(&self.roster);
+        hasher.number(self.fact_count.into()).number(self.wish_count.into()).canonical_v1(&self.roster);
         hasher.number(self.feature_level.into());
         // Only with an id, so that voters of older releases have the same hash.
         if !self.history_id.is_empty() {
-            hasher.debug(&self.history_id).number(self.index_offset.into());
+            hasher.canonical_v1(&self.history_id).number(self.index_offset.into());
         }
         let Self { agents, leases, answers, outbox, .. } = self;
         hasher.number(agents.len() as i128);
         for agent in agents.values() {
-            hasher.debug(agent);
+            hasher.canonical_v1(agent);
         }
         hasher.number(leases.len() as i128);
         for lease in leases {
-            hasher.debug(&lease);
+            hasher.canonical_v1(&lease);
         }
         hasher.number(answers.len() as i128);
         for answer in answers {
-            hasher.debug(&answer);
+            hasher.canonical_v1(&answer);
         }
         hasher.number(outbox.len() as i128);
         for fact in outbox {
-            hasher.debug(&fact);
+            hasher.canonical_v1(&fact);
         }
         hasher.finish()
     }

@@ -99,7 +99,7 @@ pub fn name_costs(costs: &mut [CostEntry]) {
     let mut equal: BTreeMap<String, u32> = BTreeMap::new();
     for cost in costs.iter_mut().filter(|it| it.reference.trim().is_empty()) {
         let mut content = StateHasher::new();
-        content.text(&cost.price_name).text(&cost.description).debug(&cost.amount).text(&cost.day);
+        content.text(&cost.price_name).text(&cost.description).canonical_v1(&cost.amount).text(&cost.day);
         let name: String = content.finish().to_string().chars().take(16).collect();
         let count = equal.entry(name.clone()).or_default();
         *count += 1;

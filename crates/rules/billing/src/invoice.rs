@@ -111,7 +111,7 @@ pub(super) fn whole_invoice(
     let mut hasher = StateHasher::new();
     hasher.text(&invoice.items_hash.to_string());
     books.iter().flat_map(|it| it.measured_in(company_id, from, to)).for_each(|work| {
-        hasher.debug(work);
+        hasher.canonical_v1(work);
     });
     invoice.items_hash = hasher.finish();
     Ok(invoice)
@@ -182,9 +182,9 @@ pub fn running_invoice<'a>(
     let lines: Vec<InvoiceLine> = lines.into_values().collect();
     let total = lines.iter().map(|line| line.amount_micros).try_fold(0_i64, i64::checked_add);
     let mut hasher = StateHasher::new();
-    items.iter().for_each(|item| {
-        hasher.debug(item);
-    });
+    for item in &items {
+        hasher.canonical_v1(item);
+    }
     Ok(Invoice {
         company_id: company_id.clone(),
         company_name,

@@ -6,7 +6,7 @@ use crate::measured::MeasuredWork;
 use crate::rating::amount;
 use crate::term_results::TermResults;
 use trunkline_model::facts::{BillingFact, Recorded, ReportFact, UsageUnit};
-use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};
+use trunkline_model::kernel::{Canonical, Projection, SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactId, ContractId, EventId, Exact, ItemId, Millis, Money, Month, SessionId,
     Timestamp,
@@ -112,7 +112,7 @@ impl Projection for Ledger {
 /// The digest of a ledger, from its entries' digest and the last sequence of each stream.
 pub fn state_hash_of(entries: &SetHash, sequences: &BTreeMap<String, u64>) -> StateHash {
     let mut hasher = StateHasher::new();
-    hasher.text("ledger").debug(entries).debug(sequences);
+    hasher.text("ledger").canonical_v1(entries).canonical_v1(sequences);
     hasher.finish()
 }
 
@@ -425,14 +425,26 @@ pub struct Entry<'a> {
     pub from: Timestamp,
     /// When it ended.
     pub to: Timestamp,
-    says: &'a dyn std::fmt::Debug,
+    says: &'a dyn Canonical,
 }
 
 impl Entry<'_> {
     /// Its digest.
     pub fn hash(&self) -> StateHash {
         let mut hasher = StateHasher::new();
-        hasher.text(self.item_id.as_str()).debug(self.says);
+        hasher.text(self.item_id.as_str()).canonical_v1(self.says);
         hasher.finish()
+    }
+}
+
+trunkline_model::canonical! {
+    checksum 778497
+    records {
+        Item {
+            item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms, billed_ms,
+            price, price_per_ms, occurred_at, causes
+        }
+        UnratedItem { company_id, reason, causes }
+        Released { company_id, charged, measured_ms, occurred_at, reason, causes }
     }
 }

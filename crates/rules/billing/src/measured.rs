@@ -1,6 +1,5 @@
 //! Months of companies whose contract has a tariff: what the measured work costs.
 
-use std::fmt;
 use std::sync::Arc;
 
 use crate::ledger::Ledger;
@@ -24,8 +23,7 @@ use trunkline_model::vocabulary::{
 };
 
 /// A measured piece of work, a message, an attempt, or a cost that was recorded.
-#[derive(Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand at `BillingFact::WorkMeasured`")]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MeasuredWork {
     pub item_id: ItemId,
     pub company_id: CompanyId,
@@ -43,36 +41,6 @@ pub struct MeasuredWork {
     pub cost: Option<Box<PassedCost>>,
     /// Set only for a message or an attempt.
     pub piece: Option<Piece>,
-}
-
-/// Digests, including those on issued invoices, hash this text. Fields added later therefore appear only when set.
-impl fmt::Debug for MeasuredWork {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut text = f.debug_struct("MeasuredWork");
-        text.field("item_id", &self.item_id)
-            .field("company_id", &self.company_id)
-            .field("contact_id", &self.contact_id)
-            .field("agent_id", &self.agent_id)
-            .field("session_id", &self.session_id)
-            .field("queue_id", &self.queue_id)
-            .field("wrap_up_code", &self.wrap_up_code)
-            .field("spans", &self.spans)
-            .field("began_at", &self.began_at)
-            .field("ended_at", &self.ended_at)
-            .field("causes", &self.causes);
-        if self.channel != Channel::Voice {
-            text.field("channel", &self.channel);
-        }
-        if let Some(cost) = &self.cost {
-            text.field("cost", cost);
-        }
-        match &self.piece {
-            Some(Piece::Message(message)) => text.field("message", message),
-            Some(Piece::Attempt(attempt)) => text.field("attempt", attempt),
-            None => &mut text,
-        };
-        text.finish()
-    }
 }
 
 impl MeasuredWork {
@@ -405,4 +373,21 @@ fn part_of(band: usize, factor: i64) -> String {
     let band = if band == 0 { String::new() } else { format!("/{}", band + 1) };
     let factor = if factor == WHOLE { String::new() } else { format!("/{}", percent(factor)) };
     format!("{band}{factor}")
+}
+
+trunkline_model::canonical! {
+    checksum 976277
+    records {
+        MeasuredWork {
+            item_id, company_id, contact_id, agent_id, session_id, queue_id, wrap_up_code, spans, began_at, ended_at, causes;
+            channel, cost, piece
+        } + {
+            "channel": (*channel != Channel::Voice).then_some(channel),
+            "cost": cost.as_ref(),
+            "message": if let Some(Piece::Message(it)) = piece { Some(it) } else { None },
+            "attempt": if let Some(Piece::Attempt(it)) = piece { Some(it) } else { None }
+        }
+        CountedMessage { author, first_reply }
+        CountedAttempt { first_attempt, first_reached, first_result }
+    }
 }

@@ -441,21 +441,21 @@ impl Terms {
     pub fn digest_for(&self, company_id: &CompanyId, end: Timestamp) -> StateHash {
         let mut hasher = StateHasher::new();
         let agreed = self.agreed.get(company_id).and_then(|it| it.range(..end).next_back());
-        hasher.text(RULES).text(self.time_zone()).debug(&agreed);
+        hasher.text(RULES).text(self.time_zone()).canonical_v1(&agreed);
         let ours = |versions: &&Vec<Dated<Contract>>| {
             versions.iter().filter_map(|it| it.value.as_ref()).any(|it| it.company_id == *company_id)
         };
         let versions = self.contracts.values().filter(ours).flatten().filter(|it| it.effective_at < end);
-        versions.for_each(|it| _ = hasher.debug(it));
+        versions.for_each(|it| _ = hasher.canonical_v1(it));
         let surcharges = self.contracts_of(company_id).filter_map(|it| it.tariff.as_ref());
         for calendar_id in surcharges.flat_map(|it| &it.surcharges).filter_map(|it| it.calendar_id.as_ref()) {
-            hasher.debug(&self.calendars.get(calendar_id));
+            hasher.canonical_v1(&self.calendars.get(calendar_id));
         }
         hasher.finish()
     }
+}
 
-    /// Adds the state to a digest.
-    pub fn hash_into(&self, hasher: &mut StateHasher) {
-        hasher.text("terms").debug(self);
-    }
+trunkline_model::canonical! {
+    checksum 826993
+    records { Dated<Contract> { revision_at, known_at, effective_at, value } }
 }

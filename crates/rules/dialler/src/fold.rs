@@ -8,6 +8,7 @@ use std::fmt::Write as _;
 use sha2::{Digest as _, Sha256};
 use trunkline_model::facts::campaigns::{AttemptOutcome, CampaignFact, DialMode, ListRow, RowFate};
 use trunkline_model::facts::{self, AgentFact, ContactFact, Recorded};
+use trunkline_model::kernel::canonical_v1;
 use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::vocabulary::{
     AttemptId, CampaignId, CompanyId, ContactEndCause, ContactId, LeadId, ListId, Timestamp,
@@ -34,7 +35,7 @@ pub(crate) fn short_name(text: &str) -> String {
 
 /// The name of the leads of one list in one place. Stored keys contain it.
 pub(crate) fn group_name(list_id: &ListId, place: &Place) -> String {
-    short_name(&format!("{list_id} {place:?}"))
+    short_name(&format!("{list_id} {}", canonical_v1(place)))
 }
 
 /// Whether the calls of a mode go to agents that stand by, and count in the abandon budget.

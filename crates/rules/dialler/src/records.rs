@@ -399,3 +399,8 @@ saved_choices! {
         Reopened
     }
 }
+
+trunkline_model::canonical! {
+    checksum 293075
+    records { Place { regions, time_zones } }
+}

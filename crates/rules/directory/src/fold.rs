@@ -373,7 +373,7 @@ impl Directory {
 
     /// The keys in force of one kind other than contracts, for finding the definitions to retire.
     pub(super) fn keys(&self, kind: DefinitionKind, at: Timestamp) -> Vec<String> {
-        fn owned<T: Rebase + fmt::Debug>(table: &Table<T>, at: Timestamp) -> Vec<String> {
+        fn owned<T: Rebase>(table: &Table<T>, at: Timestamp) -> Vec<String> {
             table.entries(at).map(|(key, _)| key.to_owned()).collect()
         }
         match kind {

@@ -4,7 +4,6 @@
 //! also holds what earlier releases stored, and a replay rebuilds it (docs/adr/0034).
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Debug;
 
 use crate::rebase::Rebase;
 use crate::versions::{Table, VersionKey};
@@ -25,7 +24,7 @@ pub(super) enum Credential {
 }
 
 /// A key or a person.
-pub(super) trait Principal: Rebase + Debug {
+pub(super) trait Principal: Rebase {
     fn credentials(&self) -> Vec<Credential>;
 }
 
@@ -135,9 +134,14 @@ impl Revocations {
     /// Adds nothing while nothing is revoked, so that the hash of such a directory is that of earlier releases.
     pub(super) fn hash_into(&self, hasher: &mut StateHasher) {
         for revoked in &self.revoked {
-            hasher.debug(&revoked);
+            hasher.canonical_v1(&revoked);
         }
     }
+}
+
+trunkline_model::canonical! {
+    checksum 398897
+    choices { Credential { KeySha256(it), Login(it), Subject(it), PasswordHash(it) } }
 }
 
 #[cfg(test)]

@@ -174,6 +174,11 @@ impl Traffic {
     }
 }
 
+trunkline_model::canonical! {
+    checksum 585947
+    records { Traffic { from, to, since, at_once, percent_per_minute } }
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;

@@ -4,11 +4,10 @@
 //! later decision changed in the meantime stays changed ([`Rebase`]), and what one removed stays removed.
 
 use std::collections::BTreeMap;
-use std::fmt::Debug;
 use std::sync::Arc;
 
 use crate::rebase::Rebase;
-use trunkline_model::kernel::StateHasher;
+use trunkline_model::kernel::{Canonical, StateHasher};
 use trunkline_model::vocabulary::Timestamp;
 
 /// A version's effective time, and the revision that made it; later revisions win at the same instant.
@@ -125,10 +124,8 @@ fn count<T: Rebase>(
     counts.insert(since, definition.clone());
 }
 
-impl<T: Debug> Debug for Versions<T> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        self.counts.fmt(f)
-    }
+trunkline_model::canonical! {
+    custom { Versions<()> = |Versions { stated: _, counts }| counts; }
 }
 
 /// Every version of every definition of one kind.
@@ -143,7 +140,7 @@ impl<T> Default for Table<T> {
     }
 }
 
-impl<T: Rebase + Debug> Table<T> {
+impl<T: Rebase> Table<T> {
     /// Puts a version, or with `None` a removal, in its place. The same one again changes nothing.
     pub(super) fn put(&mut self, key: String, since: VersionKey, definition: Option<T>) {
         self.by_key.entry(key).or_default().put(since, definition);
@@ -240,13 +237,13 @@ impl<T: Rebase + Debug> Table<T> {
         self.by_key.values().filter_map(next).min()
     }
 
-    /// Adds every version to a digest. Keys are hashed whole: a value's `Debug` may be redacted.
-    pub(super) fn hash_into(&self, hasher: &mut StateHasher) {
+    /// Adds every version to a digest. Keys are hashed whole: canonical bytes mask telephone numbers.
+    pub(super) fn hash_into(&self, hasher: &mut StateHasher) where T: Canonical {
         hasher.number(self.by_key.len() as i128);
         for (key, versions) in &self.by_key {
             hasher.text(key).number(versions.counts.len() as i128);
             for ((since, revision), definition) in &versions.counts {
-                hasher.number(i128::from(since.0)).number(i128::from(*revision)).debug(definition);
+                hasher.number(i128::from(since.0)).number(i128::from(*revision)).canonical_v1(definition);
             }
         }
     }

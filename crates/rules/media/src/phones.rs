@@ -83,7 +83,7 @@ impl Phones {
     /// A digest of the whole state.
     pub fn state_hash(&self) -> StateHash {
         let mut hasher = StateHasher::new();
-        hasher.debug(&self.by_agent).debug(&self.reservations);
+        hasher.saved(self);
         hasher.finish()
     }
 }

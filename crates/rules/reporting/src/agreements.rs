@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use trunkline_model::facts::{Calendar, Company, DefinitionKind, DirectoryFact};
+use trunkline_model::kernel::NamedTuple;
 use trunkline_model::vocabulary::{CalendarId, CompanyId, Term, Timestamp};
 
 /// The zone of an operator that was never defined.
@@ -138,6 +139,10 @@ fn versions_of(name: &str, companies: &BTreeMap<Timestamp, Option<&Company>>) ->
         }
     }
     versions
+}
+
+trunkline_model::canonical! {
+    custom { Agreements = |Agreements(facts)| NamedTuple("Agreements", &[facts]); }
 }
 
 #[cfg(test)]

@@ -149,11 +149,11 @@ impl ContactRecord {
         result.unwrap_or_default()
     }
 
-    /// The digest of the record, with the numbers that its text leaves out.
+    /// The digest of the record, with the numbers that its canonical bytes mask.
     pub fn state_hash(&self) -> StateHash {
         let number = |it: &Option<PhoneNumber>| it.as_ref().map_or("", PhoneNumber::reveal).to_owned();
         let mut hasher = StateHasher::new();
-        hasher.debug(self).text(&number(&self.caller)).text(&number(&self.dialled));
+        hasher.canonical_v1(self).text(&number(&self.caller)).text(&number(&self.dialled));
         hasher.finish()
     }
 
@@ -332,6 +332,19 @@ impl Contacts {
     pub fn hash_into(&self, hasher: &mut StateHasher) {
         let mut all = self.taken_out;
         self.records.values().for_each(|record| all.add(&record.state_hash()));
-        hasher.text("contacts").debug(&self.newest_at).debug(&all);
+        hasher.text("contacts").canonical_v1(&self.newest_at).canonical_v1(&all);
+    }
+}
+
+trunkline_model::canonical! {
+    checksum 996912
+    records {
+        ContactRecord {
+            contact_id, sequence, company_id, caller, callback_number, dialled, sip_call_id, arrived_at, channel, about, promised,
+            history, messages, offers, voicemail, end
+        }
+        PromisedCallback { due_at, agent_id, queue_id, attempt_count }
+        LeftVoicemail { left_at, queue_id, node_id, recorded_ms, byte_count, sha256 }
+        ContactEnd { at, cause, by, sip_status }
     }
 }

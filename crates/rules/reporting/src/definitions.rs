@@ -106,7 +106,15 @@ impl Definitions {
 
     /// Adds the state to a digest.
     pub fn hash_into(&self, hasher: &mut StateHasher) {
-        hasher.text("definitions").debug(self);
+        hasher.text("definitions").canonical_v1(self);
+    }
+}
+
+trunkline_model::canonical! {
+    checksum 368674
+    records {
+        Definitions { sequence, revision_effective_at, thresholds, queue_thresholds, agreements }
+        Threshold { effective_at, threshold_ms }
     }
 }
 

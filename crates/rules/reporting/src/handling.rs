@@ -7,7 +7,7 @@ use trunkline_model::kernel::{SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{AgentId, ContactId, Millis, OfferId, ScriptId, Timestamp};
 
 /// The work of an agent under one offer, from its answer on.
-#[derive(Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Handling {
     /// When the agent accepted the offer.
     pub accepted_at: Option<Timestamp>,
@@ -29,34 +29,6 @@ pub struct Handling {
     pub wrap_up: Option<WrapUp>,
     /// When the reservation and its wrap-up were over.
     pub over_at: Option<Timestamp>,
-}
-
-/// The state hash includes this text. Work without answers keeps the text, and so the hash, that earlier releases stored.
-impl std::fmt::Debug for Handling {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self {
-            accepted_at,
-            hold_ms,
-            held_since,
-            consult_ms,
-            consulting,
-            wrap_up_code,
-            notes,
-            answers,
-            wrap_up,
-            over_at,
-        } = self;
-        let mut text = f.debug_struct("Handling");
-        text.field("accepted_at", accepted_at).field("hold_ms", hold_ms).field("held_since", held_since);
-        text.field("consult_ms", consult_ms)
-            .field("consulting", consulting)
-            .field("wrap_up_code", wrap_up_code);
-        text.field("notes", notes).field("wrap_up", wrap_up).field("over_at", over_at);
-        if !answers.is_empty() {
-            text.field("answers", answers);
-        }
-        text.finish()
-    }
 }
 
 /// What an agent last saved of a script.
@@ -269,6 +241,17 @@ impl HandlingIndex {
 
 fn hash(contact_id: &ContactId, key: &(AgentId, OfferId), handling: &Handling) -> StateHash {
     let mut hasher = StateHasher::new();
-    hasher.debug(contact_id).debug(key).debug(handling);
+    hasher.canonical_v1(contact_id).canonical_v1(key).canonical_v1(handling);
     hasher.finish()
+}
+
+trunkline_model::canonical! {
+    checksum 518400
+    records {
+        Handling { accepted_at, hold_ms, held_since, consult_ms, consulting, wrap_up_code, notes, wrap_up, over_at; answers } + {
+            "answers": (!answers.is_empty()).then_some(answers)
+        }
+        SavedAnswers { saved_at, page, answers }
+        WrapUp { started_at, ended_at }
+    }
 }

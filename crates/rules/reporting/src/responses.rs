@@ -137,3 +137,11 @@ trunkline_model::saved_records! {
     MessageHistory { customer_count, agent_count, bot_count, waits }
     ReplyWait { first, asked_at, reply }
 }
+
+trunkline_model::canonical! {
+    checksum 407798
+    records {
+        MessageHistory { customer_count, agent_count, bot_count, waits }
+        ReplyWait { first, asked_at, reply }
+    }
+}

@@ -467,6 +467,20 @@ impl Agents {
 
     /// Adds the state to a digest. The log position is excluded, so facts about no agent, such as lease facts, change nothing.
     pub fn hash_into(&self, hasher: &mut StateHasher) {
-        hasher.text("agents").debug(&self.sheets).debug(&self.handlings.set_hash());
+        hasher.text("agents").canonical_v1(&self.sheets).canonical_v1(&self.handlings.set_hash());
+    }
+}
+
+trunkline_model::canonical! {
+    checksum 907159
+    records {
+        Timesheet { sequence, session, booked, contact_time, ended_sessions_ms, devices }
+        Session { session_id, began_at, booked_until, presence, engagements }
+        Account { activity, reason, channel, company_id }
+        Engagement { activity, channel, place, company_id }
+    }
+    choices {
+        Presence { Ready, NotReady(it) }
+        Activity { Talk, Hold, Written, Ring, WrapUp, StandBy, Paused, Idle }
     }
 }

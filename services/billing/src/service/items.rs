@@ -142,7 +142,12 @@ fn unreproducible(
     if !request.contact_id.is_empty() || !request.item_id.is_empty() {
         return None;
     }
-    let mut line_ids = unreproducible_lines(terms, ledger, invoice);
+    // The items of a month with late work are listed all the same: the next invoice has the difference as a correction.
+    let mut line_ids = unreproducible_lines(terms, ledger, invoice).unwrap_or_else(|error| {
+        let (company_id, invoice) = (&invoice.company_id, &invoice.says.printed_number);
+        tracing::warn!(%company_id, %invoice, %error, "could not compare the items of an invoice with its lines");
+        Vec::new()
+    });
     line_ids.retain(|it| request.line_id.is_empty() || *it == request.line_id);
     if line_ids.is_empty() {
         return None;

@@ -4,8 +4,7 @@ use std::fmt;
 
 use crate::vocabulary::CalendarId;
 
-/// Business hours.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Calendar {
     /// Its id.
     pub calendar_id: CalendarId,
@@ -75,18 +74,4 @@ pub struct OpeningSpan {
     pub from_minute: u16,
     /// Minutes after local midnight, exclusive, at most 1440.
     pub to_minute: u16,
-}
-
-/// Without the name and the special days: billing's stored digests of prices include this text, and neither changes a price.
-impl fmt::Debug for Calendar {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { calendar_id, name: _, time_zone, open, closed_dates, open_dates, special_days: _ } = self;
-        f.debug_struct("Calendar")
-            .field("calendar_id", calendar_id)
-            .field("time_zone", time_zone)
-            .field("open", open)
-            .field("closed_dates", closed_dates)
-            .field("open_dates", open_dates)
-            .finish()
-    }
 }

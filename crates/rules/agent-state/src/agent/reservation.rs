@@ -9,7 +9,7 @@ use trunkline_model::facts::{AgentFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
 
 /// An exclusive hold on an agent for one offer.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reservation {
     /// The reservation request.
     pub wish: Wish,
@@ -36,23 +36,6 @@ pub struct Reservation {
     pub stand_by: Option<StandBy>,
 }
 
-/// Voters of different releases compare hashes of this text, so `stand_by` appears only when it is set.
-impl std::fmt::Debug for Reservation {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let mut text = f.debug_struct("Reservation");
-        text.field("wish", &self.wish).field("token", &self.token).field("cell", &self.cell);
-        text.field("routing_epoch", &self.routing_epoch).field("stage", &self.stage);
-        text.field("unconfirmed_until", &self.unconfirmed_until).field("taken_over_by", &self.taken_over_by);
-        text.field("wrap_up_requested", &self.wrap_up_requested).field("traceparent", &self.traceparent);
-        text.field("draft", &self.draft);
-        if let Some(stand_by) = &self.stand_by {
-            text.field("stand_by", stand_by);
-        }
-        text.finish()
-    }
-}
-
-/// The stage of a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stage {
     /// The offer rings until the reservation request's deadline.

@@ -95,7 +95,7 @@ fn the_hash_of_every_fact_and_reply_is_pinned() {
             .answers
             .insert(CommandId::from_name(&index.to_string()).unwrap(), Answer { index, kind: 4, reply });
     }
-    assert_eq!(state.hash().to_string(), "PIN");
+    assert_eq!(state.hash().to_string(), "8f64f83e026f72a1eb35ecd1416c1705317cf87f0010b7e0e5a2307e68ed8902");
 }
 
 #[test]
@@ -167,5 +167,11 @@ fn the_hash_of_agents_leases_and_the_roster_is_pinned() {
     };
     let without_history = state.hash().to_string();
     (state.history_id, state.index_offset) = ("3f2a".to_owned(), 12);
-    assert_eq!([without_history, state.hash().to_string()], ["PIN", "PIN"]);
+    assert_eq!(
+        [without_history, state.hash().to_string()],
+        [
+            "2716f7d2bce3ca177c4fa022f2f0302b5a6fa4abea8f5647d766821ad1daa12f",
+            "67e34f06836d88a1af1cf41587834f58dba5a5553cd8a78da21830a6e37c4786"
+        ]
+    );
 }

@@ -75,7 +75,9 @@ fn a_stand_by_ends_by_a_call_or_by_its_node_and_a_pause_or_a_sign_out_only_recal
 #[test]
 fn a_reservation_without_a_stand_by_hashes_as_in_earlier_releases() {
     let world = World::after(&talking());
-    let text = format!("{:?}", world.machine.state().agents[&agent("anna")].held().next().unwrap());
+    let text = trunkline_model::kernel::canonical_v1(
+        world.machine.state().agents[&agent("anna")].held().next().unwrap(),
+    );
     let fields = "token: 6144, cell: Cell(0), routing_epoch: Epoch(2), stage: Connected, unconfirmed_until: None, taken_over_by: None, \
         wrap_up_requested: false, traceparent: \"\", draft: WrapUpDraft(\"\", 0 bytes) }";
     assert!(text.starts_with("Reservation { wish: Wish {") && text.ends_with(fields), "{text}");

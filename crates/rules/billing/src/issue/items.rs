@@ -25,17 +25,31 @@ pub fn issued_terms<'a>(terms: &'a Terms, invoice: &Document) -> Cow<'a, Terms> 
     terms
 }
 
+/// Why the items of an invoice cannot be compared with its lines.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum ItemComparisonError {
+    #[error("`{0}` is not a month")]
+    Month(String),
+    #[error(transparent)]
+    Invoice(#[from] InvoiceError),
+    /// Late work has this effect, and changes the sums too.
+    #[error("the month's items are not the invoiced ones: their hash is {found}, the invoice has {invoiced}")]
+    OtherItems { invoiced: String, found: String },
+}
+
 /// The ids of the lines of an invoice under earlier rules to which its items no longer add up. `terms` are its [`issued_terms`].
 ///
-/// Empty once the month has late work, which changes the sums too, and when the month cannot be added up.
-pub fn unreproducible_lines(terms: &Terms, ledger: &Ledger, invoice: &Document) -> Vec<String> {
+/// # Errors
+/// When the month's items have changed since the invoice, or cannot be added up.
+pub fn unreproducible_lines(terms: &Terms, ledger: &Ledger, invoice: &Document) -> Result<Vec<String>, ItemComparisonError> {
     if invoice.says.pinned.iter().any(|it| it == RULES) {
-        return Vec::new();
+        return Ok(Vec::new());
     }
-    let Some(month) = Month::parse(&invoice.says.month) else { return Vec::new() };
-    let Ok(again) = month_lines(terms, ledger, &invoice.company_id, month) else { return Vec::new() };
-    if again.items_hash.to_string() != invoice.says.items_hash {
-        return Vec::new();
+    let month = Month::parse(&invoice.says.month).ok_or_else(|| ItemComparisonError::Month(invoice.says.month.clone()))?;
+    let again = month_lines(terms, ledger, &invoice.company_id, month)?;
+    let found = again.items_hash.to_string();
+    if found != invoice.says.items_hash {
+        return Err(ItemComparisonError::OtherItems { invoiced: invoice.says.items_hash.clone(), found });
     }
     let mut differences: BTreeMap<&str, i64> = BTreeMap::new();
     for line in invoice.says.lines.iter().filter(|it| sums_items(it)) {
@@ -45,7 +59,7 @@ pub fn unreproducible_lines(terms: &Terms, ledger: &Ledger, invoice: &Document) 
         let difference = differences.entry(line.line_id.as_str()).or_default();
         *difference = difference.saturating_sub(line.amount_micros);
     }
-    differences.into_iter().filter(|(_, micros)| *micros != 0).map(|(id, _)| id.to_owned()).collect()
+    Ok(differences.into_iter().filter(|(_, micros)| *micros != 0).map(|(id, _)| id.to_owned()).collect())
 }
 
 /// What tariffs charge for one contact, each item with its currency. An invoiced month is priced by its [`issued_terms`].

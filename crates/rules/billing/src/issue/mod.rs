@@ -18,7 +18,7 @@ pub use corrections::{correction_cause, month_again, pinned_terms};
 pub use credited::{ALREADY_CREDITED, CARRIED_SUFFIX};
 pub use documents::{Document, Documents};
 pub use draft::{Draft, InvoiceInputs, Problem, Settled, draft};
-pub use items::{issued_terms, tariff_items_of_contact, unreproducible_lines};
+pub use items::{ItemComparisonError, issued_terms, tariff_items_of_contact, unreproducible_lines};
 pub use payment::{Payment, mark_paid};
 
 use crate::costs::CostError;
@@ -225,7 +225,7 @@ pub fn cancel(
 /// The `request_key` of a credit that the operator gave none: the same command a second time credits nothing more.
 pub fn credit_request_key(invoice_id: &str, reason: &str, credits: &[String]) -> String {
     let mut hasher = StateHasher::new();
-    hasher.text(invoice_id).text(reason).debug(&credits);
+    hasher.text(invoice_id).text(reason).canonical_v1(credits);
     hasher.finish().to_string()
 }
 

@@ -120,7 +120,14 @@ fn the_items_hash_of_invoices_and_the_hash_of_the_ledger_are_pinned() {
         [samples::contract("aurora"), with_tariff(Tariff { prices, ..Tariff::default() })]
             .map(|it| crate::invoice(&directory([(0, it)]), &ledger, &company(), month).unwrap().items_hash);
     assert_eq!(ledger.entries().count(), 15);
-    assert_eq!([rated, measured, ledger.state_hash()].map(|it| it.to_string()), ["PIN", "PIN", "PIN"]);
+    assert_eq!(
+        [rated, measured, ledger.state_hash()].map(|it| it.to_string()),
+        [
+            "c3ceffb0ae951e3c710104bae365fa6bbc260ada7d7a226698c659631bc02fcd",
+            "819c3c9c4f522f260950bf87f4842b96a981eb4683d8746593ad2b71034b0b2b",
+            "3b5a1abf26b2a30d419c95b86036c5e0a867486f501d02e0ff19370481fa64c7"
+        ]
+    );
 }
 
 #[test]
@@ -150,7 +157,19 @@ fn generated_cost_references_and_credit_keys_are_pinned() {
         "goodwill",
         &["ctr_aurora/1/calls=2".into(), AWKWARD_TEXT.into()],
     ));
-    assert_eq!(names, ["PIN", "PIN", "PIN", "PIN", "PIN", "PIN", "PIN", "PIN"]);
+    assert_eq!(
+        names,
+        [
+            "4bf5b79cce545470-1",
+            "4bf5b79cce545470-2",
+            "9cdbab4f16a36222-1",
+            "a1d9ab11c8617a03-1",
+            "89b062685da11057-1",
+            "81dcb926948dce8b-1",
+            "itm_c-2dd7fd33aa3bd4b575a27fbfd6470240",
+            "365d371ebc5709c0f41b0bb2fa4aae74adb0705a561719c55e1f8b28408f6314"
+        ]
+    );
 }
 
 #[test]
@@ -207,5 +226,8 @@ fn the_digest_of_the_definitions_of_a_settled_month_is_pinned() {
         &recorder
             .write(0, DirectoryFact::CompanyDefined(Company { terms: agreed, ..samples::company("aurora") })),
     );
-    assert_eq!(terms.digest_for(&company(), Timestamp(DAY)).to_string(), "PIN");
+    assert_eq!(
+        terms.digest_for(&company(), Timestamp(DAY)).to_string(),
+        "22fd4025fe9e7f6b001d5c6744a02fdde885fc1afa68cbee04c175b846f7e6c0"
+    );
 }

@@ -356,5 +356,5 @@ impl World {
 fn the_name_of_a_group_of_leads_is_pinned() {
     let regions = vec!["US-FL".to_owned(), samples::AWKWARD_TEXT.to_owned()];
     let place = Place { regions, time_zones: Vec::new() };
-    assert_eq!(group_name(&ListId::from_name("spring").unwrap(), &place), "PIN");
+    assert_eq!(group_name(&ListId::from_name("spring").unwrap(), &place), "3f1ddd134ce1a117");
 }

@@ -328,7 +328,11 @@ impl Hold<'_> {
         let scopes: BTreeSet<ApprovalScope> = covered.keys.iter().map(|(scope, _)| *scope).collect();
         let planned_at = Some(self.at).filter(|at| *at > self.now);
         let mut hasher = StateHasher::new();
-        hasher.text(company_id.as_str()).debug(&facts).debug(&covered.hours).debug(&planned_at);
+        hasher
+            .text(company_id.as_str())
+            .canonical_v1(&facts)
+            .canonical_v1(&covered.hours)
+            .canonical_v1(&planned_at);
         Proposal {
             proposal_id: ProposalId::from_name(&format!("{}-{number}", self.base.revision()))
                 .expect("two numbers and a dash are an id"),

@@ -459,5 +459,11 @@ fn the_digest_of_a_proposal_and_the_state_hash_are_pinned() {
         DirectoryFact::CertificationGranted(samples::certification("anna", "aurora", LATER)),
         DirectoryFact::TrafficMoved { shares, percent_per_minute: 10, at_once: false, author, moved_at: NOW },
     ]);
-    assert_eq!([digest, story.directory.state_hash().to_string()], ["PIN", "PIN"]);
+    assert_eq!(
+        [digest, story.directory.state_hash().to_string()],
+        [
+            "de89f010ed0050420ad4bad7aed6221010ac13cb165ebc0488547ee95f6d7cf6",
+            "1a26ff1e0436ab55849708c35d307cb046b3375e82647d5b48906ea6307975e7"
+        ]
+    );
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use trunkline_model::facts::{Certification, Exam};
-use trunkline_model::kernel::StateHasher;
+use trunkline_model::kernel::{NamedTuple, StateHasher};
 use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 
 use super::Directory;
@@ -39,7 +39,7 @@ impl Certifications {
     /// A directory without certifications keeps the hash that earlier releases gave it.
     pub(super) fn hash_into(&self, hasher: &mut StateHasher) {
         if !self.0.is_empty() {
-            hasher.debug(self);
+            hasher.canonical_v1(self);
         }
     }
 }
@@ -114,4 +114,10 @@ impl Directory {
         let changes = records.flat_map(|it| [it.certification.granted_at, self.certification_end(it)]);
         changes.filter(|it| *it > at).min()
     }
+}
+
+trunkline_model::canonical! {
+    checksum 712557
+    records { CertificationRecord { certification, revoked_at } }
+    custom { Certifications = |Certifications(records)| NamedTuple("Certifications", &[records]); }
 }

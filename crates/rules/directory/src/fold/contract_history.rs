@@ -8,7 +8,7 @@ use trunkline_model::vocabulary::Timestamp;
 use crate::versions::Versions;
 
 /// Every version of a contract; a version never changes.
-#[derive(Clone, Default, Debug)]
+#[derive(Clone, Default)]
 pub(super) struct ContractHistory {
     /// Each with the date of the revision that brought it.
     pub versions: BTreeMap<u32, (Timestamp, Contract)>,
@@ -33,4 +33,9 @@ impl ContractHistory {
         self.versions.retain(|_, (revision_at, _)| *revision_at != at);
         self.agreed.withdraw(at);
     }
+}
+
+trunkline_model::canonical! {
+    checksum 27068
+    records { ContractHistory { versions, agreed } }
 }

@@ -30,9 +30,9 @@ impl Directory {
             self.inboxes.hash_into(&mut hasher);
             self.canned_replies.hash_into(&mut hasher);
         }
-        hasher.debug(&self.contracts);
+        hasher.canonical_v1(&self.contracts);
         if let Some(traffic) = &self.traffic {
-            hasher.debug(traffic);
+            hasher.canonical_v1(traffic);
         }
         self.revocations.hash_into(&mut hasher);
         self.proposals.hash_into(&mut hasher);

@@ -2,7 +2,6 @@
 //! keep their last name.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Debug;
 
 use super::Directory;
 use crate::rebase::Rebase;
@@ -127,7 +126,7 @@ impl Directory {
 }
 
 /// The name of each definition in its last visible version.
-fn last_names<T: Rebase + Debug>(
+fn last_names<T: Rebase>(
     table: &Table<T>,
     at: Timestamp,
     visible: impl Fn(&T) -> bool,

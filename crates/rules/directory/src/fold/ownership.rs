@@ -4,7 +4,6 @@
 //! document. A document leaves such fields alone and says so (docs/adr/0040). People and API keys have their own rule, in `access.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Debug;
 
 use super::Directory;
 use crate::describe::difference;
@@ -79,7 +78,7 @@ impl Merge<'_> {
         self.notices.push(Problem { path: path.to_owned(), reason, other: None });
     }
 
-    fn table<T: Rebase + Debug>(
+    fn table<T: Rebase>(
         &mut self,
         wanted: &mut Vec<Located<T>>,
         table: &Table<T>,

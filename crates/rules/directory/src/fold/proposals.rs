@@ -68,7 +68,7 @@ impl Proposals {
     /// A directory without proposals keeps the hash that earlier releases gave it.
     pub(super) fn hash_into(&self, hasher: &mut StateHasher) {
         if !self.records.is_empty() {
-            hasher.debug(self);
+            hasher.canonical_v1(self);
         }
     }
 }
@@ -161,5 +161,14 @@ impl Directory {
             // A proposal that is folded already.
             _ => {}
         }
+    }
+}
+
+trunkline_model::canonical! {
+    checksum 934193
+    records {
+        Proposals { records, pins }
+        ProposalRecord { proposal, replaced, revision, author, documented, decision }
+        ProposalDecision { outcome, author, reason, decided_at, effective_at }
     }
 }

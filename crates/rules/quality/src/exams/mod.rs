@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::facts::{Company, Exam, Recorded};
+use trunkline_model::kernel::canonical_v1;
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut, between, end_of, read, write};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ExamId, Millis, Timestamp};
 
@@ -168,7 +169,7 @@ pub fn question_count(exam: &Exam) -> usize {
 }
 
 fn pool_digest(exam: &Exam) -> String {
-    digest(&[&format!("{:?} {}", exam.questions, exam.drawn_count)])
+    digest(&[&format!("{} {}", canonical_v1(&exam.questions), exam.drawn_count)])
 }
 
 impl ExamAttempt {

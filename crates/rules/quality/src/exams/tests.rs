@@ -135,7 +135,14 @@ fn seeds_and_the_papers_that_they_draw_are_pinned() {
     let seed = last_attempt(&sitting.rows, &id("cmp_aurora"), &id("agt_anna")).unwrap().seed;
     assert_eq!(
         [seed].into_iter().chain(paper).collect::<Vec<_>>(),
-        ["PIN", "PIN", "PIN", "PIN", "PIN", "PIN"]
+        [
+            "a-4fb55446e1aa3e40899f7819",
+            "no. 14 three,one,two,right",
+            "no. 15 right,two,one,three",
+            "no. 1 two,one,right,three",
+            "no. 3 one,three,two,right",
+            "no. 6 three,two,one,right"
+        ]
     );
 }
 
@@ -143,5 +150,5 @@ fn seeds_and_the_papers_that_they_draw_are_pinned() {
 fn the_digest_of_a_question_with_every_unicode_character_is_pinned() {
     let mut exam = samples::exam("aurora");
     exam.questions[0].text = ('\0'..=char::MAX).collect();
-    assert_eq!(pool_digest(&exam), "PIN");
+    assert_eq!(pool_digest(&exam), "bddf887c728139a64784dc78");
 }

@@ -139,5 +139,8 @@ fn the_hash_of_contacts_handlings_timesheets_and_definitions_is_pinned() {
         };
         reporting.agents.restore_sheet(agent(nth), sheet);
     }
-    assert_eq!(reporting.state_hash().to_string(), "PIN");
+    assert_eq!(
+        reporting.state_hash().to_string(),
+        "5b29a5b50e495767d5cda812ec48ef6207a0fe4a8a759b553fe254b59eb78125"
+    );
 }

@@ -124,7 +124,7 @@ impl Agents {
     }
 
     pub(crate) fn hash_into(&self, hasher: &mut StateHasher) {
-        hasher.debug(&self.by_id);
+        hasher.saved(&self.by_id);
     }
 }
 

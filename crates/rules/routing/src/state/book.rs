@@ -238,21 +238,17 @@ impl RoutingState {
     }
 
     pub(crate) fn hash_into(&self, hasher: &mut StateHasher) {
-        self.talks.hash_into(hasher);
-        let callers = self.waiting.in_order().filter_map(|(_, waiting)| waiting.caller_digest);
-        for caller in callers {
-            hasher.number(caller.reveal().into());
-        }
         hasher
-            .debug(&self.waiting)
-            .debug(&self.turned_away)
-            .debug(&self.offers)
-            .debug(&self.turns)
-            .debug(&self.paces)
-            .debug(&self.switches)
-            .debug(&self.left.last)
-            .debug(&self.promises)
-            .debug(&self.owners);
+            .saved(&self.talks)
+            .saved(&self.waiting)
+            .saved(&self.turned_away)
+            .saved(&self.offers)
+            .saved(&self.turns)
+            .saved(&self.paces)
+            .saved(&self.switches)
+            .saved(&self.left.last)
+            .saved(&self.promises)
+            .saved(&self.owners);
     }
 
     fn close(&mut self, offer_id: &OfferId, end: OfferEnd, at: Timestamp) {

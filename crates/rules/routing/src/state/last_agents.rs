@@ -3,7 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{AgentId, CallerDigest, ContactId, Millis, REMEMBERED_MAX, Timestamp};
 
 /// How many callers are remembered. Beyond that, the caller with the oldest conversation is evicted.
@@ -36,13 +35,6 @@ impl LastAgents {
     pub(crate) fn last(&self, caller: CallerDigest, within: Millis, now: Timestamp) -> Option<&AgentId> {
         let (at, agent_id) = self.by_caller.get(&caller)?;
         (*at + within >= now).then_some(agent_id)
-    }
-
-    /// `Debug` hides the digests, so this adds them to the hash.
-    pub(crate) fn hash_into(&self, hasher: &mut StateHasher) {
-        for (caller, (at, agent_id)) in &self.by_caller {
-            hasher.number(caller.reveal().into()).number(at.0.into()).text(agent_id.as_str());
-        }
     }
 }
 

@@ -37,7 +37,7 @@ impl Nodes {
     }
 
     pub(crate) fn hash_into(&self, hasher: &mut StateHasher) {
-        hasher.debug(&self.0);
+        hasher.saved(&self.0);
     }
 }
 

@@ -119,11 +119,15 @@ fn an_invoice_of_the_first_rules_stands_and_the_next_one_corrects_it_with_the_ca
     let amounts: Vec<_> = items.iter().map(|it| it.amount.round_half_up(1)).collect();
     assert_eq!(amounts, [Some(2_000_000), Some(2_000_000)]);
     assert_eq!(evidence(&desk.terms, &desk.ledger, &march, "ctr_aurora/1/calls", None).unwrap().len(), 2);
-    assert!(unreproducible_lines(&terms, &desk.ledger, &march).is_empty());
+    assert_eq!(unreproducible_lines(&terms, &desk.ledger, &march), Ok(Vec::new()));
     // A line that pricing per segment does not explain is named.
     let mut other = march.clone();
     other.says.lines[0].amount_micros = 3_000_000;
-    assert_eq!(unreproducible_lines(&terms, &desk.ledger, &other), ["ctr_aurora/1/calls"]);
+    assert_eq!(unreproducible_lines(&terms, &desk.ledger, &other).unwrap(), ["ctr_aurora/1/calls"]);
+    // With other items than were invoiced, the comparison says that it cannot be made.
+    other.says.items_hash = "00ff".to_owned();
+    let (invoiced, found) = (other.says.items_hash.clone(), march.says.items_hash.clone());
+    assert_eq!(unreproducible_lines(&terms, &desk.ledger, &other), Err(ItemComparisonError::OtherItems { invoiced, found }));
 
     let april = desk.issue("2026-04", MAY).unwrap();
     let [line] = &april.says.lines[..] else { panic!("{april:?}") };
