@@ -47,6 +47,8 @@ pub struct Router {
     phase: Phase,
     /// The owner's epoch; 0 before a node takes the partition.
     pub(crate) epoch: Epoch,
+    /// The epoch of the partition's newest lease in the agents log, which may lag behind the grant.
+    pub(crate) granted: Epoch,
     /// How many fact ids this owner has issued; `offer_count` counts its offers.
     fact_count: u64,
     pub(crate) offer_count: u64,
@@ -141,6 +143,7 @@ impl Router {
             recorded: None,
             phase: Phase::Replaying,
             epoch: Epoch(0),
+            granted: Epoch(0),
             fact_count: 0,
             offer_count: 0,
             pending: Pending::default(),
@@ -219,12 +222,12 @@ impl Router {
         self.phase = Phase::Live;
         self.touched.directory = true;
         self.await_directory();
-        let offers: Vec<OfferId> = self.book.offers().map(|(offer_id, _)| offer_id.clone()).collect();
-        for offer_id in offers {
-            self.settle_released(&offer_id);
-            let Some(offer) = self.book.offer(&offer_id) else { continue };
-            self.timers.set(Timer::Lapse(offer_id.clone()), offer.expires_at + LAPSE_AFTER);
-            if offer.expires_at > self.now
+        let offers: Vec<(OfferId, Timestamp)> =
+            self.book.offers().map(|(offer_id, offer)| (offer_id.clone(), offer.expires_at)).collect();
+        for (offer_id, expires_at) in offers {
+            self.timers.set(Timer::Lapse(offer_id.clone()), expires_at + LAPSE_AFTER);
+            self.settle_inherited(&offer_id);
+            if expires_at > self.now
                 && let Some(command) = self.offer_command(&offer_id)
             {
                 self.commands.push(Output::Offer(command));
@@ -258,14 +261,25 @@ impl Router {
                 self.touch_agent(agent_id);
                 self.timers.cancel(&Timer::AgentKeptBack(agent_id.clone()));
             }
-            if self.phase != Phase::Live {
-                continue;
-            }
             match &fact.fact {
-                AgentFact::ReservationReleased { offer_id, .. } => self.settle_released(offer_id),
+                AgentFact::LeaseGranted { resource, epoch, .. } if *resource == format!("routing/{cell}") => {
+                    self.lease_granted(*epoch);
+                }
+                _ if self.phase != Phase::Live => {}
+                AgentFact::ReservationReleased { offer_id, outcome, .. } => self.released(offer_id, *outcome),
                 AgentFact::AgentReserved { agent_id, .. } => self.give_back_orphan(agent_id),
                 _ => {}
             }
+        }
+    }
+
+    fn lease_granted(&mut self, epoch: Epoch) {
+        self.granted = epoch;
+        if self.decides() {
+            let own = self.offer_id_prefix();
+            let offer_ids = self.book.offers().map(|(offer_id, _)| offer_id.clone());
+            let inherited: Vec<OfferId> = offer_ids.filter(|it| !it.as_str().starts_with(&own)).collect();
+            inherited.iter().for_each(|offer_id| self.settle_inherited(offer_id));
         }
     }
 

@@ -95,23 +95,50 @@ impl Router {
         self.touch_contact(&offer.contact_id);
     }
 
-    /// Ends an offer whose reservation agent-state itself has ended. After any other release, the media node
-    /// says in the contacts log how the offer ended.
-    pub(crate) fn settle_released(&mut self, offer_id: &OfferId) {
+    /// Ends the offer of a released reservation, or the request for it if agent-state's answer is still on its way.
+    pub(crate) fn released(&mut self, offer_id: &OfferId, outcome: ReleaseOutcome) {
+        if let Some(asked) = self.pending.take(offer_id) {
+            self.touch_contact(&asked.wish.contact_id);
+            self.touch_agent(&asked.wish.agent_id);
+        }
         let Some(offer) = self.book.offer(offer_id) else { return };
-        let release = self.agents.get(&offer.agent_id).and_then(|agent| agent.last_release.as_ref());
-        let end = match release.filter(|(released, _)| released == offer_id).map(|(_, outcome)| outcome) {
-            Some(ReleaseOutcome::Expired | ReleaseOutcome::SignedOut | ReleaseOutcome::SessionLost) => {
+        let end = match outcome {
+            ReleaseOutcome::Expired | ReleaseOutcome::SignedOut | ReleaseOutcome::SessionLost => {
                 OfferEnd::Lapsed
             }
             // The router ends an offer before it takes the reservation back. So agent-state rescinded this
             // one: another agent of the round has answered.
-            Some(ReleaseOutcome::Rescinded) => OfferEnd::Withdrawn,
-            _ => return,
+            ReleaseOutcome::Rescinded => OfferEnd::Withdrawn,
+            // A node that starts again releases offers that it never received, and logs nothing about them.
+            ReleaseOutcome::MediaLost => OfferEnd::Failed(OfferFailure::NodeLost),
+            ReleaseOutcome::Declined => OfferEnd::Declined,
+            ReleaseOutcome::Unanswered => OfferEnd::Unanswered,
+            // Only the contacts log says whether the contact still waits. Another offer now could ring for a caller who has gone.
+            ReleaseOutcome::Completed | ReleaseOutcome::CallerGone | ReleaseOutcome::Failed => {
+                let lapses_at = self.now.min(offer.expires_at) + LAPSE_AFTER;
+                return self.timers.set(Timer::Lapse(offer_id.clone()), lapses_at);
+            }
         };
         let cause = Cause::of(&offer.made_by);
-        self.cancel(offer_id);
+        if !matches!(end, OfferEnd::Declined | OfferEnd::Unanswered) {
+            self.cancel(offer_id);
+        }
         self.end_offer(offer_id, end, cause);
+    }
+
+    /// Ends an earlier owner's offer if its reservation was released before this owner began to decide.
+    pub(crate) fn settle_inherited(&mut self, offer_id: &OfferId) {
+        let Some(offer) = self.book.offer(offer_id) else { return };
+        let Some(agent) = self.agents.get(&offer.agent_id) else { return };
+        match &agent.last_release {
+            Some((released, outcome)) if released == offer_id => self.released(offer_id, *outcome),
+            // Only an agent's last release is kept. But the agents log has every reservation of an earlier owner before the
+            // grant of this owner's lease, so one that is missing after the grant was released.
+            _ if self.granted == self.epoch && agent.held_under(offer_id).is_none() => {
+                self.released(offer_id, ReleaseOutcome::Rescinded);
+            }
+            _ => {}
+        }
     }
 
     /// Releases an agent's orphaned reservations: those that an earlier owner requested and whose offer is not in the log. They

@@ -133,8 +133,13 @@ impl Router {
 
     /// The id of the `ordinal`-th offer of this epoch. It is unique, because no two owners have the same epoch.
     fn offer_id(&self, ordinal: u64) -> OfferId {
-        OfferId::parse(&format!("{}_r{}-{}-{ordinal}", OfferId::PREFIX, self.cell.0, self.epoch.0))
+        OfferId::parse(&format!("{}{ordinal}", self.offer_id_prefix()))
             .expect("a letter, digits and dashes, under 60 of them, are an id")
+    }
+
+    /// How the ids of this owner's offers begin.
+    pub(crate) fn offer_id_prefix(&self) -> String {
+        format!("{}_r{}-{}-", OfferId::PREFIX, self.cell.0, self.epoch.0)
     }
 
     /// Takes agent-state's answers to the reservation requests of a turn.

@@ -16,6 +16,7 @@ mod pools;
 mod property;
 mod queue;
 mod recovery;
+mod released;
 mod shares;
 mod sim;
 mod sim_directory;

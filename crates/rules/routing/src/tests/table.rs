@@ -233,21 +233,6 @@ fn an_offer_that_was_answered_does_not_lapse_while_its_facts_are_on_their_way() 
 }
 
 #[test]
-fn an_offer_ends_when_its_agent_signs_out_or_its_reservation_runs_out() {
-    for outcome in [ReleaseOutcome::SignedOut, ReleaseOutcome::SessionLost, ReleaseOutcome::Expired] {
-        let mut bench = offered();
-        bench.tell_agents(vec![released("anna", "r0-7-1", "one", 51, outcome)]);
-        let over = "ended ofr_r0-7-1 Lapsed\n→ cancel ofr_r0-7-1\n";
-        assert!(bench.told().starts_with(over), "{outcome:?}");
-        assert!(bench.router.book().waiting(&contact_id("one")).is_some());
-    }
-    // When the media node releases a reservation, it says so in the contacts log too.
-    let mut bench = offered();
-    bench.tell_agents(vec![released("anna", "r0-7-1", "one", 51, ReleaseOutcome::Declined)]);
-    check(&mut bench, expect![""]);
-}
-
-#[test]
 fn a_refusal_about_the_agent_goes_to_the_next_and_one_about_the_contact_waits() {
     let mut bench = bench();
     bench.comes("anna");
