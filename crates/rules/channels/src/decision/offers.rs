@@ -162,7 +162,7 @@ impl Decision<'_> {
     }
 
     /// Agent-state ended the reservation of an active contact at `at`, so the contact returns to its queue. It waits for the same
-    /// agent if the cause was a takeover, and for any agent if the agent's session ended.
+    /// agent if the cause was a takeover, and for any agent if the agent's session ended. An offer leaves the desk.
     pub fn reservation_lost(
         &mut self,
         contact_id: &ContactId,
@@ -183,7 +183,9 @@ impl Decision<'_> {
                     self.fail_offer(&contact, offer_id, &offer.agent_id, OfferFailure::ReservationRefused);
                 }
             }
-            _ => {}
+            // Routing cancels the offer only once, and an owner of routing that did not log it never does. Left on the desk, it would
+            // take the agent's click from the next offer.
+            _ => self.cancel_offer(contact_id, offer_id),
         }
     }
 

@@ -84,6 +84,25 @@ fn an_offer_that_is_declined_expires_or_was_cancelled_first_leaves_the_contact_w
 }
 
 #[test]
+fn an_offer_whose_reservation_was_released_leaves_the_desk_or_never_reaches_it() {
+    let mut world = World::new();
+    let thread_id = world.write("inb_api", "tom").thread_id;
+    let contact_id = world.contact_of(&thread_id);
+    world.new_facts();
+    let shown = world.offer(&contact_id, &anna());
+    let late = Reservation { offer_id: id("ofr_late"), ..shown.clone() };
+    let now = world.now;
+    for it in [&shown, &late] {
+        world.decide(|desk| desk.reservation_lost(&contact_id, &it.offer_id, ReleaseOutcome::MediaLost, now));
+    }
+    let offer = Offer { reservation: late, visit: 1, expires_at: now + Millis(15_000) };
+    world.decide(|it| it.offer(offer)).unwrap();
+    assert_eq!(world.new_facts(), "OfferAlerting OfferWithdrawn");
+    let next = world.offer(&contact_id, &anna());
+    assert_eq!(world.decide(|it| it.take(&anna(), &contact_id)), Ok(Some(next)));
+}
+
+#[test]
 fn of_two_agents_that_accept_at_once_one_gets_the_contact() {
     let mut world = World::new();
     let thread_id = world.write("inb_api", "tom").thread_id;
