@@ -2,11 +2,15 @@
 //!
 //! The leases in agent-state name the owners and their addresses. The configured addresses are tried too, so that a request
 //! needs no voter while the processes stay where they are.
+//!
+//! A service without a configured address is unreachable until it has a lease, and a cluster need not run it at all. Requests wait
+//! for it only while an owner is likely to come: just after the client's start, and at the beginning of an outage.
 
 mod channel;
 pub mod queues;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::error::Error;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -111,12 +115,29 @@ struct Shared {
     agent_state: Option<AgentStateClient>,
     connect: Box<dyn Fn(&str) -> Channel + Send + Sync>,
     known: Mutex<AddressCache>,
+    /// Held while the leases are read, so that concurrent requests share one reading.
+    reading: tokio::sync::Mutex<()>,
+    presence: Mutex<Presence>,
+}
+
+/// What tells a service that has no owner yet from one that does not run.
+#[derive(Default)]
+struct Presence {
+    /// Until then the service may be starting together with this process.
+    starting_until: Option<Instant>,
+    /// Whether a process of the service has ever answered this client.
+    answered: bool,
+    /// Shows whether the service has ever run.
+    log: Option<SharedLog>,
+    /// When a request first found no process, since the last answer.
+    absent_since: Option<Instant>,
 }
 
 #[derive(Default)]
 struct AddressCache {
     /// The address of each of the service's leases, by resource.
     leases: BTreeMap<String, String>,
+    /// When the last reading ended, with or without an answer.
     read_at: Option<Instant>,
     /// Set when a process did not answer in time: it may have lost its leases.
     doubted: bool,
@@ -138,16 +159,18 @@ impl Owners {
         deadline: Duration,
     ) -> Self {
         let connect = move |address: &str| grpc::channel_to(service, address, deadline);
-        Self::connecting(service, kind, configured, agent_state, connect)
+        let owners = Self::connecting(service, kind, configured, agent_state, connect);
+        owners.0.presence.lock().starting_until = Some(Instant::now() + HAND_OVER_TIME_MAX);
+        owners
     }
 
     /// The processes of a service that has no configured address, so that only its leases lead to it.
     pub fn by_lease(platform: &Platform, service: Identity, kind: &'static str, deadline: Duration) -> Self {
         let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
-        Self::new(service, kind, Vec::new(), Some(agent_state), deadline)
+        Self::new(service, kind, Vec::new(), Some(agent_state), deadline).with_log(&platform.log)
     }
 
-    /// As [`Owners::new`], with the caller's way to connect.
+    /// As [`Owners::new`], with the caller's way to connect. It is for commands, which do not start together with the service.
     pub fn connecting(
         service: Identity,
         kind: &'static str,
@@ -156,8 +179,15 @@ impl Owners {
         connect: impl Fn(&str) -> Channel + Send + Sync + 'static,
     ) -> Self {
         let agent_state = agent_state.map(|it| it.with_time_max(READ_TIME_MAX));
-        let (connect, known) = (Box::new(connect), Mutex::default());
-        Self(Arc::new(Shared { service, kind, configured, agent_state, connect, known }))
+        let (connect, (known, reading, presence)) = (Box::new(connect), Default::default());
+        Self(Arc::new(Shared { service, kind, configured, agent_state, connect, known, reading, presence }))
+    }
+
+    /// Lets requests wait for a service that has written to `log`, even if it has never answered this client.
+    #[must_use]
+    pub fn with_log(self, log: &SharedLog) -> Self {
+        self.0.presence.lock().log = Some(log.clone());
+        self
     }
 
     /// Tells the number of cells. With several, the leases are read regularly, so that requests spread over the owners.
@@ -170,8 +200,8 @@ impl Owners {
         self.0.known.lock().cell_count.max(1)
     }
 
-    /// Asks the owner of `cell`, and the other processes while the answer is UNAVAILABLE. Waits through a hand-over. `attempt`
-    /// gets a connection and the time that is left.
+    /// Asks the owner of `cell`, and the other processes while the answer is UNAVAILABLE. Waits through a start or a hand-over.
+    /// `attempt` gets a connection and the time that is left.
     ///
     /// # Errors
     /// The service's refusal, UNAVAILABLE or DEADLINE_EXCEEDED; never with the reason `NOT_OWNED`.
@@ -184,10 +214,7 @@ impl Owners {
     where
         F: Future<Output = Result<Response<A>, Status>>,
     {
-        let began = Instant::now();
-        let until = began + time_max;
-        // Gives up early enough that the client learns the cause, not only that time ran out.
-        let wait_until = began + HAND_OVER_TIME_MAX.min(time_max.saturating_sub(3 * PAUSE));
+        let (until, wait_until) = (Instant::now() + time_max, wait_until(time_max));
         self.keep_leases_fresh().await;
         loop {
             let (mut tried, mut reread) = (BTreeSet::new(), false);
@@ -208,7 +235,11 @@ impl Owners {
                 }
                 tried.insert(address);
             }
-            if !refused.as_ref().is_some_and(not_here) || Instant::now() >= wait_until {
+            let coming = match &refused {
+                Some(status) if !disconnected(status) => not_here(status),
+                _ => self.expects_owner().await,
+            };
+            if !coming || Instant::now() >= wait_until {
                 return Err(self.unavailable(cell, refused));
             }
             tokio::time::sleep(PAUSE).await;
@@ -269,7 +300,7 @@ impl Owners {
         F: Future<Output = Result<Response<A>, Status>>,
     {
         let until = Instant::now() + time_max;
-        self.keep_leases_fresh().await;
+        self.wait_for_address(time_max).await;
         let (mut missing, mut away) = (None, None);
         for address in self.candidates(None) {
             match self.ask_at(&address, until, &attempt).await {
@@ -295,7 +326,7 @@ impl Owners {
         F: Future<Output = Result<Response<A>, Status>>,
     {
         let until = Instant::now() + time_max;
-        self.keep_leases_fresh().await;
+        self.wait_for_address(time_max).await;
         let (addresses, mut asking) = (self.candidates(None), Vec::new());
         for address in &addresses {
             asking.push(self.ask_at(address, until, &attempt));
@@ -321,6 +352,34 @@ impl Owners {
             .collect()
     }
 
+    /// Returns when an address of the service is known, or none is to be expected within `time_max`.
+    pub async fn wait_for_address(&self, time_max: Duration) {
+        let wait_until = wait_until(time_max);
+        self.keep_leases_fresh().await;
+        while self.candidates(None).is_empty() && Instant::now() < wait_until && self.expects_owner().await {
+            tokio::time::sleep(PAUSE).await;
+            self.read_leases(PAUSE).await;
+        }
+    }
+
+    /// Whether an owner is likely to come, after no process could be reached. Later in an outage requests fail at once, so that
+    /// pages that can do without the service stay fast.
+    async fn expects_owner(&self) -> bool {
+        if self.0.agent_state.is_none() || !self.0.configured.is_empty() {
+            return false;
+        }
+        let log = {
+            let (mut presence, now) = (self.0.presence.lock(), Instant::now());
+            let recent = now < *presence.absent_since.get_or_insert(now) + HAND_OVER_TIME_MAX;
+            if presence.starting_until.is_some_and(|at| now < at) || (recent && presence.answered) {
+                return true;
+            }
+            presence.log.clone().filter(|_| recent)
+        };
+        let (Some(log), Some(name)) = (log, log_of(self.0.service)) else { return false };
+        matches!(tokio::time::timeout(READ_TIME_MAX, ever_owned(&log, name, Cell(0))).await, Ok(Ok(true)))
+    }
+
     async fn ask_at<A, F>(
         &self,
         address: &str,
@@ -339,6 +398,10 @@ impl Owners {
         let answer = answer.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")));
         let metadata = answer.as_ref().map_or_else(Status::metadata, Response::metadata);
         self.expect_cells(number(metadata, CELL_COUNT_KEY).unwrap_or(0));
+        if !answer.as_ref().is_err_and(disconnected) {
+            let mut presence = self.0.presence.lock();
+            (presence.answered, presence.absent_since) = (true, None);
+        }
         let mut known = self.0.known.lock();
         match answer.as_ref().map_err(Status::code) {
             Ok(_) => known.last = Some(address.to_owned()),
@@ -364,29 +427,31 @@ impl Owners {
 
     async fn keep_leases_fresh(&self) {
         let doubted = std::mem::take(&mut self.0.known.lock().doubted);
+        // A request that has an address to try does not wait for another request's reading: the voters may be away.
+        let refreshing = || self.0.reading.try_lock().is_err() && !self.candidates(None).is_empty();
         if doubted {
             self.read_leases(PAUSE).await;
-        } else if self.cell_count() > 1 || self.0.configured.is_empty() {
-            self.read_leases(CACHED_FOR).await;
+        } else if (self.cell_count() > 1 || self.0.configured.is_empty()) && !refreshing() {
+            // An empty list is not kept, because the service may have started since.
+            self.read_leases(if self.candidates(None).is_empty() { PAUSE } else { CACHED_FOR }).await;
         }
     }
 
     /// Reads the leases unless they are younger than `age_max`. While no voter answers, the known ones stay.
     async fn read_leases(&self, age_max: Duration) {
         let Some(agent_state) = &self.0.agent_state else { return };
-        {
-            let mut known = self.0.known.lock();
-            if known.read_at.is_some_and(|at| at.elapsed() < age_max) {
-                return;
-            }
-            known.read_at = Some(Instant::now());
+        let _reading = self.0.reading.lock().await;
+        if self.0.known.lock().read_at.is_some_and(|at| at.elapsed() < age_max) {
+            return;
         }
-        let Ok(listed) = agent_state.list_leases(ListLeasesRequest { stale_ok: true }).await else { return };
+        let listed = agent_state.list_leases(ListLeasesRequest { stale_ok: true }).await;
+        let mut known = self.0.known.lock();
+        known.read_at = Some(Instant::now());
+        let Ok(listed) = listed else { return };
         let (cells, members) = (format!("{}/", self.0.kind), format!("{MEMBERS}{}", self.0.kind));
         let ours = listed.leases.into_iter().filter(|it| {
             (it.resource.starts_with(&cells) || it.resource.starts_with(&members)) && reachable(&it.address)
         });
-        let mut known = self.0.known.lock();
         let AddressCache { leases, channels, last, .. } = &mut *known;
         *leases = ours.map(|it| (it.resource, it.address)).collect();
         let current =
@@ -405,9 +470,30 @@ impl Owners {
                 status_of(RejectionKind::Unavailable, "CELL_UNAVAILABLE", message)
             }
             Some(status) => status,
-            None => Status::unavailable(format!("no address of {service} is known")),
+            None => Status::unavailable(format!("no address of {service} is known; it may not be running")),
         }
     }
+}
+
+/// Until when a request waits for an owner. It gives up early enough that the client learns the cause, not only that time ran out.
+fn wait_until(time_max: Duration) -> Instant {
+    Instant::now() + HAND_OVER_TIME_MAX.min(time_max.saturating_sub(3 * PAUSE))
+}
+
+/// The log of a service that a cluster need not run.
+fn log_of(service: Identity) -> Option<LogName> {
+    match service {
+        Identity::Channels => Some(LogName::Threads),
+        Identity::Dialler => Some(LogName::Campaigns),
+        Identity::Quality => Some(LogName::Quality),
+        Identity::Workforce => Some(LogName::Workforce),
+        _ => None,
+    }
+}
+
+/// Whether the connection failed. Only a status that was made locally has a source.
+fn disconnected(status: &Status) -> bool {
+    status.source().is_some()
 }
 
 fn not_here(status: &Status) -> bool {

@@ -17,6 +17,7 @@ mod health;
 mod host;
 mod lease;
 mod names;
+mod owners;
 mod placement;
 mod reasons;
 mod silent_servers;

@@ -13,7 +13,7 @@ use trunkline_runtime::grpc::{self, reason_of};
 use trunkline_runtime::owners::NOT_OWNED;
 use trunkline_runtime::tls::Identity;
 
-/// How long the list of nodes is cached.
+/// How long the list of nodes is cached. An empty list is not, because a node may be starting.
 const KNOWN_FOR: Duration = Duration::from_secs(2);
 
 /// The nodes that held a lease at the last lookup.
@@ -42,7 +42,7 @@ impl MediaNodes {
     /// The connections, in order of their addresses.
     pub(super) async fn nodes(&self) -> Result<Vec<Channel>, Status> {
         let mut known = self.known.lock().await;
-        if known.at.is_none_or(|at| at.elapsed() > KNOWN_FOR) {
+        if known.nodes.is_empty() || known.at.is_none_or(|at| at.elapsed() > KNOWN_FOR) {
             let leases = self.agent_state.list_leases(ListLeasesRequest { stale_ok: true }).await?.leases;
             let mut before = std::mem::take(&mut known.nodes);
             for address in addresses(self.service, leases).collect::<BTreeSet<_>>() {

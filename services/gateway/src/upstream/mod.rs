@@ -92,7 +92,8 @@ impl Upstreams {
         let agent_state =
             AgentStateClient::new(&endpoints.agent_state, platform.mint.clone()).with_time_max(time_max);
         let services = services.map(|(service, identity, kind, configured)| {
-            (service, Owners::new(identity, kind, configured, Some(agent_state.clone()), deadline))
+            let owners = Owners::new(identity, kind, configured, Some(agent_state.clone()), deadline);
+            (service, owners.with_log(&platform.log))
         });
         Self {
             services: services.into(),
@@ -111,6 +112,12 @@ impl Upstreams {
             self.services.get(&service).ok_or_else(|| Status::internal("the service has no owners"))?;
         owners.expect_cells(self.platform.log.cell_count());
         Ok(owners)
+    }
+
+    /// The owners of channels, for a request that names no cell. Waits while the service starts.
+    async fn channels(&self) -> Result<&MediaNodes, Status> {
+        Box::pin(self.owners(Service::Channels)?.wait_for_address(self.time_max)).await;
+        Ok(&self.channels)
     }
 
     /// The cell of a company, or else of an agent; `None` when the directory has neither.

@@ -48,6 +48,10 @@ pub struct State {
     pub leases: BTreeMap<String, (String, u64)>,
     /// Whether every lease counts as lapsed when another process asks for it.
     pub lapsed: bool,
+    /// The address in every lease.
+    pub address: String,
+    /// How often the leases were listed.
+    pub list_count: u32,
     /// By command id, how often it came.
     pub seen: BTreeMap<String, u32>,
     /// Answers by command id.
@@ -194,12 +198,15 @@ macro_rules! fake {
                 &self,
                 _: Request<ListLeasesRequest>,
             ) -> Result<Response<ListLeasesResponse>, Status> {
+                let mut state = self.state();
+                state.list_count += 1;
                 let view = |(resource, (holder, _)): (&String, &(String, u64))| LeaseView {
                     resource: resource.clone(),
                     holder: holder.clone(),
+                    address: state.address.clone(),
                     ..LeaseView::default()
                 };
-                let leases = self.state().leases.iter().map(view).collect();
+                let leases = state.leases.iter().map(view).collect();
                 Ok(Response::new(ListLeasesResponse { leases, ..ListLeasesResponse::default() }))
             }
 

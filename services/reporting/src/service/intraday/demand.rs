@@ -17,7 +17,6 @@ use trunkline_proto::reporting::v1::{DemandDay, GetDemandRequest, GetDemandRespo
 use trunkline_proto::workforce::v1::ListAdjustmentsRequest;
 use trunkline_proto::workforce::v1::forecast_service_client::ForecastServiceClient;
 use trunkline_reporting_rules::{Scope, VisitExit};
-use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::owners::Owners;
@@ -86,9 +85,7 @@ fn malformed(why: impl ToString) -> Status {
 impl ReportingApi {
     /// Lets forecasts include the adjustments that `workforce` has.
     pub(crate) fn with_workforce(mut self, platform: &Platform) -> Self {
-        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
-        let owners =
-            Owners::new(Identity::Workforce, "workforce", Vec::new(), Some(agent_state), WORKFORCE_TIME_MAX);
+        let owners = Owners::by_lease(platform, Identity::Workforce, "workforce", WORKFORCE_TIME_MAX);
         self.forecast_sources.workforce = Some(owners);
         self
     }
