@@ -14,6 +14,7 @@ use trunkline_rig::{Failure, unix_ms};
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::retry::Backoff;
 
 /// The media node that holds every contact, and the owner of the routing cell.
 const NODE: &str = "nod_floor";
@@ -28,9 +29,7 @@ const OFFER_MS: i64 = 120_000;
 const CALLABLE_MS: i64 = 24 * 3600 * 1000;
 /// How long agent-state may take to decide a command.
 const DECIDED_WITHIN: Duration = Duration::from_secs(60);
-/// The pause before a command is sent again; it doubles up to the longest.
-const PAUSE_MIN: Duration = Duration::from_millis(25);
-const PAUSE_MAX: Duration = Duration::from_millis(400);
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::from_millis(400));
 /// Agents that are made ready at the same time.
 const AT_ONCE: usize = 16;
 
@@ -199,17 +198,9 @@ pub async fn decided<A, F>(attempt: impl Fn() -> F) -> Result<A, Failure>
 where
     F: Future<Output = Result<A, Status>>,
 {
-    let (until, mut pause) = (Instant::now() + DECIDED_WITHIN, PAUSE_MIN);
-    loop {
-        match attempt().await {
-            Ok(answer) => return Ok(answer),
-            Err(status) if undecided(&status) && Instant::now() < until => {
-                tokio::time::sleep(pause).await;
-                pause = (pause * 2).min(PAUSE_MAX);
-            }
-            Err(status) => return Err(Failure::new(format!("agent-state refused: {status}"))),
-        }
-    }
+    let until = Instant::now() + DECIDED_WITHIN;
+    let answer = BACKOFF.retry(attempt, |status| undecided(status) && Instant::now() < until).await;
+    answer.map_err(|status| Failure::new(format!("agent-state refused: {status}")))
 }
 
 /// The token from a reply to a single reservation request; `None` if it was refused.

@@ -15,6 +15,7 @@ use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServ
 use crate::grpc;
 use crate::grpc::in_process::UnaryChannel;
 use crate::id_generator::IdGenerator;
+use crate::retry::Backoff;
 use crate::telemetry;
 use crate::tls::Identity;
 
@@ -28,9 +29,7 @@ pub const AGAIN_AFTER_KEY: &str = "trunkline-again-after-ms";
 pub const CALL_TIME_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt of it may take.
 const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);
-/// The pause before the second attempt; it doubles up to [`PAUSE_MAX`].
-const PAUSE_MIN: Duration = Duration::from_millis(25);
-const PAUSE_MAX: Duration = Duration::from_millis(400);
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::from_millis(400));
 
 /// Sends requests to the current leader. Cheap to clone; clones share connections.
 ///
@@ -236,7 +235,7 @@ impl AgentStateClient {
         F: Future<Output = Result<Response<A>, Status>>,
     {
         let until = Instant::now() + self.time_max;
-        let mut pause = PAUSE_MIN;
+        let mut backoff = BACKOFF;
         loop {
             let Some((address, voter)) = self.voter() else {
                 return Err(Status::unavailable("no address of agent-state is known"));
@@ -275,12 +274,12 @@ impl AgentStateClient {
             };
             // A leader that was just named is asked after the shortest pause, other voters with a growing backoff. An overloaded
             // leader is asked when it says, but no sooner than the others.
-            let wait = if followed { PAUSE_MIN } else { pause.max(busy.unwrap_or_default()) };
+            let pause = backoff.next_pause();
+            let wait = if followed { BACKOFF.pause(0) } else { pause.max(busy.unwrap_or_default()) };
             if Instant::now() + wait >= until {
                 return Err(status);
             }
             tokio::time::sleep(wait).await;
-            pause = (pause * 2).min(PAUSE_MAX);
         }
     }
 

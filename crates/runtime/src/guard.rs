@@ -34,6 +34,7 @@ use crate::host::sources::Sources;
 use crate::keys::{Caller, Keys};
 use crate::network::Network;
 use crate::platform::Platform;
+use crate::retry::Backoff;
 use crate::shutdown::Shutdown;
 use crate::tls::{ConnectionInfo, Identity, Mode, Tls, callers};
 
@@ -173,10 +174,8 @@ impl Guard {
                 };
                 let Err(error) = fold.run().await else { return };
                 tracing::warn!(error = crate::error_chain(&error), "could not follow the keys; trying again");
-                tokio::select! {
-                    biased;
-                    () = stop.begun() => return,
-                    () = tokio::time::sleep(AGAIN_AFTER) => {}
+                if !Backoff::fixed(AGAIN_AFTER).wait(stop.begun()).await {
+                    return;
                 }
                 keys.change(|keys| *keys = Keys::default());
             }

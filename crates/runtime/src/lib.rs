@@ -25,6 +25,7 @@ pub mod network;
 pub mod owners;
 pub mod password;
 pub mod platform;
+pub mod retry;
 pub mod session_token;
 pub mod shutdown;
 pub mod snapshots;

@@ -2,18 +2,17 @@
 
 use std::time::Duration;
 
-use tonic::Status;
 use trunkline_channels_rules::{Effect, Reservation};
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{AgentId, ContactId, NodeId};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::agent_state_client::undecided;
 use trunkline_runtime::grpc::reason_of;
+use trunkline_runtime::retry::Backoff;
 
 use crate::port::{Port, PortError};
 
-/// The pause between two attempts.
-const PAUSE: Duration = Duration::from_millis(500);
+const BACKOFF: Backoff = Backoff::fixed(Duration::from_millis(500));
 
 /// An agent accepts an offered contact. Returns when the agent has it, or cannot get it.
 pub(crate) async fn take(port: Port, agent_id: AgentId, contact_id: ContactId) -> Result<(), PortError> {
@@ -70,7 +69,10 @@ async fn release(port: &Port, reservation: &Reservation, outcome: ReleaseOutcome
         epoch: port.epoch().0,
     };
     let client = &port.context().agent_state;
-    if let Some(Err(status)) = until_decided(port, || client.release_reservation(request.clone())).await {
+    let attempt = || client.release_reservation(request.clone());
+    if let Err(status) = BACKOFF.retry_until(port.closed(), attempt, undecided).await
+        && !undecided(&status)
+    {
         tracing::info!(offer_id = %reservation.offer_id, reason = status.message(), "agent-state refused a release");
     }
 }
@@ -88,24 +90,9 @@ async fn confirm(port: &Port, reservation: &Reservation) -> Option<bool> {
         media_epoch: port.epoch().0,
     };
     let client = &port.context().agent_state;
-    match until_decided(port, || client.take_over_reservation(request.clone())).await? {
-        Err(status) if reason_of(&status) == Some("STALE_EPOCH") => None,
+    let attempt = || client.take_over_reservation(request.clone());
+    match BACKOFF.retry_until(port.closed(), attempt, undecided).await {
+        Err(status) if undecided(&status) || reason_of(&status) == Some("STALE_EPOCH") => None,
         answer => Some(answer.is_ok()),
-    }
-}
-
-/// Repeats a request, which keeps its command id, until agent-state has decided or the tenure has ended.
-async fn until_decided<A, F>(port: &Port, attempt: impl Fn() -> F) -> Option<Result<A, Status>>
-where
-    F: Future<Output = Result<A, Status>>,
-{
-    loop {
-        match attempt().await {
-            Err(status) if undecided(&status) => {}
-            answer => return Some(answer),
-        }
-        if tokio::time::timeout(PAUSE, port.closed()).await.is_ok() {
-            return None;
-        }
     }
 }

@@ -27,6 +27,7 @@ use trunkline_runtime::health::spawn_vital;
 use trunkline_runtime::host::cells;
 use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError};
 use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::api::call_control::CallApi;
@@ -64,9 +65,8 @@ use crate::webrtc::service::PhoneApi;
 /// How long contacts have to end after the grace period.
 const LAST_WORDS: Duration = Duration::from_secs(2);
 
-/// The pause after an ownership that could not begin. It doubles with each failure in a row, up to [`PAUSE_MAX`].
-const PAUSE_MIN: Duration = Duration::from_millis(200);
-const PAUSE_MAX: Duration = Duration::from_secs(2);
+/// The pause after an ownership that could not begin.
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(200), Duration::from_secs(2));
 /// How many music classes are read before the node takes calls.
 const MUSIC_COUNT_MAX: usize = 8;
 /// How long live contacts wait for the log after their node got another lease. Then they end.
@@ -320,7 +320,7 @@ async fn own(
     let ready = node.platform.health.component("media");
     let lane = recovery::lane(node);
     let mut why = "has no lease yet".to_owned();
-    let mut pause = PAUSE_MIN;
+    let mut backoff = BACKOFF;
     let (mut paused, mut first) = (None, true);
     loop {
         ready.not_ready(why.as_str());
@@ -338,7 +338,7 @@ async fn own(
         };
         pause_writer(node, &mut paused).await;
         // After a failure, the health text keeps the reason until the next ownership has begun.
-        if pause == PAUSE_MIN {
+        if backoff == BACKOFF {
             ready.not_ready("prepares its lane of the contacts log");
         }
         let begun = tokio::select! {
@@ -358,16 +358,13 @@ async fn own(
                 why = format!("could not prepare its lane of the contacts log: {error}");
                 ready.not_ready(why.as_str());
                 lease.release().await;
-                tokio::select! {
-                    biased;
-                    () = shutdown.begun() => return Ok(()),
-                    () = tokio::time::sleep(pause) => {}
+                if !backoff.wait(shutdown.begun()).await {
+                    return Ok(());
                 }
-                pause = (pause * 2).min(PAUSE_MAX);
                 continue;
             }
         };
-        (pause, first) = (PAUSE_MIN, false);
+        (backoff, first) = (BACKOFF, false);
         node.set_writer(Some(Arc::clone(&writer)));
         if !kept.is_empty() {
             info!(kept_count = kept.len(), "goes on with the contacts of an earlier run of this node");

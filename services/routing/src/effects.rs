@@ -25,11 +25,11 @@ use trunkline_runtime::host::owner::Grant;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::lease::Tenure;
 use trunkline_runtime::platform::Platform;
+use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::{Span, inject};
 use trunkline_runtime::tls::Identity;
 
-/// The pause between two attempts of a request.
-const AGAIN_AFTER: Duration = Duration::from_millis(100);
+const BACKOFF: Backoff = Backoff::fixed(Duration::from_millis(100));
 /// How long one try of a media command may take.
 const MEDIA_TRY_MAX: Duration = Duration::from_secs(1);
 
@@ -89,12 +89,9 @@ impl Effects {
         let traceparent = spans.first().map(Span::traceparent).unwrap_or_default();
         let (client, answers) = (self.client.with_traceparent(&traceparent), self.answers.clone());
         self.spawn(async move {
-            let answered = loop {
-                match client.reserve_agents(request.clone()).await {
-                    Ok(response) => break answers_of(response.answers),
-                    Err(status) if undecided(&status) => tokio::time::sleep(AGAIN_AFTER).await,
-                    Err(status) => break refused_all(&wishes, &status),
-                }
+            let answered = match BACKOFF.retry(|| client.reserve_agents(request.clone()), undecided).await {
+                Ok(response) => answers_of(response.answers),
+                Err(status) => refused_all(&wishes, &status),
             };
             for (span, (_, answer)) in spans.iter().zip(&answered) {
                 if let Err(refusal) = answer {
@@ -140,22 +137,24 @@ impl Effects {
             visit: command.visit,
             device_uri: command.device_uri.clone().unwrap_or_default(),
         };
-        let mut node = self.node(&command.node_id, &command.address);
+        let node = self.node(&command.node_id, &command.address);
         let (clock, answers) = (self.clock.clone(), self.answers.clone());
         self.spawn(async move {
-            let answer = loop {
-                match node.offer_contact(media_request(message.clone(), &traceparent)).await {
-                    Ok(_) => break Input::OfferTaken { offer_id: command.offer_id.clone() },
-                    Err(status) if !unanswered(&status) => {
-                        if status.code() != Code::NotFound {
-                            tracing::warn!(offer_id = %command.offer_id, %status, "media refused an offer");
-                        }
-                        break Input::OfferRefused { offer: command, refusal: OfferRefusal::ContactGone };
+            let attempt = || {
+                let (mut node, request) = (node.clone(), media_request(message.clone(), &traceparent));
+                async move { node.offer_contact(request).await }
+            };
+            let again = |status: &Status| unanswered(status) && clock.now() < command.expires_at;
+            let answer = match BACKOFF.retry(attempt, again).await {
+                Ok(_) => Input::OfferTaken { offer_id: command.offer_id },
+                Err(status) if unanswered(&status) => {
+                    Input::OfferRefused { offer: command, refusal: OfferRefusal::NodeUnreachable }
+                }
+                Err(status) => {
+                    if status.code() != Code::NotFound {
+                        tracing::warn!(offer_id = %command.offer_id, %status, "media refused an offer");
                     }
-                    Err(_) if clock.now() >= command.expires_at => {
-                        break Input::OfferRefused { offer: command, refusal: OfferRefusal::NodeUnreachable };
-                    }
-                    Err(_) => tokio::time::sleep(AGAIN_AFTER).await,
+                    Input::OfferRefused { offer: command, refusal: OfferRefusal::ContactGone }
                 }
             };
             let _ = answers.send(answer).await;
@@ -219,15 +218,9 @@ impl Effects {
         };
         let client = self.client.with_traceparent(&traceparent);
         self.spawn(async move {
-            loop {
-                match client.release_reservation(request.clone()).await {
-                    Ok(_) => return,
-                    Err(status) if undecided(&status) => tokio::time::sleep(AGAIN_AFTER).await,
-                    Err(status) => {
-                        tracing::warn!(offer_id = %command.offer_id, %status, "a reservation was not released");
-                        return;
-                    }
-                }
+            let attempt = || client.release_reservation(request.clone());
+            if let Err(status) = BACKOFF.retry(attempt, undecided).await {
+                tracing::warn!(offer_id = %command.offer_id, %status, "a reservation was not released");
             }
         });
     }

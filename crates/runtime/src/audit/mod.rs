@@ -26,6 +26,7 @@ use crate::clock::Clock;
 use crate::error_chain;
 use crate::owners::{self, Owners};
 use crate::platform::Platform;
+use crate::retry::Backoff;
 use crate::shutdown::Shutdown;
 use crate::telemetry::{Gauge, names};
 use crate::tls::Identity;
@@ -121,27 +122,23 @@ impl AuditTrail {
                 () = shutdown.begun() => break,
                 sent = self.send(&client, SEND_TIME_MAX) => sent,
             };
-            let pause = match sent {
-                Ok(0) => None,
+            match sent {
+                Ok(0) => tokio::select! {
+                    () = shutdown.begun() => {}
+                    () = self.0.news.notified() => {}
+                },
                 Ok(_) => {
                     if std::mem::take(&mut failed_count) >= TOLD_FROM {
                         tracing::info!("directory takes audited actions again");
                     }
-                    continue;
                 }
                 Err(reason) => {
                     failed_count += 1;
                     if failed_count == TOLD_FROM {
                         tracing::warn!(reason, "audited actions wait on this disk for directory");
                     }
-                    Some(AGAIN_AFTER)
+                    Backoff::fixed(AGAIN_AFTER).wait(shutdown.begun()).await;
                 }
-            };
-            tokio::select! {
-                biased;
-                () = shutdown.begun() => break,
-                () = self.0.news.notified(), if pause.is_none() => {}
-                () = tokio::time::sleep(pause.unwrap_or(Duration::MAX)), if pause.is_some() => {}
             }
         }
         while let Ok(1..) = self.send(&client, LAST_TIME_MAX).await {}

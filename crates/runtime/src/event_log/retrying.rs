@@ -10,9 +10,9 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 use super::archive::Snapshots;
 use super::{AppendTicket, EventLog, LogError, Pace, ReadFrom, Record, RecordStream, SharedLog, Stored};
 use crate::health::Component;
+use crate::retry::Backoff;
 
-/// The pause after a transient error.
-const RETRY_AFTER: Duration = Duration::from_secs(1);
+const BACKOFF: Backoff = Backoff::fixed(Duration::from_secs(1));
 
 /// `log`, with reads that return no [`LogError::transient`] error. `component` is not ready while one of them waits.
 pub fn retrying(log: SharedLog, component: Component) -> SharedLog {
@@ -39,19 +39,18 @@ impl RetryingLog {
         R: Future<Output = Result<T, LogError>>,
     {
         let mut failed = false;
-        loop {
-            match request().await {
-                Err(error) if error.transient() => self.report(&error),
-                answer => {
-                    if failed {
-                        self.component.ready();
-                    }
-                    return answer;
-                }
+        let again = |error: &LogError| {
+            if error.transient() {
+                self.report(error);
+                failed = true;
             }
-            failed = true;
-            tokio::time::sleep(RETRY_AFTER).await;
+            error.transient()
+        };
+        let answer = BACKOFF.retry(request, again).await;
+        if failed {
+            self.component.ready();
         }
+        answer
     }
 }
 
@@ -131,7 +130,7 @@ impl RecordStream for RetryingStream {
                 }
                 Err(error) if error.transient() => {
                     self.of.report(&error);
-                    self.retry_at = Some(Instant::now() + RETRY_AFTER);
+                    self.retry_at = Some(Instant::now() + BACKOFF.pause(0));
                 }
                 Err(error) => return Err(error),
             }

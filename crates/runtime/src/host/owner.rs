@@ -24,12 +24,11 @@ use crate::error_chain;
 use crate::grpc::reason_of;
 use crate::lease::{AcquireError, Candidate, ExpiryPolicy, Lease, LeaseError, Tenure};
 use crate::platform::Platform;
+use crate::retry::Backoff;
 use crate::shutdown::Shutdown;
 use crate::telemetry::names;
 
-/// The backoff after a failure; it doubles with each failure in quick succession, up to [`PAUSE_MAX`].
-const PAUSE_MIN: Duration = Duration::from_millis(100);
-const PAUSE_MAX: Duration = Duration::from_secs(5);
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(100), Duration::from_secs(5));
 
 /// The resource to own, the owner's address and the lease's TTL.
 #[derive(Debug, Clone)]
@@ -153,7 +152,7 @@ pub(super) async fn hold_as<S, B, R, E>(
 {
     let client = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
     let holder = Holder { platform, client: &client, seat, role, shutdown, idle: &idle };
-    let (mut failing, mut after_standby, mut after_tenure) = (false, Backoff::new(), Backoff::new());
+    let (mut failing, mut after_standby, mut after_tenure) = (false, BACKOFF, BACKOFF);
     loop {
         if !failing {
             idle(IdleReason::NotReady(format!("folds the logs of {}", seat.resource)));
@@ -170,7 +169,7 @@ pub(super) async fn hold_as<S, B, R, E>(
                 }
                 let began = Instant::now();
                 let waited = holder.wait(standby).await;
-                after_standby.forget_after(began.elapsed());
+                after_standby.reset_after(began.elapsed());
                 waited
             }
             Err(error) => StandbyResult::FoldFailed(error),
@@ -180,7 +179,7 @@ pub(super) async fn hold_as<S, B, R, E>(
             StandbyResult::Refused(reason) => reason,
             StandbyResult::FoldFailed(error) => {
                 holder.fold_failed(&error, std::mem::replace(&mut failing, true));
-                if after_standby.over(shutdown).await {
+                if !after_standby.wait(shutdown.begun()).await {
                     return;
                 }
                 continue;
@@ -188,7 +187,7 @@ pub(super) async fn hold_as<S, B, R, E>(
             StandbyResult::Granted(lease, standby) => {
                 let began = Instant::now();
                 let ended = holder.own(lease, standby, &mut tenure).await;
-                after_tenure.forget_after(began.elapsed());
+                after_tenure.reset_after(began.elapsed());
                 match ended {
                     TenureEnd::ShuttingDown => return,
                     TenureEnd::LeaseLost | TenureEnd::HandedOver => continue,
@@ -198,7 +197,7 @@ pub(super) async fn hold_as<S, B, R, E>(
         };
         tracing::error!(resource = seat.resource, reason, "owner begins again");
         idle(IdleReason::NotReady(format!("the owner of {} failed: {reason}", seat.resource)));
-        if after_tenure.over(shutdown).await {
+        if !after_tenure.wait(shutdown.begun()).await {
             return;
         }
     }
@@ -379,32 +378,5 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
         let kind = self.seat.resource.split('/').next().unwrap_or_default();
         let labels = [("resource", kind), ("reason", reason)];
         self.platform.telemetry.counter(names::OWNER_RESTARTS, &labels).inc();
-    }
-}
-
-/// The backoff to apply after the next failure.
-struct Backoff(Duration);
-
-impl Backoff {
-    fn new() -> Self {
-        Self(PAUSE_MIN)
-    }
-
-    /// Resets the backoff if `well`, the time without a failure, is long enough.
-    fn forget_after(&mut self, well: Duration) {
-        if well > PAUSE_MAX {
-            *self = Self::new();
-        }
-    }
-
-    /// Sleeps and increases the backoff; returns whether shutdown has begun.
-    async fn over(&mut self, shutdown: &Shutdown) -> bool {
-        let pause = self.0;
-        self.0 = (pause * 2).min(PAUSE_MAX);
-        tokio::select! {
-            biased;
-            () = shutdown.begun() => true,
-            () = tokio::time::sleep(pause) => false,
-        }
     }
 }

@@ -11,6 +11,7 @@ use trunkline_model::vocabulary::{Cell, LogName};
 use super::sources::{Input, Marks, Sources};
 use crate::event_log::{LogError, SharedLog};
 use crate::health::Component;
+use crate::retry::Backoff;
 use crate::shutdown::Shutdown;
 
 /// The pause after a transient error.
@@ -98,9 +99,8 @@ where
             if logged.replace(error.clone()).is_none_or(|before| before != error) {
                 tracing::warn!(%error, "could not read a log; trying again");
             }
-            tokio::select! {
-                () = self.shutdown.begun() => return,
-                () = tokio::time::sleep(RETRY_AFTER) => {}
+            if !Backoff::fixed(RETRY_AFTER).wait(self.shutdown.begun()).await {
+                return;
             }
         }
     }

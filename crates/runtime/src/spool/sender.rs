@@ -9,10 +9,10 @@ use trunkline_model::vocabulary::Position;
 
 use super::Lane;
 use crate::event_log::{AppendTicket, LogError, Record, SharedLog};
+use crate::retry::Backoff;
 
-/// The backoff before a failed lane is retried; it doubles with every failure, up to [`PAUSE_MAX`].
-const PAUSE_MIN: Duration = Duration::from_millis(20);
-const PAUSE_MAX: Duration = Duration::from_secs(1);
+/// The backoff before a failed lane is retried.
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(20), Duration::from_secs(1));
 
 /// How long to wait before retrying a log whose buffer is full, unless it acknowledges a record first.
 const LATER_PAUSE: Duration = Duration::from_millis(5);
@@ -67,7 +67,7 @@ pub(super) struct LaneSender {
     /// Everything up to this sequence is in the log or under way to it. Never below `acked_to`.
     pub sent_to: u64,
     standing: SenderState,
-    pause: Duration,
+    backoff: Backoff,
     not_before: Option<Instant>,
     /// Whether the log has acknowledged anything since it was last found slow or failing.
     pub trusted: bool,
@@ -83,7 +83,7 @@ impl LaneSender {
             acked_to,
             sent_to: acked_to,
             standing: SenderState::Open,
-            pause: PAUSE_MIN,
+            backoff: BACKOFF,
             not_before: None,
             trusted: true,
         }
@@ -189,7 +189,7 @@ impl LaneSender {
             self.standing = SenderState::Open;
         } else {
             self.acked_to = report.sequence;
-            self.pause = PAUSE_MIN;
+            self.backoff = BACKOFF;
         }
     }
 
@@ -199,7 +199,6 @@ impl LaneSender {
         self.sent_to = self.acked_to;
         self.not_before = None;
         self.trusted = false;
-        self.standing = SenderState::Broken { until: now + self.pause };
-        self.pause = (self.pause * 2).min(PAUSE_MAX);
+        self.standing = SenderState::Broken { until: now + self.backoff.next_pause() };
     }
 }

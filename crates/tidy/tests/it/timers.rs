@@ -1,4 +1,4 @@
-//! The places on the path of an offer that wait for a timer.
+//! The places on the path of an offer that wait for a timer, and the one way to back off.
 
 use std::collections::BTreeSet;
 
@@ -88,7 +88,11 @@ fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
     {
         // A timer takes its period, so `interval()` only reads one.
         let ticks = |line: &str| line.contains("interval(") && !line.contains("interval()");
-        let asleep = code(&text).filter(|(_, line)| line.contains("sleep") || ticks(line));
+        let retries = |line: &str| {
+            [".retry(", ".retry_until("].iter().any(|it| line.contains(it))
+                && line.to_lowercase().contains("backoff")
+        };
+        let asleep = code(&text).filter(|(_, line)| line.contains("sleep") || ticks(line) || retries(line));
         let count = asleep.filter(|(_, line)| line.contains('(') && !line.contains("fn ")).count();
         let known = ASLEEP.iter().find(|(file, ..)| *file == path).map_or(0, |(_, count, _)| *count);
         seen.insert(path.clone());
@@ -106,5 +110,28 @@ fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
     );
     let empty = way.iter().filter(|it| !seen.iter().any(|path| path.starts_with(**it)));
     findings.extend(empty.map(|it| format!("{it} is not there")));
+    none(findings);
+}
+
+#[test]
+fn only_the_runtime_s_backoff_doubles_a_pause() {
+    let doubles = |line: &str| {
+        let line = line.to_lowercase();
+        let has = |parts: &[&str]| parts.iter().any(|it| line.contains(it));
+        let shifts = line.split(" << ").skip(1).any(|by| !by.starts_with(|it: char| it.is_ascii_digit()));
+        let reassigns = line.ends_with("* 2;") && !has(&["let ", "const "]);
+        has(&["pause", "delay", "retry", "backoff", "wait", "sleep", "duration::", "millis(", "interval"])
+            && (shifts || reassigns || has(&["* 2)", "*= 2", "mul(2)", "<<= ", "pow("]))
+    };
+    // SIP retransmits by the timers of RFC 3262, which are no retries.
+    let allowed = ["crates/runtime/src/retry.rs", "/prack.rs"];
+    let mut findings = Vec::new();
+    for (path, text) in named(&["rs"]) {
+        if !path.contains("tests") && !allowed.iter().any(|it| path.ends_with(it)) {
+            let found = code(&text).filter(|(_, line)| doubles(line));
+            findings
+                .extend(found.map(|(at, _)| format!("{path}:{at}: use trunkline_runtime::retry::Backoff")));
+        }
+    }
     none(findings);
 }

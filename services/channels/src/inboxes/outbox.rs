@@ -9,15 +9,16 @@ use tokio::time::Instant;
 use trunkline_connectors::{FailureKind, ProviderError};
 use trunkline_model::facts::DeliveryStatus;
 use trunkline_model::vocabulary::{Millis, ThreadId};
+use trunkline_runtime::retry::Backoff;
 
 use super::health::Job;
-use super::task::{InboxTask, not_stored, retry_delay};
+use super::task::{InboxTask, asked_pause, not_stored};
 use crate::outbox::{OutgoingMessage, StatusReport};
 use crate::port::PortError;
 
 /// A reply that still cannot be sent this long after it was queued has failed.
 const GIVE_UP_AFTER: Millis = Millis::from_secs(24 * 3_600);
-const RETRY_DELAY_MAX: Duration = Duration::from_secs(120);
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(120));
 /// How often due retries are looked for. It is also the pause of the whole outbox after a failure that is not about one reply.
 const TICK: Duration = Duration::from_secs(1);
 
@@ -91,7 +92,7 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
                     task.failed(Job::Send, &error);
                     paused_until = Instant::now() + TICK;
                 }
-                let due_at = Instant::now() + retry_delay(progress.failure_count, &error, RETRY_DELAY_MAX);
+                let due_at = Instant::now() + BACKOFF.pause(progress.failure_count).max(asked_pause(&error));
                 progress.failure_count += 1;
                 waiting.insert(key, (due_at, progress));
             }
@@ -185,12 +186,11 @@ async fn record(
     (thread_id, number): &ReplyKey,
     outcome: Outcome,
 ) -> Result<(), ProviderError> {
-    loop {
+    let attempt = || {
         let provider_ids = outcome.provider_id.iter().cloned().collect();
         let report = StatusReport { status: outcome.status, reason: outcome.reason.clone(), provider_ids };
-        match task.port.report(thread_id, *number, report).await {
-            Err(PortError::Unavailable(_) | PortError::Host(_)) => tokio::time::sleep(TICK).await,
-            result => return result.map(drop).map_err(not_stored),
-        }
-    }
+        task.port.report(thread_id, *number, report)
+    };
+    let again = |error: &PortError| matches!(error, PortError::Unavailable(_) | PortError::Host(_));
+    Backoff::fixed(TICK).retry(attempt, again).await.map(drop).map_err(not_stored)
 }

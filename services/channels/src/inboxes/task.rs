@@ -6,13 +6,13 @@ use trunkline_connectors::{Dialer, FailureKind, ProviderError};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::channels::v1::{Attribute, MessageContent};
+use trunkline_runtime::retry::Backoff;
 use trunkline_webhooks::Sender;
 
 use super::health::{InboxHealth, Job};
 use crate::port::{Port, PortError};
 
-/// The longest wait between two attempts to connect.
-const RECONNECT_DELAY_MAX: Duration = Duration::from_secs(60);
+const RECONNECT: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(60));
 
 /// An inbox with its port and its clients.
 #[derive(Clone)]
@@ -52,15 +52,14 @@ impl InboxTask {
     /// Notes a failure to receive, and waits longer after each one in a row. A task never gives up.
     pub async fn back_off(&self, failure_count: &mut u32, error: &ProviderError) {
         self.failed(Job::Receive, error);
-        tokio::time::sleep(retry_delay(*failure_count, error, RECONNECT_DELAY_MAX)).await;
+        tokio::time::sleep(RECONNECT.pause(*failure_count).max(asked_pause(error))).await;
         *failure_count += 1;
     }
 }
 
-/// One second, doubled for each earlier failure up to `delay_max`, or as long as the provider asks.
-pub(super) fn retry_delay(failure_count: u32, error: &ProviderError, delay_max: Duration) -> Duration {
-    let asked = error.retry_after.unwrap_or_default().min(Duration::from_secs(3_600));
-    Duration::from_secs(1 << failure_count.min(16)).min(delay_max).max(asked)
+/// The pause that the provider asks for, up to an hour.
+pub(super) fn asked_pause(error: &ProviderError) -> Duration {
+    error.retry_after.unwrap_or_default().min(Duration::from_secs(3_600))
 }
 
 /// The provider keeps what could not be stored, so the task tries again.

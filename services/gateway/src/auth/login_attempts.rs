@@ -4,30 +4,32 @@
 use std::collections::HashMap;
 use std::hash::{BuildHasher, Hash, RandomState};
 use std::net::{IpAddr, Ipv6Addr};
+use std::time::Duration;
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_runtime::retry::Backoff;
 
 /// The most logins, and addresses, that are tracked. Beyond that, the least recently active tenth is evicted.
 const COUNT_MAX: usize = 10_000;
 /// Failures older than this are forgotten.
 const FORGOTTEN_AFTER: Millis = Millis(3_600_000);
 /// A login has the shorter maximum wait, because a stranger can trigger it and lock the person out.
-const PER_LOGIN: Backoff = Backoff { free_count: 5, wait_max: Millis(60_000) };
-const PER_ADDRESS: Backoff = Backoff { free_count: 50, wait_max: Millis(600_000) };
+const PER_LOGIN: Throttle = Throttle { free_count: 5, wait_max: Duration::from_secs(60) };
+const PER_ADDRESS: Throttle = Throttle { free_count: 50, wait_max: Duration::from_secs(600) };
 /// Attempts to correct a failure that do not wait for their address. Without them an office could not work its failures off.
 const CORRECTION_COUNT_MAX: u8 = 2;
 
-struct Backoff {
+struct Throttle {
     /// The number of failures that cause no wait.
     free_count: usize,
-    wait_max: Millis,
+    wait_max: Duration,
 }
 
-impl Backoff {
+impl Throttle {
     fn wait(&self, failure_count: usize, last_at: Timestamp, now: Timestamp) -> Millis {
         let Some(beyond) = failure_count.checked_sub(self.free_count) else { return Millis::ZERO };
-        let wait = Millis(1_000 << beyond.min(20)).min(self.wait_max);
-        (last_at + wait).since(now).max(Millis::ZERO)
+        let wait = Backoff::doubling(Duration::from_secs(1), self.wait_max).pause(beyond as u32);
+        (last_at + Millis(wait.as_millis() as i64)).since(now).max(Millis::ZERO)
     }
 }
 

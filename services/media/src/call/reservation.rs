@@ -15,14 +15,14 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::retry::Backoff;
 
 use crate::node::Node;
 use crate::node::inbox::{CallMessage, Inbox};
 
 /// The reason of agent-state's refusal when the lease was lost.
 const STALE_EPOCH: &str = "STALE_EPOCH";
-/// The pause between two attempts.
-const PAUSE: Duration = Duration::from_millis(500);
+const BACKOFF: Backoff = Backoff::fixed(Duration::from_millis(500));
 
 /// A reservation as agent-state knows it: the offer, the agent and the fencing token.
 pub(crate) type Reservation = (OfferId, AgentId, u64);
@@ -223,20 +223,12 @@ async fn retry<A, F>(
 ) where
     F: Future<Output = Result<A, Status>>,
 {
-    let mut command_id = mint.command().to_string();
     loop {
-        let current = *epoch.borrow_and_update();
-        match attempt(command_id.clone(), current).await {
-            Ok(_) => return,
-            Err(status) if undecided(&status) => tokio::time::sleep(PAUSE).await,
-            Err(status) => {
-                if reason_of(&status) == Some(STALE_EPOCH) && epoch.changed().await.is_ok() {
-                    command_id = mint.command().to_string();
-                    continue;
-                }
-                info!(what, %offer_id, reason = status.message(), "agent-state refused a report about a reservation");
-                return;
-            }
+        let command_id = mint.command().to_string();
+        let repeated = || attempt(command_id.clone(), *epoch.borrow_and_update());
+        let Err(status) = BACKOFF.retry(repeated, undecided).await else { return };
+        if reason_of(&status) != Some(STALE_EPOCH) || epoch.changed().await.is_err() {
+            return info!(what, %offer_id, reason = status.message(), "agent-state refused a report about a reservation");
         }
     }
 }

@@ -19,6 +19,7 @@ use tracing::info;
 use trunkline_model::vocabulary::{Millis, NodeId};
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
+use trunkline_runtime::retry::Backoff;
 
 use crate::call;
 use crate::call::fact_stream::FactStream;
@@ -35,7 +36,7 @@ const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 /// The pause before a live node without a lease is checked again.
 const ASKED_AGAIN: Duration = Duration::from_millis(500);
 /// The pause before agent-state is asked again, when it could not answer.
-const PAUSE: Duration = Duration::from_millis(100);
+const BACKOFF: Backoff = Backoff::fixed(Duration::from_millis(100));
 /// How often it is asked.
 const TRIES: u32 = 50;
 /// How often the sites of new nodes are asked for.
@@ -148,17 +149,13 @@ async fn ask_for(node: &Node, lane: &str) -> Option<Lease> {
     let (client, clock, holder) = (&node.agent_state, &node.platform.clock, &node.platform.node_id);
     let (ttl, doubt) = (Millis(node.config.lease_ttl_ms), ExpiryPolicy::Ends);
     let candidate = Candidate { client, clock, resource: lane, holder, address: "", ttl, doubt };
-    for _ in 0..TRIES {
-        match candidate.ask().await {
-            Ok(lease) => return Some(lease),
-            Err(AcquireError::Unanswered(_)) => tokio::time::sleep(PAUSE).await,
-            Err(denied) => {
-                info!(lane, reason = %denied, "does not take over the calls of a media node that died");
-                return None;
-            }
-        }
-    }
-    None
+    let mut retries = 1..TRIES;
+    let again =
+        |denied: &AcquireError| matches!(denied, AcquireError::Unanswered(_)) && retries.next().is_some();
+    let refused = |denied: &AcquireError| {
+        info!(lane, reason = %denied, "does not take over the calls of a media node that died");
+    };
+    BACKOFF.retry(|| candidate.ask(), again).await.inspect_err(refused).ok()
 }
 
 /// Records the end of a call that cannot go on.

@@ -6,6 +6,7 @@ use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use trunkline_media_rules::browser::CloseReason;
 use trunkline_model::vocabulary::{AgentId, Millis, NodeId, Timestamp, device_id};
+use trunkline_runtime::retry::Backoff;
 
 use super::Command;
 use crate::node::Node;
@@ -18,9 +19,8 @@ pub(super) const USER_PREFIX: &str = "webrtc-";
 /// A registration outlasts a home node only if no other node is left to remove it.
 const REGISTERED_FOR: Millis = Millis(600_000);
 const RENEW_BEFORE: Millis = Millis(120_000);
-/// The pause before a registration that failed or was removed is sent again. It doubles up to the maximum.
-const RETRY_MIN: Millis = Millis(1_000);
-const RETRY_MAX: Millis = Millis(16_000);
+/// The pause before a registration that failed or was removed is sent again.
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(16));
 
 /// A new user part: the time, so that newer phones sort later; 128 random bits, which admit an INVITE; and the home node.
 pub(super) fn new_user(node: &Node) -> String {
@@ -46,7 +46,7 @@ pub(super) async fn keep(
 ) {
     let device = device_id(&agent_id, &uri);
     let (mut sent, mut reported, mut alive) = (false, false, true);
-    let (mut retry_at, mut retry) = (Timestamp(0), RETRY_MIN);
+    let (mut retry_at, mut backoff) = (Timestamp(0), BACKOFF);
     while alive {
         alive = wanted.has_changed().is_ok();
         let (want, now) = (alive && *wanted.borrow_and_update(), node.now());
@@ -55,9 +55,9 @@ pub(super) async fn keep(
             phones.registered(&agent_id, now).into_iter().find(|it| *it.0 == device).map(|it| it.1.expires_at)
         };
         if want && sent && expires_at.is_some_and(|at| now + RENEW_BEFORE < at) {
-            retry = RETRY_MIN;
+            backoff = BACKOFF;
         } else if want && (!sent || retry_at <= now) {
-            (sent, retry_at, retry) = (true, now + retry, Millis(retry.0 * 2).min(RETRY_MAX));
+            (sent, retry_at) = (true, now + Millis(backoff.next_pause().as_millis() as i64));
             if let Err(status) =
                 register_local(&node, &agent_id, &device, uri.clone(), now + REGISTERED_FOR).await
             {

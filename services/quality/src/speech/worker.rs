@@ -12,6 +12,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_quality_rules::evaluations::is_evaluated;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, waiting};
 use trunkline_runtime::id_generator::time_prefix;
+use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::names;
 
 use super::{DAY_MS, analysis, is_deleted, transcription};
@@ -19,8 +20,9 @@ use crate::port::Port;
 
 /// How often the queue is read while nothing is to do, and the first pause after a failure.
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// The longest pause of the worker while everything fails, and of one recording that fails.
-const PAUSE_MAX: Duration = Duration::from_secs(30);
+/// The pauses of the worker while everything fails, and of one recording that fails.
+const WORKER_BACKOFF: Backoff = Backoff::doubling(POLL_INTERVAL, Duration::from_secs(30));
+const RECORDING_BACKOFF: Backoff = Backoff::doubling(POLL_INTERVAL, RETRY_AFTER_MAX);
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
 /// The oldest recordings, among which the next are chosen.
 const CHOICE_COUNT_MAX: usize = 5_000;
@@ -64,11 +66,8 @@ pub(super) async fn work(port: Port, stage: SpeechStage) {
             retries.settle(&port, stage, key, result);
         }
         if idle || failed {
-            tokio::time::sleep(backoff(
-                if failed { retries.failure_count.saturating_sub(1) } else { 0 },
-                PAUSE_MAX,
-            ))
-            .await;
+            let nth = if failed { retries.failure_count.saturating_sub(1) } else { 0 };
+            tokio::time::sleep(WORKER_BACKOFF.pause(nth)).await;
         }
     }
 }
@@ -158,12 +157,8 @@ impl Retries {
         }
         self.failure_count += u32::from(status.code() != Code::NotFound);
         let count = self.later.get(&key).map_or(0, |(count, _)| count + 1);
-        self.later.insert(key, (count, Instant::now() + backoff(count, RETRY_AFTER_MAX)));
+        self.later.insert(key, (count, Instant::now() + RECORDING_BACKOFF.pause(count)));
     }
-}
-
-fn backoff(count: u32, max: Duration) -> Duration {
-    (POLL_INTERVAL * (1 << count.min(16))).min(max)
 }
 
 fn label(stage: SpeechStage) -> &'static str {

@@ -29,6 +29,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::retry::Backoff;
 use async_trait::async_trait;
 use bytes::Bytes;
 use trunkline_model::vocabulary::{Cell, LogName};
@@ -45,9 +46,9 @@ pub use whole::WholeLog;
 use self::piece::Piece;
 use super::LogError;
 
-/// The number of attempts for an unresponsive store, and the first backoff, which doubles.
+/// The number of attempts for an unresponsive store.
 const TRIES: u32 = 6;
-const PAUSE: Duration = Duration::from_millis(100);
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(100), Duration::MAX);
 
 /// The storage backend of the archive's pieces. Paths are relative, with `/` between their parts.
 #[async_trait]
@@ -196,13 +197,6 @@ async fn patiently<T, R>(ask: impl Fn() -> R) -> Result<T, PlaceError>
 where
     R: Future<Output = Result<T, PlaceError>>,
 {
-    let mut pause = PAUSE;
-    for _ in 1..TRIES {
-        match ask().await {
-            Err(PlaceError::Failed { .. }) => tokio::time::sleep(pause).await,
-            answered => return answered,
-        }
-        pause *= 2;
-    }
-    ask().await
+    let mut retries = 1..TRIES;
+    BACKOFF.retry(ask, |error| matches!(error, PlaceError::Failed { .. }) && retries.next().is_some()).await
 }

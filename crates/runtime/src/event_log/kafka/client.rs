@@ -15,13 +15,12 @@ use trunkline_model::vocabulary::{Cell, LogName};
 use super::token::TokenFile;
 use super::{KafkaOpenError, KafkaOptions};
 use crate::event_log::LogError;
+use crate::retry::Backoff;
 
 /// How long a topic may be unknown to a broker after it was made.
 const PROPAGATION: Duration = Duration::from_secs(2);
 
-/// The initial retry backoff; it doubles each time.
-const PAUSE_MIN: Duration = Duration::from_millis(50);
-const PAUSE_MAX: Duration = Duration::from_millis(400);
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(50), Duration::from_millis(400));
 
 /// The timeout of a probe of the brokers.
 const PROBE_TIME_MAX: Duration = Duration::from_secs(2);
@@ -136,29 +135,21 @@ impl MetadataClient {
     /// The first retained offset, and the one after the last durable, committed record.
     pub async fn offsets(&self, topic: &str, cell: Cell) -> Result<(u64, u64), KafkaError> {
         let (asked, partition) = (Instant::now(), partition_of(cell));
-        let (deadline, mut pause) = (self.options.answer_deadline, PAUSE_MIN);
-        loop {
+        let attempt = || {
             let topic = topic.to_owned();
-            let answer = self.ask(move |asker, deadline| {
+            self.ask(move |asker, deadline| {
                 asker.fetch_watermarks(&topic, partition, deadline).map_err(|error| match unknown(&error) {
                     true => why_unknown(asker, &topic, partition, error),
                     false => error,
                 })
-            });
-            match answer.await {
-                // Offsets of a broker are never below zero.
-                Ok((low, high)) => return Ok((low.max(0) as u64, high.max(0) as u64)),
-                Err(error) => {
-                    // A broker may not know yet of a topic that was just created, or that it is its leader.
-                    let patience = if passes(&error) { deadline } else { PROPAGATION.min(deadline) };
-                    if asked.elapsed() >= patience {
-                        return Err(error);
-                    }
-                }
-            }
-            tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(PAUSE_MAX);
-        }
+            })
+        };
+        // A broker may not know yet of a topic that was just created, or that it is its leader.
+        let deadline = self.options.answer_deadline;
+        let patience = |error: &KafkaError| if passes(error) { deadline } else { PROPAGATION.min(deadline) };
+        let (low, high) = BACKOFF.retry(attempt, |error| asked.elapsed() < patience(error)).await?;
+        // Offsets of a broker are never below zero.
+        Ok((low.max(0) as u64, high.max(0) as u64))
     }
 
     /// Brokers and all topics.
