@@ -23,6 +23,7 @@ pub mod keys;
 pub mod lease;
 pub mod network;
 pub mod owners;
+pub mod paging;
 pub mod password;
 pub mod platform;
 pub mod retry;
