@@ -1,5 +1,6 @@
 //! Answers `WebhookService`.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
@@ -10,6 +11,7 @@ use trunkline_proto::convert;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::owners::not_owned;
+use trunkline_runtime::paging::{self, PageSizes, Pager};
 use trunkline_webhooks_rules::{Delivery, DeliveryState, Event};
 
 use crate::Webhooks;
@@ -20,6 +22,7 @@ use crate::endpoint::{Command, Endpoint};
 use crate::feed::Cursor;
 
 const FEED_DEFAULT_SPAN: Millis = Millis::from_secs(86_400);
+const PAGE_SIZES: PageSizes = PageSizes::new(100, 1_000);
 
 fn parse<T: std::str::FromStr<Err = IdError>>(text: &str) -> Result<T, Status> {
     text.parse().map_err(|error: IdError| {
@@ -27,8 +30,14 @@ fn parse<T: std::str::FromStr<Err = IdError>>(text: &str) -> Result<T, Status> {
     })
 }
 
-fn page_size(wanted: u32) -> usize {
-    if wanted == 0 { 100 } else { wanted.min(1_000) as usize }
+impl paging::Cursor for Cursor {
+    fn to_token(&self) -> String {
+        self.encode()
+    }
+
+    fn from_token(token: &str) -> Option<Self> {
+        Self::parse(token)
+    }
 }
 
 fn starting() -> Status {
@@ -123,7 +132,9 @@ impl WebhookService for Webhooks {
         let company_id: CompanyId = parse(&request.company_id)?;
         let host = self.host(&company_id)?;
         let now = self.context.platform.clock.now();
-        let mut cursor = match (request.after.as_str(), Timestamp(request.from_ms)) {
+        let pager = Pager::<Cursor>::new(request.page_size, &request.page_token, PAGE_SIZES)?;
+        let after = if pager.after().is_some() { &request.page_token } else { &request.after };
+        let mut cursor = match (after.as_str(), Timestamp(request.from_ms)) {
             ("", Timestamp(0)) => Cursor::at(now - FEED_DEFAULT_SPAN),
             ("", from) if from >= now - KEPT_FOR => Cursor::at(from),
             ("", _) => {
@@ -138,15 +149,21 @@ impl WebhookService for Webhooks {
         if !host.checkpoints_ready() {
             return Err(starting());
         }
-        let page = cursor.read(&host, &company_id, page_size(request.page_size)).await.map_err(|error| {
+        let page = cursor.read(&host, &company_id, pager.size()).await.map_err(|error| {
             if of_another_log(&error) {
-                return bad_cursor();
+                return pager.after().map_or_else(bad_cursor, |_| paging::malformed_token());
             }
             tracing::warn!(%company_id, error = error_chain(&error), "events cannot be read");
             status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", "the events cannot be read now")
         })?;
         let events = page.events.iter().map(event_answer).collect();
-        Ok(Response::new(api::ListEventsResponse { events, cursor: cursor.encode(), more: page.more }))
+        let next_page_token = if page.more { cursor.encode() } else { String::new() };
+        Ok(Response::new(api::ListEventsResponse {
+            events,
+            cursor: cursor.encode(),
+            more: page.more,
+            next_page_token,
+        }))
     }
 
     async fn list_webhooks(
@@ -169,21 +186,16 @@ impl WebhookService for Webhooks {
             let message = "state is not pending, delivered or failed";
             return Err(status_of(RejectionKind::InvalidArgument, "UNKNOWN_STATE", message));
         }
+        let pager = Pager::new(request.page_size, &request.page_token, PAGE_SIZES)?;
         let endpoint = self.endpoint(&request.company_id, &request.webhook_id)?;
         let outbox = endpoint.outbox.lock();
         let all = outbox.as_ref().ok_or_else(starting)?.deliveries();
-        let mut found: Vec<_> =
+        let found: Vec<_> =
             all.filter(|it| request.state.is_empty() || it.state.as_str() == request.state).collect();
-        found.sort_by_key(|it| it.event.at);
-        Ok(Response::new(api::ListWebhookDeliveriesResponse {
-            total_count: found.len() as u32,
-            deliveries: found
-                .into_iter()
-                .rev()
-                .take(page_size(request.page_size))
-                .map(delivery_answer)
-                .collect(),
-        }))
+        let total_count = found.len() as u32;
+        let (page, next_page_token) = pager.sort(found, |it| Reverse((it.event.at, it.event.id.to_string())));
+        let deliveries = page.into_iter().map(delivery_answer).collect();
+        Ok(Response::new(api::ListWebhookDeliveriesResponse { deliveries, total_count, next_page_token }))
     }
 
     async fn test_webhook(

@@ -6,5 +6,6 @@ mod samples;
 mod decode;
 mod golden;
 mod lint;
+mod paging;
 mod prose;
 mod standards;

@@ -1,5 +1,7 @@
 //! The gRPC service: validates every command, then passes it through Raft.
 
+use std::collections::BTreeSet;
+
 use futures::StreamExt;
 use futures::stream::BoxStream;
 use tonic::metadata::MetadataValue;
@@ -14,6 +16,7 @@ use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::key_store::KeyStore;
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, extract, names};
 
@@ -22,7 +25,7 @@ use crate::convert;
 use crate::history::{Gate, LOG_MISMATCH, VOTERS_MISMATCH};
 use crate::notes::NotedContact;
 use crate::raft::{Consensus, Leader, Party, ProposeError};
-use crate::view::{all_agents, all_leases};
+use crate::view::{agent_ids, agent_view, all_leases};
 use crate::watch;
 
 /// Answers on the leader; a follower names the leader.
@@ -375,15 +378,20 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::ListAgentsRequest>,
     ) -> Result<Response<api::ListAgentsResponse>, Status> {
-        let api::ListAgentsRequest { stale_ok: stale, agent_ids } = request.into_inner();
+        let request = request.into_inner();
+        let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
+        let only: BTreeSet<AgentId> = request.agent_ids.iter().filter_map(|it| it.parse().ok()).collect();
+        // A malformed id names no agent, and must not turn the request into one for all.
+        let (stale, none) = (request.stale_ok, only.is_empty() && !request.agent_ids.is_empty());
         let other = self.confirmed(stale).await?;
         let view = self.consensus.machine().view();
         let state = view.machine.state();
-        let mut agents = all_agents(state);
-        agents.retain(|it| agent_ids.is_empty() || agent_ids.contains(&it.agent_id));
+        let wanted = agent_ids(&only, pager.after(), state).take_while(|_| !none);
+        let (page, next_page_token) = pager.cut(wanted, |it| (*it).clone());
         let raft_index = view.last_applied.map_or(0, |log_id| log_id.index);
         let answer = api::ListAgentsResponse {
-            agents,
+            agents: page.into_iter().map(|it| agent_view(it, state)).collect(),
+            next_page_token,
             raft_index,
             stale,
             known_at_ms: state.now.0,

@@ -1,6 +1,7 @@
 //! Builds the views of agents and leases for clients from the state.
 
 use std::collections::BTreeSet;
+use std::ops::Bound;
 
 use trunkline_agent_state_rules::{Activity, Agent, Holding, NextPresence, Presence, Slot, StandBy, State};
 use trunkline_model::vocabulary::{AgentId, Channels};
@@ -8,18 +9,22 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::channel_rules;
 
-/// Every agent of the roster, by id.
-pub fn all_agents(state: &State) -> Vec<api::AgentView> {
-    state.roster.agents.keys().map(|agent_id| agent_view(agent_id, state)).collect()
-}
-
 /// The named agents that exist, by id; all agents if none is named.
 pub fn agents_of(only: &BTreeSet<AgentId>, state: &State) -> Vec<api::AgentView> {
+    agent_ids(only, None, state).map(|agent_id| agent_view(agent_id, state)).collect()
+}
+
+/// The ids of [`agents_of`] that sort after `after`. It reads only as far as the caller does.
+pub fn agent_ids<'a>(
+    only: &'a BTreeSet<AgentId>,
+    after: Option<&AgentId>,
+    state: &'a State,
+) -> Box<dyn Iterator<Item = &'a AgentId> + 'a> {
+    let rest = (after.cloned().map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
     if only.is_empty() {
-        return all_agents(state);
+        return Box::new(state.roster.agents.range(rest).map(|(agent_id, _)| agent_id));
     }
-    let known = only.iter().filter(|agent_id| state.roster.agents.contains_key(*agent_id));
-    known.map(|agent_id| agent_view(agent_id, state)).collect()
+    Box::new(only.range(rest).filter(|agent_id| state.roster.agents.contains_key(*agent_id)))
 }
 
 /// The view of one agent. An agent that is only in the roster has no state yet.

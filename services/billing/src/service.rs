@@ -43,6 +43,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
 use trunkline_runtime::owners::{Owners, addresses};
+use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
@@ -224,8 +225,9 @@ impl BillingService for BillingApi {
 
     async fn list_unpriced_work(
         &self,
-        _: Request<ListUnpricedWorkRequest>,
+        request: Request<ListUnpricedWorkRequest>,
     ) -> Result<Response<ListUnpricedWorkResponse>, Status> {
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
         caught_up(&self.view.lock())?;
         let unpriced = self.ask(|store, _| store.unpriced(None).map(Ok)).await?;
         let work = unpriced.all().map(|(company_id, month, unit, count)| UnpricedWork {
@@ -235,7 +237,10 @@ impl BillingService for BillingApi {
             work_count: count.work_count,
             measured_ms: count.measured_ms.0,
         });
-        Ok(Response::new(ListUnpricedWorkResponse { work: work.collect() }))
+        let key =
+            |it: &UnpricedWork| (it.company_id.clone(), TextKey(it.month.clone()), TextKey(it.unit.clone()));
+        let (work, next_page_token) = pager.sort(work, key);
+        Ok(Response::new(ListUnpricedWorkResponse { work, next_page_token }))
     }
 
     async fn list_suspended_work(

@@ -420,7 +420,7 @@ async fn a_contract_that_looks_back_prices_earlier_work_whenever_billing_reads_i
     world.call(1, 0, UsageUnit::TalkTime).await;
     let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     let unpriced = async || {
-        let answer = bills.list_unpriced_work(Request::new(ListUnpricedWorkRequest {})).await;
+        let answer = bills.list_unpriced_work(Request::new(ListUnpricedWorkRequest::default())).await;
         answer.map(|it| it.into_inner().work).unwrap_or_default()
     };
     while unpriced().await.len() < 2 {

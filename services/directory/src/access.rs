@@ -10,6 +10,7 @@ use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessService;
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
 use trunkline_runtime::keys::Keys;
+use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::session_token::{LIFE_MAX, PassKind, SessionToken};
 use trunkline_runtime::telemetry;
@@ -109,11 +110,16 @@ impl Access {
 impl AccessService for Access {
     async fn list_people(
         &self,
-        _: Request<pb::ListPeopleRequest>,
+        request: Request<pb::ListPeopleRequest>,
     ) -> Result<Response<pb::ListPeopleResponse>, Status> {
-        let people = self.read(|keys, now| keys.directory().people(now).cloned().collect::<Vec<_>>()).await?;
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
+        let page = self.read(move |keys, now| {
+            let (page, token) = pager.page(keys.directory().people(now), |it| TextKey(it.login.clone()));
+            (page.into_iter().cloned().collect::<Vec<_>>(), token)
+        });
+        let (people, next_page_token) = page.await?;
         let people = people.iter().map(|it| self.person_view(it)).collect();
-        Ok(Response::new(pb::ListPeopleResponse { people }))
+        Ok(Response::new(pb::ListPeopleResponse { people, next_page_token }))
     }
 
     async fn add_person(
@@ -232,11 +238,16 @@ impl AccessService for Access {
 
     async fn list_api_keys(
         &self,
-        _: Request<pb::ListApiKeysRequest>,
+        request: Request<pb::ListApiKeysRequest>,
     ) -> Result<Response<pb::ListApiKeysResponse>, Status> {
-        let keys = self.read(|keys, now| keys.directory().api_keys(now).cloned().collect::<Vec<_>>()).await?;
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
+        let page = self.read(move |keys, now| {
+            let (page, token) = pager.page(keys.directory().api_keys(now), |it| TextKey(it.name.clone()));
+            (page.into_iter().cloned().collect::<Vec<_>>(), token)
+        });
+        let (keys, next_page_token) = page.await?;
         let keys = keys.iter().map(|it| self.key_view(it)).collect();
-        Ok(Response::new(pb::ListApiKeysResponse { keys }))
+        Ok(Response::new(pb::ListApiKeysResponse { keys, next_page_token }))
     }
 
     async fn add_api_key(

@@ -14,6 +14,7 @@ use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::approval_service_server::ApprovalService;
 use trunkline_proto::directory::v1::certification_service_server::CertificationService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::telemetry;
 
 use crate::document::excerpt;
@@ -109,21 +110,23 @@ impl ApprovalService for Api {
     ) -> Result<Response<pb::ListProposalsResponse>, Status> {
         let (company_id, now): (CompanyId, _) =
             (id(&request.get_ref().company_id)?, self.platform.clock.now());
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
         let listed = self.gate.inspect(move |state| {
             let company = state
                 .directory()
                 .last_company(&company_id, now)
                 .ok_or_else(|| unknown_company(&company_id))?;
             let mut ended_count = 0;
-            let shown =
-                state.directory().proposals().filter(|it| it.proposal.company_id == company_id).filter(
-                    |it| {
-                        ended_count += usize::from(it.decision.is_some());
-                        it.decision.is_none() || ended_count <= ENDED_COUNT_MAX
-                    },
-                );
+            let key = |it: &&ProposalRecord| it.proposal.proposal_id.to_string();
+            let ours = state.directory().proposals().filter(|it| it.proposal.company_id == company_id);
+            let shown = pager.resume(ours, key).filter(|it| {
+                ended_count += usize::from(it.decision.is_some());
+                !pager.whole() || it.decision.is_none() || ended_count <= ENDED_COUNT_MAX
+            });
+            let (page, next_page_token) = pager.cut(shown, key);
             Ok::<_, Status>(pb::ListProposalsResponse {
-                proposals: shown.map(|it| proposal_view(state, it)).collect(),
+                next_page_token,
+                proposals: page.into_iter().map(|it| proposal_view(state, it)).collect(),
                 scopes: company.approvals.iter().copied().map(approval_scope_number).collect(),
             })
         });
@@ -272,11 +275,13 @@ impl CertificationService for Api {
     ) -> Result<Response<pb::ListCertificationsResponse>, Status> {
         let (company_id, now): (CompanyId, _) =
             (id(&request.get_ref().company_id)?, self.platform.clock.now());
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
         let listed = self.gate.inspect(move |state| {
             let directory = state.directory();
             let company = directory.company(&company_id, now).ok_or_else(|| unknown_company(&company_id))?;
             let Some(exam) = &company.exam else { return Ok(pb::ListCertificationsResponse::default()) };
             let agents = directory.agents(now).filter(|it| directory.exam_concerns(it, company, now));
+            let (agents, next_page_token) = pager.page(agents, |it| it.agent_id.clone());
             let warnings =
                 directory.certification_warnings(&company_id, now).into_iter().map(|(queue_id, end)| {
                     pb::CertificationWarning {
@@ -288,7 +293,9 @@ impl CertificationService for Api {
                 exam_title: exam.title.clone(),
                 exam_version: exam.version,
                 required: !exam.voluntary,
+                next_page_token,
                 agents: agents
+                    .into_iter()
                     .map(|it| certification_view(directory, &company_id, &it.agent_id, now))
                     .collect(),
                 warnings: warnings.collect(),

@@ -4,6 +4,7 @@ mod change_set;
 pub(crate) mod history;
 mod import;
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use serde_json::Value;
@@ -18,6 +19,7 @@ use trunkline_proto::directory::v1::configuration_service_server::ConfigurationS
 use trunkline_runtime::audit::AUDITED;
 use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 use trunkline_runtime::telemetry;
 
 use crate::document::{company_of, fields, print};
@@ -30,8 +32,7 @@ use history::History;
 const EDIT_COUNT_MAX: usize = 20_000;
 const AGENT_COUNT_MAX: usize = 5_000;
 const REPLY_COUNT_MAX: usize = 200;
-const PAGE_SIZE_DEFAULT: usize = 50;
-const PAGE_SIZE_MAX: usize = 200;
+const REVISION_PAGE_SIZES: PageSizes = PageSizes::new(50, 200);
 /// How many differences of each revision a list shows.
 const LISTED_DIFFERENCE_COUNT: usize = 5;
 /// How often a change set is planned again because another revision came between its plan and its append.
@@ -158,22 +159,24 @@ impl ConfigurationService for Api {
 
     async fn list_definitions(
         &self,
-        _: Request<pb::ListDefinitionsRequest>,
+        request: Request<pb::ListDefinitionsRequest>,
     ) -> Result<Response<pb::ListDefinitionsResponse>, Status> {
-        let listed = self.compute(|it| {
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
+        let listed = self.compute(move |it| {
             let all = definitions(&it.configuration(it.now)?).into_iter();
-            let definitions =
-                all.filter(|((kind, _), _)| *kind != DefinitionKind::ApiKey).map(|((kind, key), fact)| {
-                    pb::Definition {
-                        kind: kind.as_str().to_owned(),
-                        key,
-                        company_id: company_of(&fact).map(ToString::to_string).unwrap_or_default(),
-                        json: Value::Object(fields(&fact, it.zone())).to_string(),
-                    }
-                });
+            let shown = all.filter(|((kind, _), _)| *kind != DefinitionKind::ApiKey);
+            let (page, next_page_token) =
+                pager.page(shown, |((kind, key), _)| (*kind as u32, TextKey(key.clone())));
+            let definitions = page.into_iter().map(|((kind, key), fact)| pb::Definition {
+                kind: kind.as_str().to_owned(),
+                key,
+                company_id: company_of(&fact).map(ToString::to_string).unwrap_or_default(),
+                json: Value::Object(fields(&fact, it.zone())).to_string(),
+            });
             Ok(pb::ListDefinitionsResponse {
                 revision: it.directory.revision(),
                 definitions: definitions.collect(),
+                next_page_token,
             })
         });
         listed.await.map(Response::new)
@@ -215,26 +218,32 @@ impl ConfigurationService for Api {
         &self,
         request: Request<pb::ListRevisionsRequest>,
     ) -> Result<Response<pb::ListRevisionsResponse>, Status> {
-        let pb::ListRevisionsRequest { before_revision, page_size, kind, key } = request.into_inner();
-        let size = if page_size == 0 { PAGE_SIZE_DEFAULT } else { (page_size as usize).min(PAGE_SIZE_MAX) };
+        let pb::ListRevisionsRequest { before_revision, page_size, page_token, kind, key } =
+            request.into_inner();
+        let pager = Pager::new(page_size, &page_token, REVISION_PAGE_SIZES)?;
         let listed = self.compute(move |it| {
             let about = |it: &&history::Transition| {
                 kind.is_empty() || (it.subject.0.as_str() == kind && it.subject.1 == key)
             };
-            let mut records = it.history.records().filter(|record| {
+            let records = it.history.records().filter(|record| {
                 (before_revision == 0 || record.number < before_revision)
                     && (kind.is_empty() || record.transitions.iter().any(|it| about(&it)))
             });
-            let page = records.by_ref().take(size).map(|record| {
+            let (page, next_page_token) = pager.page(records, |record| Reverse(record.number));
+            let next_before_revision =
+                page.last().filter(|_| !next_page_token.is_empty()).map_or(0, |it| it.number);
+            let revisions = page.into_iter().map(|record| {
                 it.history.describe(
                     record,
                     record.transitions.iter().filter(about).take(LISTED_DIFFERENCE_COUNT),
                     it.zone(),
                 )
             });
-            let revisions: Vec<pb::Revision> = page.collect();
-            let next_before_revision = records.next().map_or(0, |record| record.number + 1);
-            Ok(pb::ListRevisionsResponse { revisions, next_before_revision })
+            Ok(pb::ListRevisionsResponse {
+                revisions: revisions.collect(),
+                next_before_revision,
+                next_page_token,
+            })
         });
         listed.await.map(Response::new)
     }

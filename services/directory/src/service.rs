@@ -21,6 +21,7 @@ use trunkline_proto::directory::v1::traffic_service_server::TrafficServiceServer
 use trunkline_runtime::audit::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime::config::within;
 use trunkline_runtime::grpc::{self, RejectionKind};
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::{lease, telemetry};
@@ -435,9 +436,11 @@ impl DirectoryService for Api {
 
     async fn list_planned_revisions(
         &self,
-        _: Request<pb::ListPlannedRevisionsRequest>,
+        request: Request<pb::ListPlannedRevisionsRequest>,
     ) -> Result<Response<pb::ListPlannedRevisionsResponse>, Status> {
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
         let planned = self.gate.ask(|answer| OwnerRequest::List { answer }).await?;
+        let (planned, next_page_token) = pager.page(planned, |it| it.effective_at);
         let revision = |it: core::Planned| pb::PlannedRevision {
             revision: it.revision,
             author: it.author,
@@ -445,7 +448,7 @@ impl DirectoryService for Api {
             changes: it.changes.into_iter().map(change).collect(),
         };
         let revisions = planned.into_iter().map(revision).collect();
-        Ok(Response::new(pb::ListPlannedRevisionsResponse { revisions }))
+        Ok(Response::new(pb::ListPlannedRevisionsResponse { revisions, next_page_token }))
     }
 
     async fn withdraw_revision(

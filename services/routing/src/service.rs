@@ -21,6 +21,7 @@ use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::host::cells;
 use trunkline_runtime::owners::{OTHER_CELL, not_owned, queues, selected_cell, with_cell_count};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use crate::watch::Watched;
 use crate::{views, watch};
@@ -196,13 +197,14 @@ async fn order(
 async fn list(
     owners: &[OwnerHandle],
     company_id: Option<CompanyId>,
+    pager: &Pager<String>,
 ) -> Result<pb::ListQueuesResponse, Status> {
     let mut listed = Vec::new();
     for owner in owners {
         let company_id = company_id.clone();
         listed.extend(owner.ask(|reply| QueueQuery::Queues(company_id, reply)).await?);
     }
-    Ok(pb::ListQueuesResponse { queues: queues::merge(listed) })
+    Ok(queues::page(pager, listed))
 }
 
 async fn explain(
@@ -335,9 +337,10 @@ impl RoutingService for RoutingApi {
         &self,
         request: Request<pb::ListQueuesRequest>,
     ) -> Result<Response<pb::ListQueuesResponse>, Status> {
-        let (pb::ListQueuesRequest { company_id }, owners) = self.open(request);
+        let (pb::ListQueuesRequest { company_id, page_size, page_token }, owners) = self.open(request);
+        let pager = Pager::new(page_size, &page_token, PageSizes::WHOLE)?;
         let company_id = if company_id.is_empty() { None } else { Some(id(&company_id)?) };
-        self.answer(list(&owners, company_id).await)
+        self.answer(list(&owners, company_id, &pager).await)
     }
 
     type WatchQueuesStream = Pin<Box<dyn Stream<Item = Result<pb::WatchQueuesResponse, Status>> + Send>>;

@@ -136,7 +136,7 @@ async fn ask(address: &str, began: Instant, until: Instant) -> Result<IsolatedAn
 /// A read must be marked as stale, or be refused.
 async fn read(client: &mut AgentStateServiceClient<Channel>, address: &str) -> Result<(), Failure> {
     for stale_ok in [false, true] {
-        let answer = client.list_agents(api::ListAgentsRequest { stale_ok, agent_ids: Vec::new() }).await;
+        let answer = client.list_agents(api::ListAgentsRequest { stale_ok, ..Default::default() }).await;
         let good = match &answer {
             Ok(listed) => stale_ok && listed.get_ref().stale,
             Err(status) => !stale_ok && reason_of(status) == Some(NO_QUORUM),

@@ -42,9 +42,10 @@ pub use invoice::{
     Invoice, InvoiceError, invoice, invoice_of, measured_items, measured_items_of, month_at, running_invoice,
 };
 pub use issue::{
-    ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs, ItemComparisonError, LineCredit,
-    Payment, Problem, Refused, Settled, cancel, correction_cause, credit, credit_request_key, draft, issue,
-    issued_terms, mark_paid, month_again, pinned_terms, tariff_items_of_contact, unreproducible_lines,
+    ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs,
+    ItemComparisonError, LineCredit, Payment, Problem, Refused, Settled, cancel, correction_cause, credit,
+    credit_request_key, draft, issue, issued_terms, mark_paid, month_again, pinned_terms,
+    tariff_items_of_contact, unreproducible_lines,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};

@@ -238,7 +238,10 @@ impl<T: Rebase> Table<T> {
     }
 
     /// Adds every version to a digest. Keys are hashed whole: canonical bytes mask telephone numbers.
-    pub(super) fn hash_into(&self, hasher: &mut StateHasher) where T: Canonical {
+    pub(super) fn hash_into(&self, hasher: &mut StateHasher)
+    where
+        T: Canonical,
+    {
         hasher.number(self.by_key.len() as i128);
         for (key, versions) in &self.by_key {
             hasher.text(key).number(versions.counts.len() as i128);

@@ -6,7 +6,7 @@ use trunkline_model::contact::{ContactHistory, Origin};
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::facts::{AgentFact, ContactFact, Recorded, ReleaseOutcome};
 use trunkline_model::kernel::Saved;
-use trunkline_model::kernel::rows::{Order, Rows, RowsMut, between, read, write};
+use trunkline_model::kernel::rows::{Order, Rows, RowsMut, between, end_of, read, write};
 use trunkline_model::vocabulary::{
     AgentId, Channel, CompanyId, ContactId, Millis, QueueId, RatingScale, ThreadId, Timestamp,
 };
@@ -91,6 +91,23 @@ pub fn contact(rows: &dyn Rows, contact_id: &ContactId) -> Option<ContactSummary
 /// The key of a row in a list that is sorted by time.
 pub(crate) fn dated(list: &str, at: Timestamp, id: &str) -> String {
     format!("{list}/{:020}/{id}", at.0.max(0))
+}
+
+/// At most `count_max` rows of a dated list that follow `after` in the given order.
+pub(crate) fn following<T: Saved>(
+    rows: &dyn Rows,
+    list: &str,
+    after: Option<&(Timestamp, String)>,
+    order: Order,
+    count_max: usize,
+) -> Vec<T> {
+    let (first, end) = (format!("{list}/"), end_of(&format!("{list}/")));
+    let (from, to) = match (after.map(|(at, id)| dated(list, *at, id)), order) {
+        (None, _) => (first, end),
+        (Some(after), Order::Ascending) => (after + "\0", end),
+        (Some(after), Order::Descending) => (first, after),
+    };
+    between(rows, &from, &to, order, count_max)
 }
 
 /// Calls `each` for the served contacts of a company or an agent that ended in a period, oldest first.

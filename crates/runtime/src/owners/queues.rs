@@ -16,6 +16,7 @@ use trunkline_proto::routing::v1::{
 
 use super::{CELL_COUNT_KEY, Owners, number, select_cell};
 use crate::grpc::MESSAGE_BYTES_MAX;
+use crate::paging::{Cursor, PageSizes, Pager};
 
 /// The most queues in one message of a merged stream.
 const QUEUE_COUNT_MAX: usize = 1_000;
@@ -37,6 +38,7 @@ impl QueueClient {
     /// # Errors
     /// When a cell has no owner: a partial list would look like empty queues.
     pub async fn list(&self, request: ListQueuesRequest) -> Result<ListQueuesResponse, Status> {
+        let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
         let request = &request;
         let of_cell = |cell: Cell| {
             self.owners.ask(Some(cell), self.time_max, move |channel, left| {
@@ -47,10 +49,13 @@ impl QueueClient {
         };
         let mut lists = vec![of_cell(Cell(0)).await?];
         lists.extend(try_join_all((1..self.owners.cell_count()).map(Cell).map(of_cell)).await?);
-        if lists.len() == 1 {
-            return Ok(lists.remove(0));
+        // Every cell has answered with its own page after the same cursor, so together they have the first rows of the list.
+        let more = lists.iter().any(|it| !it.next_page_token.is_empty());
+        let mut answer = page(&pager, lists.into_iter().flat_map(|it| it.queues));
+        if let Some(last) = answer.queues.last().filter(|_| more) {
+            answer.next_page_token = last.queue_id.to_token();
         }
-        Ok(ListQueuesResponse { queues: merge(lists.into_iter().flat_map(|it| it.queues)) })
+        Ok(answer)
     }
 
     /// The queues and their changes. The stream goes on when a cell changes its owner, with a complete list.
@@ -107,6 +112,12 @@ impl QueueClient {
 
 fn client(channel: Channel) -> RoutingServiceClient<Channel> {
     RoutingServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX)
+}
+
+/// One page of the queues of several cells.
+pub fn page(pager: &Pager<String>, queues: impl IntoIterator<Item = QueueView>) -> ListQueuesResponse {
+    let (queues, next_page_token) = pager.page(merge(queues), |it| it.queue_id.clone());
+    ListQueuesResponse { queues, next_page_token }
 }
 
 /// The queues by id. The queue of a company that has moved is in two cells while contacts still wait in the former one.

@@ -14,6 +14,7 @@ async fn poll(process: &Process, after: &str, from_ms: i64) -> Result<ListEvents
             after: after.to_owned(),
             from_ms,
             page_size: 2,
+            ..Default::default()
         };
         let answer = process.api.list_events(Request::new(request)).await.map(tonic::Response::into_inner);
         Some(answer).filter(|it| !it.as_ref().is_err_and(|it| it.code() == Code::Unavailable))

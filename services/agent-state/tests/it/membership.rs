@@ -408,7 +408,7 @@ async fn whoever_has_no_quorum_says_so_at_once_and_shows_what_it_knew_when_that_
     let (code, reason, _) = refused(voter.list_agents(api::ListAgentsRequest::default()).await);
     assert_eq!((code, reason.as_str()), (Code::Unavailable, "NO_QUORUM"));
     let shown = voter
-        .list_agents(api::ListAgentsRequest { stale_ok: true, agent_ids: Vec::new() })
+        .list_agents(api::ListAgentsRequest { stale_ok: true, ..Default::default() })
         .await
         .unwrap()
         .into_inner();
@@ -423,7 +423,7 @@ async fn whoever_has_no_quorum_says_so_at_once_and_shows_what_it_knew_when_that_
     let refusal = voter.list_agents(api::ListAgentsRequest::default()).await.unwrap_err();
     assert_eq!(reason_of(&refusal), Some("NOT_LEADER"));
     let shown =
-        voter.list_agents(api::ListAgentsRequest { stale_ok: true, agent_ids: Vec::new() }).await.unwrap();
+        voter.list_agents(api::ListAgentsRequest { stale_ok: true, ..Default::default() }).await.unwrap();
     assert_eq!(shown.metadata().get(LEADER_KEY).unwrap().to_str().unwrap(), group.peers[again]);
     assert!(shown.into_inner().stale);
 

@@ -30,8 +30,7 @@ async fn a_minority_says_so_though_somebody_asks_its_leader_all_the_time() {
     }
     let mut reader = AgentStateServiceClient::new(channel(&group.peers[leader]));
     until("word that there is no quorum", async || {
-        let read =
-            reader.list_agents(api::ListAgentsRequest { stale_ok: false, agent_ids: Vec::new() }).await;
+        let read = reader.list_agents(api::ListAgentsRequest { stale_ok: false, ..Default::default() }).await;
         let answers = [read.map(drop), group.ask(leader).await, group.ask(others[0]).await];
         answers.iter().all(|it| it.as_ref().is_err_and(|it| reason_of(it) == NO_QUORUM)).then_some(())
     })
@@ -40,7 +39,7 @@ async fn a_minority_says_so_though_somebody_asks_its_leader_all_the_time() {
     for place in [leader, others[0]] {
         let mut client = AgentStateServiceClient::new(channel(&group.peers[place]));
         let listed = client
-            .list_agents(api::ListAgentsRequest { stale_ok: true, agent_ids: Vec::new() })
+            .list_agents(api::ListAgentsRequest { stale_ok: true, ..Default::default() })
             .await
             .unwrap()
             .into_inner();

@@ -66,6 +66,43 @@ async fn a_contact_s_facts_are_in_the_agents_log_exactly_once_also_after_restart
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn agents_are_listed_by_id_in_pages_and_only_those_that_are_named() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(&dir.path().join("log"));
+    let replica = Replica::start(dir.path(), log, Config::default(), 1_000).ready().await;
+    let mut three = roster(1);
+    let anna = three.agents[0].clone();
+    three.agents = ["agt_c", "agt_a", "agt_b"]
+        .map(|id| {
+            let mut agent = anna.clone();
+            id.clone_into(&mut agent.agent_id);
+            agent
+        })
+        .into();
+    replica.client.define_roster(three).await.unwrap();
+    for (named, page_size, page_token, listed, next) in [
+        ("", 0, "", "agt_a agt_b agt_c", ""),
+        ("", 2, "", "agt_a agt_b", "agt_b"),
+        ("", 2, "agt_b", "agt_c", ""),
+        ("agt_c agt_gone agt_a agt_c", 0, "", "agt_a agt_c", ""),
+        ("agt_c agt_a", 1, "agt_a", "agt_c", ""),
+        ("malformed", 0, "", "", ""),
+    ] {
+        let agent_ids = named.split_whitespace().map(str::to_owned).collect();
+        let request = api::ListAgentsRequest {
+            stale_ok: false,
+            agent_ids,
+            page_size,
+            page_token: page_token.to_owned(),
+        };
+        let answer = replica.client.list_agents(request).await.unwrap();
+        let ids: Vec<&str> = answer.agents.iter().map(|it| it.agent_id.as_str()).collect();
+        assert_eq!((ids.join(" ").as_str(), answer.next_page_token.as_str()), (listed, next), "{named}");
+    }
+    replica.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_lease_is_listed_with_its_fence_for_as_long_as_it_is_held() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(&dir.path().join("log"));

@@ -8,6 +8,7 @@ use trunkline_proto::agreements::v1::agreement_service_server::AgreementService;
 use trunkline_proto::agreements::v1::{ContractVersion, ListContractsRequest, ListContractsResponse};
 use trunkline_proto::convert::{priced_per, tariff};
 use trunkline_proto::directory::v1::Calendar;
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::issued::company;
 use super::{BillingApi, caught_up, refused};
@@ -18,7 +19,9 @@ impl AgreementService for BillingApi {
         &self,
         request: Request<ListContractsRequest>,
     ) -> Result<Response<ListContractsResponse>, Status> {
-        let company_id = company(&request.into_inner().company_id)?;
+        let request = request.into_inner();
+        let company_id = company(&request.company_id)?;
+        let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
         let view = self.view.lock();
         caught_up(&view)?;
         let terms = &view.terms;
@@ -33,6 +36,8 @@ impl AgreementService for BillingApi {
             tariff: tariff(&it.as_tariff()),
             priced_per: priced_per(it.priced_per),
         });
+        let (versions, next_page_token) =
+            pager.sort(versions, |it| (it.from_ms, it.contract_id.clone(), it.version));
         let surcharges =
             history.iter().filter_map(|(.., it)| it.tariff.as_ref()).flat_map(|it| &it.surcharges);
         let calendar_ids: BTreeSet<_> = surcharges.filter_map(|it| it.calendar_id.as_ref()).collect();
@@ -43,7 +48,8 @@ impl AgreementService for BillingApi {
                 ..Calendar::default()
             });
         Ok(Response::new(ListContractsResponse {
-            versions: versions.collect(),
+            versions,
+            next_page_token,
             calendars: calendars.collect(),
             time_zone: terms.time_zone().to_owned(),
         }))

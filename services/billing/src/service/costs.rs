@@ -5,11 +5,11 @@ use trunkline_billing_rules::{CostEntry, InvoiceError, name_costs};
 use trunkline_directory_rules::day_start;
 use trunkline_model::vocabulary::{Currency, Millis, Money};
 use trunkline_proto::billing::v1::{
-    CostEntry as Wanted, CostRecorded, ListCostsRequest, ListCostsResponse, RecordCostsRequest,
-    RecordCostsResponse,
+    CostEntry as Wanted, ListCostsRequest, ListCostsResponse, RecordCostsRequest, RecordCostsResponse,
 };
 use trunkline_proto::convert::recorded_cost;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::issued::company;
 use super::{BillingApi, caught_up, refused};
@@ -17,9 +17,7 @@ use crate::issued::{IssuerCommand, IssuerResult};
 
 /// Costs in one request, at most.
 const COST_COUNT_MAX: usize = 1_000;
-/// Costs in one answer, at most, and when no number is asked for.
-const PAGE_SIZE_MAX: usize = 10_000;
-const PAGE_SIZE: usize = 1_000;
+const PAGE_SIZES: PageSizes = PageSizes::new(1_000, 10_000);
 /// A cost is dated at noon of its day, which is the same day in every contract's zone.
 const NOON: Millis = Millis(12 * 3_600_000);
 
@@ -84,19 +82,7 @@ fn entry(it: &Wanted, zone: &str) -> Result<CostEntry, String> {
 
 pub(super) async fn list(bills: &BillingApi, request: ListCostsRequest) -> Result<ListCostsResponse, Status> {
     let company_id = company(&request.company_id)?;
-    let behind: Option<(i64, String)> = match request.page_token.as_str() {
-        "" => None,
-        text => {
-            let read = text.split_once('.').and_then(|(at, id)| Some((at.parse().ok()?, id.to_owned())));
-            let message = "page_token is not one that an answer gave";
-            let malformed = || status_of(RejectionKind::InvalidArgument, "MALFORMED_PAGE_TOKEN", message);
-            Some(read.ok_or_else(malformed)?)
-        }
-    };
-    let size = match request.page_size as usize {
-        0 => PAGE_SIZE,
-        size => size.min(PAGE_SIZE_MAX),
-    };
+    let pager = Pager::new(request.page_size, &request.page_token, PAGE_SIZES)?;
     let (month, from, to) = {
         let view = bills.view.lock();
         super::issued::at_issuer(&view)?;
@@ -115,12 +101,6 @@ pub(super) async fn list(bills: &BillingApi, request: ListCostsRequest) -> Resul
     let work = ledger.measured_in(&company_id, from, to).filter(|it| it.began_at >= from);
     let costs =
         work.filter_map(|it| Some(recorded_cost(&it.item_id, &company_id, it.cost.as_ref()?, it.began_at)));
-    let key = |it: &CostRecorded| (it.occurred_at_ms, it.item_id.clone());
-    let mut costs: Vec<CostRecorded> =
-        costs.filter(|it| behind.as_ref().is_none_or(|behind| key(it) > *behind)).collect();
-    costs.sort_by_key(key);
-    let more = costs.len() > size;
-    costs.truncate(size);
-    let last = costs.last().filter(|_| more).map(|it| format!("{}.{}", it.occurred_at_ms, it.item_id));
-    Ok(ListCostsResponse { costs, next_page_token: last.unwrap_or_default() })
+    let (costs, next_page_token) = pager.sort(costs, |it| (it.occurred_at_ms, it.item_id.clone()));
+    Ok(ListCostsResponse { costs, next_page_token })
 }

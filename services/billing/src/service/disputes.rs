@@ -10,6 +10,7 @@ use trunkline_proto::billing::v1::{
 };
 use trunkline_proto::convert::rated_items;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::issued::{company, invoice, read_back, refused};
 use super::{BillingApi, bad_id};
@@ -78,16 +79,21 @@ pub(super) async fn list(
         "" => None,
         text => Some(invoice(text)?),
     };
+    let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
     read_back(&bills.view.lock())?;
     let docs = bills.company_documents(&company_id).await?;
-    let disputes = docs.disputes.of_company(&company_id).rev();
-    let mut disputes: Vec<&Dispute> = disputes
-        .filter(|it| invoice_id.as_ref().is_none_or(|id| it.objection.target.invoice_id() == Some(id)))
-        .collect();
-    // Stable: within both groups they stay newest first.
-    disputes.sort_by_key(|it| it.state != DisputeState::Open);
+    let key = |it: &&Dispute| it.dispute_id.to_string();
+    let disputes = pager
+        .resume(docs.disputes.of_company(&company_id).rev(), key)
+        .filter(|it| invoice_id.as_ref().is_none_or(|id| it.objection.target.invoice_id() == Some(id)));
+    let (mut disputes, next_page_token) = pager.cut(disputes, key);
+    // Pages are by time alone: a dispute that is closed between two of them would otherwise be on both.
+    if pager.whole() {
+        // Stable: within both groups they stay newest first.
+        disputes.sort_by_key(|it| it.state != DisputeState::Open);
+    }
     let disputes = disputes.into_iter().map(|it| wire::Dispute { evidence: Vec::new(), ..shown(it) });
-    Ok(ListDisputesResponse { disputes: disputes.collect() })
+    Ok(ListDisputesResponse { disputes: disputes.collect(), next_page_token })
 }
 
 pub(super) async fn get(

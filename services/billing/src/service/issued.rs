@@ -15,6 +15,7 @@ use trunkline_proto::billing::v1::{
 };
 use trunkline_proto::convert::{vat_sums, work_parts};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::lines::{explained_lines, requested_language};
 use super::{BillingApi, bad_id, caught_up, refused as not_billable};
@@ -22,9 +23,7 @@ use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Pu
 use crate::store::CompanyDocuments;
 use crate::view::View;
 
-/// Documents in one answer, at most, and when no number is asked for.
-const PAGE_SIZE_MAX: usize = 1_000;
-const PAGE_SIZE: usize = 100;
+const PAGE_SIZES: PageSizes = PageSizes::new(100, 1_000);
 
 impl BillingApi {
     /// Sends a command to the issuer once billing has caught up; returns when the decision is durable.
@@ -249,14 +248,7 @@ pub(super) async fn list(
     request: ListInvoicesRequest,
 ) -> Result<ListInvoicesResponse, Status> {
     let company_id = company(&request.company_id)?;
-    let last = match request.page_token.as_str() {
-        "" => None,
-        text => Some(invoice(text)?),
-    };
-    let size = match request.page_size as usize {
-        0 => PAGE_SIZE,
-        size => size.min(PAGE_SIZE_MAX),
-    };
+    let pager = Pager::new(request.page_size, &request.page_token, PAGE_SIZES)?;
     {
         let view = bills.view.lock();
         read_back(&view)?;
@@ -265,19 +257,11 @@ pub(super) async fn list(
         }
     }
     let docs = bills.company_documents(&company_id).await?;
-    let mut documents = docs.documents.of_company(&company_id).rev().peekable();
-    if let Some(last) = last {
-        // The page starts after it; an id of another company gives an empty page.
-        documents.by_ref().find(|it| it.invoice_id == last);
-    }
-    let invoices: Vec<Invoice> = documents
-        .by_ref()
-        .take(size)
-        .map(|it| Invoice { lines: Vec::new(), ..answer(it, Language::English, bills.clock.now()) })
-        .collect();
-    let more = documents.peek().is_some();
-    let next_page_token = invoices.last().filter(|_| more).map(|it| it.invoice_id.clone());
-    Ok(ListInvoicesResponse { invoices, next_page_token: next_page_token.unwrap_or_default() })
+    let key = |it: &&Document| it.invoice_id.clone();
+    let documents = pager.resume(docs.documents.of_company(&company_id).rev(), key);
+    let (documents, next_page_token) = pager.cut(documents, key);
+    let summary = |it| Invoice { lines: Vec::new(), ..answer(it, Language::English, bills.clock.now()) };
+    Ok(ListInvoicesResponse { invoices: documents.into_iter().map(summary).collect(), next_page_token })
 }
 
 pub(super) async fn get(

@@ -16,6 +16,7 @@ use trunkline_proto::billing::v1::{
 };
 use trunkline_proto::convert::counted_span;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{BillingApi, bad_id, refused};
 
@@ -61,31 +62,9 @@ impl Pages {
     }
 }
 
-/// The last item of a page: a piece of work with several prices has an item for each, with the same id.
-struct Token {
-    at_ms: i64,
-    item_id: String,
-    /// How many items with this time and id were on the pages so far.
-    nth: usize,
-}
-
-impl Token {
-    fn read(text: &str) -> Result<Option<Self>, Status> {
-        if text.is_empty() {
-            return Ok(None);
-        }
-        let mut parts = text.splitn(3, '.');
-        let mut read = || {
-            let at_ms = parts.next()?.parse().ok()?;
-            let nth = parts.next()?.parse().ok()?;
-            Some(Self { at_ms, nth, item_id: parts.next().filter(|it| it.starts_with("itm_"))?.to_owned() })
-        };
-        read().map(Some).ok_or_else(|| {
-            let message = "page_token is not one that an answer gave";
-            status_of(RejectionKind::InvalidArgument, "MALFORMED_PAGE_TOKEN", message)
-        })
-    }
-}
+/// An item's time, its number among the items with that time and id, and its id. A piece of work with several prices has an
+/// item for each, all with the same id.
+type ItemKey = (i64, usize, String);
 
 fn key(item: &RatedItem) -> (i64, &str) {
     (item.occurred_at_ms, &item.item_id)
@@ -101,9 +80,10 @@ pub(super) async fn list(
         "" => None,
         text => Some(ContactId::parse(text).map_err(|error| bad_id(&error))?),
     };
-    let token = Token::read(&request.page_token)?;
+    let pager =
+        Pager::new(request.page_size, &request.page_token, PageSizes::new(PAGE_SIZE_MAX, PAGE_SIZE_MAX))?;
     let of = ListRatedItemsRequest { page_size: 0, page_token: String::new(), ..request.clone() };
-    let items = match bills.pages.find(&of, &source).filter(|_| token.is_some()) {
+    let items = match bills.pages.find(&of, &source).filter(|_| pager.after().is_some()) {
         Some(items) => items,
         None => {
             let (present, filter) = (bills.present(&company_id, &request.month)?, of.clone());
@@ -126,7 +106,7 @@ pub(super) async fn list(
             Arc::new(items.await?)
         }
     };
-    let answer = page(&items, &request, token)?;
+    let answer = page(&items, &request, &pager)?;
     let more = !answer.next_page_token.is_empty();
     bills.pages.keep(more.then(|| Listed { of, source, at: Instant::now(), items }));
     Ok(answer)
@@ -165,7 +145,7 @@ fn unreproducible(
 fn page(
     items: &[RatedItem],
     request: &ListRatedItemsRequest,
-    token: Option<Token>,
+    pager: &Pager<ItemKey>,
 ) -> Result<ListRatedItemsResponse, Status> {
     let total = items.len();
     if request.page_size == 0 && total > PAGE_SIZE_MAX {
@@ -174,25 +154,16 @@ fn page(
         );
         return Err(status_of(RejectionKind::InvalidArgument, "TOO_MANY_ITEMS", message));
     }
-    let size = match request.page_size as usize {
-        0 => PAGE_SIZE_MAX,
-        size => size.min(PAGE_SIZE_MAX),
-    };
-    let from = token.map_or(0, |last| {
-        let before = (last.at_ms, last.item_id.as_str());
-        let first = items.partition_point(|it| key(it) < before);
-        items.partition_point(|it| key(it) <= before).min(first + last.nth)
+    let first = |of: (i64, &str)| items.partition_point(|it| key(it) < of);
+    let from = pager.after().map_or(0, |(at_ms, nth, item_id)| {
+        let last = (*at_ms, item_id.as_str());
+        items.partition_point(|it| key(it) <= last).min(first(last).saturating_add(*nth))
     });
-    let to = total.min(from + size);
-    let next_page_token = items[from..to].last().filter(|_| to < total).map(|last| {
-        let nth = to - items.partition_point(|it| key(it) < key(last));
-        format!("{}.{nth}.{}", last.occurred_at_ms, last.item_id)
+    let (page, next_page_token) = pager.cut(items.iter().enumerate().skip(from), |(index, it)| {
+        (it.occurred_at_ms, index + 1 - first(key(it)), it.item_id.clone())
     });
-    Ok(ListRatedItemsResponse {
-        items: items[from..to].to_vec(),
-        next_page_token: next_page_token.unwrap_or_default(),
-        total_count: total as u64,
-    })
+    let items = page.into_iter().map(|(_, it)| it.clone()).collect();
+    Ok(ListRatedItemsResponse { items, next_page_token, total_count: total as u64 })
 }
 
 /// The items of a month, by time, then by id; of the line, contact and piece of work that the request names.

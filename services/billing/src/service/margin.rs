@@ -72,8 +72,11 @@ async fn bonuses(bills: &BillingApi, company_id: &CompanyId, month: String) -> R
             continue;
         }
         let ask = |channel, _| {
-            let mut request =
-                Request::new(ListBonusesRequest { month: month.clone(), company_id: company_id.to_string() });
+            let mut request = Request::new(ListBonusesRequest {
+                month: month.clone(),
+                company_id: company_id.to_string(),
+                ..Default::default()
+            });
             select_cell(&mut request, cell);
             async move { KpiServiceClient::new(channel).list_bonuses(request).await }
         };

@@ -10,14 +10,13 @@ use trunkline_proto::billing::v1::{
     SuspendedWork,
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{BillingApi, bad_id, caught_up, refused as not_billable};
 use crate::release::Releasing;
 use crate::store::{Place, Waiting};
 
-/// Pieces of work in one answer, at most, and when no number is asked for.
-const PAGE_SIZE_MAX: usize = 1_000;
-const PAGE_SIZE: usize = 100;
+const PAGE_SIZES: PageSizes = PageSizes::new(100, 1_000);
 
 fn refused(refusal: &ReleaseRejection) -> Status {
     let (kind, reason) = match refusal {
@@ -37,6 +36,7 @@ pub(super) async fn list(
     request: ListSuspendedWorkRequest,
 ) -> Result<ListSuspendedWorkResponse, Status> {
     let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
+    let pager = Pager::<Place>::new(request.page_size, &request.page_token, PAGE_SIZES)?;
     let (after, to) = {
         let view = bills.view.lock();
         caught_up(&view)?;
@@ -52,36 +52,13 @@ pub(super) async fn list(
                 month.bounds(zone).ok_or_else(|| not_billable(&unknown()))?
             }
         };
-        (place(&request.page_token)?.unwrap_or((from, String::new())), to)
+        (pager.after().cloned().unwrap_or((from, String::new())), to)
     };
-    let size = match request.page_size as usize {
-        0 => PAGE_SIZE,
-        size => size.min(PAGE_SIZE_MAX),
-    };
-    let mut found =
-        bills.ask(move |store, _| store.waiting(&company_id, &after, false, size + 1).map(Ok)).await?;
-    found.retain(|it| it.work.ended_at < to);
-    let more = found.len() > size;
-    found.truncate(size);
-    let last = found.last().filter(|_| more).map(Waiting::place);
-    Ok(ListSuspendedWorkResponse {
-        work: found.iter().map(shown).collect(),
-        next_page_token: last.map(|(at, item_id)| format!("{}.{item_id}", at.0)).unwrap_or_default(),
-    })
-}
-
-fn place(token: &str) -> Result<Option<Place>, Status> {
-    if token.is_empty() {
-        return Ok(None);
-    }
-    let read = || {
-        let (at, item_id) = token.split_once('.')?;
-        Some((Timestamp(at.parse().ok()?), ItemId::parse(item_id).ok()?.to_string()))
-    };
-    read().map(Some).ok_or_else(|| {
-        let message = "page_token is not one that an answer gave";
-        status_of(RejectionKind::InvalidArgument, "MALFORMED_PAGE_TOKEN", message)
-    })
+    let count = pager.read_count();
+    let found = bills.ask(move |store, _| store.waiting(&company_id, &after, false, count).map(Ok)).await?;
+    let (found, next_page_token) =
+        pager.cut(found.into_iter().filter(|it| it.work.ended_at < to), Waiting::place);
+    Ok(ListSuspendedWorkResponse { work: found.iter().map(shown).collect(), next_page_token })
 }
 
 fn shown(it: &Waiting) -> SuspendedWork {

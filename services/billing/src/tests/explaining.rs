@@ -196,7 +196,8 @@ async fn a_company_reads_every_version_of_its_own_contract() {
     let (mut world, owned, bills) = month(dir.path()).await;
     let other = company(UsageUnit::WorkTime);
     let versions = async |company_id: &CompanyId| {
-        let request = Request::new(ListContractsRequest { company_id: company_id.to_string() });
+        let request =
+            Request::new(ListContractsRequest { company_id: company_id.to_string(), ..Default::default() });
         bills.list_contracts(request).await.map(|it| it.into_inner().versions)
     };
     assert_eq!(versions(&other).await.unwrap_err().code(), Code::NotFound);

@@ -270,7 +270,11 @@ async fn documents_are_issued_shown_credited_and_disputed_through_the_service() 
     let asked = GetDisputeRequest { company_id: company_id.clone(), dispute_id: opened.dispute_id };
     let read = bills.get_dispute(Request::new(asked)).await.unwrap().into_inner().dispute.unwrap();
     assert_eq!((&read, read.evidence.len()), (&answered, 1));
-    let list = ListDisputesRequest { company_id: company_id.clone(), invoice_id: String::new() };
+    let list = ListDisputesRequest {
+        company_id: company_id.clone(),
+        invoice_id: String::new(),
+        ..Default::default()
+    };
     assert_eq!(bills.list_disputes(Request::new(list)).await.unwrap().into_inner().disputes.len(), 1);
 
     // Nothing is left, and so the month can be issued again.

@@ -17,7 +17,7 @@ async fn follow(
     loop {
         standby.step().await.unwrap();
         let items = view.lock().store.totals().unwrap().item_count;
-        let unpriced = bills.list_unpriced_work(Request::new(ListUnpricedWorkRequest {})).await;
+        let unpriced = bills.list_unpriced_work(Request::new(ListUnpricedWorkRequest::default())).await;
         if items == item_count && unpriced.is_ok_and(|it| it.get_ref().work.len() == unpriced_count) {
             return;
         }

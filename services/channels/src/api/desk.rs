@@ -12,6 +12,7 @@ use trunkline_model::vocabulary::{
 use trunkline_proto::channels::v1 as api;
 use trunkline_proto::channels::v1::desk_service_server::DeskService;
 use trunkline_proto::convert::case_status;
+use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
 use super::threads::NOTE_LEN_MAX;
 use super::views::{self, Audience, Download};
@@ -316,7 +317,10 @@ impl DeskService for ChannelsApi {
             .collect()
         });
         replies.sort_by(|one, other| one.title.cmp(&other.title));
-        Ok(Response::new(api::ListCannedRepliesResponse { replies }))
+        let pager = Pager::new(it.page_size, &it.page_token, PageSizes::WHOLE)?;
+        let (replies, next_page_token) =
+            pager.page(replies, |it| (TextKey(it.title.clone()), it.canned_reply_id.clone()));
+        Ok(Response::new(api::ListCannedRepliesResponse { replies, next_page_token }))
     }
 
     async fn get_timeline(

@@ -8,6 +8,7 @@ use trunkline_proto::channels::v1 as api;
 use trunkline_proto::channels::v1::thread_service_server::ThreadService;
 use trunkline_proto::convert::{case_status, delivery_status};
 use trunkline_runtime::guard::may_ask_about;
+use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
 use super::views::{self, Audience, Download};
 use super::{ChannelsApi, check_content, id, invalid, optional_id, text};
@@ -17,8 +18,7 @@ use crate::port::{Port, refused};
 
 /// The longest note or summary, in characters.
 pub(super) const NOTE_LEN_MAX: usize = 10_000;
-/// The most cases of one response.
-const CASE_COUNT_MAX: usize = 100;
+const CASE_PAGE_SIZES: PageSizes = PageSizes::new(100, 100);
 /// How many cases one request looks through for a status.
 const CASE_SCAN_MAX: usize = 100_000;
 
@@ -255,26 +255,26 @@ impl ThreadService for ChannelsApi {
     ) -> Result<Response<api::ListCasesResponse>, Status> {
         let it = request.get_ref();
         let (port, company_id) = self.company(&request, &it.company_id)?;
-        let (status, before) = (
-            case_status(it.status),
-            if it.before_case_number == 0 { u64::MAX } else { it.before_case_number },
-        );
-        let records = port.read(|index| {
-            let mut records = index.cases(
-                &company_id,
-                before,
-                if status.is_some() { CASE_SCAN_MAX } else { 10 * CASE_COUNT_MAX },
-            );
-            records.retain(|case| status.is_none_or(|status| status == case.status));
-            let kept = records
+        let pager = Pager::new(it.page_size, &it.page_token, CASE_PAGE_SIZES)?;
+        let status = case_status(it.status);
+        let before = if it.before_case_number == 0 { u64::MAX } else { it.before_case_number };
+        let before = before.min(pager.after().copied().unwrap_or(u64::MAX));
+        let scan_count = if status.is_some() { CASE_SCAN_MAX } else { 10 * CASE_PAGE_SIZES.max };
+        let (records, next_page_token) = port.read(|index| {
+            let scanned = index.cases(&company_id, before, scan_count);
+            // A scan that ends at its limit goes on with the next page, however few cases it has found.
+            let stopped_at = scanned.get(scan_count - 1).map(|case| case.case_number.to_token());
+            let kept = scanned
                 .into_iter()
+                .filter(|case| status.is_none_or(|status| status == case.status))
                 .filter(|case| index.thread(&case.thread_id).is_some_and(|thread| !thread.erased));
-            kept.take(CASE_COUNT_MAX).collect::<Vec<_>>()
+            let (page, token) = pager.cut(kept, |case| case.case_number);
+            (page, stopped_at.filter(|_| token.is_empty()).unwrap_or(token))
         })?;
         let mut cases = Vec::new();
         for record in &records {
             cases.push(views::case(&port, record).await?);
         }
-        Ok(Response::new(api::ListCasesResponse { cases }))
+        Ok(Response::new(api::ListCasesResponse { cases, next_page_token }))
     }
 }

@@ -65,7 +65,7 @@ async fn staffed(port: &Port, inbox: &Inbox) -> Result<bool, Status> {
     if agent_ids.is_empty() {
         return Ok(false);
     }
-    let request = ListAgentsRequest { stale_ok: true, agent_ids };
+    let request = ListAgentsRequest { stale_ok: true, agent_ids, ..Default::default() };
     let agents = Box::pin(port.context().agent_state.list_agents(request)).await?.agents;
     let away = [AgentActivity::Unspecified, AgentActivity::SignedOut, AgentActivity::NotReady];
     Ok(agents.iter().any(|agent| !agent.lost && !away.contains(&agent.activity())))

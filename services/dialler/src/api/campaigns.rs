@@ -8,7 +8,8 @@ use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::convert::campaigns as convert;
 use trunkline_proto::dialler::v1 as api;
 use trunkline_proto::dialler::v1::campaign_service_server::CampaignService;
-use trunkline_runtime::owners::not_owned;
+use trunkline_runtime::owners::{not_owned, selected_cell};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::DiallerApi;
 use crate::port::Port;
@@ -64,19 +65,27 @@ fn view(
 impl CampaignService for DiallerApi {
     async fn list_all_campaigns(
         &self,
-        _: Request<api::ListAllCampaignsRequest>,
+        request: Request<api::ListAllCampaignsRequest>,
     ) -> Result<Response<api::ListAllCampaignsResponse>, Status> {
         if !self.context.directory_health.is_ready() {
             return Err(not_owned());
         }
-        let campaigns: Result<Vec<_>, Status> = self.context.with_directory(|directory, now| {
-            let all = directory.campaigns(now);
-            all.map(|(company, it)| {
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
+        // The gateway asks for each cell in turn, and joins the answers.
+        let cell = selected_cell(&request);
+        self.context.with_directory(|directory, now| {
+            let all =
+                directory.campaigns(now).filter(|(company, _)| cell.is_none_or(|cell| cell == company.cell));
+            let (page, next_page_token) =
+                pager.sort(all, |(company, it)| (company.company_id.to_string(), it.campaign_id.to_string()));
+            let views = page.into_iter().map(|(company, it)| {
                 view(self.cells.port(company.cell).ok().as_ref(), &company.company_id, it, 0)
-            })
-            .collect()
-        });
-        Ok(Response::new(api::ListAllCampaignsResponse { campaigns: campaigns? }))
+            });
+            Ok(Response::new(api::ListAllCampaignsResponse {
+                campaigns: views.collect::<Result<_, _>>()?,
+                next_page_token,
+            }))
+        })
     }
 
     async fn list_campaigns(

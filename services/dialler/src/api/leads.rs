@@ -5,6 +5,7 @@ use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Rejection};
 use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, PhoneNumber, Timestamp};
 use trunkline_proto::dialler::v1 as api;
 use trunkline_proto::dialler::v1::lead_service_server::LeadService;
+use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
 use super::explain::{explain, suppression_view};
 use super::{DiallerApi, id, invalid};
@@ -15,7 +16,7 @@ const SUPPRESSED_COUNT_MAX: usize = 1_000;
 const REGISTRY_PART_LEN_MAX: usize = 10_000;
 /// The numbers of one command. Ticks run between commands.
 const COMMAND_LEN_MAX: usize = 200;
-const PAGE_LEN: usize = 200;
+const PAGE_SIZES: PageSizes = PageSizes::new(200, 1_000);
 const TEXT_LEN_MAX: usize = 200;
 /// The year 3000.
 const TIME_MS_MAX: i64 = 32_503_680_000_000;
@@ -150,11 +151,10 @@ impl LeadService for DiallerApi {
     ) -> Result<Response<api::ListSuppressionsResponse>, Status> {
         let it = request.into_inner();
         let (port, company_id) = self.company(&it.company_id)?;
-        if it.page_token.len() > TEXT_LEN_MAX || !it.page_token.bytes().all(|it| it.is_ascii_hexdigit()) {
-            return Err(invalid("MALFORMED_PAGE_TOKEN", "page_token is not one that an answer gave"));
-        }
-        let page = port.read(|index| index.suppressions(&company_id, &it.page_token, PAGE_LEN))?;
-        let next_page_token = page.get(PAGE_LEN - 1).map(|it| it.number_digest.clone()).unwrap_or_default();
+        let pager = Pager::<NumberDigest>::new(it.page_size, &it.page_token, PAGE_SIZES)?;
+        let after = pager.after().map_or("", |it| &it.0);
+        let rest = port.read(|index| index.suppressions(&company_id, after, pager.read_count()))?;
+        let (page, next_page_token) = pager.cut(rest, |it| NumberDigest(it.number_digest.clone()));
         let mut suppressions = Vec::new();
         for entry in page {
             suppressions.push(suppression_view(&port, entry).await?);
@@ -220,5 +220,19 @@ impl LeadService for DiallerApi {
             port.decide(move |it| it.load_registry(&company_id, &registry, dated_at, digests, last)).await?;
         }
         Ok(Response::new(api::LoadRegistryResponse {}))
+    }
+}
+
+/// The key of the do-not-call list.
+struct NumberDigest(String);
+
+impl Cursor for NumberDigest {
+    fn to_token(&self) -> String {
+        self.0.clone()
+    }
+
+    fn from_token(token: &str) -> Option<Self> {
+        (token.len() <= TEXT_LEN_MAX && token.bytes().all(|it| it.is_ascii_hexdigit()))
+            .then(|| Self(token.to_owned()))
     }
 }

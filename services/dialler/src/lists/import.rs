@@ -16,7 +16,7 @@ use trunkline_dialler_rules::list::{
 use trunkline_dialler_rules::{ListRecord, NewRow, hex};
 use trunkline_model::facts::InboxKind;
 use trunkline_model::facts::campaigns::{Campaign, RowFate};
-use trunkline_model::vocabulary::{CampaignId, CompanyId, ListId};
+use trunkline_model::vocabulary::{CampaignId, CompanyId, ListId, Timestamp};
 use trunkline_proto::dialler::v1 as pb;
 use trunkline_replay::table::stream::NumberedRow;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -42,7 +42,11 @@ pub(super) struct Imports {
 
 impl Imports {
     /// The lists of a campaign, newest first.
-    pub fn lists(&self, port: &Port, campaign_id: &CampaignId) -> Result<Vec<pb::LeadList>, Status> {
+    pub fn lists(
+        &self,
+        port: &Port,
+        campaign_id: &CampaignId,
+    ) -> Result<Vec<(Timestamp, pb::LeadList)>, Status> {
         // Before the store, so that an import that ends meanwhile is in one of the two.
         let mut own = self.files.lock().clone();
         own.retain(|_, (of, _)| of == campaign_id);
@@ -53,10 +57,10 @@ impl Imports {
                 own.remove(&list.list_id).filter(|_| list.imported_at.or(list.withdrawn_at).is_none());
             let ListRecord { taken_count, merged_count, refused_count, .. } = *list;
             let progress = |(_, it)| pb::LeadList { taken_count, merged_count, refused_count, ..it };
-            lists.push(import.map_or_else(|| shown(list), progress));
+            lists.push((list.opened_at, import.map_or_else(|| shown(list), progress)));
         }
-        lists.extend(own.into_values().map(|(_, it)| it));
-        lists.reverse();
+        // An import that has stored nothing yet counts as the newest.
+        lists.extend(own.into_values().map(|(_, it)| (Timestamp(i64::MAX), it)));
         Ok(lists)
     }
 

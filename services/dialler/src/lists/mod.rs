@@ -6,6 +6,7 @@ mod import;
 mod results;
 mod uploads;
 
+use std::cmp::Reverse;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,14 +21,14 @@ use trunkline_model::vocabulary::{CampaignId, ListId};
 use trunkline_proto::dialler::v1 as pb;
 use trunkline_proto::dialler::v1::lead_list_service_server::LeadListService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use self::import::Imports;
 use self::uploads::Uploads;
 use crate::api::{DiallerApi, id, invalid};
 use crate::port::Port;
 
-/// The most lists in an answer.
-const LIST_COUNT_MAX: usize = 200;
+const PAGE_SIZES: PageSizes = PageSizes::new(200, 200);
 /// The rows of one read of the store.
 pub(crate) const READ_COUNT: usize = 1_000;
 const EXPIRE_EVERY: Duration = Duration::from_secs(60);
@@ -133,9 +134,12 @@ impl LeadListService for ListApi {
     ) -> Result<Response<pb::ListLeadListsResponse>, Status> {
         let request = request.into_inner();
         let (port, _, campaign) = self.api.campaign(&request.company_id, &request.campaign_id)?;
-        let mut lists = self.imports.lists(&port, &campaign.campaign_id)?;
-        lists.truncate(LIST_COUNT_MAX);
-        Ok(Response::new(pb::ListLeadListsResponse { lists }))
+        let pager = Pager::new(request.page_size, &request.page_token, PAGE_SIZES)?;
+        let all = self.imports.lists(&port, &campaign.campaign_id)?;
+        let (page, next_page_token) =
+            pager.sort(all, |(opened_at, it)| Reverse((*opened_at, it.list_id.clone())));
+        let lists = page.into_iter().map(|(_, it)| it).collect();
+        Ok(Response::new(pb::ListLeadListsResponse { lists, next_page_token }))
     }
 
     async fn list_rows(

@@ -12,13 +12,13 @@ use trunkline_exports::{Column, Kind, Table, Value};
 use trunkline_model::facts::campaigns::{Campaign, RowFate};
 use trunkline_model::facts::decode_answers;
 use trunkline_proto::dialler::v1 as pb;
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::download::{Download, FilePart};
 use super::{READ_COUNT, blocking, invalid, zone_of};
 use crate::port::Port;
 
-/// The rows of an answer.
-const PAGE_ROW_COUNT: usize = 100;
+const PAGE_SIZES: PageSizes = PageSizes::new(100, 1_000);
 
 /// They follow the client's own columns. The answers of scripts follow them.
 const RESULT_COLUMNS: [Column; 13] = [
@@ -58,10 +58,12 @@ pub(super) async fn page(
     if fate.is_none() && !request.fate.is_empty() {
         return Err(invalid("UNKNOWN_FATE", "fate is taken, merged or refused"));
     }
-    let (reader, mut after) = (port.clone(), request.after_line_number.min(list.last_line_number));
+    let pager = Pager::new(request.page_size, &request.page_token, PAGE_SIZES)?;
+    let after = request.after_line_number.max(pager.after().copied().unwrap_or(0));
+    let (reader, mut after, count) = (port.clone(), after.min(list.last_line_number), pager.read_count());
     let found = blocking(move || {
         let mut found = Vec::new();
-        while found.len() <= PAGE_ROW_COUNT {
+        while found.len() < count {
             let rows = reader.read(|index| index.rows(&list.list_id, after + 1, READ_COUNT))?;
             let Some(last) = rows.last() else { break };
             after = last.line_number;
@@ -69,11 +71,12 @@ pub(super) async fn page(
         }
         Ok(found)
     });
-    let (found, mut rows) = (found.await?, Vec::new());
-    for row in found.iter().take(PAGE_ROW_COUNT) {
+    let (page, next_page_token) = pager.cut(found.await?, |it| it.line_number);
+    let mut rows = Vec::new();
+    for row in &page {
         rows.push(shown_row(row, port.cells(&row.sealed_cells).await?));
     }
-    Ok(pb::ListRowsResponse { rows, more: found.len() > PAGE_ROW_COUNT })
+    Ok(pb::ListRowsResponse { rows, more: !next_page_token.is_empty(), next_page_token })
 }
 
 pub(super) fn download(

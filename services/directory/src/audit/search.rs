@@ -8,12 +8,12 @@ use trunkline_proto::convert::action_audited;
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
 use super::register::Chunk;
 use super::{AuditDoor, CELL};
 
-const PAGE_SIZE_DEFAULT: usize = 100;
-const PAGE_SIZE_MAX: usize = 1_000;
+const PAGE_SIZES: PageSizes = PageSizes::new(100, 1_000);
 /// Chunks that one request reads. A search for something rare goes on with the next page.
 const CHUNKS_MAX: usize = 60;
 
@@ -55,18 +55,9 @@ pub(super) async fn list(
     door: &AuditDoor,
     request: ListAuditEntriesRequest,
 ) -> Result<ListAuditEntriesResponse, Status> {
-    let size = match request.page_size as usize {
-        0 => PAGE_SIZE_DEFAULT,
-        size => size.min(PAGE_SIZE_MAX),
-    };
+    let pager = Pager::new(request.page_size, &request.page_token, PAGE_SIZES)?;
     // A page holds what is before this number.
-    let mut before = match request.page_token.as_str() {
-        "" => u64::MAX,
-        token => token.parse().map_err(|_| {
-            let reason = "page_token is not one that an answer gave";
-            status_of(RejectionKind::InvalidArgument, "MALFORMED_PAGE_TOKEN", reason)
-        })?,
-    };
+    let (size, mut before) = (pager.size(), pager.after().copied().unwrap_or(u64::MAX));
     let wanted = AuditFilter::of(request)?;
     door.opened()?;
     let older = |before: u64| {
@@ -103,7 +94,7 @@ pub(super) async fn list(
 }
 
 fn page(entries: Vec<ActionAudited>, before: u64) -> ListAuditEntriesResponse {
-    let next_page_token = if before == 0 { String::new() } else { before.to_string() };
+    let next_page_token = if before == 0 { String::new() } else { before.to_token() };
     ListAuditEntriesResponse { entries: entries.iter().filter_map(action_audited).collect(), next_page_token }
 }
 

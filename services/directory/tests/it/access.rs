@@ -78,7 +78,7 @@ async fn a_person_of_the_portal_gets_a_password_by_a_link_that_counts_once() {
         let status = access.set_password(choose(&used.path, HASH)).await.unwrap_err();
         assert_eq!(grpc::reason_of(&status), Some("LINK_VOID"), "the password it was signed for is replaced");
     }
-    let people = access.list_people(pb::ListPeopleRequest {}).await.unwrap().into_inner().people;
+    let people = access.list_people(pb::ListPeopleRequest::default()).await.unwrap().into_inner().people;
     let protected: Vec<(&str, bool)> = people.iter().map(|it| (it.login.as_str(), it.protected)).collect();
     let expected =
         [("ada@northwind.example", false), ("bo@northwind.example", false), ("ines@aurora.example", true)];
@@ -177,7 +177,7 @@ async fn a_key_is_made_once_rotated_with_an_overlap_and_revoked() {
     assert_eq!(opened(&known, 50_000), [false, true]);
     assert_eq!(opened(&known, 100_000), [false, false], "the key ends");
     let names = |keys: Vec<pb::ApiKeyView>| keys.into_iter().map(|it| it.name).collect::<Vec<_>>();
-    let listed = access.list_api_keys(pb::ListApiKeysRequest {}).await.unwrap().into_inner().keys;
+    let listed = access.list_api_keys(pb::ListApiKeysRequest::default()).await.unwrap().into_inner().keys;
     assert_eq!(names(listed), ["aurora-portal", "reports"]);
     let plan = process.plan(GOOD).await;
     assert!(plan.changes.is_empty(), "a document leaves the key alone: {:?}", plan.changes);

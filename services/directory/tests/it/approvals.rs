@@ -15,7 +15,7 @@ fn with_keys(keys: &str) -> String {
 }
 
 async fn proposals(process: &Process) -> Vec<pb::ProposalView> {
-    let request = pb::ListProposalsRequest { company_id: "cmp_aurora".to_owned() };
+    let request = pb::ListProposalsRequest { company_id: "cmp_aurora".to_owned(), ..Default::default() };
     ApprovalServiceClient::new(grpc::channel(&process.address))
         .list_proposals(request)
         .await

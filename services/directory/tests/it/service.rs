@@ -153,7 +153,7 @@ async fn a_planned_revision_lets_others_pass_and_is_listed_replaced_and_withdraw
 
     let mut client = process.client.clone();
     let listed =
-        client.list_planned_revisions(pb::ListPlannedRevisionsRequest {}).await.unwrap().into_inner();
+        client.list_planned_revisions(pb::ListPlannedRevisionsRequest::default()).await.unwrap().into_inner();
     let planned = &listed.revisions[0];
     assert_eq!((listed.revisions.len(), planned.revision, planned.effective_at_ms), (1, 2, later.0));
     assert_eq!(told(&planned.changes), ["Changed queue que_aurora offer_timeout 15s → 25s"]);

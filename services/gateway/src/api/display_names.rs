@@ -12,6 +12,7 @@ use trunkline_proto::common::v1::Channel;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::reporting::v1::GetReportRequest;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use crate::Gateway;
 use crate::auth::principal::Principal;
@@ -47,16 +48,20 @@ pub(crate) async fn answer(
 }
 
 fn of_operator(gateway: &Gateway, request: &pb::ListNamesRequest) -> Result<pb::ListNamesResponse, Status> {
+    let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
     let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
     let directory = keys.directory();
-    let (names, wrap_up_codes) = to_wire(match request.agent_id.as_str() {
-        "" => directory.all_names(now),
-        agent_id => directory.names_for_agent(&AgentId::parse(agent_id).map_err(|_| not_found())?, now),
-    });
+    let (names, wrap_up_codes, next_page_token) = to_wire(
+        &pager,
+        match request.agent_id.as_str() {
+            "" => directory.all_names(now),
+            agent_id => directory.names_for_agent(&AgentId::parse(agent_id).map_err(|_| not_found())?, now),
+        },
+    );
     let reasons = directory.operator(now).into_iter().flat_map(|it| &it.not_ready_reasons);
     let reasons =
         reasons.map(|it| pb::NotReadyReasonName { reason: it.reason.clone(), limit_ms: it.limit_ms.0 });
-    Ok(pb::ListNamesResponse { names, wrap_up_codes, not_ready_reasons: reasons.collect() })
+    Ok(pb::ListNamesResponse { names, wrap_up_codes, not_ready_reasons: reasons.collect(), next_page_token })
 }
 
 async fn of_company(
@@ -69,13 +74,17 @@ async fn of_company(
     if gateway.keys.read().directory().last_company(&company_id, now).is_none() {
         return Err(not_found());
     }
-    let (names, wrap_up_codes) = to_wire(if visitor.caller.of_client() {
-        let served = gateway.serving_agents.of(gateway, visitor, &company_id, now).await?;
-        gateway.keys.read().directory().names_for_client(&company_id, &served, now)
-    } else {
-        gateway.keys.read().directory().names_about_company(&company_id, now)
-    });
-    Ok(pb::ListCompanyNamesResponse { names, wrap_up_codes })
+    let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
+    let (names, wrap_up_codes, next_page_token) = to_wire(
+        &pager,
+        if visitor.caller.of_client() {
+            let served = gateway.serving_agents.of(gateway, visitor, &company_id, now).await?;
+            gateway.keys.read().directory().names_for_client(&company_id, &served, now)
+        } else {
+            gateway.keys.read().directory().names_about_company(&company_id, now)
+        },
+    );
+    Ok(pb::ListCompanyNamesResponse { names, wrap_up_codes, next_page_token })
 }
 
 impl ServingAgents {
@@ -106,7 +115,12 @@ impl ServingAgents {
     }
 }
 
-fn to_wire(Names { names, wrap_up_codes }: Names) -> (Vec<pb::DisplayName>, Vec<pb::WrapUpCodeName>) {
+/// A page of the names, all wrap-up codes, and the token for the next page.
+fn to_wire(
+    pager: &Pager<String>,
+    Names { names, wrap_up_codes }: Names,
+) -> (Vec<pb::DisplayName>, Vec<pb::WrapUpCodeName>, String) {
+    let (names, next_page_token) = pager.sort(names, |it| it.id.clone());
     let names = names.into_iter().map(|it| {
         let (company_id, channel) =
             it.queue.map(|(id, channel)| (id.to_string(), Channel::from(channel))).unwrap_or_default();
@@ -118,7 +132,7 @@ fn to_wire(Names { names, wrap_up_codes }: Names) -> (Vec<pb::DisplayName>, Vec<
         meaning: it.meaning,
         removed: it.removed,
     });
-    (names.collect(), codes.collect())
+    (names.collect(), codes.collect(), next_page_token)
 }
 
 fn not_found() -> Status {

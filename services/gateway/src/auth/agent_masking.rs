@@ -27,10 +27,10 @@ pub(crate) fn cover(answer: &mut DynamicMessage, keys: &Keys, at: Timestamp) {
     });
 }
 
-/// Replaces numbers by their agents in a company's request.
+/// Replaces numbers by their agents in a company's request. The page token of a list of agents was covered like any other text.
 pub(crate) fn uncover(request: &mut DynamicMessage, keys: &Keys) {
     each_text(request, &mut |field, text| {
-        if field == "agent_id"
+        if matches!(field, "agent_id" | "page_token")
             && let Some(agent_id) = keys.agent_numbers().uncover(text)
         {
             *text = agent_id.to_string();
@@ -159,5 +159,21 @@ mod tests {
             DynamicMessage::deserialize(request, serde_json::json!({"agentId": "agt_no-2"})).unwrap();
         uncover(&mut request, &keys);
         assert_eq!(request.get_field_by_name("agent_id").unwrap().as_str(), Some("agt_anna"));
+    }
+
+    #[test]
+    fn a_company_pages_through_agents_by_their_numbers() {
+        let (keys, pool) = (keys(false), DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap());
+        let message = |name: &str, json: serde_json::Value| {
+            let descriptor =
+                pool.get_message_by_name(&format!("trunkline.directory.v1.ListCertifications{name}"));
+            DynamicMessage::deserialize(descriptor.unwrap(), json).unwrap()
+        };
+        let mut answer = message("Response", serde_json::json!({"nextPageToken": "agt_bert"}));
+        cover(&mut answer, &keys, Timestamp(1));
+        assert_eq!(answer.get_field_by_name("next_page_token").unwrap().as_str(), Some("agt_no-3"));
+        let mut request = message("Request", serde_json::json!({"pageToken": "agt_no-3"}));
+        uncover(&mut request, &keys);
+        assert_eq!(request.get_field_by_name("page_token").unwrap().as_str(), Some("agt_bert"));
     }
 }

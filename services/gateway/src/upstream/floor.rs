@@ -19,7 +19,7 @@ use crate::surface::Service;
 impl Upstreams {
     /// Every agent's state. Any voter may answer, so that the floor goes on without a leader.
     pub(crate) async fn agents(&self) -> Result<Vec<AgentView>, Status> {
-        let request = ListAgentsRequest { stale_ok: true, agent_ids: Vec::new() };
+        let request = ListAgentsRequest { stale_ok: true, ..Default::default() };
         Ok(self.agent_state.list_agents(request).await?.agents)
     }
 

@@ -14,7 +14,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::StreamExt;
-use futures::future::try_join_all;
 use futures::stream::BoxStream;
 use http::HeaderValue;
 use http::header::AUTHORIZATION;
@@ -186,8 +185,12 @@ impl Upstreams {
         self.name_command(&mut message);
         let path = format!("/{}/{}", route.rpc.parent_service().full_name(), route.rpc.name());
         let path = PathAndQuery::try_from(path).map_err(|error| Status::internal(error.to_string()))?;
-        let attempt_at = |path: &PathAndQuery, cell: Option<Cell>, channel: Channel, time_max: Duration| {
-            let mut request = Request::new(message.clone());
+        let send = |message: DynamicMessage,
+                    path: &PathAndQuery,
+                    cell: Option<Cell>,
+                    channel: Channel,
+                    time_max: Duration| {
+            let mut request = Request::new(message);
             request.set_timeout(time_max);
             if let Some(cell) = cell {
                 select_cell(&mut request, cell);
@@ -199,13 +202,15 @@ impl Upstreams {
             }
             unary(channel, request, path.clone(), DynamicCodec::decoding(route.rpc.output()))
         };
-        let attempt =
-            |cell: Option<Cell>, channel: Channel, left: Duration| attempt_at(&path, cell, channel, left);
+        let attempt = |cell: Option<Cell>, channel: Channel, left: Duration| {
+            send(message.clone(), &path, cell, channel, left)
+        };
         let call = Box::pin(async {
             let anywhere = |channel: Channel, left: Duration| attempt(None, channel, left);
             match route.service {
                 Service::Routing if route.rpc.name() == "ListQueues" => {
-                    let request = ListQueuesRequest { company_id: text(&message, "company_id") };
+                    let request: ListQueuesRequest =
+                        message.transcode_to().map_err(|error| Status::internal(error.to_string()))?;
                     dynamic(route.rpc.output(), &self.queue_client(traceparent, key)?.list(request).await?)
                 }
                 Service::Routing => {
@@ -215,19 +220,19 @@ impl Upstreams {
                 }
                 Service::Media if digital::is_shared(route) => {
                     let digital_path = digital::path(route).unwrap_or_else(|| path.clone());
-                    let at_channels =
-                        |channel: Channel, left: Duration| attempt_at(&digital_path, None, channel, left);
+                    let at_channels = |channel: Channel, left: Duration| {
+                        send(message.clone(), &digital_path, None, channel, left)
+                    };
                     Box::pin(self.ask_media_and_channels(route, &message, anywhere, at_channels)).await
                 }
                 Service::Dialler | Service::Quality if cells::spans_all(route, &message) => {
-                    let owners = self.owners(route.service)?;
-                    let in_cell = |cell: Cell| {
+                    let (owners, send, path) = (self.owners(route.service)?, &send, &path);
+                    let in_cell = |cell: Cell, request: DynamicMessage| {
                         owners.ask(Some(cell), time_max, move |channel, left| {
-                            attempt(Some(cell), channel, left)
+                            send(request.clone(), path, Some(cell), channel, left)
                         })
                     };
-                    let asking = (0..self.platform.log.cell_count()).map(Cell).map(in_cell);
-                    Ok(cells::join(route, try_join_all(asking).await?))
+                    cells::list(&message, self.platform.log.cell_count(), in_cell).await
                 }
                 _ if exports::reach(route) == Reach::All => {
                     Ok(exports::join(route, self.owners(route.service)?.ask_all(time_max, anywhere).await?))

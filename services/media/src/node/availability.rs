@@ -14,7 +14,8 @@ const ANSWER_TIME_MAX: Duration = Duration::from_secs(3);
 const INTERNAL_CALL: &str = "internal_call";
 
 pub(crate) async fn availability(client: &AgentStateClient, agent_id: &AgentId) -> Availability {
-    let request = ListAgentsRequest { stale_ok: false, agent_ids: vec![agent_id.to_string()] };
+    let request =
+        ListAgentsRequest { stale_ok: false, agent_ids: vec![agent_id.to_string()], ..Default::default() };
     let Ok(listed) = client.with_time_max(ANSWER_TIME_MAX).list_agents(request).await else {
         return Availability::Ready;
     };

@@ -8,6 +8,7 @@ use trunkline_proto::quality::v1 as api;
 use trunkline_proto::quality::v1::exam_service_server::ExamService;
 use trunkline_quality_rules::exams::{self, ExamRejection, ExamResult};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{QualityApi, id};
 use crate::exam_passes;
@@ -36,9 +37,12 @@ impl ExamService for QualityApi {
     ) -> Result<Response<api::ListExamsResponse>, Status> {
         let agent_id: AgentId = id(&request.get_ref().agent_id)?;
         let (port, context) = (self.0.of_agent(&agent_id)?, self.0.context().clone());
-        let exams = port.read(move |rows| {
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
+        let listed = port.read(move |rows| {
             context.with_directory(|directory, now| {
-                let views = exams::exams_of(directory, &agent_id, now).into_iter().map(|(company, exam)| {
+                let all = exams::exams_of(directory, &agent_id, now);
+                let (page, next_page_token) = pager.page(all, |(company, _)| company.company_id.to_string());
+                let views = page.into_iter().map(|(company, exam)| {
                     let last = exams::last_attempt(rows, &company.company_id, &agent_id);
                     let ended = last.as_ref().filter(|it| !it.running(now));
                     api::ExamView {
@@ -63,10 +67,10 @@ impl ExamService for QualityApi {
                         last_result: ended.map(|it| it.result.map(result_view).unwrap_or_default()),
                     }
                 });
-                views.collect::<Vec<_>>()
+                api::ListExamsResponse { exams: views.collect(), next_page_token }
             })
         });
-        Ok(Response::new(api::ListExamsResponse { exams: exams.await? }))
+        Ok(Response::new(listed.await?))
     }
 
     async fn begin_exam(

@@ -15,6 +15,7 @@ use trunkline_proto::quality::v1::speech_service_server::SpeechService;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, each_result, waiting};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::time_prefix;
+use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 use trunkline_speech::search::{QUERY_LEN_MAX, Query, QueryError};
 
 use super::worker::ANALYSIS_AGE_MAX;
@@ -82,15 +83,15 @@ impl SpeechService for SpeechApi {
                 invalid("MALFORMED_QUERY", format!("query: expected at most {QUERY_LEN_MAX} bytes"))
             }
         })?;
-        let (period, before) = (period(request.from_ms, request.to_ms)?, page_start(&request.page_token)?);
+        let period = period(request.from_ms, request.to_ms)?;
+        let pager = Pager::new(0, &request.page_token, PageSizes::new(PAGE_LEN, PAGE_LEN))?;
         let port = self.0.of_company(&company_id)?;
         let incomplete = !indexer::missing(&port, 1).await?.is_empty();
         let probe = query.probe(indexer::index_key(port.context(), &company_id).await?);
         let (index, searched) = (Arc::clone(&port.context().speech.index), company_id.clone());
-        let candidates = blocking(move || {
-            index.candidates(&searched, &probe, period, before.as_ref(), CANDIDATE_COUNT_MAX)
-        })
-        .await??;
+        let candidates =
+            blocking(move || index.candidates(&searched, &probe, period, pager.after(), CANDIDATE_COUNT_MAX))
+                .await??;
         let (mut hits, mut checked_count) = (Vec::new(), 0);
         while hits.len() < PAGE_LEN && checked_count < candidates.len() {
             let end = candidates.len().min(checked_count + PAGE_LEN - hits.len());
@@ -101,9 +102,7 @@ impl SpeechService for SpeechApi {
         }
         let more = checked_count < candidates.len() || checked_count == CANDIDATE_COUNT_MAX;
         let last = candidates[..checked_count].last().filter(|_| more);
-        let next_page_token = last
-            .map(|it| format!("{}.{}.{}", it.arrived_at_ms, it.recording, it.contact_id))
-            .unwrap_or_default();
+        let next_page_token = last.map(Cursor::to_token).unwrap_or_default();
         Ok(Response::new(api::SearchTranscriptsResponse { hits, next_page_token, incomplete }))
     }
 
@@ -203,21 +202,14 @@ fn period(from_ms: i64, to_ms: i64) -> Result<std::ops::Range<i64>, Status> {
     Ok(period)
 }
 
-fn page_start(token: &str) -> Result<Option<Candidate>, Status> {
-    let parsed = || {
-        let (arrived_at_ms, rest) = token.split_once('.')?;
-        let (recording, contact_id) = rest.split_once('.')?;
-        Some(Candidate {
-            arrived_at_ms: arrived_at_ms.parse().ok()?,
-            contact_id: contact_id.to_owned(),
-            recording: recording.parse().ok()?,
-        })
-    };
-    match parsed() {
-        None if !token.is_empty() => {
-            Err(invalid("MALFORMED_PAGE_TOKEN", "page_token is not one of a search".to_owned()))
-        }
-        start => Ok(start),
+impl Cursor for Candidate {
+    fn to_token(&self) -> String {
+        (self.arrived_at_ms, self.recording, self.contact_id.clone()).to_token()
+    }
+
+    fn from_token(token: &str) -> Option<Self> {
+        let (arrived_at_ms, recording, contact_id) = Cursor::from_token(token)?;
+        Some(Self { arrived_at_ms, contact_id, recording })
     }
 }
 

@@ -8,6 +8,7 @@ mod leads;
 mod threads;
 mod upkeep;
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
@@ -21,6 +22,7 @@ use trunkline_proto::reporting::v1::privacy_service_server::PrivacyService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::key_store::{ErasedContact, Erasure};
+use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
 use trunkline_runtime::platform::Platform;
 
 use self::address::Address;
@@ -33,8 +35,7 @@ use crate::story;
 /// Contacts in the response to a search, and on a page of an export.
 const FOUND_COUNT_MAX: usize = 100;
 const EXPORT_PAGE_LEN: usize = 50;
-/// Erasures in a list.
-const ERASURE_COUNT_MAX: usize = 1_000;
+const ERASURE_PAGE_SIZES: PageSizes = PageSizes::new(1_000, 1_000);
 /// Open contacts that a refusal names.
 const NAMED_COUNT_MAX: usize = 5;
 
@@ -279,16 +280,10 @@ impl PrivacyService for PrivacyApi {
         let request = request.into_inner();
         let (company, address) = (self.company(request.company_id).await?, Address::parse(&request.address)?);
         let Person { mut contacts, threads, leads } = self.person(&company, &address).await?;
-        // The token is the first contact of the page.
+        // Unlike a list's, this token names the first contact of its page.
         let first = match request.page_token.as_str() {
             "" => 0,
-            token => contacts.iter().position(|it| it.contact_id == token).ok_or_else(|| {
-                status_of(
-                    RejectionKind::InvalidArgument,
-                    "MALFORMED_PAGE_TOKEN",
-                    "page_token is not one that an answer gave",
-                )
-            })?,
+            token => contacts.iter().position(|it| it.contact_id == token).ok_or_else(malformed_token)?,
         };
         let mut page = api::ExportPersonalDataResponse {
             next_page_token: contacts
@@ -363,11 +358,15 @@ impl PrivacyService for PrivacyApi {
         &self,
         request: Request<api::ListErasuresRequest>,
     ) -> Result<Response<api::ListErasuresResponse>, Status> {
-        let company = self.company(request.into_inner().company_id).await?;
+        let request = request.into_inner();
+        let pager = Pager::new(request.page_size, &request.page_token, ERASURE_PAGE_SIZES)?;
+        let company = self.company(request.company_id).await?;
         let all = self.reports.keys.erasures();
         let ours = all.iter().rev().filter(|it| it.company_id == company.company_id.as_str());
+        let (page, next_page_token) = pager.page(ours, |it| Reverse(it.erasure_id.clone()));
         Ok(Response::new(api::ListErasuresResponse {
-            erasures: ours.take(ERASURE_COUNT_MAX).map(|it| erasure_answer(it)).collect(),
+            next_page_token,
+            erasures: page.into_iter().map(|it| erasure_answer(it)).collect(),
             encrypted: self.reports.keys.is_configured(),
             held: company.recordings_held,
             personal_day_count: company.personal_day_count,

@@ -12,13 +12,14 @@ use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Millis, QueueId, 
 use trunkline_proto::reporting::v1::{self as api, ColleaguePresence};
 use trunkline_reporting_rules::{Activity, Period, Quarter};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::Pager;
 
 use super::answers::record_answer;
 use super::desk::{not_at_desk, place};
 use super::live::serves;
 use super::report::{bad_period, optional};
 use super::timesheets::lines;
-use super::{PAGE_SIZE_MAX, ReportingApi, bad_id, unreadable};
+use super::{CALLBACK_PAGE_SIZES, ReportingApi, bad_id, unreadable};
 use crate::book::ReportState;
 use crate::store::ContactFilter;
 
@@ -102,12 +103,18 @@ impl ReportingApi {
         })
     }
 
-    pub(super) fn agent_callbacks(&self, agent_id: &str) -> Result<api::ListAgentCallbacksResponse, Status> {
+    pub(super) fn agent_callbacks(
+        &self,
+        request: &api::ListAgentCallbacksRequest,
+    ) -> Result<api::ListAgentCallbacksResponse, Status> {
+        let pager = Pager::new(request.page_size, &request.page_token, CALLBACK_PAGE_SIZES)?;
         let book = self.book.lock();
-        let agent_id = &self.known_agent(&book, agent_id)?.agent_id;
+        let agent_id = &self.known_agent(&book, &request.agent_id)?.agent_id;
         let promised = book.reporting.contacts.live().filter_map(|it| Some((it, it.promised.as_ref()?)));
-        let mut callbacks: Vec<api::Callback> = promised
-            .filter(|(_, it)| it.agent_id.as_ref() == Some(agent_id))
+        let own = promised.filter(|(_, it)| it.agent_id.as_ref() == Some(agent_id));
+        let (page, next_page_token) = pager.sort(own, |(record, it)| (it.due_at, record.contact_id.clone()));
+        let mut callbacks: Vec<api::Callback> = page
+            .into_iter()
             .map(|(record, it)| api::Callback {
                 contact: Some(record_answer(record, book.work_of(&record.contact_id))),
                 due_at_ms: it.due_at.0,
@@ -115,11 +122,9 @@ impl ReportingApi {
                 attempt_count: it.attempt_count,
             })
             .collect();
-        callbacks.sort_by_key(|it| it.due_at_ms);
-        callbacks.truncate(PAGE_SIZE_MAX);
         drop(book);
         self.show_callbacks(&mut callbacks);
-        Ok(api::ListAgentCallbacksResponse { callbacks })
+        Ok(api::ListAgentCallbacksResponse { callbacks, next_page_token })
     }
 
     pub(super) fn agent_day(&self, agent_id: &str) -> Result<api::GetAgentDayResponse, Status> {

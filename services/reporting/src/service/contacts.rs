@@ -1,28 +1,24 @@
 //! Pages of contacts and messages, from memory and store together.
 
+use std::cmp::Reverse;
+
 use tonic::Status;
 use trunkline_model::vocabulary::{ContactId, Timestamp};
 use trunkline_proto::reporting::v1::{
     ListContactsRequest, ListContactsResponse, ListVoicemailsRequest, ListVoicemailsResponse,
 };
 use trunkline_reporting_rules::{ContactRecord, LeftVoicemail};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::answers::{record_answer, voicemail_answer};
-use super::{PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, ReportingApi, read_token, unreadable};
+use super::{PAGE_SIZE_MAX, ReportingApi, unreadable};
 use crate::rows::StoredContact;
 use crate::store::ContactFilter;
 
-fn size_of(wanted: u32) -> usize {
-    match wanted as usize {
-        0 => PAGE_SIZE_DEFAULT,
-        size => size.min(PAGE_SIZE_MAX),
-    }
-}
+const PAGE_SIZES: PageSizes = PageSizes::new(100, PAGE_SIZE_MAX);
 
-/// The token of the page after a row, if there is one.
-fn token(last: Option<&(Timestamp, ContactId)>, more: bool) -> String {
-    last.filter(|_| more).map_or_else(String::new, |(at, contact_id)| format!("{}.{contact_id}", at.0))
-}
+/// Contacts and voicemails are listed newest first.
+type NewestFirst = Reverse<(Timestamp, ContactId)>;
 
 impl ReportingApi {
     pub(crate) fn contacts(&self, request: &ListContactsRequest) -> Result<ListContactsResponse, Status> {
@@ -35,8 +31,8 @@ impl ReportingApi {
         request: &ListContactsRequest,
         wanted: &ContactFilter,
     ) -> Result<ListContactsResponse, Status> {
-        let before = read_token(&request.page_token)?;
-        let size = size_of(request.page_size);
+        let pager = Pager::<NewestFirst>::new(request.page_size, &request.page_token, PAGE_SIZES)?;
+        let before = pager.after().map(|it| &it.0);
         let with_keys;
         let wanted = if wanted.caller.is_empty() {
             wanted
@@ -60,10 +56,8 @@ impl ReportingApi {
         };
         let mut total = here.len() as u64;
         let mut rows = here;
-        rows.retain(|(key, _)| before.as_ref().is_none_or(|before| key < before));
         if let Some(past) = &past {
-            // Fetch one extra row to learn whether there is another page.
-            let page = past.contacts(&company_id, wanted, before.as_ref(), size + 1);
+            let page = past.contacts(&company_id, wanted, before, pager.read_count());
             let page = page.map_err(|error| unreadable(&error))?;
             total += page.total;
             rows.extend(page.contacts.into_iter().map(|key| (key, None)));
@@ -71,11 +65,8 @@ impl ReportingApi {
         if let Some(queue_id) = request.queue_id.parse().ok().filter(|_| total == 0) {
             self.known_queue(&company_id, &queue_id)?;
         }
-        rows.sort_unstable_by(|(left, _), (right, _)| right.cmp(left));
-        let more = rows.len() > size;
-        rows.truncate(size);
+        let (rows, next_page_token) = pager.sort(rows, |(key, _)| Reverse(key.clone()));
         let mut contacts = Vec::with_capacity(rows.len());
-        let next_page_token = token(rows.last().map(|(key, _)| key), more);
         for ((_, contact_id), folder) in rows {
             let folder = match (folder, &past) {
                 (None, Some(past)) => past.folder(&contact_id).map_err(|error| unreadable(&error))?,
@@ -91,8 +82,8 @@ impl ReportingApi {
         &self,
         request: &ListVoicemailsRequest,
     ) -> Result<ListVoicemailsResponse, Status> {
-        let before = read_token(&request.page_token)?;
-        let size = size_of(request.page_size);
+        let pager = Pager::<NewestFirst>::new(request.page_size, &request.page_token, PAGE_SIZES)?;
+        let before = pager.after().map(|it| &it.0);
         let (past, company_id, mut records) = {
             let book = self.book.lock();
             let company_id = self.known_company(&book, &request.company_id)?;
@@ -103,24 +94,20 @@ impl ReportingApi {
             (past, company_id, here)
         };
         if let Some(past) = &past {
-            let page = past.voicemails(&company_id, before.as_ref(), size + 1);
+            let page = past.voicemails(&company_id, before, pager.read_count());
             records.extend(page.map_err(|error| unreadable(&error))?);
         }
         let left =
             |it: &ContactRecord| it.voicemail.as_ref().map(|left| (left.left_at, it.contact_id.clone()));
-        let mut rows: Vec<((Timestamp, ContactId), ContactRecord)> =
-            records.into_iter().filter_map(|it| Some((left(&it)?, it))).collect();
-        rows.retain(|(key, _)| before.as_ref().is_none_or(|before| key < before));
-        rows.sort_unstable_by(|(left, _), (right, _)| right.cmp(left));
-        let more = rows.len() > size;
-        rows.truncate(size);
+        let rows = records.into_iter().filter_map(|it| Some((left(&it)?, it)));
+        let (rows, next_page_token) = pager.sort(rows, |(key, _)| Reverse(key.clone()));
         let answer = |record: &ContactRecord| {
             let voicemail: &LeftVoicemail = record.voicemail.as_ref()?;
             self.show_voicemail(&company_id, record.arrived_at, voicemail_answer(record, voicemail))
         };
         Ok(ListVoicemailsResponse {
             voicemails: rows.iter().filter_map(|(_, record)| answer(record)).collect(),
-            next_page_token: token(rows.last().map(|(key, _)| key), more),
+            next_page_token,
         })
     }
 }

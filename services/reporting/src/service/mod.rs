@@ -23,7 +23,7 @@ use std::pin::Pin;
 
 use futures::Stream;
 use tonic::{Request, Response, Status};
-use trunkline_model::vocabulary::{CompanyId, ContactId, IdError, QueueId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, IdError, QueueId};
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingService;
 use trunkline_proto::reporting::v1::{
     self as api, GetContactRequest, GetContactResponse, GetDeskContactRequest, GetDeskContactResponse,
@@ -40,6 +40,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::key_store::KeyStore;
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::platform::Platform;
 
 pub use self::answers::record_answer;
@@ -55,9 +56,8 @@ use crate::rows::StoredContact;
 use crate::store::StoreError;
 use crate::story::{self, ContactStory};
 
-/// Contacts or messages on a page by default, and at most.
-const PAGE_SIZE_DEFAULT: usize = 100;
 const PAGE_SIZE_MAX: usize = 1_000;
+const CALLBACK_PAGE_SIZES: PageSizes = PageSizes::new(PAGE_SIZE_MAX, PAGE_SIZE_MAX);
 
 /// Answers from the book, and from the store for finished contacts.
 #[derive(Clone)]
@@ -305,7 +305,7 @@ impl ReportingService for ReportingApi {
         &self,
         request: Request<api::ListAgentCallbacksRequest>,
     ) -> Result<Response<api::ListAgentCallbacksResponse>, Status> {
-        self.blocking(move |it| it.agent_callbacks(&request.get_ref().agent_id)).await
+        self.blocking(move |it| it.agent_callbacks(request.get_ref())).await
     }
 
     async fn get_desk_contact(
@@ -376,6 +376,7 @@ impl ReportingService for ReportingApi {
 
 impl ReportingApi {
     fn callbacks(&self, request: &ListCallbacksRequest) -> Result<ListCallbacksResponse, Status> {
+        let pager = Pager::new(request.page_size, &request.page_token, CALLBACK_PAGE_SIZES)?;
         let agent_id = &request.agent_id;
         let book = self.book.lock();
         let company_id = self.known_company(&book, &request.company_id)?;
@@ -389,10 +390,12 @@ impl ReportingApi {
             agent_id: promised_by(it),
             attempt_count: it.attempt_count,
         };
-        let mut callbacks: Vec<_> = callbacks.take(PAGE_SIZE_MAX).map(callback).collect();
+        let (page, next_page_token) =
+            pager.page(callbacks, |(record, it)| (it.due_at, record.contact_id.clone()));
+        let mut callbacks: Vec<_> = page.into_iter().map(callback).collect();
         drop(book);
         self.show_callbacks(&mut callbacks);
-        Ok(ListCallbacksResponse { callbacks })
+        Ok(ListCallbacksResponse { callbacks, next_page_token })
     }
 
     /// A contact's stored data, and the requested company. A company that was never defined may have contacts.
@@ -431,19 +434,6 @@ fn watermarks(book: &ReportState) -> impl Iterator<Item = api::Watermark> {
         cell: cell.0,
         position: it.position.0,
         occurred_at_ms: it.newest_at.map_or(0, |at| at.0),
-    })
-}
-
-fn read_token(token: &str) -> Result<Option<(Timestamp, ContactId)>, Status> {
-    if token.is_empty() {
-        return Ok(None);
-    }
-    let parts = token.split_once('.');
-    let read = parts
-        .and_then(|(at, contact_id)| Some((Timestamp(at.parse().ok()?), ContactId::parse(contact_id).ok()?)));
-    read.map(Some).ok_or_else(|| {
-        let message = "page_token is not one that an answer gave";
-        status_of(RejectionKind::InvalidArgument, "MALFORMED_PAGE_TOKEN", message)
     })
 }
 

@@ -7,6 +7,7 @@ use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_proto::reporting::v1::{ListTimesheetsRequest, ListTimesheetsResponse, TimesheetLine};
 use trunkline_reporting_rules::{Account, INTERVAL, Quarter, Timesheet};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
 use super::report::optional;
 use super::{ReportingApi, unreadable};
@@ -20,16 +21,24 @@ impl ReportingApi {
         request: &ListTimesheetsRequest,
     ) -> Result<ListTimesheetsResponse, Status> {
         let wanted: Option<AgentId> = optional(&request.agent_id)?;
+        let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
         self.complete()?;
-        if request.by_quarter {
-            return self.by_quarter(request, wanted.as_ref());
-        }
-        let sums = match request.from_ms {
-            0 => self.since_ever(request.until_ms),
-            from_ms => self.within(Timestamp(from_ms), request.until_ms)?,
+        let all = if request.by_quarter {
+            self.by_quarter(request, wanted.as_ref())?
+        } else {
+            let sums = match request.from_ms {
+                0 => self.since_ever(request.until_ms),
+                from_ms => self.within(Timestamp(from_ms), request.until_ms)?,
+            };
+            let ours =
+                sums.into_iter().filter(|(agent_id, _)| wanted.as_ref().is_none_or(|it| it == agent_id));
+            ours.flat_map(|(agent_id, sum)| lines(&agent_id, sum)).collect()
         };
-        let ours = sums.into_iter().filter(|(agent_id, _)| wanted.as_ref().is_none_or(|it| it == agent_id));
-        Ok(ListTimesheetsResponse { lines: ours.flat_map(|(agent_id, sum)| lines(&agent_id, sum)).collect() })
+        let (lines, next_page_token) = pager.sort(all, |it| {
+            let account = format!("{} {} {} {}", it.activity, it.channel, it.company_id, it.reason);
+            (it.from_ms, it.agent_id.clone(), TextKey(account))
+        });
+        Ok(ListTimesheetsResponse { lines, next_page_token })
     }
 
     /// Each quarter-hour by itself.
@@ -37,7 +46,7 @@ impl ReportingApi {
         &self,
         request: &ListTimesheetsRequest,
         wanted: Option<&AgentId>,
-    ) -> Result<ListTimesheetsResponse, Status> {
+    ) -> Result<Vec<TimesheetLine>, Status> {
         let (from, to) = (Timestamp(request.from_ms), Timestamp(request.until_ms));
         if request.from_ms == 0 || to.since(from) > DAY_MAX {
             let message = "by_quarter needs from_ms and until_ms, a day apart at most";
@@ -54,7 +63,7 @@ impl ReportingApi {
             }
             quarter = end;
         }
-        Ok(ListTimesheetsResponse { lines: all })
+        Ok(all)
     }
 
     fn since_ever(&self, until_ms: i64) -> BTreeMap<AgentId, Quarter> {

@@ -272,7 +272,9 @@ async fn an_agents_day_and_callbacks_are_its_own_and_survive_a_restart() {
         let day = client.get_agent_day(request).await.unwrap().into_inner();
         assert_eq!((day.handled_count, day.handling_ms, day.contacts.len()), (1, 40_000, 1));
         assert_eq!(day.lines.iter().map(|it| it.duration_ms).sum::<i64>(), 60_000);
-        let callbacks = client.list_agent_callbacks(api::ListAgentCallbacksRequest { agent_id }).await;
+        let callbacks = client
+            .list_agent_callbacks(api::ListAgentCallbacksRequest { agent_id, ..Default::default() })
+            .await;
         let callbacks = callbacks.unwrap().into_inner().callbacks;
         let ids: Vec<String> = callbacks.into_iter().map(|it| it.contact.unwrap().contact_id).collect();
         assert_eq!(ids, ["ctc_c2"]);

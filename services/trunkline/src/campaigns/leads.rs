@@ -152,7 +152,14 @@ impl ImportArgs {
         );
         if refused_count > 0 {
             let (company_id, campaign_id, fate) = (self.of.company, self.of.campaign, "refused".to_owned());
-            let request = ListRowsRequest { company_id, campaign_id, list_id, fate, after_line_number: 0 };
+            let request = ListRowsRequest {
+                company_id,
+                campaign_id,
+                list_id,
+                fate,
+                after_line_number: 0,
+                ..Default::default()
+            };
             let page = client.list_rows(request).await.map_err(refused)?.into_inner();
             print!("{}", rows(&page.rows));
             if page.more {
@@ -189,6 +196,7 @@ impl ImportArgs {
         let request = ListLeadListsRequest {
             company_id: self.of.company.clone(),
             campaign_id: self.of.campaign.clone(),
+            ..Default::default()
         };
         let mut reported = 0;
         while list.state == "importing" {

@@ -203,7 +203,7 @@ impl Cluster {
     }
 
     async fn list(&mut self, json: bool) -> Result<(), Failure> {
-        let listed = self.client.list_planned_revisions(pb::ListPlannedRevisionsRequest {}).await;
+        let listed = self.client.list_planned_revisions(pb::ListPlannedRevisionsRequest::default()).await;
         let revisions = listed.map_err(|status| refused(&self.address, &status))?.into_inner().revisions;
         let from = |it: &pb::PlannedRevision| {
             jiff::Timestamp::from_millisecond(it.effective_at_ms)

@@ -196,8 +196,11 @@ async fn export(
 }
 
 async fn list(client: &mut Client, company_id: String, json: bool) -> Result<(), Failure> {
-    let listed =
-        client.list_erasures(api::ListErasuresRequest { company_id }).await.map_err(refused)?.into_inner();
+    let listed = client
+        .list_erasures(api::ListErasuresRequest { company_id, ..Default::default() })
+        .await
+        .map_err(refused)?
+        .into_inner();
     if json {
         println!("{}", to_json("ListErasuresResponse", &listed));
         return Ok(());

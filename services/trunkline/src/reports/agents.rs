@@ -44,7 +44,7 @@ pub(crate) async fn run(args: AgentsArgs) -> Result<(), Failure> {
     let (client, clock) = (group.client(ASK_TIME_MAX), Clock::system());
     if args.json || live::once(args.once) {
         let listed =
-            client.list_agents(api::ListAgentsRequest { stale_ok: args.stale, agent_ids: Vec::new() }).await;
+            client.list_agents(api::ListAgentsRequest { stale_ok: args.stale, ..Default::default() }).await;
         let listed = listed.map_err(|status| group.failure("list the agents", &status))?;
         if args.json {
             println!("{}", as_json(&listed));
@@ -251,6 +251,7 @@ mod tests {
             stale: false,
             known_at_ms: 90_000,
             feature_level: 1,
+            ..Default::default()
         };
         let table = "agent     activity    for   reason  contact  load                phone  remarks\n\
                      agt_anna  not ready   1:39  lunch                                       desktop gone, ready in 1:00\n\

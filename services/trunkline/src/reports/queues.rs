@@ -73,7 +73,7 @@ pub(crate) async fn run(args: QueuesArgs) -> Result<(), Failure> {
         return Ok(());
     }
     if args.json || live::once(args.once) {
-        let request = api::ListQueuesRequest { company_id: args.company };
+        let request = api::ListQueuesRequest { company_id: args.company, ..Default::default() };
         let listed = Box::pin(nodes.list(request)).await;
         let listed = listed.map_err(|status| failure("list the queues", &status))?;
         match args.json {
@@ -276,6 +276,7 @@ mod tests {
         let wait = api::ExpectedWait { p50_ms: 20_000, p80_ms: 40_000, p95_ms: 75_000 };
         let listed = api::ListQueuesResponse {
             queues: vec![queue("que_aurora", 3, Some(wait)), queue("que_rest", 0, None)],
+            ..Default::default()
         };
         assert_eq!(
             as_text(&listed, Timestamp(100_000)),

@@ -10,6 +10,7 @@ use trunkline_proto::convert::workforce::{adjustment_kind, adjustments};
 use trunkline_proto::workforce::v1 as api;
 use trunkline_proto::workforce::v1::forecast_service_server::ForecastService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_workforce_rules::forecast::{
     AdjustmentRejection, Adjustments, CompanyForecaster, HISTORY_DAY_COUNT_MIN, SCORED_DAY_COUNT,
     SCORED_LEADS, add_days, midnight,
@@ -97,10 +98,18 @@ impl ForecastService for ForecastApi {
         request: Request<api::ListAdjustmentsRequest>,
     ) -> Answer<api::ListAdjustmentsResponse> {
         let company_id: CompanyId = id(&request.get_ref().company_id)?;
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
         self.0.read(|rows, directory, now| {
             directory.company(&company_id, now).ok_or_else(unknown_company)?;
-            let adjustments = adjustments(Adjustments(rows).in_force(&company_id).iter());
-            Ok(Response::new(api::ListAdjustmentsResponse { adjustments }))
+            let all = Adjustments(rows).of(&company_id);
+            // The last row of the previous page may have been withdrawn since.
+            let rest = pager.resume(all.iter(), |it| it.adjustment.adjustment_id.to_string());
+            let in_force = rest.filter(|it| it.withdrawn_at.is_none()).map(|it| &it.adjustment);
+            let (page, next_page_token) = pager.cut(in_force, |it| it.adjustment_id.to_string());
+            Ok(Response::new(api::ListAdjustmentsResponse {
+                adjustments: adjustments(page),
+                next_page_token,
+            }))
         })
     }
 
@@ -125,10 +134,13 @@ impl ForecastService for ForecastApi {
 
     async fn list_staff_groups(
         &self,
-        _: Request<api::ListStaffGroupsRequest>,
+        request: Request<api::ListStaffGroupsRequest>,
     ) -> Answer<api::ListStaffGroupsResponse> {
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
         self.0.read(|_, directory, now| {
-            let groups = directory.staff_groups(now).iter().map(|group| {
+            let (page, next_page_token) =
+                pager.sort(directory.staff_groups(now), |it| it.staff_group_id.to_string());
+            let groups = page.into_iter().map(|group| {
                 let queues = group.queues.iter().filter_map(|it| directory.queue(it, now));
                 let companies: BTreeSet<String> = queues.map(|it| it.company_id.to_string()).collect();
                 let agents = directory.staff_group_agents(&group.staff_group_id, now);
@@ -142,6 +154,7 @@ impl ForecastService for ForecastApi {
             });
             Ok(Response::new(api::ListStaffGroupsResponse {
                 staff_groups: groups.collect(),
+                next_page_token,
                 time_zone: zone_name(directory, now),
             }))
         })

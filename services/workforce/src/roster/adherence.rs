@@ -14,6 +14,7 @@ use trunkline_proto::reporting::v1::{ActivitySpan, ListActivitySpansRequest};
 use trunkline_proto::workforce::v1::adherence_service_server::AdherenceService;
 use trunkline_proto::workforce::v1::{self as wire, AdherenceState};
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_workforce_rules::roster::adherence::{
     Actual, ActualSpan, Adherence, AgentPlan, Exception, NEAR_SHIFT, Planned,
 };
@@ -50,7 +51,8 @@ impl AdherenceService for RosterApi {
         }
         let agents = request.agent_ids.iter().map(|it| id(it)).collect::<Result<_, _>>()?;
         let group = (!request.staff_group_id.is_empty()).then(|| id(&request.staff_group_id)).transpose()?;
-        self.adherence((from, to.min(now)), now, agents, group).await.map(Response::new)
+        let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
+        self.adherence((from, to.min(now)), now, agents, group, pager).await.map(Response::new)
     }
 
     async fn get_agent_adherence(
@@ -59,8 +61,10 @@ impl AdherenceService for RosterApi {
     ) -> Result<Response<wire::GetAgentAdherenceResponse>, Status> {
         let agents = BTreeSet::from([id::<AgentId>(&request.get_ref().agent_id)?]);
         let (now, (today, month)) = self.read(|planner| Ok((planner.now, planner.today_and_month()))).await?;
-        let today = self.adherence((today, now), now, agents.clone(), None).await?.agents.pop();
-        let month = self.adherence((month, now), now, agents, None).await?.agents.pop();
+        let whole = Pager::new(0, "", PageSizes::WHOLE)?;
+        let today =
+            self.adherence((today, now), now, agents.clone(), None, whole.clone()).await?.agents.pop();
+        let month = self.adherence((month, now), now, agents, None, whole).await?.agents.pop();
         Ok(Response::new(wire::GetAgentAdherenceResponse { today, month }))
     }
 
@@ -102,9 +106,10 @@ impl RosterApi {
         now: Timestamp,
         agents: BTreeSet<AgentId>,
         group: Option<StaffGroupId>,
+        pager: Pager<AgentId>,
     ) -> Result<wire::ListAdherenceResponse, Status> {
-        let (rules, plans) =
-            self.read(move |planner| plans(planner, period, &agents, group.as_ref())).await?;
+        let (rules, plans, next_page_token) =
+            self.read(move |planner| plans(planner, period, &agents, group.as_ref(), &pager)).await?;
         let mut figures = Vec::new();
         for (cell, batch) in plans
             .iter()
@@ -133,6 +138,7 @@ impl RosterApi {
         }
         Ok(wire::ListAdherenceResponse {
             agents: figures,
+            next_page_token,
             until_ms: period.1.0,
             target_basis_points: rules.target_basis_points,
             tolerance_ms: rules.tolerance_ms.0,
@@ -177,23 +183,25 @@ fn plans(
     (from, to): Period,
     agents: &BTreeSet<AgentId>,
     group: Option<&StaffGroupId>,
-) -> Result<(AdherenceRules, PlansByCell), Rejection> {
+    pager: &Pager<AgentId>,
+) -> Result<(AdherenceRules, PlansByCell, String), Rejection> {
     let Planner { rosters, directory, now, .. } = planner;
     group.map(|it| planner.week_at(it, *now)).transpose()?;
+    let rostered = rosters.agents();
+    let versions = |agent_id| rosters.versions(agent_id, from - NEAR_SHIFT, to + NEAR_SHIFT);
+    let named = rostered.iter().filter(|it| agents.is_empty() || agents.contains(*it));
+    let planned =
+        named.filter(|it| versions(*it).any(|it| group.is_none_or(|group| it.staff_group_id == *group)));
+    let (page, next_page_token) = pager.page(planned, |it| (*it).clone());
     let mut plans = PlansByCell::new();
-    for agent_id in rosters.agents().iter().filter(|it| agents.is_empty() || agents.contains(*it)) {
-        let versions: Vec<_> =
-            rosters.versions(agent_id, from - NEAR_SHIFT, to + NEAR_SHIFT).cloned().collect();
-        if versions.iter().any(|it| group.is_none_or(|group| it.staff_group_id == *group)) {
-            let excuses = rosters.excuses(agent_id).into_iter().filter(|it| it.from < to && from < it.to);
-            let cell = directory.last_agent(agent_id, *now).map_or(Cell(0), |it| it.cell);
-            plans
-                .entry(cell)
-                .or_default()
-                .push((agent_id.clone(), AgentPlan { versions, excuses: excuses.collect() }));
-        }
+    for agent_id in page {
+        let excuses = rosters.excuses(agent_id).into_iter().filter(|it| it.from < to && from < it.to);
+        let plan = AgentPlan { versions: versions(agent_id).cloned().collect(), excuses: excuses.collect() };
+        let cell = directory.last_agent(agent_id, *now).map_or(Cell(0), |it| it.cell);
+        plans.entry(cell).or_default().push((agent_id.clone(), plan));
     }
-    Ok((directory.operator(to).map(|it| it.rostering.adherence.clone()).unwrap_or_default(), plans))
+    let rules = directory.operator(to).map(|it| it.rostering.adherence.clone()).unwrap_or_default();
+    Ok((rules, plans, next_page_token))
 }
 
 fn states(planned: Planned, actual: Option<&Actual>) -> (i32, i32) {

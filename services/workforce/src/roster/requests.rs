@@ -9,6 +9,7 @@ use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, StaffGroupId, Swap
 use trunkline_proto::convert::workforce::shifts;
 use trunkline_proto::workforce::v1 as wire;
 use trunkline_proto::workforce::v1::shift_request_service_server::ShiftRequestService;
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_workforce_rules::roster::{DAY, Planner, Rejection, RequestId, Week, calendar};
 
 use super::{RosterApi, instant, refused, views};
@@ -143,8 +144,10 @@ impl ShiftRequestService for RosterApi {
     ) -> Answer<wire::ListShiftRequestsResponse> {
         let request = request.into_inner();
         let staff_group_id: StaffGroupId = id(&request.staff_group_id)?;
-        let (mut requests, weeks) =
+        let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
+        let (requests, weeks) =
             self.read(move |planner| open_requests(planner, &staff_group_id, &request.agent_id)).await?;
+        let (mut requests, next_page_token) = pager.sort(requests, |it| (it.from_ms, it.request_id.clone()));
         for week in weeks.into_values().take(WEEK_COUNT_MAX) {
             // Without a forecast, requests are decided without it.
             let Ok(needed) = self.needed(&week, 7).await else { continue };
@@ -165,7 +168,7 @@ impl ShiftRequestService for RosterApi {
             });
             requests = with_cover.await?;
         }
-        Ok(Response::new(wire::ListShiftRequestsResponse { requests }))
+        Ok(Response::new(wire::ListShiftRequestsResponse { requests, next_page_token }))
     }
 }
 

@@ -8,6 +8,7 @@ use trunkline_proto::convert::workforce::{read_shifts, shifts};
 use trunkline_proto::workforce::v1 as wire;
 use trunkline_proto::workforce::v1::roster_service_server::RosterService;
 use trunkline_replay::table::text::{Text, encoding};
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_workforce_rules::roster::sheet::{self, SheetRow};
 use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
 
@@ -158,15 +159,15 @@ impl RosterService for RosterApi {
         let request = request.into_inner();
         let staff_group_id: StaffGroupId = id(&request.staff_group_id)?;
         let (from, to) = (instant("from_ms", request.from_ms)?, instant("to_ms", request.to_ms)?);
-        let agents = self.read(move |planner| {
+        let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
+        let listed = self.read(move |planner| {
             let week = planner.week_at(&staff_group_id, from)?;
-            Ok(planner
-                .candidates(&week, from, to)?
-                .into_iter()
-                .map(|it| views::agent_week(planner, &week, it, false))
-                .collect())
+            let key = |it: &&AgentId| (planner.hours(&week, it, false).0.0, (*it).clone());
+            let (page, next_page_token) = pager.sort(planner.candidates(&week, from, to)?, key);
+            let agents = page.into_iter().map(|it| views::agent_week(planner, &week, it, false)).collect();
+            Ok(wire::ListCoverCandidatesResponse { agents, next_page_token })
         });
-        Ok(Response::new(wire::ListCoverCandidatesResponse { agents: agents.await? }))
+        listed.await.map(Response::new)
     }
 
     async fn offer_shifts(

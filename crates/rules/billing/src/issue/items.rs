@@ -41,11 +41,16 @@ pub enum ItemComparisonError {
 ///
 /// # Errors
 /// When the month's items have changed since the invoice, or cannot be added up.
-pub fn unreproducible_lines(terms: &Terms, ledger: &Ledger, invoice: &Document) -> Result<Vec<String>, ItemComparisonError> {
+pub fn unreproducible_lines(
+    terms: &Terms,
+    ledger: &Ledger,
+    invoice: &Document,
+) -> Result<Vec<String>, ItemComparisonError> {
     if invoice.says.pinned.iter().any(|it| it == RULES) {
         return Ok(Vec::new());
     }
-    let month = Month::parse(&invoice.says.month).ok_or_else(|| ItemComparisonError::Month(invoice.says.month.clone()))?;
+    let month = Month::parse(&invoice.says.month)
+        .ok_or_else(|| ItemComparisonError::Month(invoice.says.month.clone()))?;
     let again = month_lines(terms, ledger, &invoice.company_id, month)?;
     let found = again.items_hash.to_string();
     if found != invoice.says.items_hash {

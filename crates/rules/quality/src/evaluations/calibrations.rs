@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use trunkline_model::facts::Recorded;
 use trunkline_model::facts::quality::{Assessment, EvaluationForm, QualityFact};
-use trunkline_model::kernel::rows::{Order, Rows, RowsMut, below, read, write};
+use trunkline_model::kernel::rows::{Order, Rows, RowsMut, read, write};
 use trunkline_model::vocabulary::{AgentId, CalibrationId, CompanyId, ContactId, FormId, Timestamp};
 
 use super::score::points;
 use super::{ContactPart, basis_points, checked_assessment, form_of_version};
-use crate::contacts::dated;
+use crate::contacts::{dated, following};
 use crate::{Decision, Rejection};
 
 const PARTICIPANT_COUNT_MAX: usize = 50;
@@ -58,9 +58,14 @@ pub fn calibration(rows: &dyn Rows, calibration_id: &CalibrationId) -> Option<Ca
 }
 
 /// A company's calibrations, newest first.
-pub fn latest(rows: &dyn Rows, company_id: &CompanyId, count_max: usize) -> Vec<Calibration> {
+pub fn latest(
+    rows: &dyn Rows,
+    company_id: &CompanyId,
+    after: Option<&(Timestamp, String)>,
+    count_max: usize,
+) -> Vec<Calibration> {
     let ids: Vec<CalibrationId> =
-        below(rows, &format!("calibrated/{company_id}/"), Order::Descending, count_max);
+        following(rows, &format!("calibrated/{company_id}"), after, Order::Descending, count_max);
     ids.iter().filter_map(|it| calibration(rows, it)).collect()
 }
 

@@ -122,7 +122,7 @@ pub fn of_contact(rows: &dyn Rows, contact_id: &ContactId) -> Vec<Evaluation> {
 /// The sealed texts of a contact's evaluations and calibrations.
 pub fn comments(rows: &dyn Rows, company_id: &CompanyId, contact_id: &ContactId) -> Vec<String> {
     let (mut evaluations, mut calibrations) =
-        (of_contact(rows, contact_id), calibrations::latest(rows, company_id, usize::MAX));
+        (of_contact(rows, contact_id), calibrations::latest(rows, company_id, None, usize::MAX));
     let of_evaluations =
         evaluations.iter_mut().filter(|it| it.company_id == *company_id).flat_map(Evaluation::comments_mut);
     let entries = calibrations

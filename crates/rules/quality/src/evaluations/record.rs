@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use trunkline_model::facts::Recorded;
 use trunkline_model::facts::quality::{Assessment, EvaluationForm, QualityFact, QuestionAnswer};
-use trunkline_model::kernel::rows::{Order, Rows, RowsMut, below, read, write};
+use trunkline_model::kernel::rows::{Order, Rows, RowsMut, read, write};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, EvaluationId, FormId, QueueId, Timestamp};
 
 use super::Score;
-use crate::contacts::{dated, during};
+use crate::contacts::{dated, during, following};
 
 /// The evaluation of one agent's part in a contact. Its texts are sealed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -105,8 +105,14 @@ pub fn of_period(rows: &dyn Rows, owner: &str, period: &Range<Timestamp>) -> Vec
 }
 
 /// The oldest evaluations of a company that wait for an evaluator.
-pub fn open(rows: &dyn Rows, company_id: &CompanyId, count_max: usize) -> Vec<Evaluation> {
-    let ids: Vec<EvaluationId> = below(rows, &format!("open/{company_id}/"), Order::Ascending, count_max);
+pub fn open(
+    rows: &dyn Rows,
+    company_id: &CompanyId,
+    after: Option<&(Timestamp, String)>,
+    count_max: usize,
+) -> Vec<Evaluation> {
+    let ids: Vec<EvaluationId> =
+        following(rows, &format!("open/{company_id}"), after, Order::Ascending, count_max);
     ids.iter().filter_map(|it| evaluation(rows, it)).collect()
 }
 

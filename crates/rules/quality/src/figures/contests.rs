@@ -8,7 +8,7 @@ use trunkline_model::kernel::rows::{Order, Rows, RowsMut, below, write};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContestId, Millis, Timestamp};
 
 use super::kpis::{AgentWork, value};
-use crate::contacts::{DAY, dated};
+use crate::contacts::{DAY, dated, following};
 use crate::{Decision, Rejection};
 
 /// Two weeks, and the hour that a clock change may add.
@@ -17,8 +17,13 @@ const LENGTH_MAX: Millis = Millis(14 * DAY.0 + 3_600_000);
 const FOUR_WEEKS: Millis = Millis(28 * DAY.0);
 
 /// A company's contests, newest first.
-pub fn latest(rows: &dyn Rows, company_id: &CompanyId, count_max: usize) -> Vec<Contest> {
-    below(rows, &format!("contest/{company_id}/"), Order::Descending, count_max)
+pub fn latest(
+    rows: &dyn Rows,
+    company_id: &CompanyId,
+    after: Option<&(Timestamp, String)>,
+    count_max: usize,
+) -> Vec<Contest> {
+    following(rows, &format!("contest/{company_id}"), after, Order::Descending, count_max)
 }
 
 /// The latest contest of each company that an agent served in the last four weeks, until a week after its end.
@@ -26,7 +31,7 @@ pub fn offered(rows: &dyn Rows, agent_id: &AgentId, now: Timestamp) -> Vec<(Comp
     let work =
         AgentWork { rows, agent_id, company_id: None, period: now - FOUR_WEEKS..now + DAY }.by_company();
     let contests = work.into_iter().flat_map(|it| {
-        latest(rows, &it.company_id, 2).into_iter().map(move |contest| (it.company_id.clone(), contest))
+        latest(rows, &it.company_id, None, 2).into_iter().map(move |contest| (it.company_id.clone(), contest))
     });
     contests.filter(|(_, it)| now < it.to + Millis(7 * DAY.0)).collect()
 }
@@ -70,7 +75,7 @@ pub fn open(
     author: String,
 ) -> Result<Contest, Rejection> {
     contest.from = contest.from.max(decision.now);
-    let last = latest(decision.rows(), &company_id, 1).pop();
+    let last = latest(decision.rows(), &company_id, None, 1).pop();
     let refusals = [
         (contest.from > decision.now + FOUR_WEEKS, "a contest begins within four weeks"),
         (

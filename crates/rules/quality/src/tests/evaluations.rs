@@ -16,7 +16,7 @@ impl Scene {
         {
             self.decide(now, |it| sample.record(it)).unwrap();
         }
-        let open = rules::open(&self.rows, &id("cmp_aurora"), 100);
+        let open = rules::open(&self.rows, &id("cmp_aurora"), None, 100);
         let mut lines: Vec<_> = open
             .iter()
             .map(|it| format!("{} {} {}", it.agent_id, it.contact_id, it.target).trim().to_owned())
@@ -42,6 +42,30 @@ fn a_sample_is_uniform_depends_on_its_seed_alone_and_is_drawn_once() {
     assert_eq!(forwards.draw(day(8), "early"), [""; 0], "the week is not over");
     let first = forwards.draw(day(9), "one");
     assert_eq!(forwards.draw(day(10), "other"), first);
+}
+
+#[test]
+fn open_evaluations_and_calibrations_are_read_from_after_a_key() {
+    let mut scene = Scene::new(percent_form());
+    for name in ["one", "two"] {
+        let served = call(name, "anna");
+        scene.serve(&served, day(3), Vec::new());
+        let part = ContactPart::of(&scene.rows, &served.contact_id, None).unwrap();
+        scene
+            .decide(day(4), |it| calibrations::open(it, id(&format!("clb_{name}")), part, "sven".to_owned()))
+            .unwrap();
+    }
+    scene.draw(day(9), "seed");
+    let company_id = id("cmp_aurora");
+
+    let open = rules::open(&scene.rows, &company_id, None, 9);
+    let first = (open[0].ended_at, open[0].evaluation_id.to_string());
+    assert_eq!((open.len(), rules::open(&scene.rows, &company_id, Some(&first), 9)), (2, open[1..].to_vec()));
+
+    let latest = calibrations::latest(&scene.rows, &company_id, None, 9);
+    let newest = (latest[0].opened_at, latest[0].calibration_id.to_string());
+    let rest = calibrations::latest(&scene.rows, &company_id, Some(&newest), 9);
+    assert_eq!((newest.1.as_str(), rest), ("clb_two", vec![latest[1].clone()]));
 }
 
 #[test]

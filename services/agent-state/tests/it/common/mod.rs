@@ -88,7 +88,7 @@ impl Replica {
         until("the newer rules", async || {
             let listed = self
                 .client
-                .list_agents(api::ListAgentsRequest { stale_ok: false, agent_ids: Vec::new() })
+                .list_agents(api::ListAgentsRequest { stale_ok: false, ..Default::default() })
                 .await
                 .ok()?;
             (listed.feature_level == level).then_some(())

@@ -9,12 +9,13 @@ use trunkline_proto::quality::v1::{self as api, *};
 use trunkline_quality_rules::Rejection;
 use trunkline_quality_rules::evaluations::calibrations::{self as rules, Calibration};
 use trunkline_quality_rules::evaluations::{ContactPart, Score, form};
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{assessment, author, open_texts, refused, views};
 use crate::api::{QualityApi, id, optional_id};
 use crate::port::Port;
 
-const LIST_LEN_MAX: usize = 200;
+const PAGE_SIZES: PageSizes = PageSizes::new(200, 200);
 
 /// The ids in a path.
 #[derive(Clone)]
@@ -121,8 +122,16 @@ impl CalibrationService for QualityApi {
         request: Request<ListCalibrationsRequest>,
     ) -> Result<Response<ListCalibrationsResponse>, Status> {
         let (company_id, port) = self.company_port(&request.get_ref().company_id)?;
-        let all = port.read(move |rows| rules::latest(rows, &company_id, LIST_LEN_MAX)).await?;
-        Ok(Response::new(ListCalibrationsResponse { calibrations: all.iter().map(summary).collect() }))
+        let pager = Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PAGE_SIZES)?;
+        let page = port.read(move |rows| {
+            let rest = rules::latest(rows, &company_id, pager.after(), pager.read_count());
+            pager.cut(rest, |it| (it.opened_at, it.calibration_id.to_string()))
+        });
+        let (page, next_page_token) = page.await?;
+        Ok(Response::new(ListCalibrationsResponse {
+            calibrations: page.iter().map(summary).collect(),
+            next_page_token,
+        }))
     }
 
     async fn get_calibration(

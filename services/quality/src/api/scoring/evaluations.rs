@@ -8,13 +8,14 @@ use trunkline_proto::quality::v1::{self as api, *};
 use trunkline_quality_rules::evaluations::{self as rules, ContactPart, Evaluation, Score};
 use trunkline_quality_rules::{Decision, Rejection};
 use trunkline_runtime::owners::with_cell_count;
+use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
 
 use super::{COMMENT_LEN_MAX, assessment, author, open_texts, refused, views};
 use crate::api::{QualityApi, id, invalid, optional_id, text};
 use crate::port::Port;
 use crate::schedule;
 
-const PAGE_LEN: usize = 200;
+const PAGE_SIZES: PageSizes = PageSizes::new(200, 1_000);
 const OPEN_COUNT_MAX: usize = 500;
 const UNKNOWN: Rejection = Rejection::Unknown("evaluation");
 
@@ -70,18 +71,17 @@ impl EvaluationService for QualityApi {
         let request = request.into_inner();
         let ((company_id, port), month) =
             (self.company_port(&request.company_id)?, self.local_month(&request.month)?);
-        let (agent_id, after) =
-            (optional_id::<AgentId>(&request.agent_id)?, optional_id::<EvaluationId>(&request.page_token)?);
-        let mut all =
-            port.read(move |rows| rules::of_period(rows, company_id.as_str(), &month.period)).await?;
-        all.retain(|it| it.released() && agent_id.as_ref().is_none_or(|wanted| *wanted == it.agent_id));
-        if let Some(after) = after {
-            let place = all.iter().position(|it| it.evaluation_id == after);
-            all.truncate(place.ok_or_else(|| invalid("BAD_PAGE_TOKEN", "page_token is not of this list"))?);
+        let agent_id = optional_id::<AgentId>(&request.agent_id)?;
+        let pager = Pager::<EvaluationId>::new(request.page_size, &request.page_token, PAGE_SIZES)?;
+        let all = port.read(move |rows| rules::of_period(rows, company_id.as_str(), &month.period)).await?;
+        if pager.after().is_some_and(|after| all.iter().all(|it| it.evaluation_id != *after)) {
+            return Err(malformed_token());
         }
-        let evaluations: Vec<_> = all.iter().rev().take(PAGE_LEN).map(views::summary).collect();
-        let last = evaluations.last().filter(|_| all.len() > PAGE_LEN);
-        let next_page_token = last.map(|it| it.evaluation_id.clone()).unwrap_or_default();
+        let rest = pager
+            .resume(all.iter().rev(), |it| it.evaluation_id.clone())
+            .filter(|it| it.released() && agent_id.as_ref().is_none_or(|wanted| *wanted == it.agent_id));
+        let (page, next_page_token) = pager.cut(rest, |it| it.evaluation_id.clone());
+        let evaluations = page.into_iter().map(views::summary).collect();
         Ok(Response::new(ListEvaluationsResponse { evaluations, next_page_token }))
     }
 
@@ -129,16 +129,19 @@ impl EvaluationService for QualityApi {
                 named => self.company_port(named).map(|(company_id, port)| (vec![company_id], port))?,
             };
             let companies: Vec<CompanyId> = companies;
-            let open = port.read(move |rows| {
-                companies.iter().flat_map(|it| rules::open(rows, it, OPEN_COUNT_MAX)).collect::<Vec<_>>()
+            let pager =
+                Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
+            let page = port.read(move |rows| {
+                let count = if pager.whole() { OPEN_COUNT_MAX } else { pager.read_count() };
+                let mut open: Vec<_> =
+                    companies.iter().flat_map(|it| rules::open(rows, it, pager.after(), count)).collect();
+                open.sort_by_key(|it| it.ended_at);
+                pager.sort(open, |it| (it.ended_at, it.evaluation_id.to_string()))
             });
-            let mut evaluations: Vec<_> = open
-                .await?
-                .iter()
-                .map(|it| api::Evaluation { author: it.author.clone(), ..views::summary(it) })
-                .collect();
-            evaluations.sort_by_key(|it| it.ended_at_ms);
-            Ok(ListAssignmentsResponse { evaluations })
+            let (page, next_page_token) = page.await?;
+            let evaluations =
+                page.iter().map(|it| api::Evaluation { author: it.author.clone(), ..views::summary(it) });
+            Ok(ListAssignmentsResponse { evaluations: evaluations.collect(), next_page_token })
         };
         with_cell_count(listed.await, self.0.context().platform.log.cell_count())
     }

@@ -11,11 +11,12 @@ use trunkline_proto::quality::v1::*;
 use trunkline_quality_rules::figures::{
     ContactSelection, QualityFigures, contribution, counts_against, reasons,
 };
+use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::refused;
 use crate::api::{QualityApi, id, invalid};
 
-const CONTACT_COUNT_MAX: usize = 500;
+const CONTACT_PAGE_SIZES: PageSizes = PageSizes::new(500, 500);
 const DAY_COUNT_MAX: usize = 1_000;
 
 fn metrics() -> impl Iterator<Item = TermMetric> {
@@ -88,20 +89,22 @@ fn behind(
     selection: &ContactSelection,
     metric: Option<TermMetric>,
     reason: &str,
+    pager: &Pager<ContactKey>,
 ) -> ListFigureContactsResponse {
     let (mut contacts, mut contact_count) = (VecDeque::new(), 0);
-    let mut add =
-        |contact_id: &ContactId, agent_id: &AgentId, ended_at: Option<Timestamp>, evaluation_id: String| {
-            let (contact_id, agent_id) = (contact_id.to_string(), agent_id.to_string());
-            contacts.push_front(FigureContact {
-                contact_id,
-                agent_id,
-                ended_at_ms: ended_at.map_or(0, |it| it.0),
-                evaluation_id,
-            });
-            contacts.truncate(CONTACT_COUNT_MAX);
-            contact_count += 1;
-        };
+    let mut add = |contact_id: &ContactId,
+                   agent_id: &AgentId,
+                   ended_at: Option<Timestamp>,
+                   evaluation_id: String| {
+        let (contact_id, agent_id) = (contact_id.to_string(), agent_id.to_string());
+        let contact =
+            FigureContact { contact_id, agent_id, ended_at_ms: ended_at.map_or(0, |it| it.0), evaluation_id };
+        if pager.after().is_none_or(|after| contact_key(&contact) > *after) {
+            contacts.push_front(contact);
+            contacts.truncate(pager.read_count());
+        }
+        contact_count += 1;
+    };
     match metric {
         Some(metric) if metric.of_evaluations() => {
             for it in selection.evaluations(rows).iter().filter(|it| counts_against(metric, it)) {
@@ -118,7 +121,16 @@ fn behind(
             }
         }),
     }
-    ListFigureContactsResponse { contacts: contacts.into(), contact_count }
+    let (contacts, next_page_token) = pager.cut(contacts, contact_key);
+    ListFigureContactsResponse { contacts, contact_count, next_page_token }
+}
+
+type ContactKey = Reverse<(i64, String)>;
+
+/// The reverse of the rows' order. A contact has an evaluation for each of its agents.
+fn contact_key(it: &FigureContact) -> ContactKey {
+    let id = if it.evaluation_id.is_empty() { &it.contact_id } else { &it.evaluation_id };
+    Reverse((it.ended_at_ms, id.clone()))
 }
 
 #[tonic::async_trait]
@@ -152,7 +164,10 @@ impl FigureService for QualityApi {
             (self.company_port(&request.company_id)?, self.local_month(&request.month)?);
         let metric = (!request.metric.is_empty()).then(|| metric(&request.metric)).transpose()?;
         let selection = ContactSelection { company_id, queues: Vec::new(), period: month.period };
-        Ok(Response::new(port.read(move |rows| behind(rows, &selection, metric, &request.reason)).await?))
+        let pager = Pager::new(request.page_size, &request.page_token, CONTACT_PAGE_SIZES)?;
+        Ok(Response::new(
+            port.read(move |rows| behind(rows, &selection, metric, &request.reason, &pager)).await?,
+        ))
     }
 
     async fn get_quality_tallies(

@@ -1,5 +1,7 @@
 //! `KpiService`.
 
+use std::collections::BTreeSet;
+
 use tonic::{Request, Response, Status};
 use trunkline_model::facts::quality::{Contest, KpiStatement};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContestId, Money, Timestamp};
@@ -11,6 +13,7 @@ use trunkline_quality_rules::figures::contests;
 use trunkline_quality_rules::figures::kpis::{self, KpiResult};
 use trunkline_quality_rules::{LocalMonth, evaluations};
 use trunkline_runtime::owners::{selected_cell, with_cell_count};
+use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
 use super::{author, refused, views};
 use crate::api::{QualityApi, id, invalid, text};
@@ -18,7 +21,8 @@ use crate::port::Port;
 use crate::schedule::{Adherence, agents_of, measure_kpis};
 
 const TOP_COUNT: usize = 3;
-const CONTEST_COUNT_MAX: usize = 6;
+/// Small, because each standing reads all the contacts of its contest.
+const CONTEST_PAGE_SIZES: PageSizes = PageSizes::new(6, 6);
 
 fn money(it: Money) -> common::Money {
     common::Money { currency: it.currency.to_string(), amount_micros: it.micros }
@@ -91,11 +95,18 @@ impl KpiService for QualityApi {
     ) -> Result<Response<ListKpisResponse>, Status> {
         let listed = async {
             let (port, month) = (self.selected_port(&request)?, self.local_month(&request.get_ref().month)?);
-            let wanted =
-                request.get_ref().agent_ids.iter().map(|it| id(it)).collect::<Result<Vec<AgentId>, _>>()?;
-            let mut agents = agents_of(&port, &month);
-            agents.retain(|it| wanted.is_empty() || wanted.contains(it));
-            Ok(ListKpisResponse { kpis: kpis_of(&port, agents, &month).await? })
+            let wanted = request
+                .get_ref()
+                .agent_ids
+                .iter()
+                .map(|it| id(it))
+                .collect::<Result<BTreeSet<AgentId>, _>>()?;
+            let pager =
+                Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
+            let agents =
+                agents_of(&port, &month).into_iter().filter(|it| wanted.is_empty() || wanted.contains(it));
+            let (agents, next_page_token) = pager.page(agents, AgentId::clone);
+            Ok(ListKpisResponse { kpis: kpis_of(&port, agents, &month).await?, next_page_token })
         };
         with_cell_count(listed.await, self.0.context().platform.log.cell_count())
     }
@@ -113,6 +124,8 @@ impl KpiService for QualityApi {
                 }
                 named => self.company_port(named).map(|(company_id, port)| (Some(company_id), port))?,
             };
+            let pager =
+                Pager::new(request.get_ref().page_size, &request.get_ref().page_token, PageSizes::WHOLE)?;
             let earned = company_id.is_some();
             let statements = port
                 .read(
@@ -135,7 +148,9 @@ impl KpiService for QualityApi {
                     revision: it.revision,
                 })
             };
-            Ok(ListBonusesResponse { bonuses: statements.into_iter().filter_map(bonus).collect() })
+            let key = |it: &Bonus| (it.agent_id.clone(), TextKey(it.month.clone()), it.revision);
+            let (bonuses, next_page_token) = pager.sort(statements.into_iter().filter_map(bonus), key);
+            Ok(ListBonusesResponse { bonuses, next_page_token })
         };
         with_cell_count(listed.await, self.0.context().platform.log.cell_count())
     }
@@ -200,10 +215,17 @@ impl KpiService for QualityApi {
     ) -> Result<Response<ListContestsResponse>, Status> {
         let (company_id, port) = self.company_port(&request.get_ref().company_id)?;
         let (wanted, mut standings) = (company_id.clone(), Vec::new());
-        for contest in port.read(move |rows| contests::latest(rows, &wanted, CONTEST_COUNT_MAX)).await? {
+        let pager =
+            Pager::new(request.get_ref().page_size, &request.get_ref().page_token, CONTEST_PAGE_SIZES)?;
+        let page = port.read(move |rows| {
+            let rest = contests::latest(rows, &wanted, pager.after(), pager.read_count());
+            pager.cut(rest, |it| (it.from, it.contest_id.to_string()))
+        });
+        let (page, next_page_token) = page.await?;
+        for contest in page {
             standings.push(standing(&port, company_id.clone(), contest, None).await?);
         }
-        Ok(Response::new(ListContestsResponse { contests: standings }))
+        Ok(Response::new(ListContestsResponse { contests: standings, next_page_token }))
     }
 
     async fn enter_contest(

@@ -100,7 +100,10 @@ impl ReportingApi {
             return Some(Vec::new());
         }
         let ask = |channel: Channel, time_max| {
-            let mut request = Request::new(ListAdjustmentsRequest { company_id: company_id.to_owned() });
+            let mut request = Request::new(ListAdjustmentsRequest {
+                company_id: company_id.to_owned(),
+                ..Default::default()
+            });
             request.set_timeout(time_max);
             async move { ForecastServiceClient::new(channel).list_adjustments(request).await }
         };

@@ -74,7 +74,7 @@ async fn at_work(server: Option<&String>, data: &Path, key: &Key) -> Result<Vec<
         None => VoterArgs::of(data).read().map_err(|failure: Failure| failure.message)?.voters,
     };
     let ask = async |voter: Channel| {
-        let request = agents::ListAgentsRequest { stale_ok: true, agent_ids: Vec::new() };
+        let request = agents::ListAgentsRequest { stale_ok: true, ..Default::default() };
         AgentStateServiceClient::with_interceptor(voter, key.clone()).list_agents(request).await
     };
     first(&addresses, connect, ask).await.map(|listed| listed.agents)

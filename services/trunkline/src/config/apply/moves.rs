@@ -24,7 +24,11 @@ pub(super) async fn refuse_open_callbacks(
         let company_id = &change.subject_key;
         let reporting = Target::of(Identity::Reporting, server, (data, None), DEADLINE_DEFAULT)?;
         let mut client = ReportingServiceClient::with_interceptor(reporting.channel(), key.clone());
-        let request = ListCallbacksRequest { company_id: company_id.clone(), agent_id: String::new() };
+        let request = ListCallbacksRequest {
+            company_id: company_id.clone(),
+            agent_id: String::new(),
+            ..Default::default()
+        };
         let why = match client.list_callbacks(request).await.map(|it| it.into_inner().callbacks.len()) {
             Ok(0) => continue,
             Ok(count) => format!("it has open callbacks ({count}), which no agent would make"),

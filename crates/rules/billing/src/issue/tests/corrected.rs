@@ -127,7 +127,10 @@ fn an_invoice_of_the_first_rules_stands_and_the_next_one_corrects_it_with_the_ca
     // With other items than were invoiced, the comparison says that it cannot be made.
     other.says.items_hash = "00ff".to_owned();
     let (invoiced, found) = (other.says.items_hash.clone(), march.says.items_hash.clone());
-    assert_eq!(unreproducible_lines(&terms, &desk.ledger, &other), Err(ItemComparisonError::OtherItems { invoiced, found }));
+    assert_eq!(
+        unreproducible_lines(&terms, &desk.ledger, &other),
+        Err(ItemComparisonError::OtherItems { invoiced, found })
+    );
 
     let april = desk.issue("2026-04", MAY).unwrap();
     let [line] = &april.says.lines[..] else { panic!("{april:?}") };
