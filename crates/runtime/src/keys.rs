@@ -12,6 +12,7 @@ use trunkline_model::kernel::{Decider, Projection};
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 
 use crate::host::sources::Input;
+use crate::key_store::DataKey;
 use crate::session_token::{PassKind, SessionToken, SessionTokens};
 
 /// The longest key that is accepted, in bytes.
@@ -103,6 +104,11 @@ impl Keys {
     /// The pseudonymous numbers that client companies see in place of agents.
     pub fn agent_numbers(&self) -> &AgentNumbers {
         &self.agent_numbers
+    }
+
+    /// Encryption keys that all gateways share, the newest first. They change with the key of session tokens.
+    pub fn derived_keys(&self, purpose: &'static str) -> impl Iterator<Item = DataKey> {
+        self.passes.derived_keys(purpose)
     }
 
     /// The configuration.

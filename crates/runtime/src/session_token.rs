@@ -9,6 +9,8 @@ use ring::hmac;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
+use crate::key_store::DataKey;
+
 /// The prefix of every session token.
 const PREFIX: &str = "pass-";
 /// The longest lifetime of a session token.
@@ -145,6 +147,11 @@ impl SessionTokens {
         let used = self.keys.iter().zip(replaced);
         used.filter(move |(_, replaced)| replaced.is_none_or(|since| at <= since + KEY_KNOWN_WITHIN))
             .map(|((_, key), _)| key)
+    }
+
+    /// Keys for another purpose, from the newest two signing keys. No signature is such a key: what is signed has a line break.
+    pub(crate) fn derived_keys(&self, purpose: &'static str) -> impl Iterator<Item = DataKey> {
+        self.keys.iter().rev().take(2).map(move |(_, key)| DataKey::derived(key, purpose))
     }
 }
 

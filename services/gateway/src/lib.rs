@@ -53,6 +53,7 @@ pub use surface::{Surface, SurfaceError};
 
 use api::display_names::ServingAgents;
 use auth::audit::Audit;
+use auth::page_tokens;
 use auth::principal::Principal;
 use auth::providers::Provider;
 use auth::rate_limit::Rates;
@@ -213,6 +214,7 @@ impl Gateway {
             Some(scope) => supervision::admit(&self.upstreams, scope, route, &mut request).await?,
             None => Admitted::Whole,
         };
+        page_tokens::open(&self.keys.read(), route, &mut request)?;
         let mut answer = match route.service {
             Service::Gateway if route.rpc.parent_service().name() == "FloorService" => {
                 Box::pin(floor::answer(self, scope, route, &request)).await?
@@ -228,6 +230,7 @@ impl Gateway {
         };
         if let Some(scope) = scope.filter(|_| admitted == Admitted::Filtered) {
             supervision::filter(scope, &mut answer);
+            page_tokens::seal(&self.keys.read(), route, &mut answer)?;
         }
         Ok(answer)
     }

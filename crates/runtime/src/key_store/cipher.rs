@@ -29,6 +29,12 @@ fn next_nonce() -> [u8; NONCE_LEN] {
 pub struct DataKey(pub(super) [u8; KEY_LEN]);
 
 impl DataKey {
+    /// A key for one purpose that reveals nothing of `source`.
+    pub(crate) fn derived(source: &hmac::Key, purpose: &str) -> Self {
+        let tag = hmac::sign(source, purpose.as_bytes());
+        Self(std::array::from_fn(|index| tag.as_ref()[index]))
+    }
+
     fn cipher(&self) -> LessSafeKey {
         LessSafeKey::new(
             UnboundKey::new(&CHACHA20_POLY1305, &self.0).expect("the key has the cipher's length"),

@@ -5,6 +5,7 @@ pub(crate) mod audit;
 pub(crate) mod login_attempts;
 pub(crate) mod number_masking;
 pub(crate) mod oidc;
+pub(crate) mod page_tokens;
 pub(crate) mod principal;
 pub(crate) mod providers;
 pub(crate) mod rate_limit;

@@ -146,6 +146,30 @@ async fn no_route_gives_a_limited_supervisor_another_company_queue_agent_or_cont
 }
 
 #[tokio::test]
+async fn a_limited_supervisor_pages_through_its_scope_and_no_token_names_what_is_outside() {
+    let (scene, headers) = limited().await;
+    let get = async |query: &str| scene.raw(&head("GET", &format!("/v1/names?{query}"), &headers, "")).await;
+    let ids = |answer: &Value| -> Vec<String> {
+        answer["names"].as_array().unwrap().iter().map(|it| it["id"].to_string()).collect()
+    };
+    let mut whole = ids(&get("").await.json());
+    whole.sort();
+    let (mut paged, mut token, mut page_count) = (Vec::new(), String::new(), 0);
+    while page_count == 0 || !token.is_empty() {
+        let page = get(&format!("pageSize=1&pageToken={token}")).await;
+        assert!(["agt_bert", "cmp_boreal", "que_loans"].iter().all(|id| !page.body.contains(id)), "{page:?}");
+        paged.extend(ids(&page.json()));
+        (token, page_count) = (page.json()["nextPageToken"].as_str().unwrap().to_owned(), page_count + 1);
+    }
+    assert_eq!(paged, whole);
+    assert!(page_count > whole.len(), "some pages end outside the scope");
+    for query in ["pageToken=sealed-00", "pageToken=nonsense"] {
+        assert_eq!(get(query).await.json()["reason"], "MALFORMED_PAGE_TOKEN", "{query}");
+    }
+    assert_eq!(get("pageSize=-1").await.status, 400);
+}
+
+#[tokio::test]
 async fn a_limited_stream_begins_whole_and_loses_an_agent_who_changes_team() {
     let (scene, headers) = limited().await;
     let watch = async || scene.raw(&head("GET", "/v1/agents:watch?afterIndex=7", &headers, "")).await.body;
