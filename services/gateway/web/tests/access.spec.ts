@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 
 import { OTHER_HOST } from './support/chromium';
-import { expect, test } from './support/fixtures';
+import { expect, readOnlyTest, test } from './support/fixtures';
 import { fail, timeOut } from './support/outage';
 import { CLIENT_KEY, FORMULA, HELIO, HOSTILE, MARKUP, QUIET, TASKS } from './support/scene';
 
@@ -15,40 +15,43 @@ async function enterKey(page: Page, key: string) {
   await field.press('Enter');
 }
 
-test('a wrong key is refused in words, a right one signs in, and signing out forgets it', async ({ signIn }) => {
-  const page = await signIn(null);
-  await enterKey(page, 'no-such-key');
-  await expect(page.getByRole('alert').filter({ hasText: 'does not know this key' })).toBeVisible();
-  await enterKey(page, CLIENT_KEY);
-  await page.waitForURL(`**/${HELIO}`);
-  await page.getByRole('button', { name: 'helio' }).click();
-  await page.getByRole('button', { name: 'Sign out' }).click();
-  await page.getByRole('button', { name: 'Sign in' }).first().waitFor();
-  expect(await page.evaluate(() => sessionStorage.getItem('trunkline-key'))).toBeNull();
-});
+readOnlyTest(
+  'a wrong key is refused in words, a right one signs in, and signing out forgets it',
+  async ({ signIn }) => {
+    const page = await signIn(null);
+    await enterKey(page, 'no-such-key');
+    await expect(page.getByRole('alert').filter({ hasText: 'does not know this key' })).toBeVisible();
+    await enterKey(page, CLIENT_KEY);
+    await page.waitForURL(`**/${HELIO}`);
+    await page.getByRole('button', { name: 'helio' }).click();
+    await page.getByRole('button', { name: 'Sign out' }).click();
+    await page.getByRole('button', { name: 'Sign in' }).first().waitFor();
+    expect(await page.evaluate(() => sessionStorage.getItem('trunkline-key'))).toBeNull();
+  },
+);
 
-test('a key in a link signs in on loopback; on another host it is sent only after a yes', async ({
-  cluster,
-  signIn,
-}) => {
-  const page = await signIn(null, `/?key=${CLIENT_KEY}`);
-  await expect(page).toHaveURL(`/${HELIO}`);
-  const sent: unknown[] = [];
-  page.on('request', (request) => request.url().includes(OTHER_HOST) && sent.push(request.headers().authorization));
-  const elsewhere = cluster.http.replace('127.0.0.1', OTHER_HOST);
-  await page.goto(`${elsewhere}/?key=${CLIENT_KEY}`);
-  await page.getByRole('button', { name: 'Ignore the key' }).click();
-  await page.getByLabel('Password').waitFor();
-  expect(page.url()).not.toContain('key');
-  await page.goto('about:blank');
-  await page.goto(`${elsewhere}/#key=${CLIENT_KEY}`);
-  await page.getByRole('heading', { name: 'Sign in with the key in this link?' }).waitFor();
-  expect(sent.filter(Boolean)).toEqual([]);
-  await page.getByRole('button', { name: 'Sign in with this key' }).click();
-  await page.waitForURL(`**/${HELIO}`);
-});
+readOnlyTest(
+  'a key in a link signs in on loopback; on another host it is sent only after a yes',
+  async ({ cluster, signIn }) => {
+    const page = await signIn(null, `/?key=${CLIENT_KEY}`);
+    await expect(page).toHaveURL(`/${HELIO}`);
+    const sent: unknown[] = [];
+    page.on('request', (request) => request.url().includes(OTHER_HOST) && sent.push(request.headers().authorization));
+    const elsewhere = cluster.http.replace('127.0.0.1', OTHER_HOST);
+    await page.goto(`${elsewhere}/?key=${CLIENT_KEY}`);
+    await page.getByRole('button', { name: 'Ignore the key' }).click();
+    await page.getByLabel('Password').waitFor();
+    expect(page.url()).not.toContain('key');
+    await page.goto('about:blank');
+    await page.goto(`${elsewhere}/#key=${CLIENT_KEY}`);
+    await page.getByRole('heading', { name: 'Sign in with the key in this link?' }).waitFor();
+    expect(sent.filter(Boolean)).toEqual([]);
+    await page.getByRole('button', { name: 'Sign in with this key' }).click();
+    await page.waitForURL(`**/${HELIO}`);
+  },
+);
 
-test('tabs follow from the role, also when every service is late', async ({ signIn }) => {
+readOnlyTest('tabs follow from the role, also when every service is late', async ({ signIn }) => {
   for (const [role, has, lacks] of [
     ['administrator', ['Floor', 'Intraday', 'Desk', 'Billing', 'Margin'], []],
     ['supervisor', ['Floor', 'Intraday', 'Desk'], ['Billing', 'Margin']],
@@ -67,7 +70,7 @@ test('tabs follow from the role, also when every service is late', async ({ sign
   }
 });
 
-test('another client’s pages are not found, whether there is such a client or not', async ({ signIn }) => {
+readOnlyTest('another client’s pages are not found, whether there is such a client or not', async ({ signIn }) => {
   const page = await signIn({ key: CLIENT_KEY });
   await page.waitForURL(`**/${HELIO}`);
   const foreign = [
@@ -85,7 +88,7 @@ test('another client’s pages are not found, whether there is such a client or 
   }
 });
 
-test('a session that has ended says so, and the next one goes on at the same address', async ({ signIn }) => {
+readOnlyTest('a session that has ended says so, and the next one goes on at the same address', async ({ signIn }) => {
   const page = await signIn('manager', `/${HELIO}/calls?outcome=abandoned`, { prepare: (it) => it.clock.install() });
   await page.getByText('No contact matches.').waitFor();
   // As when the person signs out in another window.
@@ -97,7 +100,7 @@ test('a session that has ended says so, and the next one goes on at the same add
   await expect(page).toHaveURL(`/${HELIO}/calls?outcome=abandoned`);
 });
 
-test('names stay text', async ({ signIn }) => {
+readOnlyTest('names stay text', async ({ signIn }) => {
   const page = await signIn('administrator', `/${HOSTILE}`);
   await page.locator('.now .figures').waitFor();
   await expect(page.getByLabel('Client')).toContainText(MARKUP);
@@ -108,7 +111,7 @@ test('names stay text', async ({ signIn }) => {
   await expect(page.locator('img')).toHaveCount(0);
 });
 
-test('a client whose first call is still to come reads so on every page', async ({ signIn }) => {
+readOnlyTest('a client whose first call is still to come reads so on every page', async ({ signIn }) => {
   const page = await signIn('administrator', `/${QUIET}`);
   for (const [tab, said] of [
     ['Overview', 'No contacts today yet'],
@@ -141,7 +144,7 @@ test('a service that is away is named in its place, with the time of the figures
   await expect(notice).toBeHidden();
 });
 
-test('no page says “none” or shows a zero when its requests fail', async ({ signIn }) => {
+readOnlyTest('no page says “none” or shows a zero when its requests fail', async ({ signIn }) => {
   const page = await signIn('manager', '/', { prepare: (it) => timeOut(it, /\/v1\//) });
   await page.waitForURL(`**/${HELIO}`);
   const pages = 'live wall reports calls calls/ctc_any invoices invoices/2026-01 disputes exports agreement'.split(' ');

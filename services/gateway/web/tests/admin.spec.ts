@@ -1,6 +1,6 @@
 // The administrator's pages: configuration, people and keys, and the audit log.
 import { submit } from './support/dialog';
-import { expect, test } from './support/fixtures';
+import { expect, readOnlyTest, test } from './support/fixtures';
 import { QUIET, VERA } from './support/scene';
 import { until } from './support/until';
 
@@ -88,7 +88,7 @@ test('a key works until it is revoked, and the audit log has that and a forced s
   );
 });
 
-test('a bookmark of the audit page keeps its filter at the page’s new address', async ({ signIn }) => {
+readOnlyTest('a bookmark of the audit page keeps its filter at the page’s new address', async ({ signIn }) => {
   const page = await signIn('administrator', '/admin/audit?actor=ada');
   await expect(page).toHaveURL(/\/setup\/audit\?actor=ada$/);
 });

@@ -2,7 +2,7 @@
 import { expectAccessible } from './support/axe';
 import type { Cluster } from './support/cluster';
 import { submit } from './support/dialog';
-import { expect, test } from './support/fixtures';
+import { expect, readOnlyTest, test } from './support/fixtures';
 import { addLargeFloor, LARGE_SETTINGS, seatLargeFloor } from './support/largeFloor';
 import { timeOut } from './support/outage';
 import { FORMULA, HELIO, HOSTILE, MARKUP, MIRA, OLGA, SUPPORT, TASKS, VERA } from './support/scene';
@@ -143,7 +143,7 @@ test('unreachable agents share one alert; a bulk action reports each refusal and
   await expect.poll(async () => (await cluster.agent(VERA.id)).activity).toBe('AGENT_ACTIVITY_READY');
 });
 
-test('without data the floor never says that all is well, nor shows zeros', async ({ signIn }) => {
+readOnlyTest('without data the floor never says that all is well, nor shows zeros', async ({ signIn }) => {
   const page = await signIn('supervisor', `/floor?client=${HELIO}`, {
     prepare: (it) => timeOut(it, /floor\/figures|agents:watch/, 'reporting'),
   });

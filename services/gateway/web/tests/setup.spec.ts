@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 
 import { expectAccessible } from './support/axe';
 import { submit } from './support/dialog';
-import { expect, test } from './support/fixtures';
+import { expect, readOnlyTest, test } from './support/fixtures';
 import { HELIO, SUPPORT } from './support/scene';
 
 const NUMBER = '+493023125000';
@@ -154,7 +154,7 @@ test('one of 5,000 agents is found and changed, beside 500 queues', async ({ clu
   expect(await cluster.run('get', '--history'), 'a key signs with its name').toContain('operator');
 });
 
-test('dates are typed in the order of the portal’s language, not the browser’s', async ({ signIn }) => {
+readOnlyTest('dates are typed in the order of the portal’s language, not the browser’s', async ({ signIn }) => {
   const page = await signIn('administrator', '/setup/hours', {
     locale: 'en-US',
     prepare: (it) => it.addInitScript(() => localStorage.setItem('trunkline-language', 'ru')),

@@ -40,11 +40,17 @@ export interface WorkerOptions {
   withDemo: boolean;
 }
 
+interface WorkerClusters {
+  demo: Cluster | undefined;
+  /** Starts with the first `readOnlyTest` of a worker. */
+  unchangedScene: Cluster;
+}
+
 /** At the start of a month, the demo waits a quarter of an hour for the figures of the last one. */
 const DEMO_START_MS_MAX = 1_500_000;
 const LOCALES = { en: 'en-GB', ru: 'ru-RU' };
 
-export const test = base.extend<Fixtures, WorkerOptions & { demo: Cluster | undefined }>({
+export const test = base.extend<Fixtures, WorkerOptions & WorkerClusters>({
   seed: ['scene', { option: true }],
   settings: [[], { option: true }],
   withDemo: [false, { option: true, scope: 'worker' }],
@@ -52,6 +58,19 @@ export const test = base.extend<Fixtures, WorkerOptions & { demo: Cluster | unde
   demo: [
     ({ withDemo }, provide) => (withDemo ? Cluster.demo(provide) : provide(undefined)),
     { scope: 'worker', timeout: DEMO_START_MS_MAX },
+  ],
+
+  unchangedScene: [
+    // oxlint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern
+    async ({}, provide) => {
+      const carrier = await SipPhone.start('carrier');
+      await Cluster.empty([], async (cluster) => {
+        await cluster.apply(documentOf('scene', carrier.address));
+        await provide(cluster);
+      });
+      carrier.close();
+    },
+    { scope: 'worker' },
   ],
 
   // oxlint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from this pattern
@@ -104,6 +123,9 @@ export const test = base.extend<Fixtures, WorkerOptions & { demo: Cluster | unde
     expect(errors, 'script errors and breaches of the content policy').toEqual([]);
   },
 });
+
+/** A test that only signs in and reads. Such tests share a cluster with the scene, in which no contact has arrived. */
+export const readOnlyTest = test.extend({ cluster: ({ unchangedScene }, provide) => provide(unchangedScene) });
 
 /** Replaces the portal in the gateway's binary with the build in `dist`, under the gateway's own headers. */
 async function serveBuild(context: BrowserContext, cluster: Cluster, dist: string): Promise<void> {
