@@ -84,7 +84,7 @@ impl ContactTask {
             }
             CallMessage::Action { action, reply } => self.act(now, action, reply).await?,
             CallMessage::DevicesChanged(agent_id) => self.devices_changed(now, agent_id).await?,
-            CallMessage::Accept { offer_id, granted } => self.accept_decided(now, offer_id, granted).await?,
+            CallMessage::Accept { offer_id, granted } => self.accept_decided(offer_id, granted).await?,
             // A party on hold may send no audio.
             CallMessage::MediaTimeout if self.legs.get(&CALLER).is_some_and(Leg::holds) => {}
             CallMessage::MediaTimeout => self.turn(now, Input::MediaTimeout).await?,
@@ -127,15 +127,14 @@ impl ContactTask {
         Ok(())
     }
 
-    async fn accept_decided(
-        &mut self,
-        now: Timestamp,
-        offer_id: OfferId,
-        granted: bool,
-    ) -> Result<(), Fenced> {
+    async fn accept_decided(&mut self, offer_id: OfferId, granted: bool) -> Result<(), Fenced> {
         self.accepts_pending -= 1;
+        // Talk time starts with the grant's input, and the audio only after the ACK, which may go through the phone's home node.
+        if let Some(leg) = self.legs.get_mut(&agent(&offer_id)).filter(|_| granted) {
+            leg.acknowledge().await;
+        }
         self.feed(
-            now,
+            self.node.now(),
             if granted { Input::AcceptGranted { offer_id } } else { Input::AcceptRefused { offer_id } },
         );
         self.drain(false).await

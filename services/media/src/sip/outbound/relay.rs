@@ -16,7 +16,7 @@ use tonic::codegen::BoxStream;
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status, Streaming};
 use tracing::debug;
-use trunkline_model::vocabulary::NodeId;
+use trunkline_model::vocabulary::{Millis, NodeId, Timestamp};
 use trunkline_proto::media::v1::sip_relay_service_client::SipRelayServiceClient;
 use trunkline_proto::media::v1::sip_relay_service_server::SipRelayService;
 use trunkline_proto::media::v1::{
@@ -39,6 +39,9 @@ const ACCEPT_TIME_MAX: Duration = Duration::from_secs(3);
 const SILENCE_MAX: Duration = Duration::from_secs(8);
 /// How long a cancelled INVITE waits for its final response: 64·T1 (RFC 3261 §9.1).
 const CANCEL_TIME_MAX: Duration = Duration::from_secs(32);
+
+/// The gRPC metadata with the time at which a forwarded request arrived at the home node, as Unix time in ms.
+const ARRIVED_AT: &str = "trunkline-arrived-at-ms";
 
 /// Returns the gRPC address of a media node.
 type NodeLocator = Box<dyn Fn(&NodeId) -> Option<String> + Send + Sync>;
@@ -129,7 +132,7 @@ impl Stack {
 
     /// Passes a phone's request to the node that holds its call. The phone gets 503 when that node cannot be reached.
     pub fn forward(&self, transaction: ServerTransaction, node_id: NodeId) {
-        let ServerTransaction { request, source, responder, mut signals, .. } = transaction;
+        let ServerTransaction { request, source, arrived_at, responder, mut signals } = transaction;
         let home = HomeNode { node_id: self.0.relay.node_id.clone(), flow_token: self.flow_token(&source) };
         let first = ForwardSipRequestRequest {
             flow: Some(to_wire(&home, &source)),
@@ -146,6 +149,8 @@ impl Stack {
                 }
             });
         }
+        let mut messages = Request::new(UnboundedReceiverStream::new(messages));
+        messages.metadata_mut().insert(ARRIVED_AT, arrived_at.0.into());
         let stack = self.clone();
         tokio::spawn(async move {
             if let Err(status) = stack.relay_responses(&node_id, messages, &source, &responder).await {
@@ -158,13 +163,12 @@ impl Stack {
     async fn relay_responses(
         &self,
         node_id: &NodeId,
-        messages: mpsc::UnboundedReceiver<ForwardSipRequestRequest>,
+        messages: Request<UnboundedReceiverStream<ForwardSipRequestRequest>>,
         phone: &Peer,
         responder: &Responder,
     ) -> Result<(), Status> {
         let mut client = self.0.relay.client(node_id)?;
-        let mut responses =
-            accepted(client.forward_sip_request(UnboundedReceiverStream::new(messages))).await?;
+        let mut responses = accepted(client.forward_sip_request(messages)).await?;
         while let Some(next) = responses.message().await? {
             let mut response = parse(&next.response)?;
             self.rewrite_contact(&mut response, node_id, phone);
@@ -267,6 +271,7 @@ impl SipRelayService for SipRelayApi {
         &self,
         request: Request<Streaming<ForwardSipRequestRequest>>,
     ) -> Result<Response<Self::ForwardSipRequestStream>, Status> {
+        let arrived_at = arrival_time(&request, self.0.0.clock.now());
         let (shared, mut messages) = (&self.0.0, request.into_inner());
         let first = messages.message().await?.ok_or_else(|| Status::invalid_argument("no request"))?;
         let ((home, phone), request) = (from_wire(first.flow)?, parse(&first.request)?);
@@ -282,7 +287,7 @@ impl SipRelayService for SipRelayApi {
         let transaction = ServerTransaction {
             request,
             source: Peer { home: Some(Arc::new(home)), ..phone },
-            arrived_at: shared.clock.now(),
+            arrived_at,
             responder: Responder(Arc::new(responder)),
             signals,
         };
@@ -339,6 +344,14 @@ impl Drop for RelayedResponder {
     fn drop(&mut self) {
         self.respond(Message::response(&self.request, 500, "dropped"));
     }
+}
+
+/// When a forwarded request reached the cluster: a BYE ends the billed time then, however long the relay takes. The home node of
+/// an older release does not say, and a time that the relay cannot explain comes from a wrong clock.
+fn arrival_time<T>(request: &Request<T>, now: Timestamp) -> Timestamp {
+    let earliest = now - Millis(ACCEPT_TIME_MAX.as_millis() as i64);
+    let said = request.metadata().get(ARRIVED_AT).and_then(|it| it.to_str().ok()?.parse().ok());
+    said.map(Timestamp).filter(|at| (earliest..=now).contains(at)).unwrap_or(now)
 }
 
 async fn accepted<T>(call: impl Future<Output = Result<Response<T>, Status>>) -> Result<T, Status> {

@@ -1,6 +1,10 @@
 //! Two nodes: a phone registers at one of them, its home node, and is called by the other.
 
-use tokio::net::TcpStream;
+use std::time::Duration;
+
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::net::{TcpListener, TcpStream};
 use tonic::transport::Endpoint;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
@@ -8,9 +12,10 @@ use trunkline_media::sip::outbound::Binding;
 use trunkline_media::wire::sdes::Suite;
 use trunkline_model::facts::AgentFact;
 use trunkline_model::samples::leased;
-use trunkline_model::vocabulary::{Cell, ContactEndCause, ContactId, Epoch, NodeId};
+use trunkline_model::vocabulary::{Cell, ContactEndCause, ContactId, Epoch, Millis, NodeId};
 use trunkline_proto::media::v1::sip_relay_service_client::SipRelayServiceClient;
 use trunkline_proto::media::v1::{SendSipRequestRequest, SipFlow};
+use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::ReadFrom;
 use trunkline_runtime::facts::FactReader;
 
@@ -34,12 +39,17 @@ struct Cluster {
 
 impl Cluster {
     async fn new() -> Self {
+        Self::linked_by(str::to_owned).await
+    }
+
+    /// `link` gives the address at which a node reaches the other one's gRPC address.
+    async fn linked_by(link: fn(&str) -> String) -> Self {
         let world = World::new().await;
         let files = Files::make(world.dir.path(), &[("node", &["127.0.0.1"])]);
         let config = || MediaConfig { sip_tls: files.config("node"), ..world.config() };
         let (home, other) = (world.start_as(&id("nod_home"), config()).await, world.start(config()).await);
-        world.agent_state.tell(leased(&id("nod_home"), 1, &home.grpc)).await;
-        world.agent_state.tell(leased(&world.node_id, 2, &other.grpc)).await;
+        world.agent_state.tell(leased(&id("nod_home"), 1, &link(&home.grpc))).await;
+        world.agent_state.tell(leased(&world.node_id, 2, &link(&other.grpc))).await;
         Self { world, files, home, other }
     }
 
@@ -61,6 +71,32 @@ impl Cluster {
         (&mut self.home.served).await.unwrap().unwrap();
         lapse(&self.world, &id("nod_home")).await;
     }
+}
+
+const LINK_DELAY_MS: u16 = 100;
+
+/// A proxy that delays what it carries, in both directions.
+fn slow_link(to: &str) -> String {
+    async fn carry(mut from: OwnedReadHalf, mut to: OwnedWriteHalf) -> std::io::Result<()> {
+        let mut buffer = vec![0; 1 << 16];
+        while let length @ 1.. = from.read(&mut buffer).await? {
+            tokio::time::sleep(Duration::from_millis(LINK_DELAY_MS.into())).await;
+            to.write_all(&buffer[..length]).await?;
+        }
+        Ok(())
+    }
+    let (listener, to) = (std::net::TcpListener::bind("127.0.0.1:0").unwrap(), to.to_owned());
+    let address = listener.local_addr().unwrap().to_string();
+    listener.set_nonblocking(true).unwrap();
+    tokio::spawn(async move {
+        let listener = TcpListener::from_std(listener).unwrap();
+        while let Ok((near, _)) = listener.accept().await {
+            let (near, far) = (near.into_split(), TcpStream::connect(&to).await.unwrap().into_split());
+            tokio::spawn(carry(near.0, far.1));
+            tokio::spawn(carry(far.0, near.1));
+        }
+    });
+    address
 }
 
 async fn lapse(world: &World, node_id: &NodeId) {
@@ -153,6 +189,35 @@ async fn a_phone_on_tcp_or_behind_a_filter_takes_a_call_of_the_other_node_holds_
         caller.request(Method::Bye).await;
         assert_eq!(causes(&cluster.world.ended(1).await), [ContactEndCause::Completed]);
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_way_of_ack_and_bye_between_the_nodes_is_no_talk_time() {
+    let (mut cluster, clock) = (Cluster::linked_by(slow_link).await, Clock::system());
+    let mut phone = on_tcp(&cluster.home).await;
+    register(&mut phone, "", &[]).await;
+    let (_caller, _mouth, contact_id) = cluster.caller().await;
+    let invite = cluster.ring(&phone, &contact_id).await;
+    let answered_at = clock.now();
+    phone.answer_with(&invite, Rtp::new().sdp()).await;
+    phone.request(Method::Ack).await;
+    let connected_at = cluster.world.fact("ContactConnected").await.meta.occurred_at;
+    // The 200, the ACK and the home node's confirmation of it each cross the link.
+    assert!(connected_at.since(answered_at) >= Millis(3 * i64::from(LINK_DELAY_MS) - 1));
+
+    let bye = phone.inside_called(Method::Bye, &invite, 1);
+    phone.send(&bye).await;
+    // The home node takes the requests of a connection in order, so it has the BYE once it answers the next one.
+    let options = Message::request(Method::Options, "sip:trunkline")
+        .with("Via", phone.via())
+        .with("From", "<sip:anna@trunkline>;tag=phone")
+        .with("To", "<sip:trunkline>")
+        .with("Call-ID", "after-the-bye")
+        .with("CSeq", "1 OPTIONS");
+    phone.send(&options).await;
+    phone.answer(Method::Options).await;
+    let bye_at_home_by = clock.now();
+    assert!(cluster.world.fact("ContactDisconnected").await.meta.occurred_at <= bye_at_home_by);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
