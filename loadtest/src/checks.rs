@@ -20,9 +20,6 @@ use crate::stage::Evidence;
 
 /// How much talk time may differ from sipp's, in ms, without CPU stalls.
 const TALK_OFF_MS_MAX: i64 = 20;
-/// Half of the conversations may differ by this much more, in ms. The measured stalls miss one that hits a single process, such as a
-/// page fault, whereas a wrong way of counting shifts most conversations.
-const OUTLIER_MS_MAX: i64 = 250;
 
 /// One promise, with its expected and actual value.
 #[derive(Debug, Clone, Serialize)]
@@ -97,9 +94,31 @@ impl<'a> Findings<'a> {
         }
     }
 
-    /// How much a call's talk time may differ from sipp's, in ms: [`TALK_OFF_MS_MAX`] plus the longest CPU stall.
-    fn talk_off_ms_max(&self) -> i64 {
-        TALK_OFF_MS_MAX + self.evidence.withheld_ms
+    /// A call's talk time may differ from sipp's by [`TALK_OFF_MS_MAX`] plus a measured stall: the machine's longest, or the wait
+    /// for a processor between sipp's stamps and the node's, at the start and at the end of this conversation.
+    fn talk_times(&self) -> Check {
+        let (mut off_us_max, mut wrong) = (0, Vec::new());
+        let Evidence { waits, withheld_ms, .. } = self.evidence;
+        for (index, told) in self.told() {
+            let (Some((from_us, to_us)), Some(contact)) = (told.talk, self.contact_of(index)) else {
+                continue;
+            };
+            let off_us = (contact.talked_ms * 1_000 - (to_us - from_us)).abs();
+            let waited_ms = waits.between(from_us / 1_000, contact.connected_at)
+                + waits.between(to_us / 1_000, contact.connected_at + contact.talked_ms);
+            let stalled_ms = waited_ms.max(*withheld_ms);
+            off_us_max = off_us_max.max(off_us);
+            if off_us > (TALK_OFF_MS_MAX + stalled_ms) * 1_000 {
+                wrong
+                    .push(format!("; call {index} by {} ms, with {stalled_ms} ms of stalls", off_us / 1_000));
+            }
+        }
+        Check::holds(
+            "talk time of each call is sipp's ACK to BYE within 20 ms",
+            format!("<= {TALK_OFF_MS_MAX} ms off, beside stalls; the machine's longest was {withheld_ms} ms"),
+            format!("{:.1} ms off at most{}", off_us_max as f64 / 1_000.0, wrong.concat()),
+            wrong.is_empty(),
+        )
     }
 
     /// The planned calls, each with its recount.
@@ -179,7 +198,6 @@ impl<'a> Findings<'a> {
         self.told().for_each(|(_, it)| *expected.entry(it.cause).or_default() += 1);
         self.history.contacts.values().for_each(|it| *got.entry(&it.cause).or_default() += 1);
         let mut wrong = Vec::new();
-        let mut talks_off_us = Vec::new();
         for (index, told) in self.told() {
             let Some(contact) = self.contact_of(index) else {
                 wrong.push(format!("call {index} has no contact"));
@@ -191,15 +209,7 @@ impl<'a> Findings<'a> {
             if told_text != ours {
                 wrong.push(format!("call {index}: sipp {told_text}, contact {ours}"));
             }
-            if let Some((from, to)) = told.talk {
-                let off_us = contact.talked_ms * 1_000 - (to - from);
-                talks_off_us.push(off_us.abs());
-            }
         }
-        talks_off_us.sort_unstable();
-        let off_ms = |index: usize| talks_off_us.get(index).map_or(0.0, |it| *it as f64 / 1_000.0);
-        let (median_ms, max_ms) =
-            (off_ms(talks_off_us.len() / 2), off_ms(talks_off_us.len().saturating_sub(1)));
         let ended_once = self.history.contacts.values().filter(|it| it.ended_count == 1).count();
         let talks_agree =
             self.history.contacts.values().filter(|it| it.talked_ms != it.talk_between_facts_ms).count();
@@ -215,16 +225,7 @@ impl<'a> Findings<'a> {
             Check::same("every contact ended exactly once", self.plan.calls.len(), ended_once),
             Check::same("contacts by outcome", format!("{expected:?}"), format!("{got:?}")),
             Check::same("each contact's outcome, who ended it, who served it", "", wrong.join("; ")),
-            Check::holds(
-                "talk time of each call is sipp's ACK to BYE",
-                format!(
-                    "<= {} ms off, {} of them withheld; half of them {OUTLIER_MS_MAX} ms more",
-                    self.talk_off_ms_max(),
-                    self.evidence.withheld_ms
-                ),
-                format!("{max_ms:.1} ms off at most, median {median_ms:.1}"),
-                within_tolerance(&talks_off_us, self.talk_off_ms_max() * 1_000),
-            ),
+            self.talk_times(),
             Check::same("talk time is the time between its facts, to the ms", 0, talks_agree),
             Check::holds(
                 "offers declined; unanswered or withdrawn",
@@ -338,10 +339,4 @@ impl<'a> Findings<'a> {
 /// The ids of the demo's companies.
 pub fn company_ids() -> impl Iterator<Item = &'static str> {
     COMPANIES.iter().map(|company| company.id)
-}
-
-/// Whether the differences are at most `allowed_us`, apart from the outliers of [`OUTLIER_MS_MAX`].
-fn within_tolerance(off_us: &[i64], allowed_us: i64) -> bool {
-    let outlier_count = off_us.iter().filter(|it| **it > allowed_us).count();
-    outlier_count <= off_us.len() / 2 && off_us.iter().all(|it| *it <= allowed_us + OUTLIER_MS_MAX * 1_000)
 }

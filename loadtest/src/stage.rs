@@ -10,13 +10,13 @@ use tokio::task::JoinSet;
 use trunkline_rig::http::{Rest, list, text};
 use trunkline_rig::sipp::{self, Caller, Phone, Sipp};
 use trunkline_rig::{
-    AudioProbe, Cluster, ClusterGuard, Failure, PATIENCE, ReceivedAudio, Shape, unix_ms, until,
+    AudioProbe, Cluster, ClusterGuard, Failure, PATIENCE, Process, ReceivedAudio, Shape, unix_ms, until,
 };
 
 use crate::facts::History;
 use crate::plan::{AGENTS, Intent, OPERATOR_KEY, Plan, PlannedCall, prompt_ms};
 use crate::recount::{AgentLog, CallerLog};
-use crate::withheld::StallMonitor;
+use crate::withheld::{RunQueueWaits, StallMonitor};
 
 /// The window within which lost CPU time counts as one stall, in ms.
 const STANDSTILL_MS: i64 = 200;
@@ -67,6 +67,8 @@ pub struct Evidence {
     pub shifts: Vec<Shift>,
     /// The longest CPU stall while calls were up, in ms.
     pub withheld_ms: i64,
+    /// Of the media nodes and the agents' phones, while calls were up.
+    pub waits: RunQueueWaits,
 }
 
 /// An agent's session by this program's clock: bounds on the times of its sign-in and sign-out, as Unix times in ms. Each pair
@@ -154,10 +156,14 @@ impl Stage {
             heard: vec![ReceivedAudio::default(); self.plan.calls.len()],
             ..Evidence::default()
         };
-        while let Some(joined) = callers.join_next().await {
-            let (index, log, heard) = joined.map_err(Failure::new)??;
+        let nodes = self.cluster.of("media").filter_map(Process::pid);
+        let pids: Vec<i32> = nodes.chain(self.phones.iter().filter_map(Sipp::pid)).collect();
+        let (waits, calls) = RunQueueWaits::during(&pids, callers.join_all()).await;
+        for call in calls {
+            let (index, log, heard) = call?;
             (evidence.callers[index], evidence.heard[index]) = (log, heard);
         }
+        evidence.waits = waits;
         evidence.withheld_ms = withheld.most_within(STANDSTILL_MS);
         Ok(evidence)
     }

@@ -32,7 +32,7 @@ pub struct StallMonitor {
 struct Look {
     /// Unix time.
     at_ms: i64,
-    /// Each processor's steal time so far, followed by the probe thread's total lateness.
+    /// Each processor's steal time so far, followed by the probe thread's total lateness; or the wait of each thread.
     lacked_ms: Vec<i64>,
 }
 
@@ -99,6 +99,42 @@ impl StallMonitor {
         let spans =
             looks.iter().enumerate().map(|(nth, it)| between(&looks[nth..], it.at_ms, it.at_ms + span_ms));
         spans.max().unwrap_or(0)
+    }
+}
+
+/// How long the threads of some processes waited for a processor, by the kernel's count.
+///
+/// The scheduler favours a thread that mostly sleeps, so the probe of [`StallMonitor`] waits less than a thread with work does.
+#[derive(Debug, Clone, Default)]
+pub struct RunQueueWaits(Vec<Look>);
+
+impl RunQueueWaits {
+    /// Samples the present threads of these processes while `work` runs.
+    pub async fn during<T>(pids: &[i32], work: impl Future<Output = T>) -> (Self, T) {
+        let threads = pids.iter().filter_map(|pid| std::fs::read_dir(format!("/proc/{pid}/task")).ok());
+        let files: Vec<_> = threads.flatten().flatten().map(|it| it.path().join("schedstat")).collect();
+        // The second field is the wait in ns (Linux, Documentation/scheduler/sched-stats.rst).
+        let waited_ns = |file| std::fs::read_to_string(file).ok()?.split(' ').nth(1)?.parse::<i64>().ok();
+        let (mut work, mut looks, mut done) = (std::pin::pin!(work), Vec::new(), None);
+        loop {
+            let lacked_ms = files.iter().map(|file| waited_ns(file).unwrap_or(0) / 1_000_000).collect();
+            looks.push(Look { at_ms: unix_ms(), lacked_ms });
+            if let Some(done) = done {
+                return (Self(looks), done);
+            }
+            done = tokio::time::timeout(LOOK_EVERY, &mut work).await.ok();
+        }
+    }
+
+    /// The longest wait of one thread between two Unix times in ms, in either order.
+    pub fn between(&self, one_ms: i64, other_ms: i64) -> i64 {
+        between(&self.0, one_ms.min(other_ms), one_ms.max(other_ms))
+    }
+
+    /// One thread, with its total wait at each time.
+    #[cfg(test)]
+    pub(crate) fn of_one_thread(totals: &[(i64, i64)]) -> Self {
+        Self(totals.iter().map(|&(at_ms, total)| Look { at_ms, lacked_ms: vec![total] }).collect())
     }
 }
 

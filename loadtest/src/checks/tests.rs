@@ -8,6 +8,7 @@ use crate::facts::{Contact, Engagement, Session};
 use crate::plan::{Intent, OPEN};
 use crate::recount::{AgentLog, CallerLog};
 use crate::stage::Shift;
+use crate::withheld::RunQueueWaits;
 
 fn message(method: &str, status: Option<u16>, sent: bool, at_ms: i64) -> Message {
     Message { at_us: at_ms * 1_000, sent, call_id: "x".to_owned(), method: method.to_owned(), status }
@@ -39,7 +40,7 @@ fn plan_and_evidence() -> (Plan, Evidence) {
         heard: vec![trunkline_rig::ReceivedAudio::default()],
         agents: vec![AgentLog::default(); AGENTS.len()],
         shifts: vec![shift(10_000); AGENTS.len()],
-        withheld_ms: 0,
+        ..Evidence::default()
     };
     evidence.heard[0].packets = (0..300).map(|n| (n * 20, 0, tone.clone())).collect();
     evidence.agents[0] = AgentLog {
@@ -169,13 +170,13 @@ fn talk_time_that_is_not_sipps_is_found() {
         let contact = it.history.contacts.values_mut().next().unwrap();
         (contact.talked_ms, contact.talk_between_facts_ms) = (3_021, 3_021);
     };
-    planted(|_| {}, longer, &["talk time of each call", "REST gives", "talk time in the interval"]);
-}
-
-#[test]
-fn a_late_conversation_is_tolerated_unless_most_are_late_or_the_difference_is_large() {
-    let three = |first, second| within_tolerance(&[first, second, 20_000], 20_000);
-    assert_eq!([three(270_000, 0), three(21_000, 21_000), three(270_001, 0)], [true, false, false]);
+    let all = ["talk time of each call", "REST gives", "talk time in the interval"];
+    planted(|_| {}, longer, &all);
+    // A wait for a processor explains the difference at the BYE, and none in the middle of the conversation does.
+    for (waited_at_ms, failing) in [(5_050, &all[1..]), (3_050, &all[..])] {
+        let totals: Vec<_> = (0..120).map(|nth| (nth * 50, i64::from(nth * 50 >= waited_at_ms))).collect();
+        planted(|it| it.waits = RunQueueWaits::of_one_thread(&totals), longer, failing);
+    }
 }
 
 #[test]

@@ -70,6 +70,10 @@ impl Sipp {
         Ok(Self { dir: dir.to_owned(), port: ports.port(0), child, _ports: ports })
     }
 
+    pub fn pid(&self) -> Option<i32> {
+        i32::try_from(self.child.id()).ok()
+    }
+
     /// Its exit code once it has ended, -1 after a signal; `None` while it runs.
     pub fn exit_code(&mut self) -> Option<i32> {
         let status = self.child.try_wait().ok()??;
