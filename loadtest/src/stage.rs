@@ -88,6 +88,21 @@ impl Shift {
     }
 }
 
+/// Creates a cluster for a machine that may be busy.
+///
+/// The default leases are short so that a standby takes over soon. A single process has no standby, and when it waits some seconds for
+/// a processor it would lose them, and refuse requests and calls until it has new ones.
+pub(crate) async fn make_cluster(dir: &Path, program: &Path, shape: Shape) -> Result<ClusterGuard, Failure> {
+    let mut cluster = Cluster::make(dir, program, shape).await?;
+    if let [process] = &mut cluster.processes[..] {
+        let holders =
+            ["billing", "channels", "dialler", "directory", "media", "quality", "routing", "workforce"];
+        process.settings.extend(holders.map(|service| format!("{service}.lease_ttl_ms=60000")));
+        process.settings.push("process.drain_ms_max=60000".to_owned());
+    }
+    Ok(cluster.hold())
+}
+
 /// Starts an empty cluster in the options' directory and applies the document.
 ///
 /// # Errors
@@ -97,7 +112,7 @@ pub async fn start(options: &Options) -> Result<ClusterGuard, Failure> {
         0 => say("starting all services in one process"),
         count => say(&format!("starting {count} of Apache Kafka's brokers, then a process a service")),
     }
-    let cluster = Cluster::make(&options.dir.join("data"), &options.program, options.shape).await?.hold();
+    let cluster = make_cluster(&options.dir.join("data"), &options.program, options.shape).await?;
     cluster.up().await?;
     let document = options.document.display().to_string();
     cluster.trunkline().demand(&["apply", "-f", &document, "--author", "demo"]).await?;
