@@ -5,7 +5,8 @@ use std::io::Write as _;
 use std::path::Path;
 
 use serde_json::{Value, json};
-use trunkline_rig::{Failure, until};
+use trunkline_loadtest::facts::History;
+use trunkline_rig::{Failure, unix_ms, until};
 
 use super::stage::{Stage, demand};
 
@@ -82,8 +83,9 @@ pub async fn fill_disk(stage: &mut Stage) -> Result<Value, Failure> {
         refused = stage.refuses("agent-state", "waits for room") => refused?,
         () = filling => return Err(Failure::new("could not fill the disk")),
     }
-    // The answer to a BYE waits until the call's end is stored. `all_ended` checks that it is, later.
-    drop(leaving.hang_up().await);
+    let bye_sent_at = unix_ms();
+    leaving.hang_up().await?;
+    let bye = bye_sent_at..=unix_ms();
     demand(stage.dial().await.is_err(), "a call was taken on a full disk")?;
     stage.still_talks(&staying).await?;
 
@@ -92,6 +94,13 @@ pub async fn fill_disk(stage: &mut Stage) -> Result<Value, Failure> {
     stage.cluster.ready().await?;
     stage.still_talks(&staying).await?;
     stage.all_ended(&staying).await?;
+    // The disk stayed full for as long as the refused caller tried, which is ten seconds.
+    let contacts = History::read(&stage.trunkline.data).await?.contacts;
+    let talks_ended_at: Vec<i64> = contacts.values().map(|it| it.connected_at + it.talked_ms).collect();
+    demand(
+        talks_ended_at.iter().any(|at| bye.contains(at)),
+        format!("no conversation ended with the BYE, in {bye:?}: {talks_ended_at:?}"),
+    )?;
     stage.sign_in(false).await?;
     Ok(json!({"explained": stage.bills_a_call().await?}))
 }

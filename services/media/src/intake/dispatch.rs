@@ -1,6 +1,7 @@
 //! Dispatches external input to its contact: SIP requests from the network, and events from the media plane.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::sync::mpsc;
 use trunkline_model::vocabulary::Millis;
@@ -16,6 +17,10 @@ use crate::registrar::{self, dialog_owner};
 use crate::sip::message::{Message, Method};
 use crate::sip::stack::ServerTransaction;
 use crate::sip::validator::ALLOW;
+
+/// How long the 200 to a BYE waits for the call's facts to be durable. The sender's session is over whatever the response is
+/// (RFC 3261 §15.1.1), so on a full disk it gets the 200 anyway. The end is recorded later, with the time of the BYE.
+const BYE_ANSWER_WAIT_MAX: Duration = Duration::from_secs(2);
 
 /// Takes SIP requests until the stack ends. Never waits: a request that takes time gets a task of its own.
 pub(crate) async fn requests(node: Arc<Node>, mut requests: mpsc::UnboundedReceiver<ServerTransaction>) {
@@ -36,6 +41,9 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
         match node.in_dialog(request.call_id(), &local_tag) {
             // A full inbox drops the transaction, and the request is answered 500.
             Some(contact) => {
+                if request.method() == Some(&Method::Bye) {
+                    transaction.responder.respond_after(BYE_ANSWER_WAIT_MAX, answer(200));
+                }
                 drop(contact.try_send(CallMessage::Leg(LegSignal::Request(Box::new(transaction)))))
             }
             None => match dialog_owner(node, &transaction) {

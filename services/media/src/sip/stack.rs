@@ -109,6 +109,17 @@ impl Responder {
     pub fn respond(&self, response: Message) {
         self.0.respond(response);
     }
+
+    /// Sends `response` after `wait`, unless the request has been answered or dropped by then.
+    pub fn respond_after(&self, wait: Duration, response: Message) {
+        let pending = Arc::downgrade(&self.0);
+        tokio::spawn(async move {
+            tokio::time::sleep(wait).await;
+            if let Some(pending) = pending.upgrade() {
+                pending.respond(response);
+            }
+        });
+    }
 }
 
 /// A request that we sent.
