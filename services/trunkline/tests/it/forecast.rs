@@ -149,6 +149,8 @@ fn a_promotion_reaches_the_forecast_the_staffing_and_the_what_if() {
     };
     assert_eq!(status("POST", promotions, BETA_KEY, Some(&promotion(20_000))), 404);
     assert_eq!(status("GET", &forecast, BETA_KEY, None), 404);
+    // A client gets 403 only on a route of its own company. Staff groups are the operator's, and a client must not learn what
+    // exists outside its company.
     assert_eq!(status("GET", "/v1/staff-groups", ALPHA_KEY, None), 404);
     assert_eq!(status("POST", promotions, ALPHA_KEY, Some(&promotion(2_000_000))), 400);
     assert_eq!(status("GET", "/v1/staff-groups/stg_all/need?date=soon", OPERATOR_KEY, None), 400);
