@@ -43,11 +43,12 @@ need_calls() { need_packages sip-tester asterisk-core-sounds-en asterisk-core-so
 # Tests start Dovecot themselves, on loopback. The package would also start a server for the whole network.
 need_dovecot() {
     need_command openssl openssl
-    need_command npm nodejs npm
     [[ ! -x /usr/lib/dovecot/imap ]] || return 0
     need_packages dovecot-imapd
     [[ ! -d /run/systemd/system ]] || as_root systemctl disable --now dovecot >/dev/null 2>&1 || say "could not stop the system's Dovecot"
 }
+
+need_venv() { python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv; }
 
 need_buf() {
     need_command npm nodejs npm

@@ -1,17 +1,32 @@
 # shellcheck shell=bash
-# `./dev test [--long] [STEP…]`: runs the steps and ends with a table. Sourced by ./dev, whose functions it uses.
+# `./dev test [--extended | --long [--small]] [STEP…]`: runs the steps and ends with a table. Sourced by ./dev, whose functions it uses.
 
 all_steps=(format build scripts tests schemas portal chart browser smoke chaos package install)
 chosen=()
+# Each check belongs to one of the lengths short, extended and long. These are the lengths that run.
+lengths=short
 # Rows of the table, reasons of skipped tests, and the sums of the last line.
 rows=() skips=() passed=0 failed=0 skipped=0
 row_format='%-16s %7s %7s %8s %8s %10s  %s'
 # The folder with each step's output, and its exit code, seconds and processor time.
 results=
-# Arguments for every test program.
-test_arguments=(--include-ignored)
 
-wanted() { ((${#chosen[@]} == 0)) || [[ " ${chosen[*]} " == *" $1 "* ]]; }
+runs() { [[ " $lengths " == *" $1 "* ]]; }
+# --long --small runs only what --long adds.
+small() { [[ $lengths == long ]]; }
+
+# wanted STEP LENGTH…: whether the step is named, or no step is named and one of its lengths runs.
+wanted() {
+    if ((${#chosen[@]} > 0)); then
+        [[ " ${chosen[*]} " == *" $1 "* ]] && return 0
+        return 1
+    fi
+    local length
+    for length in "${@:2}"; do
+        ! runs "$length" || return 0
+    done
+    return 1
+}
 
 # A subshell, so that the processor time is the step's own.
 timed() (
@@ -99,25 +114,12 @@ has_micromamba() { command -v micromamba >/dev/null; }
 met() {
     case $1 in
     'needs the outside data'*) [[ -d $TRUNKLINE_DATA ]] ;;
-    'needs --long'*) [[ -n ${TRUNKLINE_LONG:-} ]] ;;
+    'needs --long'*) runs long ;;
     'needs TRUNKLINE_INBOX_PEERS') has_mailpit ;;
     'needs TRUNKLINE_WHISPER') has_micromamba ;;
     'needs a mount namespace') can_mount -m || can_mount -r -m ;;
     *) [[ $1 == needs* ]] ;;
     esac
-}
-
-rust_skipped=0
-choose_tests() {
-    local reason name
-    while IFS=$'\t' read -r reason name; do
-        ! met "$reason" || continue
-        test_arguments+=(--skip "$name")
-        # The body of a child process is no test.
-        [[ $reason == needs* ]] || continue
-        rust_skipped=$((rust_skipped + 1))
-        skips+=("$name: $reason")
-    done < <(ignored_tests)
 }
 
 # Cargo repeats the warnings of what it need not build again.
@@ -140,23 +142,25 @@ lint_scripts() {
 }
 lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
 
+# The arguments are those of a test program, which nextest takes too.
 # Most tests wait more than they compute, so nextest runs three for each processor. `cargo test` runs one program at a time.
 test_rust() {
     if cargo nextest --version >/dev/null 2>&1; then
         local profile=default
-        [[ -z ${TRUNKLINE_LONG:-} ]] || profile=long
-        cargo nextest run --locked --workspace --profile "$profile" --test-threads "$((3 * $(nproc)))" -- "${test_arguments[@]}"
+        ! runs long || profile=long
+        cargo nextest run --locked --workspace --profile "$profile" --test-threads "$((3 * $(nproc)))" -- "$@"
     else
         say "cargo-nextest is not installed; with it this step is faster"
-        cargo test --locked --workspace --no-fail-fast -- "${test_arguments[@]}"
+        cargo test --locked --workspace --no-fail-fast -- "$@"
     fi
 }
 
 # The broker that tests find through TRUNKLINE_KAFKA; tests that break brokers have their own.
 test_broker() { ./dev kafka "$1" --dir "$(target)/test-kafka"; }
 
-run_tests() {
-    python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv
+start_peers() {
+    need_venv
+    need_command npm nodejs npm
     TRUNKLINE_PEERS=$(crates/exports/tests/peers/ready) || stop "no servers for the tests of deliveries"
     TRUNKLINE_PROVIDER=$(services/gateway/tests/peers/ready) || stop "no identity provider for the tests"
     TRUNKLINE_WEBHOOK_LIBRARY=$(crates/webhooks/tests/peers/ready) || stop "no library for the tests of webhooks"
@@ -173,34 +177,89 @@ run_tests() {
     fi
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
     export TRUNKLINE_PEERS TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA
-    choose_tests
-    step 'tests' rust_tests test_rust
+}
+
+rust_skipped=0
+# The tests with `#[ignore]` whose need is met.
+run_ignored_tests() {
+    local reason name arguments=(--ignored)
+    while IFS=$'\t' read -r reason name; do
+        if small; then
+            [[ $reason != 'needs --long'* ]] || arguments+=("$name")
+        elif ! met "$reason"; then
+            arguments+=(--skip "$name")
+            # The body of a child process is no test.
+            [[ $reason == needs* ]] || continue
+            rust_skipped=$((rust_skipped + 1))
+            skips+=("$name: $reason")
+        fi
+    done < <(ignored_tests)
+    start_peers
+    step 'tests with needs' rust_tests test_rust "${arguments[@]}"
     test_broker down
+}
+
+# Each Rust test is in one of three sets: marked `#[ignore]`, else matched by .config/slow-tests, else neither.
+run_tests() {
+    local slow pattern others=()
+    need_command openssl openssl
+    mapfile -t slow < <(grep -v -e '^#' -e '^$' .config/slow-tests)
+    for pattern in "${slow[@]}"; do others+=(--skip "$pattern"); done
+    if runs short; then step 'tests' rust_tests test_rust "${others[@]}"; fi
+    if runs extended; then step 'slow tests' rust_tests test_rust "${slow[@]}"; fi
+    if runs extended || runs long; then run_ignored_tests; fi
+}
+
+run_browser() {
+    local part=("$lengths")
+    ! runs long || part=()
+    need_command chromium chromium
+    need_command npm nodejs npm
+    step 'browser' playwright_tests services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest" "${part[@]}"
 }
 
 # One smoke run; its output is kept for the comparison.
 smoke() { "$(target)/debug/trunkline-loadtest" smoke --dir "$(target)/smoke-$1" --log "$@" | tee "$(target)/smoke-$1.out"; }
 compare() { "$(target)/debug/trunkline-loadtest" compare "$(target)/smoke-embedded.out" "$(target)/smoke-kafka.out"; }
+
+# Whether the present programs have passed the smoke run on the embedded log.
+smoke_has_passed() {
+    local out
+    out=$(target)/smoke-embedded.out
+    [[ $out -nt $(target)/debug/trunkline && $out -nt $(target)/debug/trunkline-loadtest ]] && grep -q '"smoke":"pass"' "$out"
+}
+
+run_smoke() {
+    if runs short || ! smoke_has_passed; then step 'smoke' one_test smoke embedded; fi
+    runs extended || return 0
+    step 'smoke on kafka' one_test smoke kafka --secure
+    step 'same outcomes' one_test compare
+}
+
 rounds() { "$(target)/debug/trunkline-rounds" run "$@" --dir "$(target)/chaos"; }
 
-run_chaos() {
-    [[ -n ${TRUNKLINE_LONG:-} ]] || { step 'chaos' closing_line rounds short && return; }
+# Installed before the first step, so that a missing package does not end the run after hours.
+need_long_chaos() {
     need_packages faketime iproute2 e2fsprogs nftables
-    step 'chaos' closing_line rounds all
-    # `all` leaves out what needs network namespaces or a small disk of its own.
-    step 'cut off' closing_line rounds raft-partition raft-lose-site raft-fill-disk vanish-broker-leader lose-site cut-off-site cut-off-site-one-way
-    python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv
+    need_venv
     TRUNKLINE_PJSUA=$(chaos/rounds/peers/ready) || stop "no pjsua for the round real-phones"
     export TRUNKLINE_PJSUA
     need_command chromium chromium
+    need_command npm nodejs npm
     [[ -d services/gateway/web/node_modules ]] || (cd services/gateway/web && npm ci --silent) || stop "no Playwright for the round real-phones"
-    step 'real phones' closing_line rounds real-phones
-    step 'full disk' closing_line rounds fill-disk
-    step 'thousand kills' closing_line rounds raft-kill-leader --times 1000
 }
 
-# It takes minutes, so it runs with --long or when it is named.
-wants_package() { wanted package && [[ -n ${TRUNKLINE_LONG:-} || ${#chosen[@]} -gt 0 ]]; }
+run_chaos() {
+    runs long || { step 'chaos' closing_line rounds "$lengths" && return; }
+    local times=() kill_count=1000
+    ! small || times=(--times 2) kill_count=5
+    step 'chaos' closing_line rounds all "${times[@]}"
+    # `all` leaves out what needs network namespaces or a small disk of its own.
+    step 'cut off' closing_line rounds raft-partition raft-lose-site raft-fill-disk vanish-broker-leader lose-site cut-off-site cut-off-site-one-way "${times[@]}"
+    step 'real phones' closing_line rounds real-phones
+    step 'full disk' closing_line rounds fill-disk
+    step 'thousand kills' closing_line rounds raft-kill-leader --times "$kill_count"
+}
 
 run_package() {
     if ((EUID == 0)) && can_mount -m; then
@@ -212,42 +271,40 @@ run_package() {
 }
 
 run_steps() {
-    if wanted format; then step 'format' no_tests cargo fmt --all -- --check; fi
+    local name
+    if wanted chaos long && runs long; then need_long_chaos; fi
+    if wanted format short; then step 'format' no_tests cargo fmt --all -- --check; fi
     lint_while_building
-    if wanted build || wanted tests || wanted chart || wanted browser || wanted smoke || wanted chaos || wants_package; then
+    for name in build tests chart browser smoke chaos package; do
+        wanted "$name" short extended long || continue
         need_calls
         need_kafka
         step 'build' no_tests build_all
-    fi
-    if wanted scripts; then
+        break
+    done
+    if wanted scripts short; then
         need_command shellcheck shellcheck
-        python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv
+        need_venv
         step 'scripts' no_tests lint_scripts
     fi
-    if wanted schemas; then need_buf; fi
+    if wanted schemas short; then need_buf; fi
     {
-        if wanted schemas; then beside 'schemas' lint_schemas; fi
-        if wanted portal; then beside 'portal' services/gateway/web/check; fi
-        if wanted chart; then beside 'chart' deploy/chart/check; fi
+        if wanted schemas short; then beside 'schemas' lint_schemas; fi
+        if wanted portal short; then beside 'portal' services/gateway/web/check; fi
+        if wanted chart short; then beside 'chart' deploy/chart/check; fi
     } &
-    if wanted tests; then run_tests; fi
-    wait "$!"
-    if wanted schemas; then collect 'schemas' no_tests; fi
-    if wanted portal; then collect 'portal' vitest_tests; fi
-    if wanted chart; then collect 'chart' one_test; fi
+    local background=$!
+    if wanted tests short extended long; then run_tests; fi
+    wait "$background"
+    if wanted schemas short; then collect 'schemas' no_tests; fi
+    if wanted portal short; then collect 'portal' vitest_tests; fi
+    if wanted chart short; then collect 'chart' one_test; fi
     # These follow each other: smoke runs and chaos compare times, some of them to milliseconds.
-    if wanted browser; then
-        need_command chromium chromium
-        step 'browser' playwright_tests services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest"
-    fi
-    if wanted smoke; then
-        step 'smoke' one_test smoke embedded
-        step 'smoke on kafka' one_test smoke kafka --secure
-        step 'same outcomes' one_test compare
-    fi
-    if wanted chaos; then run_chaos; fi
-    if wants_package; then run_package; fi
-    wanted install || return 0
+    if wanted browser short extended; then run_browser; fi
+    if wanted smoke short extended; then run_smoke; fi
+    if wanted chaos short extended long; then run_chaos; fi
+    if wanted package long; then run_package; fi
+    wanted install extended || return 0
     if [[ -n ${TRUNKLINE_KUBE:-} ]]; then
         step 'install' closing_line deploy/chart/check --install short
     else
@@ -256,17 +313,26 @@ run_steps() {
 }
 
 check_all() {
-    local word
+    local word flags=
     for word in "$@"; do
-        if [[ $word == --long ]]; then
-            # The tests read the variables: more seeds, histories, kills and calls, and more cases of each property.
-            export TRUNKLINE_LONG=1 PROPTEST_CASES=4000
+        if [[ $word == --* ]]; then
+            flags+=" $word"
         elif [[ " ${all_steps[*]} " == *" $word "* ]]; then
             chosen+=("$word")
         else
             say "there is no step $word; the steps are: ${all_steps[*]}" && exit 64
         fi
     done
+    case $flags in
+    '') ;;
+    ' --extended') lengths=extended ;;
+    ' --long --small' | ' --small --long') lengths=long ;;
+    ' --long')
+        lengths='short extended long'
+        # The tests read the variables: more seeds, histories, kills and calls, and more cases of each property.
+        export TRUNKLINE_LONG=1 PROPTEST_CASES=4000 ;;
+    *) misused ;;
+    esac
     need_cargo
     export TRUNKLINE_DATA=${TRUNKLINE_DATA:-$(cd .. && pwd)/shared/data}
     results=$(mktemp -d)

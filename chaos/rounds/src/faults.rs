@@ -8,6 +8,7 @@ use rdkafka::error::KafkaError;
 use rustix::process::Signal;
 use trunkline_rig::{Broker, Cluster, Failure, PartitionDirection, Process, State, join_sites, until};
 
+use crate::length::Length;
 use crate::raft::netns;
 
 /// How long a killed process stays down: long enough for leases and elections to move on.
@@ -32,8 +33,7 @@ pub struct Fault {
     pub name: &'static str,
     /// A description of the fault.
     pub what: &'static str,
-    /// Whether `./dev test` runs it.
-    pub short: bool,
+    pub length: Length,
     /// The target processes.
     pub whom: FaultTarget,
     /// The action applied to them.
@@ -91,43 +91,43 @@ pub enum FaultAction {
 }
 
 macro_rules! faults {
-    ($($name:literal, $what:literal, $short:literal, $whom:expr, $deed:expr;)*) => {
+    ($($name:literal, $what:literal, $length:ident, $whom:expr, $deed:expr;)*) => {
         /// All of them, in the order of a whole run.
         pub const FAULTS: &[Fault] =
-            &[$(Fault { name: $name, what: $what, short: $short, whom: $whom, deed: $deed }),*];
+            &[$(Fault { name: $name, what: $what, length: Length::$length, whom: $whom, deed: $deed }),*];
     };
 }
 faults!(
-    "nothing", "nothing happens: what a round costs by itself", false, FaultTarget::Nobody, FaultAction::Nothing;
-    "kill-routing-owner", "kill -9 the owner of the cell; the standby takes over", true, FaultTarget::RoutingOwner, FaultAction::Kill;
-    "kill-routing-standby", "kill -9 the standby", false, FaultTarget::RoutingStandby, FaultAction::Kill;
-    "kill-agent-state-leader", "kill -9 the voter that leads", true, FaultTarget::Leader, FaultAction::Kill;
-    "kill-agent-state-follower", "kill -9 a voter that follows", false, FaultTarget::Follower, FaultAction::Kill;
-    "kill-media", "kill -9 a media node; sipp takes no re-INVITE, so its calls end; the other node's go on", true, FaultTarget::Media, FaultAction::Kill;
-    "kill-directory", "kill -9 directory", false, FaultTarget::Only("directory"), FaultAction::Kill;
-    "kill-billing", "kill -9 billing", false, FaultTarget::Only("billing"), FaultAction::Kill;
-    "kill-reporting", "kill -9 reporting", false, FaultTarget::Only("reporting"), FaultAction::Kill;
-    "kill-gateway", "kill -9 the gateway", false, FaultTarget::Only("gateway"), FaultAction::Kill;
-    "kill-back-office", "kill -9 directory, billing, reporting and gateway at once", false, FaultTarget::BackOffice, FaultAction::Kill;
-    "kill-broker-leader", "kill -9 the broker that leads the contacts log", false, FaultTarget::BrokerLeader, FaultAction::Kill;
-    "kill-all-brokers", "kill -9 every broker: the log is away", false, FaultTarget::AllBrokers, FaultAction::Kill;
-    "pause-routing-owner", "SIGSTOP the owner of the cell for 10 s; woken, it has no effect", false, FaultTarget::RoutingOwner, FaultAction::Pause;
-    "pause-routing-standby", "SIGSTOP the standby for 10 s", false, FaultTarget::RoutingStandby, FaultAction::Pause;
-    "pause-agent-state-leader", "SIGSTOP the voter that leads for 10 s", false, FaultTarget::Leader, FaultAction::Pause;
-    "pause-agent-state-follower", "SIGSTOP a voter that follows for 10 s", false, FaultTarget::Follower, FaultAction::Pause;
-    "pause-media", "SIGSTOP a media node for 10 s: its lease lapses, its calls end as lost", false, FaultTarget::Media, FaultAction::Pause;
-    "pause-back-office", "SIGSTOP directory, billing, reporting and gateway for 10 s", false, FaultTarget::BackOffice, FaultAction::Pause;
-    "pause-broker-leader", "SIGSTOP the broker that leads the contacts log for 10 s", false, FaultTarget::BrokerLeader, FaultAction::Pause;
-    "pause-all-brokers", "SIGSTOP every broker for 10 s: the log stands still", true, FaultTarget::AllBrokers, FaultAction::Pause;
-    "vanish-broker-leader", "the machine of the broker that leads the contacts log vanishes: no connection is answered or closed", false, FaultTarget::BrokerLeader, FaultAction::Vanish;
-    "lose-site", "kill -9 everything at one of two sites with calls; the other one goes on without a person", false, FaultTarget::Site, FaultAction::Kill;
-    "cut-off-site", "nothing passes between a site and the others: it keeps its calls and refuses new ones", false, FaultTarget::Site, FaultAction::CutOff;
-    "cut-off-site-one-way", "the other sites get nothing from a site that still gets their packets", false, FaultTarget::Site, FaultAction::CutOffOneWay;
-    "clock-media", "a media node begins again with a clock an hour ahead: it takes no calls and says why", false, FaultTarget::Media, FaultAction::WrongClock;
-    "clock-agent-state-leader", "the voter that leads begins again with a clock an hour ahead: it does not lead", false, FaultTarget::Leader, FaultAction::WrongClock;
-    "forget-reporting", "reporting loses its databases", false, FaultTarget::Only("reporting"), FaultAction::Forget;
-    "forget-everything", "the log has lost its beginning, and every process ends and loses its databases", true, FaultTarget::Everybody, FaultAction::Forget;
-    "forget-agent-state-follower", "a voter loses its databases and snapshots", false, FaultTarget::Follower, FaultAction::Forget;
+    "nothing", "nothing happens: what a round costs by itself", Long, FaultTarget::Nobody, FaultAction::Nothing;
+    "kill-routing-owner", "kill -9 the owner of the cell; the standby takes over", Extended, FaultTarget::RoutingOwner, FaultAction::Kill;
+    "kill-routing-standby", "kill -9 the standby", Long, FaultTarget::RoutingStandby, FaultAction::Kill;
+    "kill-agent-state-leader", "kill -9 the voter that leads", Extended, FaultTarget::Leader, FaultAction::Kill;
+    "kill-agent-state-follower", "kill -9 a voter that follows", Long, FaultTarget::Follower, FaultAction::Kill;
+    "kill-media", "kill -9 a media node; sipp takes no re-INVITE, so its calls end; the other node's go on", Short, FaultTarget::Media, FaultAction::Kill;
+    "kill-directory", "kill -9 directory", Long, FaultTarget::Only("directory"), FaultAction::Kill;
+    "kill-billing", "kill -9 billing", Long, FaultTarget::Only("billing"), FaultAction::Kill;
+    "kill-reporting", "kill -9 reporting", Long, FaultTarget::Only("reporting"), FaultAction::Kill;
+    "kill-gateway", "kill -9 the gateway", Long, FaultTarget::Only("gateway"), FaultAction::Kill;
+    "kill-back-office", "kill -9 directory, billing, reporting and gateway at once", Long, FaultTarget::BackOffice, FaultAction::Kill;
+    "kill-broker-leader", "kill -9 the broker that leads the contacts log", Long, FaultTarget::BrokerLeader, FaultAction::Kill;
+    "kill-all-brokers", "kill -9 every broker: the log is away", Long, FaultTarget::AllBrokers, FaultAction::Kill;
+    "pause-routing-owner", "SIGSTOP the owner of the cell for 10 s; woken, it has no effect", Long, FaultTarget::RoutingOwner, FaultAction::Pause;
+    "pause-routing-standby", "SIGSTOP the standby for 10 s", Long, FaultTarget::RoutingStandby, FaultAction::Pause;
+    "pause-agent-state-leader", "SIGSTOP the voter that leads for 10 s", Long, FaultTarget::Leader, FaultAction::Pause;
+    "pause-agent-state-follower", "SIGSTOP a voter that follows for 10 s", Long, FaultTarget::Follower, FaultAction::Pause;
+    "pause-media", "SIGSTOP a media node for 10 s: its lease lapses, its calls end as lost", Long, FaultTarget::Media, FaultAction::Pause;
+    "pause-back-office", "SIGSTOP directory, billing, reporting and gateway for 10 s", Long, FaultTarget::BackOffice, FaultAction::Pause;
+    "pause-broker-leader", "SIGSTOP the broker that leads the contacts log for 10 s", Long, FaultTarget::BrokerLeader, FaultAction::Pause;
+    "pause-all-brokers", "SIGSTOP every broker for 10 s: the log stands still", Extended, FaultTarget::AllBrokers, FaultAction::Pause;
+    "vanish-broker-leader", "the machine of the broker that leads the contacts log vanishes: no connection is answered or closed", Long, FaultTarget::BrokerLeader, FaultAction::Vanish;
+    "lose-site", "kill -9 everything at one of two sites with calls; the other one goes on without a person", Long, FaultTarget::Site, FaultAction::Kill;
+    "cut-off-site", "nothing passes between a site and the others: it keeps its calls and refuses new ones", Long, FaultTarget::Site, FaultAction::CutOff;
+    "cut-off-site-one-way", "the other sites get nothing from a site that still gets their packets", Long, FaultTarget::Site, FaultAction::CutOffOneWay;
+    "clock-media", "a media node begins again with a clock an hour ahead: it takes no calls and says why", Long, FaultTarget::Media, FaultAction::WrongClock;
+    "clock-agent-state-leader", "the voter that leads begins again with a clock an hour ahead: it does not lead", Long, FaultTarget::Leader, FaultAction::WrongClock;
+    "forget-reporting", "reporting loses its databases", Long, FaultTarget::Only("reporting"), FaultAction::Forget;
+    "forget-everything", "the log has lost its beginning, and every process ends and loses its databases", Extended, FaultTarget::Everybody, FaultAction::Forget;
+    "forget-agent-state-follower", "a voter loses its databases and snapshots", Long, FaultTarget::Follower, FaultAction::Forget;
 );
 
 /// A process that was hit.

@@ -10,6 +10,7 @@ mod disasters;
 mod faults;
 mod judge;
 mod kube;
+mod length;
 mod long_lived;
 mod raft;
 mod real_phones;
@@ -27,6 +28,7 @@ use serde_json::json;
 use trunkline_rig::{DirectoryLock, Failure, SITES, Shape, beside_us, interrupted, tell_sites_apart};
 
 use crate::faults::{FAULTS, Fault, FaultTarget};
+use crate::length::Length;
 use crate::repeat::REPEAT_COUNT_MAX;
 use crate::scene::Scene;
 
@@ -42,12 +44,12 @@ enum Command {
     Kube(kube::KubeArgs),
 }
 
-/// How often `short` repeats the fault of a round of the voters alone, at most.
-const TIMES_SHORT: usize = 12;
+/// How often `extended` repeats the fault of a round of the voters alone, at most.
+const TIMES_EXTENDED: usize = 12;
 
 #[derive(Debug, clap::Args)]
 struct RunArgs {
-    /// The rounds: names from `list`, `all`, or `short` for those of `./dev test`.
+    /// The rounds: names from `list`, `all`, `short` for those of `./dev test`, or `extended` for those of `./dev test --extended`.
     #[arg(required = true)]
     names: Vec<String>,
     /// How often a round of the voters alone repeats its fault. Each round has its own default.
@@ -88,7 +90,9 @@ impl RunArgs {
         for name in &self.names {
             match name.as_str() {
                 "all" => chosen.extend(FAULTS.iter().filter(|fault| !fault.needs_namespaces())),
-                "short" => chosen.extend(FAULTS.iter().filter(|fault| fault.short)),
+                name if Length::named(name).is_some() => {
+                    chosen.extend(FAULTS.iter().filter(|fault| Length::named(name) == Some(fault.length)));
+                }
                 name if raft::ROUNDS.iter().any(|round| round.name == name) => {}
                 name if disasters::ROUNDS.iter().any(|round| round.name == name) => {}
                 taking_over::NAME | real_phones::NAME | campaign::NAME => {}
@@ -109,18 +113,17 @@ impl RunArgs {
             self.names.iter().any(|name| match name.as_str() {
                 // What needs namespaces is a program begun again, without the network that others have.
                 "all" => !round.needs_namespaces(),
-                "short" => round.short,
-                name => name == round.name,
+                name => name == round.name || Length::named(name) == Some(round.length),
             })
         };
-        let in_short = self.names.iter().any(|name| name == "short");
+        let extended = self.names.iter().any(|name| Length::named(name) == Some(Length::Extended));
         let options = |round: &'static raft::Round| raft::Options {
             round,
             program: program.to_owned(),
             dir: raft::dir(&self.dir, round),
             times: self
                 .times
-                .map_or(if in_short { round.times.min(TIMES_SHORT) } else { round.times }, usize::from),
+                .map_or(if extended { round.times.min(TIMES_EXTENDED) } else { round.times }, usize::from),
             seed: self.seed,
             span_max: Duration::from_secs(self.span),
             voter_count: round.voter_count_min().max(usize::from(self.voters)),
@@ -134,26 +137,16 @@ async fn main() -> ExitCode {
     match Command::parse() {
         Command::List => {
             for fault in FAULTS {
-                println!("{:<28} {}{}", fault.name, fault.what, if fault.short { " (short)" } else { "" });
+                println!("{:<28} {}{}", fault.name, fault.what, fault.length.remark());
             }
             println!("{:<28} {}; a cluster of its own", taking_over::NAME, taking_over::WHAT);
             println!("{:<28} {}; a cluster of its own", real_phones::NAME, real_phones::WHAT);
             println!("{:<28} {}; a cluster of its own", campaign::NAME, campaign::WHAT);
             for round in &disasters::ROUNDS {
-                println!(
-                    "{:<28} {}; a disaster{}",
-                    round.name,
-                    round.what,
-                    if round.short { " (short)" } else { "" }
-                );
+                println!("{:<28} {}; a disaster{}", round.name, round.what, round.length.remark());
             }
             for round in raft::ROUNDS {
-                println!(
-                    "{:<28} {}; voters alone{}",
-                    round.name,
-                    round.what,
-                    if round.short { " (short)" } else { "" }
-                );
+                println!("{:<28} {}; voters alone{}", round.name, round.what, round.length.remark());
             }
             println!("\nAgainst an installed release (`kube`): {}", kube::names().join(", "));
             ExitCode::SUCCESS

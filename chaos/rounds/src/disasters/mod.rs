@@ -14,6 +14,7 @@ use serde_json::Value;
 use trunkline_rig::Failure;
 
 use self::stage::Stage;
+use crate::length::Length;
 use crate::taking_over::Outcome;
 
 /// A disaster round.
@@ -22,8 +23,7 @@ pub struct Round {
     pub name: &'static str,
     /// Its fault.
     pub what: &'static str,
-    /// Whether `./dev test` plays it.
-    pub short: bool,
+    pub length: Length,
     disaster: Disaster,
 }
 
@@ -42,37 +42,37 @@ pub const ROUNDS: [Round; 6] = [
     Round {
         name: "restore-backup",
         what: "back up during a call, lose the data directory, recover",
-        short: true,
+        length: Length::Short,
         disaster: Disaster::DataDirectory,
     },
     Round {
         name: "fill-disk",
         what: "fill the disk of an all-in-one process during two calls",
-        short: false,
+        length: Length::Long,
         disaster: Disaster::FullDisk,
     },
     Round {
         name: "lose-voters",
         what: "delete the data of all voters during a call, recover",
-        short: false,
+        length: Length::Long,
         disaster: Disaster::Voters,
     },
     Round {
         name: "lose-archive",
         what: "take the archive away, and kill -9 every process",
-        short: false,
+        length: Length::Long,
         disaster: Disaster::Archive,
     },
     Round {
         name: "older-kafka",
         what: "put an older copy of Kafka beside the archive, recover",
-        short: false,
+        length: Length::Long,
         disaster: Disaster::OlderKafka,
     },
     Round {
         name: "lose-kafka",
         what: "delete Kafka while the archive is behind, recover",
-        short: false,
+        length: Length::Long,
         disaster: Disaster::Kafka,
     },
 ];
@@ -83,8 +83,7 @@ impl Round {
         names.iter().any(|name| match name.as_str() {
             // A small disk needs a mount namespace.
             "all" => self.disaster != Disaster::FullDisk,
-            "short" => self.short,
-            name => name == self.name,
+            name => name == self.name || Length::named(name) == Some(self.length),
         })
     }
 }

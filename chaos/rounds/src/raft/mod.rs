@@ -29,6 +29,7 @@ use self::judge::{Fact, Failed, judge};
 use self::load::{CLIENT_COUNT, Load, OfferRecord, RECOVERED_WITHIN};
 use self::stage::{FaultRecord, Stage};
 use crate::faults::Fault;
+use crate::length::Length;
 
 /// One kind of round.
 #[derive(Debug)]
@@ -37,8 +38,7 @@ pub struct Round {
     pub what: &'static str,
     /// How often the fault is injected by default.
     pub times: usize,
-    /// Whether `./dev test` runs it.
-    pub short: bool,
+    pub length: Length,
     /// The limits on the time until a new reservation succeeds, in µs: the 99th percentile and the maximum.
     bar: RecoveryLimit,
     deed: VoterFault,
@@ -62,7 +62,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-kill-leader",
         what: "kill -9 the voter that leads, under reservations",
         times: 50,
-        short: true,
+        length: Length::Extended,
         bar: FAILOVER,
         deed: VoterFault::KillLeader,
     },
@@ -70,7 +70,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-pause-leader",
         what: "SIGSTOP the voter that leads, for a second to a minute",
         times: 10,
-        short: false,
+        length: Length::Long,
         bar: FAILOVER,
         deed: VoterFault::PauseLeader,
     },
@@ -78,7 +78,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-pause-follower",
         what: "SIGSTOP a voter that follows, for a second to a minute",
         times: 10,
-        short: false,
+        length: Length::Long,
         bar: FAILOVER,
         deed: VoterFault::PauseFollower,
     },
@@ -86,7 +86,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-restart-storm",
         what: "kill -9 any voter nine times in a row, and start it again at once",
         times: 10,
-        short: false,
+        length: Length::Long,
         bar: AWAY,
         deed: VoterFault::RestartStorm,
     },
@@ -94,7 +94,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-jump-clock",
         what: "the clock of a running voter jumps an hour ahead or back (libfaketime)",
         times: 10,
-        short: false,
+        length: Length::Long,
         bar: AWAY,
         deed: VoterFault::JumpClock,
     },
@@ -102,7 +102,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-empty-voter",
         what: "a voter loses its disk; a new one takes its place by a snapshot",
         times: 10,
-        short: false,
+        length: Length::Long,
         bar: FAILOVER,
         deed: VoterFault::EmptyVoter,
     },
@@ -110,7 +110,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-partition",
         what: "the network between voters is cut, in one direction or both (network namespaces)",
         times: 15,
-        short: false,
+        length: Length::Long,
         bar: AWAY,
         deed: VoterFault::Partition,
     },
@@ -118,7 +118,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-lose-site",
         what: "a site of three, with two of five voters or one, is cut off from the others (network namespaces)",
         times: 12,
-        short: false,
+        length: Length::Long,
         bar: FAILOVER,
         deed: VoterFault::LoseSite,
     },
@@ -126,7 +126,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-fill-disk",
         what: "the disk under a voter is full (ext4 on a loop device)",
         times: 6,
-        short: false,
+        length: Length::Long,
         bar: AWAY,
         deed: VoterFault::FillDisk,
     },
@@ -134,7 +134,7 @@ pub const ROUNDS: &[Round] = &[
         name: "raft-flood",
         what: "twice the rate the voters reach, for --span seconds, with a snapshot every 50 entries",
         times: 1,
-        short: false,
+        length: Length::Long,
         bar: AWAY,
         deed: VoterFault::Flood,
     },

@@ -16,7 +16,7 @@ async function enterKey(page: Page, key: string) {
 }
 
 readOnlyTest(
-  'a wrong key is refused in words, a right one signs in, and signing out forgets it',
+  'a wrong key is refused in words, a right one signs in, and signing out forgets it @short',
   async ({ signIn }) => {
     const page = await signIn(null);
     await enterKey(page, 'no-such-key');
@@ -100,7 +100,7 @@ readOnlyTest('a session that has ended says so, and the next one goes on at the 
   await expect(page).toHaveURL(`/${HELIO}/calls?outcome=abandoned`);
 });
 
-readOnlyTest('names stay text', async ({ signIn }) => {
+readOnlyTest('names stay text @short', async ({ signIn }) => {
   const page = await signIn('administrator', `/${HOSTILE}`);
   await page.locator('.now .figures').waitFor();
   await expect(page.getByLabel('Client')).toContainText(MARKUP);

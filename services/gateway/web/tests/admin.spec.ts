@@ -4,7 +4,7 @@ import { expect, readOnlyTest, test } from './support/fixtures';
 import { QUIET, VERA } from './support/scene';
 import { until } from './support/until';
 
-test('a document’s changes and mistakes are shown before it is applied', async ({ cluster, signIn }) => {
+test('a document’s changes and mistakes are shown before it is applied @short', async ({ cluster, signIn }) => {
   const page = await signIn('administrator', '/setup/document');
   const plan = async (document: string) => {
     await page.getByLabel('Document', { exact: true }).fill(document);
@@ -56,7 +56,10 @@ test('a person is added, gets a link that is shown once, and is removed', async 
   await expect(page.getByRole('cell', { name: login })).toHaveCount(0);
 });
 
-test('a key works until it is revoked, and the audit log has that and a forced state', async ({ cluster, signIn }) => {
+test('a key works until it is revoked, and the audit log has that and a forced state @short', async ({
+  cluster,
+  signIn,
+}) => {
   const page = await signIn('administrator', '/setup/access');
   await page.getByRole('button', { name: 'Make a key' }).click();
   await page.getByLabel('What it is for').fill('wallboard');

@@ -10,7 +10,7 @@ const LIST = `Kunden\r\nName;Rückruf;Tarif\r\nJürgen Beck;3023125111;${MARKUP}
 
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
 
-test('a list is previewed and imported, its lead is called, and the portal says why not again', async ({
+test('a list is previewed and imported, its lead is called, and the portal says why not again @short', async ({
   cluster,
   signIn,
   phones,

@@ -73,7 +73,7 @@ async function staffed(cluster: Cluster) {
 const widget = (page: Page, call: string, argument = '') =>
   page.evaluate(`TrunklineChat.${call}(${JSON.stringify(argument)})`);
 
-test('a visitor and an agent chat through a reload and a sleep, and notes stay inside', async ({
+test('a visitor and an agent chat through a reload and a sleep, and notes stay inside @short', async ({
   cluster,
   site,
   signIn,

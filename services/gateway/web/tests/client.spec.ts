@@ -49,7 +49,7 @@ async function pressUntil(page: Page, key: string, wanted: string) {
   }
 }
 
-test('a manager gets from the overview to a recording by keyboard; a reader is not offered it', async ({
+test('a manager gets from the overview to a recording by keyboard; a reader is not offered it @short', async ({
   cluster,
   phones,
   signIn,

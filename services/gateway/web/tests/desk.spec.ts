@@ -32,7 +32,7 @@ async function stored(cluster: Cluster, contact: string) {
   return [wrapUpCode, ...notes.map((it) => it.text)];
 }
 
-test('by keyboard alone, a call is answered, muted, held, consulted on and transferred', async ({
+test('by keyboard alone, a call is answered, muted, held, consulted on and transferred @short', async ({
   cluster,
   phones,
   signIn,

@@ -66,7 +66,7 @@ async function longWait(cluster: Cluster): Promise<string> {
   return cluster.openContact(HOSTILE, TASKS.id, MARKUP);
 }
 
-test('one supervisor acknowledges an alert for all, and an added agent gets the waiting contact', async ({
+test('one supervisor acknowledges an alert for all, and an added agent gets the waiting contact @short', async ({
   cluster,
   signIn,
 }) => {

@@ -28,7 +28,7 @@ function product(formula: string): number {
   return (figure(quantity) / (quantity.endsWith('%') ? 100 : 1)) * figure(price);
 }
 
-test('each line has its own name, and quantity × price as shown is its amount', async ({ cluster, signIn }) => {
+test('each line has its own name, and quantity × price as shown is its amount @short', async ({ cluster, signIn }) => {
   const { invoice } = await lastInvoice(cluster);
   const page = await signIn('reader', '/cmp_aurora/invoices');
   await page.getByRole('link', { name: invoice.number }).click();

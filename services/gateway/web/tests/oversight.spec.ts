@@ -6,7 +6,10 @@ import { HELIO, today } from './support/scene';
 
 const VIEW = { width: 390, colorScheme: 'light' } as const;
 
-test('a manager approves a script and decides the trial, and an agent passes the exam', async ({ cluster, signIn }) => {
+test('a manager approves a script and decides the trial, and an agent passes the exam @short', async ({
+  cluster,
+  signIn,
+}) => {
   const keys = `name: Helio Mobile
     approvals: [scripts]
     trial: { id: trl_first, from: ${today()}, to: ${today()} }

@@ -20,7 +20,7 @@ const FORM = `    contact_reasons: [{ topic: Plan, reasons: [Change] }]
     scripts:
 `;
 
-test('an evaluator scores a drawn call, the agent appeals, and the client sees the decided score', async ({
+test('an evaluator scores a drawn call, the agent appeals, and the client sees the decided score @short', async ({
   cluster,
   carrier,
   phones,

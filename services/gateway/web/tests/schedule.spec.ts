@@ -4,7 +4,7 @@ import { submit } from './support/dialog';
 import { expect, test } from './support/fixtures';
 import { SUPPORT } from './support/scene';
 
-test('a shift that breaks a rule is named, and a legal one reaches its agent', async ({ cluster, signIn }) => {
+test('a shift that breaks a rule is named, and a legal one reaches its agent @short', async ({ cluster, signIn }) => {
   const planning = `operator:
   staff_groups: [{ id: stg_helio, name: Helio, queues: [${SUPPORT.id}] }]
   rosters: { work_rules: [{ id: wrk_germany, preset: germany }] }\n`;

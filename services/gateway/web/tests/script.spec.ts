@@ -41,7 +41,7 @@ const test = base.extend({
   },
 });
 
-test('an order outlasts a reload, and the client finds it by the words of the call', async ({
+test('an order outlasts a reload, and the client finds it by the words of the call @short', async ({
   cluster,
   carrier,
   phones,

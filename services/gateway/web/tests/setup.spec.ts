@@ -45,7 +45,7 @@ function wav(): Buffer {
 test.describe('from nothing', () => {
   test.use({ seed: 'empty' });
 
-  test('a new client gets its first answered call without YAML', async ({ cluster, phones, signIn }) => {
+  test('a new client gets its first answered call without YAML @short', async ({ cluster, phones, signIn }) => {
     const page = await signIn('administrator', '/setup/clients');
     await button(page, 'Add a client').click();
     await submit(page, 'Add a client', {

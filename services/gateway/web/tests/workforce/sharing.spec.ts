@@ -2,7 +2,7 @@
 import { expect, test } from '../support/fixtures';
 import { HELIO, HOSTILE, MARKUP, SUPPORT, TASKS, today, VERA } from '../support/scene';
 
-test('a call overflows to the client’s centre, and is charged by a price of its own', async ({
+test('a call overflows to the client’s centre, and is charged by a price of its own @short', async ({
   cluster,
   phones,
   signIn,
