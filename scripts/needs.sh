@@ -50,6 +50,15 @@ need_dovecot() {
 
 need_venv() { python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv; }
 
+# Debian has no package of cargo-deny, so it comes from the PATH or from conda-forge.
+has_cargo_deny() {
+    local place
+    place=$(realpath -m "$(target)/cargo-deny")
+    PATH=$PATH:$place/bin
+    command -v cargo-deny >/dev/null && return 0
+    command -v micromamba >/dev/null && rm -rf "$place" && micromamba create --quiet --yes --prefix "$place" --channel conda-forge cargo-deny
+}
+
 need_buf() {
     need_command npm nodejs npm
     [[ -x proto/node_modules/.bin/buf ]] || (cd proto && npm ci --silent) || stop "could not install buf (npm ci in proto/)"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # `./dev test [--extended | --long [--small]] [STEP…]`: runs the steps and ends with a table. Sourced by ./dev, whose functions it uses.
 
-all_steps=(format build scripts tests schemas portal chart browser smoke chaos package install)
+all_steps=(format build scripts dependencies tests schemas portal chart browser smoke chaos package install)
 chosen=()
 # Each check belongs to one of the lengths short, extended and long. These are the lengths that run.
 lengths=short
@@ -141,6 +141,15 @@ lint_scripts() {
     "$linters/bin/mypy" --cache-dir /dev/null --strict --ignore-missing-imports --allow-subclassing-any chaos/rounds/peers services/quality/tests/peers
 }
 lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
+
+# cargo-deny's checks that need no database of advisories. The continuous build never skips them.
+run_dependencies() {
+    if has_cargo_deny || [[ -n ${CI:-} ]]; then
+        step 'dependencies' no_tests cargo-deny --locked check bans licenses sources
+    else
+        skip_step 'dependencies' 'needs cargo-deny, or micromamba to fetch it'
+    fi
+}
 
 # The arguments are those of a test program, which nextest takes too.
 # Most tests wait more than they compute, so nextest runs three for each processor. `cargo test` runs one program at a time.
@@ -287,6 +296,7 @@ run_steps() {
         need_venv
         step 'scripts' no_tests lint_scripts
     fi
+    if wanted dependencies short; then run_dependencies; fi
     if wanted schemas short; then need_buf; fi
     {
         if wanted schemas short; then beside 'schemas' lint_schemas; fi
