@@ -98,7 +98,8 @@ pub(crate) async fn make_cluster(dir: &Path, program: &Path, shape: Shape) -> Re
         let holders =
             ["billing", "channels", "dialler", "directory", "media", "quality", "routing", "workforce"];
         process.settings.extend(holders.map(|service| format!("{service}.lease_ttl_ms=60000")));
-        process.settings.push("process.drain_ms_max=60000".to_owned());
+        let deadlines = ["process.drain_ms_max=60000", "gateway.request_ms_max=25000"];
+        process.settings.extend(deadlines.map(str::to_owned));
     }
     Ok(cluster.hold())
 }
