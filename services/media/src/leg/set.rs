@@ -170,12 +170,18 @@ impl<R: Clone + PartialEq> Legs<R> {
         self.hang_up_all(HangUpCause::Normal).await;
     }
 
-    /// Hangs up on phones that answered at the moment at which the call ended.
+    /// Answers what came at the moment at which the call ended: a phone's 200 with a BYE, and a request, such as a crossing BYE, with 481.
     pub async fn close(&mut self, inbox: &mut mpsc::Receiver<CallMessage>) {
         inbox.close();
         while let Some(message) = inbox.recv().await {
-            if let CallMessage::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = message {
-                hang_up_late(&self.node, *dialog).await;
+            match message {
+                CallMessage::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } => {
+                    hang_up_late(&self.node, *dialog).await;
+                }
+                CallMessage::Leg(LegSignal::Request(it)) => {
+                    it.responder.respond(Message::response(&it.request, 481, "none"));
+                }
+                _ => {}
             }
         }
     }

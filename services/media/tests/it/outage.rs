@@ -77,6 +77,23 @@ const ABANDONED: [&str; 7] = [
 ];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_bye_that_comes_while_the_end_is_recorded_is_answered_481() {
+    let world = World::new().await;
+    let node = world.start(config(&world)).await;
+    let mut caller = Ua::new(node.sip).await;
+    let (invite, ok) = caller.call("4930111111", SALES, "hangs-up-twice").await;
+    world.fact("ContactQueueRequested").await;
+    world.outage.begin();
+    for cseq in [2, 3] {
+        let bye = caller.inside(Method::Bye, &invite, &ok, cseq);
+        caller.send(&bye).await;
+    }
+    let mut statuses = [caller.answer(Method::Bye).await.status(), caller.answer(Method::Bye).await.status()];
+    statuses.sort_unstable();
+    assert_eq!(statuses, [Some(200), Some(481)]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_hangs_up_and_another_hears_music_while_the_log_is_away() {
     let world = World::new().await;
     let node = world.start(config(&world)).await;
