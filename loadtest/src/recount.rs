@@ -200,11 +200,14 @@ fn recounted(
     match served {
         // The caller may have hung up while the agent's answer was on its way: then they never talked.
         Some(call) if !(bye.sent && bye.at_us < call.acked_us?) => {
-            let hung_up = if bye.sent { bye.at_us } else { call.bye_us? };
+            // When both hang up at once, the cluster takes one BYE as the end, and sends its own to the other side.
+            let got_bye = messages.iter().any(|it| it.method == "BYE" && it.status.is_none() && !it.sent);
+            let by_caller = bye.sent && !(got_bye && call.bye_sent);
+            let hung_up = if by_caller { bye.at_us } else { call.bye_us? };
             let acked = call.acked_us?;
             Some(Recounted {
                 cause: "completed",
-                ended_by: if bye.sent { "caller" } else { "agent" },
+                ended_by: if by_caller { "caller" } else { "agent" },
                 status,
                 agent: Some(call.agent),
                 talk: Some((acked, hung_up)),
@@ -290,6 +293,12 @@ mod tests {
             &both("RBYE@4003 SBYE=200@4003"),
             "completed by caller Some(0) Some(2197)",
         );
+        for (caller, expected) in [
+            ("SBYE@4000 RBYE@4010 SBYE=200@4010 RBYE=481@4020", "completed by agent Some(0) Some(2147)"),
+            ("SBYE@4000 RBYE=200@4020", "completed by caller Some(0) Some(2197)"),
+        ] {
+            check(Intent::Talk, &all(caller), &both("SBYE@3950"), expected);
+        }
         check(Intent::Talk, &all("SBYE@1802"), &both("RBYE@1805"), "abandoned by caller None None");
         check(
             Intent::Talk,
