@@ -34,69 +34,47 @@ need_rtpengine() {
     chmod +x "$rtpengine"
 }
 
-# run_release PACKAGE ARGUMENT…
-run_release() {
-    say "building for release"
-    cargo build --locked --release -p trunkline -p trunkline-loadtest -p "$1"
-    exec "$(target)/release/$1" "${@:2}"
-}
-
+# The last command of every bench is an `exec`, so its exit code is that of ./dev.
 bench() {
     (($#)) || misused
-    need_cargo
-    local dir brokers
-    dir=$(target)/bench-$1
-    case $* in
-    'log --log kafka')
-        brokers=$(./dev kafka up)
-        run_release trunkline-loadtest bench "$@" --brokers "$brokers" ;;
-    call | assign | cells*)
+    local name=$1 data=${TRUNKLINE_DATA:-../shared/data} brokers calls release
+    release=$(target)/release
+    shift
+    case $name in
+    log)
+        if [[ $* == '--log kafka' ]]; then
+            brokers=$(./dev kafka up)
+            set -- "$@" --brokers "$brokers"
+        fi ;;
+    call | assign | cells)
         need_calls
         need_kafka
         # The broker is on the path of each call, so it runs as on a machine of its own: at normal priority and with its JIT compiler.
         export KAFKA_NICE=${KAFKA_NICE:-0} KAFKA_HEAP_OPTS=${KAFKA_HEAP_OPTS:--Xms1g -Xmx1g -Xmn800m}
         export KAFKA_JVM_PERFORMANCE_OPTS=${KAFKA_JVM_PERFORMANCE_OPTS:--XX:+UseSerialGC}
         # A dozen processes share the processors: with one worker each they wake each other half as often.
-        export TOKIO_WORKER_THREADS=${TOKIO_WORKER_THREADS:-1}
-        run_release trunkline-loadtest bench "$1" --dir "$dir" "${@:2}" ;;
-    raft)
-        need_etcd
-        run_release trunkline-loadtest bench raft --dir "$dir" ;;
-    esac
-    case $1 in
-    start)
-        need_kafka
-        run_release trunkline-loadtest bench start --dir "$dir" "${@:2}" ;;
-    agents) run_release trunkline-loadtest bench agents --dir "$dir" "${@:2}" ;;
+        export TOKIO_WORKER_THREADS=${TOKIO_WORKER_THREADS:-1} ;;
+    raft) need_etcd ;;
+    start) need_kafka ;;
     rtp)
         need_rtpengine
-        run_release trunkline-bench-rtp --rtpengine "$rtpengine" "${@:2}" ;;
-    webrtc)
-        need_calls
-        # Each browser has a socket.
-        ulimit -n "$(ulimit -Hn)"
-        run_release trunkline-loadtest bench webrtc --dir "$dir" "${@:2}" ;;
-    campaign)
-        need_calls
-        run_release trunkline-loadtest bench campaign --dir "$dir" "${@:2}" ;;
-    chat)
-        # Each visitor has a socket.
-        ulimit -n "$(ulimit -Hn)"
-        run_release trunkline-loadtest bench chat --dir "$dir" "${@:2}" ;;
-    floor)
-        say "building for release"
-        cargo build --locked --release -p trunkline
-        exec services/gateway/web/check --bench "$(target)/release/trunkline" ;;
-    roster)
-        exec cargo run --locked --release -p trunkline-bench-roster -- --data "${TRUNKLINE_DATA:-../shared/data}/shift-scheduling" "${@:2}" ;;
+        set -- --rtpengine "$rtpengine" "$@" ;;
+    webrtc | campaign) need_calls ;;
+    roster) set -- --data "$data/shift-scheduling" "$@" ;;
     pacing)
-        local calls=${TRUNKLINE_DATA:-../shared/data}/outbound-calls/bank_marketing_calls.csv
-        [[ ! -f $calls ]] || set -- "$@" --talk-times "$calls"
-        exec cargo run --locked --release -p trunkline-bench-pacing -- "${@:2}" ;;
-    transcripts) exec cargo run --locked --release -p trunkline-bench-transcripts -- "${@:2}" ;;
-    routing) run_release trunkline-bench-routing "${@:2}" ;;
-    reports | fold) run_release trunkline-bench-reports --dir "$dir" "$@" ;;
-    rate) run_release trunkline-bench-rating --dir "$dir" "${@:2}" ;;
-    *) run_release trunkline-loadtest bench "$@" ;;
+        calls=$data/outbound-calls/bank_marketing_calls.csv
+        [[ ! -f $calls ]] || set -- "$@" --talk-times "$calls" ;;
+    agents | chat | floor | fold | rate | reports | routing | transcripts) ;;
+    *) misused ;;
+    esac
+    need_cargo
+    say "building for release"
+    cargo build --locked --release -p trunkline -p trunkline-bench --features trunkline-bench/program
+    # Each browser, visitor and call has sockets.
+    ulimit -n "$(ulimit -Hn)"
+    case $name in
+    floor) exec services/gateway/web/check --bench "$release/trunkline" ;;
+    routing) exec "$release/trunkline-bench-routing" "$@" ;;
+    *) exec "$release/trunkline-bench" --dir "$(target)/bench-$name" "$name" "$@" ;;
     esac
 }

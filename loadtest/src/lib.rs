@@ -1,12 +1,6 @@
-//! The demo and the smoke run: real calls on a real cluster, recounted from sipp's logs; and the benches.
+//! The demo and the smoke run: real calls on a real cluster, recounted from sipp's logs.
 
-pub mod bench_call;
-pub mod bench_campaign;
-pub mod bench_chat;
-pub mod bench_log;
-pub mod bench_raft;
-pub mod bench_start;
-pub mod bench_webrtc;
+pub mod campaign;
 pub mod checks;
 pub mod demo;
 pub mod facts;

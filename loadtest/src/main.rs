@@ -3,23 +3,17 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::{Parser, Subcommand};
-use trunkline_loadtest::{
-    bench_call, bench_campaign, bench_chat, bench_log, bench_raft, bench_start, bench_webrtc, demo, run,
-    stage,
-};
+use clap::Parser;
+use trunkline_loadtest::{demo, run, stage};
 use trunkline_rig::{Cluster, Failure, Shape, beside_us};
 
 /// How many calls a run has unless told otherwise.
 const CALL_COUNT: u16 = 40;
 
-/// Runs load tests and benches.
+/// Runs load tests.
 #[derive(Debug, Parser)]
 #[command(name = "trunkline-loadtest")]
 enum Command {
-    /// Runs a bench and prints one line of JSON for each figure.
-    #[command(subcommand)]
-    Bench(Bench),
     /// Runs a cluster with weeks of history, prints links to its portal, and simulates callers and agents until Ctrl-C.
     Demo(RunArgs),
     /// Places calls on an empty cluster, and compares every promise with a recount of sipp's logs. The last line is the
@@ -120,111 +114,6 @@ impl RunArgs {
     }
 }
 
-#[derive(Debug, Subcommand)]
-enum Bench {
-    /// Measures appends to a log: the embedded log beside a plain loop of write and fdatasync, Kafka beside a plain
-    /// producer.
-    Log(LogArgs),
-    /// Measures the time of a call from the queue to the agent's phone, and its cost, in a cluster of processes over
-    /// Apache Kafka.
-    Call(CallArgs),
-    /// As `call`, in a cell with 2,000 agents, at 50 and 200 calls a second.
-    Assign(CallArgs),
-    /// Measures reservations of three voters, beside compare-and-swap of three etcd members on the same disk.
-    Raft(RaftArgs),
-    /// Measures the work of each process and the cost of a call in many cells, with one process of each service and with two.
-    Cells(bench_call::cells::Options),
-    /// Measures three voters of agent-state with very many agents: memory, snapshots, restarts and reservations.
-    Agents(bench_raft::crowd::Options),
-    /// Measures how long each service takes to start on an empty disk in an old cluster, whose log has lost almost everything to its
-    /// archive, and its memory beside that of a young cluster.
-    Start(StartArgs),
-    /// Measures browser phones on one node: load, answer to audio, a long stream, and Opus under loss.
-    Webrtc(bench_webrtc::Options),
-    /// Measures web chats on one node: the time to the other side, and memory at ten times the history.
-    Chat(bench_chat::Options),
-    /// Runs a predictive campaign against sipp: report and invoice beside a recount of sipp's logs, and answer to audio.
-    Campaign(bench_campaign::Options),
-}
-
-#[derive(Debug, clap::Args)]
-struct StartArgs {
-    /// The directory for data and logs. It is emptied first.
-    #[arg(long, default_value = "target/bench-start")]
-    dir: PathBuf,
-    /// The `trunkline` program. Default: the one in the directory of this program.
-    #[arg(long)]
-    program: Option<PathBuf>,
-    /// The facts of the history.
-    #[arg(long, default_value_t = 5_000_000, value_parser = clap::value_parser!(u64).range(1_000..=1_000_000_000))]
-    facts: u64,
-    /// Starts the old cluster of the last run once more, instead of making another one.
-    #[arg(long)]
-    again: bool,
-}
-
-async fn bench_start(args: StartArgs) -> Result<bool, Failure> {
-    let program = args.program.map_or_else(beside_us, Ok)?;
-    let (fact_count, again) = (args.facts, args.again);
-    let options = bench_start::Options { program, dir: args.dir, fact_count, again };
-    bench_start::run(options, &mut std::io::stdout()).await
-}
-
-#[derive(Debug, clap::Args)]
-struct CallArgs {
-    /// The directory for data and logs. It is emptied first.
-    #[arg(long, default_value = "target/bench-call")]
-    dir: PathBuf,
-    /// The `trunkline` program. Default: the one in the directory of this program.
-    #[arg(long)]
-    program: Option<PathBuf>,
-}
-
-async fn bench_call(kind: bench_call::Kind, args: CallArgs) -> Result<(), Failure> {
-    let program = args.program.map_or_else(beside_us, Ok)?;
-    bench_call::run(bench_call::Options { kind, program, dir: args.dir }, &mut std::io::stdout()).await
-}
-
-#[derive(Debug, clap::Args)]
-struct RaftArgs {
-    /// The directory for data and logs. It is emptied first.
-    #[arg(long, default_value = "target/bench-raft")]
-    dir: PathBuf,
-    /// The `trunkline` program. Default: the one in the directory of this program.
-    #[arg(long)]
-    program: Option<PathBuf>,
-    /// The `etcd` program.
-    #[arg(long, default_value = "etcd")]
-    etcd: PathBuf,
-}
-
-async fn bench_raft(args: RaftArgs) -> Result<bool, Failure> {
-    let program = args.program.map_or_else(beside_us, Ok)?;
-    let options = bench_raft::Options { program, etcd: args.etcd, dir: args.dir };
-    bench_raft::run(options, &mut std::io::stdout()).await
-}
-
-#[derive(Debug, clap::Args)]
-struct LogArgs {
-    /// The directory to measure in. Its test files are removed afterwards.
-    #[arg(long, default_value = "target/bench-log")]
-    dir: PathBuf,
-    /// The event log.
-    #[arg(long, value_parser = ["embedded", "kafka"], default_value = "embedded")]
-    log: String,
-    /// The brokers to measure, as HOST:PORT,HOST:PORT. The bench creates topics there and removes them afterwards.
-    #[arg(long, required_if_eq("log", "kafka"))]
-    brokers: Option<String>,
-}
-
-async fn bench_log(args: LogArgs) -> Result<(), bench_log::BenchError> {
-    let out = &mut std::io::stdout();
-    match args.brokers {
-        Some(brokers) if args.log == "kafka" => bench_log::kafka::run(&brokers, out).await,
-        _ => bench_log::run(&args.dir, out).await,
-    }
-}
-
 /// Makes the cluster of a directory when there is none, and starts what does not run.
 async fn up(args: UpArgs) -> Result<(), Failure> {
     let dir = args.dir.dir;
@@ -262,28 +151,6 @@ async fn status(cluster: &Cluster) -> bool {
 #[tokio::main]
 async fn main() -> ExitCode {
     match Command::parse() {
-        Command::Bench(Bench::Log(args)) => ended(bench_log(args).await),
-        Command::Bench(Bench::Call(args)) => ended(Box::pin(bench_call(bench_call::Kind::Call, args)).await),
-        Command::Bench(Bench::Assign(args)) => {
-            ended(Box::pin(bench_call(bench_call::Kind::Assign, args)).await)
-        }
-        Command::Bench(Bench::Raft(args)) => judged(Box::pin(bench_raft(args)).await),
-        Command::Bench(Bench::Cells(options)) => {
-            judged(Box::pin(bench_call::cells::run(options, &mut std::io::stdout())).await)
-        }
-        Command::Bench(Bench::Agents(options)) => {
-            judged(Box::pin(bench_raft::crowd::run(options, &mut std::io::stdout())).await)
-        }
-        Command::Bench(Bench::Start(args)) => judged(Box::pin(bench_start(args)).await),
-        Command::Bench(Bench::Chat(options)) => {
-            judged(Box::pin(bench_chat::run(options, &mut std::io::stdout())).await)
-        }
-        Command::Bench(Bench::Campaign(options)) => {
-            judged(Box::pin(bench_campaign::run(options, &mut std::io::stdout())).await)
-        }
-        Command::Bench(Bench::Webrtc(options)) => {
-            judged(Box::pin(bench_webrtc::run(options, &mut std::io::stdout())).await)
-        }
         Command::Demo(args) => {
             let keep_calling = args.calls.is_none();
             ended(match args.options() {
@@ -316,14 +183,6 @@ async fn main() -> ExitCode {
             },
             Err(failure) => ended::<Failure>(Err(failure)),
         },
-    }
-}
-
-fn judged(done: Result<bool, Failure>) -> ExitCode {
-    match done {
-        Ok(true) => ExitCode::SUCCESS,
-        Ok(false) => ExitCode::FAILURE,
-        Err(failure) => ended(Err(failure)),
     }
 }
 

@@ -151,7 +151,7 @@ fn between(looks: &[Look], from_ms: i64, to_ms: i64) -> i64 {
 }
 
 /// How processors spent their time so far, in ticks of 10 ms, in the order of proc(5): all of them together, then each.
-pub(crate) fn ticks() -> Vec<Vec<u64>> {
+pub fn ticks() -> Vec<Vec<u64>> {
     let stat = std::fs::read_to_string("/proc/stat").unwrap_or_default();
     let processors = stat.lines().take_while(|line| line.starts_with("cpu"));
     processors

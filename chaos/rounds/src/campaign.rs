@@ -7,8 +7,8 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use serde_json::json;
-use trunkline_loadtest::bench_campaign::carrier::{CarrierCall, called_twice_at_once};
-use trunkline_loadtest::bench_campaign::floor::{CampaignFloor, Size};
+use trunkline_loadtest::campaign::carrier::{CarrierCall, called_twice_at_once};
+use trunkline_loadtest::campaign::floor::{CampaignFloor, Size};
 use trunkline_rig::{Failure, Process, Shape, unix_ms, until};
 
 use crate::taking_over::Outcome;

@@ -8,6 +8,7 @@
 //! | callers and phones, played by sipp | [`sipp`]; what callers say and hear, [`AudioProbe`] |
 //! | REST, metrics and health | [`http`] |
 //! | waiting for what must happen | [`until`] |
+//! | the figures of a bench and their bars | [`BenchVerdict`] |
 //!
 //! Everything listens on loopback, on exclusively allocated [`Ports`]. Processes started through a [`ClusterGuard`] or a
 //! [`sipp::Sipp`] end with the program that started them.
@@ -26,6 +27,7 @@ mod secure;
 pub mod sipp;
 mod site;
 mod trunkline;
+mod verdict;
 mod voters;
 mod wait;
 pub mod webrtc;
@@ -44,6 +46,7 @@ pub use self::process::{Process, State, cpu_ms};
 pub use self::secure::ADMIN;
 pub use self::site::{PartitionDirection, SITES, join_sites, tell_sites_apart};
 pub use self::trunkline::{Output, Trunkline, beside_us};
+pub use self::verdict::{Bar, BenchVerdict};
 pub use self::wait::{PATIENCE, until, within};
 
 /// Why an operation failed, in one sentence.

@@ -1,21 +1,16 @@
 //! Runs a predictive campaign against sipp. Compares its report and its invoice with a recount of sipp's logs, and measures the
 //! time from a lead's answer until audio has gone from the agent to the lead and back.
 
-pub mod carrier;
-pub mod floor;
-mod voice;
-
 use std::collections::BTreeMap;
-use std::io::Write;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
+use trunkline_loadtest::campaign::carrier::{CarrierCall, called_twice_at_once};
+use trunkline_loadtest::campaign::floor::{CAMPAIGN, CampaignFloor, LEAD_COUNT_MAX, Size};
 use trunkline_rig::http::{field, int, list, text};
-use trunkline_rig::{Failure, Shape, machine, within};
+use trunkline_rig::{Bar, BenchVerdict, Failure, Shape, within};
 
-use self::carrier::{CarrierCall, called_twice_at_once};
-use self::floor::{CAMPAIGN, CampaignFloor, LEAD_COUNT_MAX, Size};
+use crate::Paths;
 
 /// The bar for the time from answer to audio at the 99th percentile, in ms.
 const AUDIO_MS_MAX: i64 = 200;
@@ -28,50 +23,30 @@ const REACHED_MICROS: i64 = 500_000;
 /// The size of a run.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Options {
-    /// The directory for data and logs. It is emptied first.
-    #[arg(long, default_value = "target/bench-campaign")]
-    pub dir: PathBuf,
-    /// The `trunkline` program. Default: the one in the directory of this program.
-    #[arg(long)]
-    pub program: Option<PathBuf>,
     /// How many leads are called, each once. There is an agent for every 25 of them, and at least 5.
     #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u16).range(10..=LEAD_COUNT_MAX as i64))]
     pub leads: u16,
 }
 
-/// Measures, and writes one line of JSON a figure. Returns whether every bar was met.
-///
-/// # Errors
-/// When the node does not start, or the campaign does not end.
-pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    tokio::select! {
-        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
-        done = Box::pin(measure(options, out)) => done,
-    }
-}
-
-async fn measure(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    let program = options.program.map_or_else(trunkline_rig::beside_us, Ok)?;
+pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
     let lead_count = usize::from(options.leads);
     let size = Size { lead_count, agent_count: (lead_count / 25).max(5), attempt_count_max: 1 };
-    let floor = CampaignFloor::start(&options.dir, &program, Shape::ONE_PROCESS, size).await?;
+    let floor = CampaignFloor::start(&paths.dir, &paths.program()?, Shape::ONE_PROCESS, size).await?;
     let began = Instant::now();
     floor.finished(Duration::from_secs(60 + 10 * (lead_count / size.agent_count) as u64)).await?;
     let (seconds, calls) = (began.elapsed().as_secs(), floor.calls());
-    let (machine, mut passed) = (machine(&options.dir), true);
-    let mut report = |mut line: Value, met: bool| {
-        passed &= met;
-        (line["bench"], line["passed"], line["machine"]) =
-            ("campaign".into(), met.into(), machine.as_str().into());
-        writeln!(out, "{line}")
-    };
 
     let (twice, violations) = (called_twice_at_once(&calls), floor.violations().await?);
     let line = json!({
-        "figure": "calls", "leads": lead_count, "agents": size.agent_count, "seconds": seconds, "calls": calls.len(),
+        "leads": lead_count, "agents": size.agent_count, "seconds": seconds, "calls": calls.len(),
         "called_twice_at_once": twice.len(), "violations": violations,
     });
-    report(line, calls.len() == lead_count && twice.is_empty() && violations.is_empty())?;
+    let bars = [
+        Bar::holds("each lead is called once", calls.len() == lead_count),
+        Bar::at_most("called_twice_at_once", twice.len(), 0),
+        Bar::at_most("violations", violations.len(), 0),
+    ];
+    verdict.report("calls", line, bars);
 
     let mut recount: BTreeMap<&str, i64> = BTreeMap::new();
     calls.iter().for_each(|call| *recount.entry(call.outcome()).or_default() += 1);
@@ -79,9 +54,12 @@ async fn measure(options: Options, out: &mut (dyn Write + Send)) -> Result<bool,
     let outcomes = list(&compliance, "outcomes").iter().map(|it| (text(it, "name"), int(it, "count")));
     let reported: BTreeMap<&str, i64> = outcomes.filter(|it| it.0 != "not_placed").collect();
     let rate = int(field(&compliance, "total"), "abandoned_basis_points");
-    let line =
-        json!({ "figure": "report", "sipp": recount, "reported": reported, "abandoned_basis_points": rate });
-    report(line, recount == reported && rate <= 300)?;
+    let line = json!({ "sipp": recount, "reported": reported, "abandoned_basis_points": rate });
+    let bars = [
+        Bar::holds("the report equals sipp's log", recount == reported),
+        Bar::at_most("abandoned_basis_points", rate, 300),
+    ];
+    verdict.report("report", line, bars);
 
     let conversations = conversations(&floor, &calls).await?;
     let count = |outcome| recount.get(outcome).copied().unwrap_or(0);
@@ -108,18 +86,28 @@ async fn measure(options: Options, out: &mut (dyn Write + Send)) -> Result<bool,
     .await;
     let talk_ms: i64 = conversations.iter().map(|it| it.talk_ms).sum();
     let figures = |[attempts, reached, conversations]: [i64; 3], talk_ms: i64| json!({ "attempts_micros": attempts, "reached_micros": reached, "conversations": conversations, "talk_ms": talk_ms });
-    let line = json!({ "figure": "invoice", "sipp": figures(expected, talk_ms), "billed": figures(billed.0, billed.1) });
-    report(line, billed.0 == expected && (billed.1 - talk_ms).abs() <= TALK_OFF_MS_MAX * count("connected"))?;
+    let line = json!({ "sipp": figures(expected, talk_ms), "billed": figures(billed.0, billed.1) });
+    let bars = [
+        Bar::holds("the invoice equals sipp's log", billed.0 == expected),
+        Bar::at_most(
+            "the difference of talk_ms",
+            (billed.1 - talk_ms).abs(),
+            TALK_OFF_MS_MAX * count("connected"),
+        ),
+    ];
+    verdict.report("invoice", line, bars);
 
     let mut delays: Vec<i64> = conversations.iter().filter_map(|it| it.audio_after_ms).collect();
     delays.sort_unstable();
     let at = |percent: usize| delays.get((delays.len() * percent).div_ceil(100).saturating_sub(1)).copied();
     let silent = conversations.len() - delays.len();
     let line = json!({
-        "figure": "answer_to_audio", "calls": delays.len(), "silent": silent, "p50_ms": at(50), "p99_ms": at(99), "max_ms": at(100),
+        "calls": delays.len(), "silent": silent, "p50_ms": at(50), "p99_ms": at(99), "max_ms": at(100),
     });
-    report(line, silent == 0 && at(99).is_some_and(|it| it < AUDIO_MS_MAX))?;
-    Ok(passed)
+    let bars =
+        [Bar::at_most("silent", silent, 0), Bar::below("p99_ms", at(99).unwrap_or(i64::MAX), AUDIO_MS_MAX)];
+    verdict.report("answer_to_audio", line, bars);
+    Ok(())
 }
 
 struct Conversation {

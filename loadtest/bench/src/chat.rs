@@ -4,8 +4,6 @@
 //! Visitors and agents use the gateway's routes, as the widget and the desk do. A timed message's text is its time of sending.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -16,7 +14,9 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use trunkline_rig::http::{Rest, list, text};
-use trunkline_rig::{Failure, Process, Trunkline, clear, machine, until};
+use trunkline_rig::{Bar, BenchVerdict, Failure, until};
+
+use crate::Paths;
 
 const KEY: &str = "demo-operator-key";
 const KEY_SHA256: &str = "4a7c449d22a99026fac16a47621ff68792ff589f72334ea3950ce186a5615e9a";
@@ -29,12 +29,6 @@ const MEMORY_PERCENT_MAX: u64 = 125;
 /// The size of a run.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Options {
-    /// The directory for data and logs. It is emptied first.
-    #[arg(long, default_value = "target/bench-chat")]
-    pub dir: PathBuf,
-    /// The `trunkline` program. Default: the one in the directory of this program.
-    #[arg(long)]
-    pub program: Option<PathBuf>,
     /// How many chats are open.
     #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u32).range(1..))]
     pub chats: u32,
@@ -63,37 +57,16 @@ struct ChatBench {
     seen: Arc<Mutex<ReceivedEvents>>,
 }
 
-/// Measures, and writes one line of JSON a figure. Returns whether every bar was met.
-///
-/// # Errors
-/// When the node does not start, or refuses a request.
-pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    let program = options.program.clone().map_or_else(trunkline_rig::beside_us, Ok)?;
-    clear(&options.dir)?;
-    let data = options.dir.join("data");
-    let mut process = Process::all_in_one(&data)?;
-    process.settings.push("gateway.visitor_messages_per_minute_max=0".to_owned());
-    process.settings.push(format!("gateway.connection_count_max={}", 3 * options.chats + 1_000));
-    process.start(&program)?;
-    let trunkline = Trunkline { program, data };
-    let done = tokio::select! {
-        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
-        done = Box::pin(measure(&options, &process, &trunkline, out)) => done,
-    };
-    process.kill_now();
-    done
-}
-
-async fn measure(
-    options: &Options,
-    process: &Process,
-    trunkline: &Trunkline,
-    out: &mut (dyn Write + Send),
-) -> Result<bool, Failure> {
-    process.ready().await?;
+pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    let settings = vec![
+        "gateway.visitor_messages_per_minute_max=0".to_owned(),
+        format!("gateway.connection_count_max={}", 3 * options.chats + 1_000),
+    ];
+    let cluster = paths.start_one_process(settings).await?;
+    let (process, trunkline) = (&cluster.processes[0], cluster.trunkline());
     let (chat_count, round_count) = (options.chats as usize, options.rounds as usize);
     let agent_count = chat_count.div_ceil(CHATS_PER_AGENT);
-    let file = options.dir.join("operator.yaml");
+    let file = paths.dir.join("operator.yaml");
     std::fs::write(&file, document(agent_count))?;
     trunkline.demand(&["apply", "-f", &file.to_string_lossy(), "--author", "bench", "--yes"]).await?;
     let rest = Arc::new(Rest::new(&process.http, KEY));
@@ -133,16 +106,20 @@ async fn measure(
     }
     sending.join_all().await.into_iter().collect::<Result<(), _>>()?;
     let all_shown = async || (bench.seen.lock().delays.len() == timed_count).then_some(()).ok_or("not yet");
-    let complete = until("every message is shown", all_shown).await.is_ok();
+    // The bar below judges a timeout.
+    let _ = until("every message is shown", all_shown).await;
     let mut delays: Vec<u64> = bench.seen.lock().delays.values().copied().collect();
     delays.sort_unstable();
     let at = |percent: usize| delays.get(delays.len() * percent / 100).copied().unwrap_or(0);
-    let (machine, fast) = (machine(&options.dir), complete && at(95) <= P95_MS_MAX);
-    let line = json!({
-        "bench": "chat", "figure": "to_other_side", "chats": chat_count, "per_second": options.rate, "sent": timed_count,
-        "shown": delays.len(), "p50_ms": at(50), "p95_ms": at(95), "p99_ms": at(99), "passed": fast, "machine": machine,
+    let figures = json!({
+        "chats": chat_count, "per_second": options.rate, "sent": timed_count,
+        "shown": delays.len(), "p50_ms": at(50), "p95_ms": at(95), "p99_ms": at(99),
     });
-    writeln!(out, "{line}")?;
+    let bars = [
+        Bar::holds("every message is shown", delays.len() == timed_count),
+        Bar::at_most("p95_ms", at(95), P95_MS_MAX),
+    ];
+    verdict.report("to_other_side", figures, bars);
 
     let memory = || process.memory_kib().ok_or_else(|| Failure::new("could not read the node's memory"));
     let (before, length) = (memory()?, round_count + 1);
@@ -151,13 +128,10 @@ async fn measure(
         replies.buffer_unordered(REQUESTS_AT_ONCE).try_collect::<()>().await?;
     }
     let after = memory()?;
-    let flat = 100 * after <= MEMORY_PERCENT_MAX * before;
-    let line = json!({
-        "bench": "chat", "figure": "memory", "messages": [chat_count * length, 10 * chat_count * length],
-        "memory_kib": [before, after], "passed": flat, "machine": machine,
-    });
-    writeln!(out, "{line}")?;
-    Ok(fast && flat)
+    let figures =
+        json!({ "messages": [chat_count * length, 10 * chat_count * length], "memory_kib": [before, after] });
+    verdict.report("memory", figures, [Bar::at_most("memory_kib", after, before * MEMORY_PERCENT_MAX / 100)]);
+    Ok(())
 }
 
 fn document(agent_count: usize) -> String {

@@ -4,14 +4,13 @@
 //! candidate is checked against its transcript, which is generated again where the service reads it from a media node.
 
 use std::io;
-use std::process::ExitCode;
 use std::time::Instant;
 
-use clap::Parser;
 use serde_json::json;
 use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::CompanyId;
 use trunkline_quality::TranscriptIndex;
+use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_speech::search::{Query, entry};
 
 const DAY_COUNT: u64 = 30;
@@ -28,9 +27,8 @@ const ROUND_COUNT: usize = 9;
 const TIME_MS_MAX: f64 = 200.0;
 const MEMORY_MIB_MAX: u64 = 64;
 
-/// Measures the search over transcripts.
-#[derive(Parser)]
-struct Options {
+#[derive(Debug, clap::Args)]
+pub struct Options {
     /// How many transcripts the company has, over 30 days.
     #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u64).range(1..=10_000_000))]
     count: u64,
@@ -119,9 +117,7 @@ impl Corpus {
         texts.map(|(name, text)| (name, Query::parse(&text).expect("it has a word, and is short")))
     }
 
-    /// Prints a line for each query. Returns whether the limits are kept.
-    fn measure(&self) -> io::Result<bool> {
-        let mut kept = true;
+    fn measure(&self, verdict: &mut BenchVerdict) -> io::Result<()> {
         for (name, query) in self.queries() {
             let (mut times_ms, mut found) = (Vec::new(), (Vec::new(), 0));
             for _ in 0..ROUND_COUNT {
@@ -131,11 +127,9 @@ impl Corpus {
             }
             times_ms.sort_by(f64::total_cmp);
             let (median_ms, max_ms) = (times_ms[ROUND_COUNT / 2], times_ms[ROUND_COUNT - 1]);
-            println!(
-                "{}",
-                json!({"bench": "transcripts", "query": name, "hits": found.0.len(), "read": found.1, "median_ms": median_ms, "max_ms": max_ms})
-            );
-            kept &= max_ms <= TIME_MS_MAX;
+            let figures =
+                json!({"hits": found.0.len(), "read": found.1, "median_ms": median_ms, "max_ms": max_ms});
+            verdict.report(name, figures, [Bar::at_most("max_ms", max_ms, TIME_MS_MAX)]);
         }
         let status = std::fs::read_to_string("/proc/self/status")?;
         let peak_kib = status
@@ -143,11 +137,10 @@ impl Corpus {
             .find_map(|it| it.strip_prefix("VmHWM:")?.trim_end_matches("kB").trim().parse::<u64>().ok());
         let memory_mib =
             peak_kib.ok_or_else(|| io::Error::other("the system does not tell the peak memory"))? >> 10;
-        println!(
-            "{}",
-            json!({"bench": "transcripts", "count": self.count, "index_mib": self.byte_count >> 20, "memory_mib": memory_mib})
-        );
-        Ok(kept && memory_mib <= MEMORY_MIB_MAX)
+        let figures =
+            json!({"count": self.count, "index_mib": self.byte_count >> 20, "memory_mib": memory_mib});
+        verdict.report("memory", figures, [Bar::at_most("memory_mib", memory_mib, MEMORY_MIB_MAX)]);
+        Ok(())
     }
 }
 
@@ -155,9 +148,8 @@ fn booking(number: u64) -> u64 {
     10_000_000 + number * 7_919 % 90_000_000
 }
 
-fn main() -> io::Result<ExitCode> {
-    let kept = Corpus::build(Options::parse().count)?.measure()?;
-    Ok(if kept { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+pub fn run(options: &Options, verdict: &mut BenchVerdict) -> io::Result<()> {
+    Corpus::build(options.count)?.measure(verdict)
 }
 
 #[cfg(test)]
@@ -180,6 +172,5 @@ mod tests {
         let corpus = Corpus::build(100_000).unwrap();
         let (hits, read_count) = corpus.search(&corpus.queries()[0].1).unwrap();
         assert!(hits == [0] && read_count <= 20, "{hits:?} after reading {read_count}");
-        corpus.measure().unwrap();
     }
 }

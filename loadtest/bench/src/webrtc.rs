@@ -5,16 +5,16 @@
 //! Under load the node has one processor.
 
 use std::fmt::Write as _;
-use std::io::Write;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use futures::{StreamExt, TryStreamExt, stream};
-use serde_json::{Value, json};
+use serde_json::json;
 use trunkline_model::kernel::Rng;
 use trunkline_rig::http::{Rest, text};
 use trunkline_rig::webrtc::{Browser, BrowserOffer, HeardPacket, IceTransport, Voice};
-use trunkline_rig::{Failure, Process, Trunkline, clear, cpu_ms, machine, until};
+use trunkline_rig::{Bar, BenchVerdict, Failure, Process, cpu_ms, until};
+
+use crate::Paths;
 
 const KEY: &str = "demo-operator-key";
 const KEY_SHA256: &str = "4a7c449d22a99026fac16a47621ff68792ff589f72334ea3950ce186a5615e9a";
@@ -31,12 +31,6 @@ const IN_FLIGHT_MAX: u64 = 64;
 /// The size of a run.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Options {
-    /// The directory for data and logs. It is emptied first.
-    #[arg(long, default_value = "target/bench-webrtc")]
-    pub dir: PathBuf,
-    /// The `trunkline` program. Default: the one in the directory of this program.
-    #[arg(long)]
-    pub program: Option<PathBuf>,
     /// How many connections have no call.
     #[arg(long, default_value_t = 1_000)]
     pub idle: usize,
@@ -48,58 +42,30 @@ pub struct Options {
     pub packets: usize,
 }
 
-/// Measures, and writes one line of JSON a figure. Returns whether every bar was met.
-///
-/// # Errors
-/// When the node does not start, or a browser cannot connect or call.
-pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    let program = options.program.clone().map_or_else(trunkline_rig::beside_us, Ok)?;
-    clear(&options.dir)?;
-    let data = options.dir.join("data");
-    let process = Process::all_in_one(&data)?;
-    process.start(&program)?;
-    let trunkline = Trunkline { program, data };
-    let done = tokio::select! {
-        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
-        done = Box::pin(measure(&options, &process, &trunkline, out)) => done,
-    };
-    process.kill_now();
-    done
-}
-
-async fn measure(
-    options: &Options,
-    process: &Process,
-    trunkline: &Trunkline,
-    out: &mut (dyn Write + Send),
-) -> Result<bool, Failure> {
-    process.ready().await?;
+pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    let cluster = paths.start_one_process(Vec::new()).await?;
+    let (process, trunkline) = (&cluster.processes[0], cluster.trunkline());
     let talking_count = 2 * options.calls;
-    let file = options.dir.join("operator.yaml");
+    let file = paths.dir.join("operator.yaml");
     std::fs::write(&file, document(4 + talking_count + options.idle))?;
     trunkline.demand(&["apply", "-f", &file.to_string_lossy(), "--author", "bench", "--yes"]).await?;
     let rest = Rest::new(&process.http, KEY);
-    let (machine, mut passed) = (machine(&options.dir), true);
-    let mut report = |mut line: Value, met: bool| {
-        passed &= met;
-        (line["bench"], line["passed"], line["machine"]) =
-            ("webrtc".into(), met.into(), machine.as_str().into());
-        writeln!(out, "{line}")
-    };
 
     let pair = [connect(&rest, 0, false).await?, connect(&rest, 1, false).await?];
     let voice = Voice { interval: FAST, ..Voice::of_code(CODES[0]) };
     let heard = long_stream(&rest, 0, pair, voice, options.packets).await?;
     let gap_count = heard.windows(2).filter(|it| it[1].sequence != it[0].sequence + 1).count();
-    report(json!({ "figure": "long_stream", "packets": heard.len(), "gaps": gap_count }), gap_count == 0)?;
+    verdict.report(
+        "long_stream",
+        json!({ "packets": heard.len(), "gaps": gap_count }),
+        [Bar::at_most("gaps", gap_count, 0)],
+    );
 
     let pair = [connect(&rest, 2, false).await?, connect(&rest, 3, true).await?];
     let voice = Voice { frames: voiced_frames(), interval: 4 * FAST, lose_every: 0 };
     let (lost, concealed) = concealment(&long_stream(&rest, 2, pair, voice, OPUS_PACKET_COUNT).await?);
-    report(
-        json!({ "figure": "opus_fec", "lost_percent": lost, "concealed_percent": concealed }),
-        concealed < 1.5,
-    )?;
+    let figures = json!({ "lost_percent": lost, "concealed_percent": concealed });
+    verdict.report("opus_fec", figures, [Bar::below("concealed_percent", concealed, 1.5)]);
 
     pin(process.pid().ok_or_else(|| Failure::new("the node has ended"))?)?;
     let numbers = 4..4 + talking_count + options.idle;
@@ -114,10 +80,8 @@ async fn measure(
     }
     delays.sort();
     let at = |percent: usize| delays.get(delays.len() * percent / 100).map_or(0, |it| it.as_millis() as u64);
-    report(
-        json!({ "figure": "answer_to_audio", "calls": delays.len(), "p50_ms": at(50), "p95_ms": at(95) }),
-        at(95) < 300,
-    )?;
+    let figures = json!({ "calls": delays.len(), "p50_ms": at(50), "p95_ms": at(95) });
+    verdict.report("answer_to_audio", figures, [Bar::below("p95_ms", at(95), 300)]);
 
     let cpu = || Some([webrtc_cpu_ms(process)?, process.cpu_ms()?]);
     let unreadable = || Failure::new("could not read the node's processor time");
@@ -129,13 +93,17 @@ async fn measure(
     let heard = browsers.iter().flat_map(Browser::heard).filter(|it| CODES.contains(&it.payload[0])).count();
     let delivered = (1_000.0 * heard as f64 / (talking_count as f64 * elapsed_ms / 20.0)).round() / 10.0;
     let connections = process.metric("trunkline_media_webrtc_connections").await.unwrap_or(0.0) as usize;
-    let line = json!({
-        "figure": "load", "idle": options.idle, "talking": talking_count, "connections": connections,
+    let figures = json!({
+        "idle": options.idle, "talking": talking_count, "connections": connections,
         "webrtc_thread_cpu_percent": thread, "process_cpu_percent": whole, "delivered_percent": delivered,
         "memory_kib": process.memory_kib(),
     });
-    report(line, connections >= browsers.len() && delivered > 99.0)?;
-    Ok(passed)
+    let bars = [
+        Bar::at_least("connections", connections, browsers.len()),
+        Bar::above("delivered_percent", delivered, 99.0),
+    ];
+    verdict.report("load", figures, bars);
+    Ok(())
 }
 
 /// Confines the node to the first processor that this process may use, and the browsers to the last one.

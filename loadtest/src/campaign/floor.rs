@@ -41,7 +41,7 @@ pub struct CampaignFloor {
     pub rest: Rest,
     /// The two trunks.
     pub carriers: Vec<Sipp>,
-    pub(super) voices: Vec<Voice>,
+    pub voices: Vec<Voice>,
     phones: Vec<Sipp>,
     size: Size,
 }

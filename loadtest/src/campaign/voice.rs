@@ -14,7 +14,7 @@ const HEADER_LEN: usize = 12;
 const FRAME_LEN: usize = 160;
 
 /// Speaks to the source of the last packet that it received, until it is dropped.
-pub(super) struct Voice {
+pub struct Voice {
     pub port: u16,
     echoes: Arc<Mutex<Vec<i64>>>,
     task: JoinHandle<()>,

@@ -180,13 +180,7 @@ const TOP: &[&str] = &[
     "chaos/rounds",
     "chaos/sim",
     "loadtest",
-    "loadtest/pacing",
-    "loadtest/roster",
-    "loadtest/rating",
-    "loadtest/reports",
-    "loadtest/routing",
-    "loadtest/rtp",
-    "loadtest/transcripts",
+    "loadtest/bench",
 ];
 
 /// Inside the model: a module may use these and itself.

@@ -6,15 +6,15 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use serde::Serialize;
-use trunkline_rig::{Cluster, Failure, Process, Shape, beside_us, clear, machine, within};
+use trunkline_rig::{Bar, BenchVerdict, Cluster, Failure, Process, Shape, clear, within};
 
 use super::usage::Cpu;
 use super::{Case, PAUSE, Stage, say};
+use crate::Paths;
 
 /// The services that divide the cells, and the kinds of their leases.
 const OWNERS: [(&str, &str); 3] = [("routing", "routing"), ("billing", "billing"), ("reporting", "reports")];
@@ -30,12 +30,6 @@ const WORK_RATIO_MAX: f64 = 0.6;
 /// The options of the benchmark.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Options {
-    /// The directory for data and logs. It is emptied first.
-    #[arg(long, default_value = "target/bench-cells")]
-    dir: PathBuf,
-    /// The `trunkline` program. Default: the one in the directory of this program.
-    #[arg(long)]
-    program: Option<PathBuf>,
     /// The agents of all cells together.
     #[arg(long, default_value_t = 20_000)]
     agents: usize,
@@ -65,8 +59,6 @@ struct Cost {
 
 #[derive(Debug, Serialize)]
 struct ResultLine<'a> {
-    bench: &'static str,
-    case: String,
     ours: &'a Cost,
     /// The cost of a call, relative to one cell.
     cost_ratio: f64,
@@ -76,37 +68,23 @@ struct ResultLine<'a> {
     /// From the start of the second processes until each owns half of the cells.
     #[serde(skip_serializing_if = "Option::is_none")]
     spread_ms: Option<u128>,
-    pass: bool,
-    build: &'static str,
-    machine: &'a str,
 }
 
-/// Runs the benchmark, and writes one line of JSON per case to `out`. Ends every process that it started, also when it fails or is
-/// interrupted. Returns whether the targets are met.
-///
 /// # Errors
 /// When a cluster does not come up, the cells do not spread, or more than 1 % of the calls fail.
-pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    tokio::select! {
-        biased;
-        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
-        done = Box::pin(measured(&options, out)) => done,
-    }
-}
-
-async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    let program = options.program.clone().map_or_else(beside_us, Ok)?;
+pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    let program = paths.program()?;
     let (cell_count, agent_count) = (usize::from(options.cells), options.agents);
     let shape = Shape { voters: usize::from(options.voters), routing: 1, ..Shape::default() };
     let case = Case::new(usize::from(options.rate), options.calls as usize, 1, None);
 
-    let cluster = start(&options.dir.join("one"), &program, shape).await?.hold();
+    let cluster = start(&paths.dir.join("one"), &program, shape).await?.hold();
     let stage = staff(&cluster, (cell_count, 1), agent_count / cell_count).await?;
     let one_cell = cost(&cluster, &stage, case, "one-").await?;
     check_answered(stage, case, 1)?;
     cluster.down().await?;
 
-    let cluster = start(&options.dir.join("many"), &program, shape).await?.hold();
+    let cluster = start(&paths.dir.join("many"), &program, shape).await?.hold();
     let add = ["topics", "create", "--replicas", "1", "--cells", &cell_count.to_string()];
     cluster.trunkline().demand(&add).await?;
     spread(&cluster, cell_count).await?;
@@ -124,7 +102,6 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<boo
     check_answered(stage, case, 2)?;
     doubled.down().await?;
 
-    let machine = machine(&doubled.dir);
     let busiest = |cost: &Cost, service: &str| {
         let processes = cost.by_process.iter().filter(|(name, _)| name.starts_with(service));
         processes.map(|(_, ms)| *ms).fold(0.0, f64::max)
@@ -136,24 +113,17 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<boo
         (&single, (cell_count, agent_count, 1), BTreeMap::new(), None),
         (&double, (cell_count, agent_count, 2), BTreeMap::from(work), Some(spread_ms)),
     ];
-    let mut passed = true;
     for (ours, (cells, agents, processes), work_ratio, spread_ms) in cases {
         let cost_ratio = ratio(ours.cpu_ms_per_call, one_cell.cpu_ms_per_call);
-        let line = ResultLine {
-            bench: "cells",
-            case: format!("cells={cells},agents={agents},processes={processes},calls_per_s={}", options.rate),
-            ours,
-            cost_ratio,
-            pass: cost_ratio <= COST_RATIO_MAX && work_ratio.values().all(|it| *it <= WORK_RATIO_MAX),
-            work_ratio,
-            spread_ms,
-            build: if cfg!(debug_assertions) { "debug" } else { "release" },
-            machine: &machine,
-        };
-        passed &= line.pass;
-        writeln!(out, "{}", serde_json::to_string(&line).map_err(Failure::new)?)?;
+        let work = work_ratio
+            .iter()
+            .map(|(service, it)| Bar::at_most(&format!("work_ratio.{service}"), *it, WORK_RATIO_MAX));
+        let bars: Vec<Bar> = work.chain([Bar::at_most("cost_ratio", cost_ratio, COST_RATIO_MAX)]).collect();
+        let case =
+            format!("cells={cells},agents={agents},processes={processes},calls_per_s={}", options.rate);
+        verdict.report(&case, ResultLine { ours, cost_ratio, work_ratio, spread_ms }, bars);
     }
-    Ok(passed)
+    Ok(())
 }
 
 fn ratio(part: f64, whole: f64) -> f64 {

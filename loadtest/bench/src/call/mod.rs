@@ -23,14 +23,15 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use trunkline_rig::sipp::{Sipp, Start};
-use trunkline_rig::{Broker, Brokers, Cluster, Failure, Shape, clear, machine};
+use trunkline_rig::{BenchVerdict, Broker, Brokers, Cluster, Failure, Shape, clear};
 
 use self::phones::PhoneThread as PhoneLine;
 use self::records::Records;
 use self::report::{Around, ResultLine};
 use self::usage::{Appends, Cpu, Stolen};
+use crate::Paths;
 
-const CALLER: &str = include_str!("../sipp/bench_caller.xml");
+const CALLER: &str = include_str!("caller.xml");
 
 /// One rate.
 #[derive(Debug, Clone, Copy)]
@@ -45,7 +46,7 @@ struct Case {
 }
 
 /// The latency target of a case, from the fact that queues a contact to the INVITE.
-#[derive(Debug, Clone, Copy, serde::Serialize)]
+#[derive(Debug, Clone, Copy)]
 struct LatencyTarget {
     p50_us: u64,
     p99_us: u64,
@@ -72,14 +73,6 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// Its name in JSON.
-    const fn as_str(self) -> &'static str {
-        match self {
-            Self::Call => "call",
-            Self::Assign => "assign",
-        }
-    }
-
     /// At 50 calls/s about 35 agents are busy at a time, so no caller waits for one.
     const fn agent_count(self) -> usize {
         match self {
@@ -113,39 +106,16 @@ const IDLE: Duration = Duration::from_secs(3);
 /// The pause between two batches of calls, until the work that they caused has ended.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// The options of a benchmark.
-#[derive(Debug, Clone)]
-pub struct Options {
-    /// What is measured.
-    pub kind: Kind,
-    /// The `trunkline` program.
-    pub program: PathBuf,
-    /// Where the cluster's data and sipp's logs go; emptied first.
-    pub dir: PathBuf,
-}
-
-/// Runs the benchmark, and writes one line of JSON per case to `out` and tables to standard error. Ends every process that it
-/// started, also when it fails or is interrupted.
-///
-/// # Errors
-/// When the cluster does not come up, something cannot be read, more than 1 % of the calls of a case failed, or a bar was missed.
-pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<(), Failure> {
-    tokio::select! {
-        biased;
-        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
-        done = measured(&options, out) => done,
-    }
-}
-
-async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<(), Failure> {
-    clear(&options.dir)?;
-    std::fs::create_dir_all(options.dir.join("data"))?;
-    let dir = options.dir.canonicalize()?;
+/// Also writes a table of each case to standard error.
+pub async fn run(kind: Kind, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    clear(&paths.dir)?;
+    std::fs::create_dir_all(paths.dir.join("data"))?;
+    let dir = paths.dir.canonicalize()?;
     let _broker = stamping(&dir.join("data/kafka")).await?;
-    let cluster = Cluster::make(&dir.join("data"), &options.program, Shape::default()).await?.hold();
+    let cluster = Cluster::make(&dir.join("data"), &paths.program()?, Shape::default()).await?.hold();
     cluster.up().await?;
     say("cluster is up");
-    let (kind, agent_count) = (options.kind, options.kind.agent_count());
+    let agent_count = kind.agent_count();
     let staff = (vec![cast::document(agent_count)], agent_count);
     let stage = Stage::open(dir, &cluster, staff, vec![cast::DIALLED.to_owned()]).await?;
     say(&format!("{agent_count} agents are ready"));
@@ -168,32 +138,21 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<(),
     }
     let rung = stage.phones.close()?;
     let records = Records::read(&cluster.dir).await?;
-    let machine = machine(&cluster.dir);
-    let mut failed = Vec::new();
     let mut rounds = around.into_iter().peekable();
     for case in kind.cases() {
         let mut played = Vec::new();
         while let Some((_, round, around)) = rounds.next_if(|(of, ..)| of.calls_per_s == case.calls_per_s) {
             let calls = hops::join(&records, &rung, &prefix(case, round));
-            played.push(ResultLine::new(kind, case, &calls, around, &idle, &machine));
+            played.push(ResultLine::new(kind, case, &calls, around, &idle));
         }
-        let Some(line) = ResultLine::median(played) else { continue };
+        let line = ResultLine::median(played).ok_or_else(|| Failure::new("a case has no round"))?;
         eprint!("{}", line.table());
-        writeln!(out, "{}", serde_json::to_string(&line).map_err(Failure::new)?)?;
-        if !line.passed() {
-            failed.push(case.calls_per_s.to_string());
-        }
+        verdict.report(&line.case, &line, line.bars());
     }
     if let Err(failure) = cluster.down().await {
         say(&failure.to_string());
     }
-    match failed.as_slice() {
-        [] => Ok(()),
-        failed => {
-            let rates = failed.join(" and ");
-            Err(Failure::new(format!("too many calls failed, or took too long, at {rates} calls/s")))
-        }
-    }
+    Ok(())
 }
 
 /// The ready agents, and the means to place calls.

@@ -11,9 +11,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use trunkline_loadtest::sip_message::Message;
 use trunkline_rig::Failure;
-
-use crate::sip_message::Message;
 
 /// From the INVITE to the 200: long enough that ringing is a fact of its own, as with a person.
 const RINGS_US: i64 = 200_000;

@@ -4,21 +4,23 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use serde::Serialize;
+use trunkline_rig::Bar;
 
 use super::hops::{Calls, HOPS, OfferTimeline, Spread, spread};
 use super::usage::Appended;
 use super::{Case, Kind, LatencyTarget, STOLEN_PERCENT_MAX};
 
-/// The benchmark fails if more than this fraction of the calls failed.
-const FAILED_SHARE_MAX: f64 = 0.01;
+const FAILED_PERCENT_MAX: usize = 1;
 
 /// A case as a line of JSON: the median quiet round by p99, and a summary of each round.
 #[derive(Debug, Serialize)]
 pub(super) struct ResultLine<'a> {
-    bench: &'static str,
-    case: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(skip)]
+    pub case: String,
+    #[serde(skip)]
     bar: Option<LatencyTarget>,
+    /// The most failed calls of any round that counts.
+    failed_max: usize,
     /// A summary of each round, ordered by p99; empty if there was only one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rounds: Vec<Round>,
@@ -37,9 +39,6 @@ pub(super) struct ResultLine<'a> {
     appends: Vec<Appended>,
     cpu_ms_per_call: BTreeMap<String, f64>,
     cpu_ms_per_s_idle: &'a BTreeMap<String, f64>,
-    build: &'static str,
-    machine: &'a str,
-    pass: bool,
 }
 
 /// A round in short.
@@ -99,7 +98,6 @@ impl<'a> ResultLine<'a> {
         calls: &Calls,
         around: Around,
         idle: &'a BTreeMap<String, f64>,
-        machine: &'a str,
     ) -> Self {
         let failed = case.call_count.saturating_sub(calls.answered_count);
         let hop = |(nth, (hop, words))| Hop {
@@ -109,9 +107,9 @@ impl<'a> ResultLine<'a> {
         };
         let whole = spread(calls.ways.iter().map(OfferTimeline::whole));
         Self {
-            bench: kind.as_str(),
             case: format!("kafka/voters=3/agents={}/calls_per_s={}", kind.agent_count(), case.calls_per_s),
             bar: case.bar,
+            failed_max: failed,
             rounds: Vec::new(),
             stolen_percent: around.stolen_percent,
             ours: Ours { per_s: rate(&calls.ways), spread: whole },
@@ -124,15 +122,11 @@ impl<'a> ResultLine<'a> {
             appends: around.appends,
             cpu_ms_per_call: around.cpu_ms_per_call,
             cpu_ms_per_s_idle: idle,
-            build: if cfg!(debug_assertions) { "debug" } else { "release" },
-            machine,
-            pass: failed as f64 <= case.call_count as f64 * FAILED_SHARE_MAX
-                && case.bar.is_none_or(|bar| whole.p50_us <= bar.p50_us && whole.p99_us <= bar.p99_us),
         }
     }
 
     /// The median round, which represents the case, so that all figures come from one round and are consistent. Only quiet
-    /// rounds count, unless there was none. The case passes if that round passed and no round had too many failed calls.
+    /// rounds count, unless there was none.
     pub fn median(mut rounds: Vec<Self>) -> Option<Self> {
         let of = |line: &Self| Round {
             p50_us: line.ours.spread.p50_us,
@@ -144,22 +138,26 @@ impl<'a> ResultLine<'a> {
         if rounds.iter().any(|line| quiet(line.stolen_percent)) {
             rounds.retain(|line| quiet(line.stolen_percent));
         }
-        let failing = rounds.iter().any(|line| line.failed as f64 > line.calls as f64 * FAILED_SHARE_MAX);
-        if rounds.is_empty() {
-            return None;
-        }
+        let failed_max = rounds.iter().map(|line| line.failed).max()?;
         // Of two middle rounds, takes the slower.
         let mut line = rounds.swap_remove(rounds.len() / 2);
-        line.pass &= !failing;
+        line.failed_max = failed_max;
         if all.len() > 1 {
             line.rounds = all;
         }
         Some(line)
     }
 
-    /// Whether few enough calls failed, and fast enough.
-    pub fn passed(&self) -> bool {
-        self.pass
+    pub fn bars(&self) -> Vec<Bar> {
+        let mut bars =
+            vec![Bar::at_most("failed_max", self.failed_max, self.calls * FAILED_PERCENT_MAX / 100)];
+        if let Some(target) = self.bar {
+            // Without a timeline the percentiles are zero.
+            bars.push(Bar::above("measured", self.measured, 0));
+            bars.push(Bar::at_most("p50_us", self.ours.spread.p50_us, target.p50_us));
+            bars.push(Bar::at_most("p99_us", self.ours.spread.p99_us, target.p99_us));
+        }
+        bars
     }
 
     /// A table that shows where the time goes.
@@ -169,14 +167,8 @@ impl<'a> ResultLine<'a> {
         // Writing to a String cannot fail.
         let _ = writeln!(
             text,
-            "\n{}: {} calls, {} failed, {} offered again, {} measured at {}/s, {} build",
-            self.case,
-            self.calls,
-            self.failed,
-            self.offered_again,
-            self.measured,
-            self.ours.per_s,
-            self.build
+            "\n{}: {} calls, {} failed, {} offered again, {} measured at {}/s",
+            self.case, self.calls, self.failed, self.offered_again, self.measured, self.ours.per_s
         );
         let _ =
             writeln!(text, "{:<74}{:>8}{:>8}{:>8}{:>8}{:>7}", "in ms", "mean", "p50", "p99", "max", "share");

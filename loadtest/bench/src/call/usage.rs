@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
+use trunkline_loadtest::withheld;
 use trunkline_rig::Cluster;
-
-use crate::withheld;
 
 const APPENDS: &str = "trunkline_log_append_duration_seconds";
 

@@ -4,8 +4,6 @@
 //! idempotent producer, acks=all and no linger; our log adds lanes, epochs, bounds and the rules for failures. Our log
 //! writes partition 0 of a topic, the peer partition 1, in turns.
 
-use std::io::Write;
-use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
@@ -15,20 +13,22 @@ use rdkafka::client::DefaultClientContext;
 use rdkafka::error::KafkaError;
 use rdkafka::producer::{FutureProducer, FutureRecord};
 use trunkline_model::vocabulary::{Epoch, LogName};
-use trunkline_rig::machine;
+use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_runtime::event_log::kafka::{TopicShape, create};
 use trunkline_runtime::event_log::{KafkaLog, KafkaOptions, SharedLog};
 
 use super::{
-    BenchError, Figures, IN_FLIGHT, PAYLOAD_LEN, Peer, ROUND, ROUNDS, appends, figures, histogram, io_error,
-    medians, micros, print,
+    BenchError, Figures, IN_FLIGHT, PAYLOAD_LEN, Peer, ROUND, ROUNDS, ResultLine, appends, figures,
+    histogram, medians, micros,
 };
 
-/// Measures on the brokers, in topics that are removed again, and writes one line of JSON a figure to `out`.
-///
-/// # Errors
-/// When a broker refuses.
-pub async fn run(brokers: &str, out: &mut (dyn Write + Send)) -> Result<(), BenchError> {
+/// The case that has bars: the least throughput and the highest p99, relative to those of the plain producer.
+const JUDGED_IN_FLIGHT: usize = 64;
+const PER_S_RATIO_MIN: f64 = 0.9;
+const P99_RATIO_MAX: f64 = 1.2;
+
+/// Measures on the brokers, in topics that are removed again.
+pub async fn run(brokers: &str, verdict: &mut BenchVerdict) -> Result<(), BenchError> {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     let topic_prefix = format!("bench-{}-{}.", std::process::id(), now.as_millis());
     let options = KafkaOptions { topic_prefix, ..KafkaOptions::new(brokers, "bench", 2) };
@@ -40,7 +40,7 @@ pub async fn run(brokers: &str, out: &mut (dyn Write + Send)) -> Result<(), Benc
         ..TopicShape::default()
     };
     create(&options, &shape).await?;
-    let done = measure(&options, replicas, out).await;
+    let done = measure(&options, replicas, verdict).await;
     remove(&options).await;
     done
 }
@@ -48,7 +48,7 @@ pub async fn run(brokers: &str, out: &mut (dyn Write + Send)) -> Result<(), Benc
 async fn measure(
     options: &KafkaOptions,
     replicas: u32,
-    out: &mut (dyn Write + Send),
+    verdict: &mut BenchVerdict,
 ) -> Result<(), BenchError> {
     let log: SharedLog = Arc::new(KafkaLog::open(options.clone()).await?);
     let plain = plain_producer(options)?;
@@ -73,14 +73,17 @@ async fn measure(
             }
         }
     }
-    let (machine, version) =
-        (machine(Path::new(".")), format!("librdkafka {}", rdkafka::util::get_rdkafka_version().1));
+    let version = format!("librdkafka {}", rdkafka::util::get_rdkafka_version().1);
     for ((in_flight, ours), peers) in IN_FLIGHT.into_iter().zip(ours).zip(peers) {
         let name = format!("plain idempotent producer, {in_flight} tasks");
         let peer = Peer { name, version: &version, figures: medians(&peers) };
         let case = format!("kafka/replicas={replicas}/in_flight={in_flight}");
-        print(out, case, medians(&ours), peer, &machine)
-            .map_err(io_error("write a figure beside", Path::new(".")))?;
+        let line = ResultLine::new(medians(&ours), peer);
+        let bars = [
+            Bar::at_least("ratio.per_s", line.ratio.per_s, PER_S_RATIO_MIN),
+            Bar::at_most("ratio.p99", line.ratio.p99, P99_RATIO_MAX),
+        ];
+        verdict.report(&case, line, bars.into_iter().filter(|_| in_flight == JUDGED_IN_FLIGHT));
     }
     Ok(())
 }

@@ -4,7 +4,7 @@
 //! the bytes of as many records at once and syncs once, the best that group commit could do. Both are measured in
 //! turns, round by round, so that changes of the disk's speed affect both. The results are the medians of the rounds.
 
-pub mod kafka;
+mod kafka;
 
 use std::fs::{self, File};
 use std::io::{self, Write};
@@ -16,7 +16,7 @@ use bytes::Bytes;
 use hdrhistogram::Histogram;
 use serde::Serialize;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
-use trunkline_rig::machine;
+use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, LogError, OpenError, Record, SharedLog};
 
 const PAYLOAD_LEN: usize = 256;
@@ -24,6 +24,18 @@ const IN_FLIGHT: [usize; 3] = [1, 8, 64];
 /// Odd, so that there is a median.
 const ROUNDS: usize = 7;
 const ROUND: Duration = Duration::from_millis(700);
+/// The least throughput, relative to that of the bare loop.
+const PER_S_RATIO_MIN: f64 = 0.5;
+
+#[derive(Debug, clap::Args)]
+pub struct Options {
+    /// The event log.
+    #[arg(long, value_parser = ["embedded", "kafka"], default_value = "embedded")]
+    log: String,
+    /// The brokers to measure, as HOST:PORT,HOST:PORT. The bench creates topics there and removes them afterwards.
+    #[arg(long, required_if_eq("log", "kafka"))]
+    brokers: Option<String>,
+}
 
 /// Why a benchmark failed.
 #[derive(Debug, thiserror::Error)]
@@ -58,15 +70,17 @@ pub enum BenchError {
 
 #[derive(Debug, Serialize)]
 struct ResultLine<'a> {
-    bench: &'static str,
-    case: String,
     ours: Figures,
     peer: Peer<'a>,
     ratio: Ratio,
     rounds: usize,
     payload_bytes: usize,
-    build: &'static str,
-    machine: &'a str,
+}
+
+impl<'a> ResultLine<'a> {
+    fn new(ours: Figures, peer: Peer<'a>) -> Self {
+        Self { ours, ratio: Ratio::new(ours, peer.figures), peer, rounds: ROUNDS, payload_bytes: PAYLOAD_LEN }
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -104,12 +118,14 @@ impl Ratio {
     }
 }
 
-/// Measures in a fresh directory below `dir`, and writes one line of JSON a figure to `out`.
-///
-/// # Errors
-/// When the disk or the log refuses.
-pub async fn run(dir: &Path, out: &mut (dyn Write + Send)) -> Result<(), BenchError> {
-    fs::create_dir_all(dir).map_err(io_error("create", dir))?;
+pub async fn run(options: &Options, dir: &Path, verdict: &mut BenchVerdict) -> Result<(), BenchError> {
+    match &options.brokers {
+        Some(brokers) if options.log == "kafka" => kafka::run(brokers, verdict).await,
+        _ => embedded(dir, verdict).await,
+    }
+}
+
+async fn embedded(dir: &Path, verdict: &mut BenchVerdict) -> Result<(), BenchError> {
     let dir = tempfile::tempdir_in(dir).map_err(io_error("create a directory in", dir))?;
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), "bench", 1))?;
     let log: SharedLog = Arc::new(log);
@@ -132,40 +148,18 @@ pub async fn run(dir: &Path, out: &mut (dyn Write + Send)) -> Result<(), BenchEr
             }
         }
     }
-    let (machine, kernel) = (machine(dir.path()), kernel());
+    let kernel = kernel();
     for ((in_flight, ours), peers) in IN_FLIGHT.into_iter().zip(ours).zip(peers) {
         let (ours, figures) = (medians(&ours), medians(&peers));
         let name = match in_flight {
             1 => "write+fdatasync loop".to_owned(),
             _ => format!("write+fdatasync loop, {in_flight} records a sync"),
         };
-        let peer = Peer { name, version: &kernel, figures };
-        print(out, format!("embedded/in_flight={in_flight}"), ours, peer, &machine)
-            .map_err(io_error("write a figure beside", dir.path()))?;
+        let line = ResultLine::new(ours, Peer { name, version: &kernel, figures });
+        let bar = Bar::at_least("ratio.per_s", line.ratio.per_s, PER_S_RATIO_MIN);
+        verdict.report(&format!("embedded/in_flight={in_flight}"), line, [bar]);
     }
     Ok(())
-}
-
-/// One line of JSON.
-fn print(
-    out: &mut (dyn Write + Send),
-    case: String,
-    ours: Figures,
-    peer: Peer<'_>,
-    machine: &str,
-) -> io::Result<()> {
-    let line = ResultLine {
-        bench: "log",
-        case,
-        ours,
-        ratio: Ratio::new(ours, peer.figures),
-        peer,
-        rounds: ROUNDS,
-        payload_bytes: PAYLOAD_LEN,
-        build: if cfg!(debug_assertions) { "debug" } else { "release" },
-        machine,
-    };
-    writeln!(out, "{}", serde_json::to_string(&line).map_err(io::Error::from)?)
 }
 
 fn io_error(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BenchError {

@@ -4,21 +4,23 @@ mod ratio;
 mod shift;
 mod world;
 
-use std::error::Error;
 use std::path::{Path, PathBuf};
 
-use clap::Parser;
 use serde_json::json;
+use trunkline_rig::{Bar, BenchVerdict};
 
-use crate::ratio::RatioSettings;
-use crate::shift::{Pacing, ShiftTotals, play};
-use crate::world::{AnswerRate, World};
+use self::ratio::RatioSettings;
+use self::shift::{Pacing, ShiftTotals, play};
+use self::world::{AnswerRate, World};
 
 /// The ratio controller is tuned on shifts that the comparison does not use.
 const TUNING_SEEDS: std::ops::Range<u64> = 1_000_000..1_000_008;
+/// The pacer's least utilisation in percent, by team size. It holds for real talk times, a drifting answer rate and a limit of 3 %.
+const UTILISATION_PERCENT_MIN: [(usize, f64); 5] =
+    [(5, 84.0), (10, 86.5), (20, 89.5), (50, 93.0), (200, 96.0)];
 
-#[derive(Parser)]
-struct Arguments {
+#[derive(Debug, clap::Args)]
+pub struct Options {
     /// The sizes of the team.
     #[arg(long, value_delimiter = ',', default_value = "5,10,20,50,200")]
     agents: Vec<usize>,
@@ -39,39 +41,44 @@ struct Arguments {
     talk_times: Option<PathBuf>,
 }
 
-fn main() -> Result<(), Box<dyn Error>> {
-    let arguments = Arguments::parse();
-    let talks_ms = arguments.talk_times.as_deref().map(talk_times).transpose()?.unwrap_or_default();
-    let moving = if arguments.shocks { AnswerRate::Shocks } else { AnswerRate::Drifting };
-    let answer_rate = arguments.answer_rate.map_or(moving, AnswerRate::Steady);
+pub fn run(options: &Options, verdict: &mut BenchVerdict) -> Result<(), String> {
+    let talks_ms = options.talk_times.as_deref().map(talk_times).transpose()?.unwrap_or_default();
+    let moving = if options.shocks { AnswerRate::Shocks } else { AnswerRate::Drifting };
+    let answer_rate = options.answer_rate.map_or(moving, AnswerRate::Steady);
     let (world, limit) =
-        (World { answer_rate, talks_ms: &talks_ms, shift_minutes: 480 }, arguments.limit_basis_points);
-    for agent_count in arguments.agents {
+        (World { answer_rate, talks_ms: &talks_ms, shift_minutes: 480 }, options.limit_basis_points);
+    let standard = limit == 300 && !talks_ms.is_empty() && matches!(answer_rate, AnswerRate::Drifting);
+    for &agent_count in &options.agents {
         let ratio = tuned_ratio(world, agent_count, limit).map(|settings| ("ratio", Pacing::Ratio(settings)));
         let pacings =
             [Some(("progressive", Pacing::Progressive)), ratio, Some(("predictive", Pacing::Predictive))];
         for (name, pacing) in pacings.into_iter().flatten() {
             let shifts: Vec<_> =
-                (0..arguments.shifts).map(|seed| play(world, agent_count, limit, pacing, seed)).collect();
+                (0..options.shifts).map(|seed| play(world, agent_count, limit, pacing, seed)).collect();
             let mean = |of: fn(&ShiftTotals) -> f64| {
                 (100.0 * shifts.iter().map(of).sum::<f64>() / shifts.len() as f64).round() / 100.0
             };
+            let utilisation = mean(ShiftTotals::utilisation_percent);
+            let over_limit_count = shifts.iter().filter(|it| it.exceeded).count();
             let figures = json!({
-                "bench": "pacing",
-                "pacing": name,
-                "agents": agent_count,
                 "limit_basis_points": limit,
                 "real_talk_times": !talks_ms.is_empty(),
                 "shifts": shifts.len(),
-                "utilisation_percent": mean(ShiftTotals::utilisation_percent),
+                "utilisation_percent": utilisation,
                 "idle_seconds_per_conversation": mean(|it| it.idle_ms as f64 / 1e3 / it.budget.connected_count as f64),
                 "abandoned_percent": mean(|it| {
                     100.0 * it.budget.abandoned_count as f64 / (it.budget.connected_count + it.budget.abandoned_count) as f64
                 }),
-                "shifts_ever_over_limit": shifts.iter().filter(|it| it.exceeded).count(),
+                "shifts_ever_over_limit": over_limit_count,
                 "shifts_ending_over_limit": shifts.iter().filter(|it| !it.budget.within_limit()).count(),
             });
-            println!("{figures}");
+            let mut bars = Vec::new();
+            if matches!(pacing, Pacing::Predictive) {
+                bars.push(Bar::at_most("shifts_ever_over_limit", over_limit_count, 0));
+                let least = UTILISATION_PERCENT_MIN.iter().find(|it| standard && it.0 == agent_count);
+                bars.extend(least.map(|it| Bar::at_least("utilisation_percent", utilisation, it.1)));
+            }
+            verdict.report(&format!("{name}/agents={agent_count}"), figures, bars);
         }
     }
     Ok(())

@@ -5,19 +5,19 @@
 use trunkline_pacing::{Budget, Pool};
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct RatioSettings {
+pub(super) struct RatioSettings {
     /// Whether the ratio applies to talking agents as well as to free ones.
-    pub(crate) counts_talking: bool,
-    pub(crate) ratio_max: f64,
+    pub(super) counts_talking: bool,
+    pub(super) ratio_max: f64,
     /// The number of free agents that it aims at.
-    pub(crate) free_target: f64,
+    pub(super) free_target: f64,
     /// The part of the limit at which it drops to 1:1, in per cent.
-    pub(crate) limit_percent: u32,
+    pub(super) limit_percent: u32,
 }
 
 impl RatioSettings {
     /// The settings that an operator might try.
-    pub(crate) fn candidates(agent_count: usize) -> Vec<Self> {
+    pub(super) fn candidates(agent_count: usize) -> Vec<Self> {
         let mut targets =
             [0.0, 0.04, 0.06, 0.09, 0.12, 0.16, 0.2].map(|it| (it * agent_count as f64).round()).to_vec();
         targets.dedup();
@@ -34,7 +34,7 @@ impl RatioSettings {
     }
 }
 
-pub(crate) struct RatioController {
+pub(super) struct RatioController {
     settings: RatioSettings,
     agent_count: usize,
     ratio: f64,
@@ -44,12 +44,12 @@ pub(crate) struct RatioController {
 }
 
 impl RatioController {
-    pub(crate) fn new(settings: RatioSettings, agent_count: usize) -> Self {
+    pub(super) fn new(settings: RatioSettings, agent_count: usize) -> Self {
         Self { settings, agent_count, ratio: 1.0, spare_sum: 0.0, over_limit: false }
     }
 
     /// The calls to place at a tick. It reads the abandon rate each minute, changes the ratio every 15 s and dials every 2.5 s.
-    pub(crate) fn call_count(&mut self, tick: i64, pool: &Pool, budget: Budget) -> usize {
+    pub(super) fn call_count(&mut self, tick: i64, pool: &Pool, budget: Budget) -> usize {
         let RatioSettings { counts_talking, ratio_max, free_target, limit_percent } = self.settings;
         self.spare_sum += pool.free_count as f64 - pool.waiting_count as f64;
         if tick % 120 == 0 {

@@ -6,14 +6,14 @@ use std::collections::{BinaryHeap, VecDeque};
 use trunkline_model::kernel::Rng;
 use trunkline_pacing::{ABANDON_AFTER_MS, Budget, Pacer, Pool, TICK_MS};
 
-use crate::ratio::{RatioController, RatioSettings};
-use crate::world::{self, World};
+use super::ratio::{RatioController, RatioSettings};
+use super::world::{self, World};
 
 /// The conversations of earlier days that the pacer has seen.
 const EARLIER_CALL_COUNT: usize = 300;
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Pacing {
+pub(super) enum Pacing {
     Progressive,
     Ratio(RatioSettings),
     Predictive,
@@ -21,17 +21,17 @@ pub(crate) enum Pacing {
 
 /// The result of a shift.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct ShiftTotals {
+pub(super) struct ShiftTotals {
     /// Agents' time in conversations and wrap-up.
-    pub(crate) busy_ms: i64,
-    pub(crate) idle_ms: i64,
-    pub(crate) budget: Budget,
+    pub(super) busy_ms: i64,
+    pub(super) idle_ms: i64,
+    pub(super) budget: Budget,
     /// Whether the abandon rate was over the limit at any moment.
-    pub(crate) exceeded: bool,
+    pub(super) exceeded: bool,
 }
 
 impl ShiftTotals {
-    pub(crate) fn utilisation_percent(&self) -> f64 {
+    pub(super) fn utilisation_percent(&self) -> f64 {
         100.0 * self.busy_ms as f64 / (self.busy_ms + self.idle_ms) as f64
     }
 }
@@ -66,7 +66,7 @@ struct Shift<'a> {
 }
 
 /// Plays a shift. A seed gives each way of pacing the same answer rates.
-pub(crate) fn play(
+pub(super) fn play(
     world: World,
     agent_count: usize,
     limit_basis_points: u32,
@@ -226,7 +226,7 @@ impl Shift<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::world::AnswerRate;
+    use crate::pacing::world::AnswerRate;
 
     fn world(answer_rate: AnswerRate, shift_minutes: usize) -> World<'static> {
         World { answer_rate, talks_ms: &[20_000, 60_000, 180_000], shift_minutes }

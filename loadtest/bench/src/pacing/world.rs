@@ -12,7 +12,7 @@ const FAILURE_MS: i64 = 3_000;
 
 /// How the share of answered calls moves during a shift.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum AnswerRate {
+pub(super) enum AnswerRate {
     /// Between 15 and 50 %, with a jump every two hours on average.
     Drifting,
     /// 15 %, but 90 % in the last ten minutes of each hour.
@@ -21,16 +21,16 @@ pub(crate) enum AnswerRate {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct World<'a> {
-    pub(crate) answer_rate: AnswerRate,
+pub(super) struct World<'a> {
+    pub(super) answer_rate: AnswerRate,
     /// Real talk times. Without any, they are drawn from the log-normal fit of the Bank Marketing calls.
-    pub(crate) talks_ms: &'a [i64],
-    pub(crate) shift_minutes: usize,
+    pub(super) talks_ms: &'a [i64],
+    pub(super) shift_minutes: usize,
 }
 
 impl World<'_> {
     /// The answer rate of each minute.
-    pub(crate) fn answer_rates(&self, rng: &mut Rng) -> Vec<f64> {
+    pub(super) fn answer_rates(&self, rng: &mut Rng) -> Vec<f64> {
         let new_level = |rng: &mut Rng| 0.15 + 0.35 * uniform(rng);
         let (mut level, mut drift) = (new_level(rng), 0.0);
         let rate = |minute: usize| match self.answer_rate {
@@ -48,13 +48,13 @@ impl World<'_> {
         (0..=self.shift_minutes).map(rate).collect()
     }
 
-    pub(crate) fn talk_ms(&self, rng: &mut Rng) -> i64 {
+    pub(super) fn talk_ms(&self, rng: &mut Rng) -> i64 {
         rng.pick(self.talks_ms).copied().unwrap_or_else(|| log_normal(rng, 175_000.0, 0.927)).max(1_000)
     }
 }
 
 /// Whether a call is answered, and how long after its permit it stops ringing.
-pub(crate) fn call(rng: &mut Rng, answer_rate: f64) -> (bool, i64) {
+pub(super) fn call(rng: &mut Rng, answer_rate: f64) -> (bool, i64) {
     match uniform(rng) {
         draw if draw < answer_rate => loop {
             let ring_ms = log_normal(rng, 9_500.0, 0.45);
@@ -67,12 +67,12 @@ pub(crate) fn call(rng: &mut Rng, answer_rate: f64) -> (bool, i64) {
     }
 }
 
-pub(crate) fn wrap_up_ms(rng: &mut Rng) -> i64 {
+pub(super) fn wrap_up_ms(rng: &mut Rng) -> i64 {
     log_normal(rng, 12_000.0, 0.6)
 }
 
 /// The break that an agent takes after a wrap-up, without notice.
-pub(crate) fn break_ms(rng: &mut Rng) -> Option<i64> {
+pub(super) fn break_ms(rng: &mut Rng) -> Option<i64> {
     rng.percent(4).then_some(600_000)
 }
 

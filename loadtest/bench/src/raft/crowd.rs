@@ -1,16 +1,16 @@
 //! Measures the voters with many agents: memory, the time of a snapshot, the time of a restart, and reservations a second.
 
 use std::fs;
-use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Instant;
 
 use futures::stream::{self, TryStreamExt};
 use serde::Serialize;
-use trunkline_rig::{Cluster, DirectoryLock, Failure, Place, beside_us, machine};
+use trunkline_loadtest::floor::{Floor, Offer, decided, token};
+use trunkline_rig::{Bar, BenchVerdict, Cluster, DirectoryLock, Failure, Place};
 
 use super::VOTER_COUNT;
-use crate::floor::{Floor, Offer, decided, token};
+use crate::Paths;
 
 /// The number of agents that [`BAR`] is for.
 pub(super) const AGENT_COUNT: usize = 10_000;
@@ -20,12 +20,6 @@ const AT_ONCE: usize = 64;
 /// The options of the benchmark.
 #[derive(Debug, Clone, clap::Args)]
 pub struct Options {
-    /// The directory for data and logs. It is emptied first.
-    #[arg(long, default_value = "target/bench-agents")]
-    dir: PathBuf,
-    /// The `trunkline` program. Default: the one in the directory of this program.
-    #[arg(long)]
-    program: Option<PathBuf>,
     /// The agents that are signed in. A fifth of them get a reservation.
     #[arg(long, default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(100..))]
     agents: u32,
@@ -54,56 +48,42 @@ impl Needs {
         }
     }
 
-    fn within(self, bar: Self) -> bool {
-        self.memory_mib <= bar.memory_mib
-            && self.snapshot_ms <= bar.snapshot_ms
-            && self.restart_ms <= bar.restart_ms
+    fn bars(self, limit: Self) -> [Bar; 3] {
+        [
+            Bar::at_most("memory_mib", self.memory_mib, limit.memory_mib),
+            Bar::at_most("snapshot_ms", self.snapshot_ms, limit.snapshot_ms),
+            Bar::at_most("restart_ms", self.restart_ms, limit.restart_ms),
+        ]
     }
 }
 
 #[derive(Debug, Serialize)]
-struct ResultLine<'a> {
-    bench: &'static str,
-    case: String,
+struct ResultLine {
     ours: Needs,
-    bar: Needs,
-    pass: bool,
     /// The largest snapshot file, in bytes.
     snapshot_bytes: u64,
     /// Agents that were signed in, given a phone and made ready, a second.
     sign_ins_per_s: u64,
     reservations_per_s: u64,
-    build: &'static str,
-    machine: &'a str,
 }
 
-/// Runs the benchmark alone, and writes one line of JSON to `out`. Returns whether the needs grow no faster than the agents.
-///
-/// # Errors
-/// When the voters do not come up, refuse, or differ after their restarts.
-pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    let program = options.program.map_or_else(beside_us, Ok)?;
-    let _alone = DirectoryLock::in_dir(&options.dir)?;
-    if options.dir.exists() {
-        fs::remove_dir_all(&options.dir)?;
+/// The needs may grow no faster than the agents.
+pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    let _alone = DirectoryLock::in_dir(&paths.dir)?;
+    if paths.dir.exists() {
+        fs::remove_dir_all(&paths.dir)?;
     }
-    tokio::select! {
-        biased;
-        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
-        done = measured(&options.dir, &program, options.agents as usize, out) => done,
-    }
+    measured(&paths.dir, &paths.program()?, options.agents as usize, verdict).await
 }
 
-/// Sets up the agents, and writes one line of JSON to `out`; returns whether the limits are met.
-///
 /// # Errors
 /// When the voters do not come up, refuse, or differ after their restarts.
 pub(super) async fn measured(
     dir: &Path,
     program: &Path,
     agent_count: usize,
-    out: &mut (dyn Write + Send),
-) -> Result<bool, Failure> {
+    verdict: &mut BenchVerdict,
+) -> Result<(), Failure> {
     let places = vec![Place::default(); VOTER_COUNT];
     // Several snapshots are made while the floor fills, each of a larger state.
     let snapshots = format!("agent_state.snapshot_every={}", agent_count / 10);
@@ -154,22 +134,12 @@ pub(super) async fn measured(
         "bench: state {} at {} before the restarts, {} at {} after",
         before.1, before.0, after.1, after.0
     );
-    let (bar, machine) = (BAR.times(agent_count.div_ceil(AGENT_COUNT) as u64), machine(dir));
-    let line = ResultLine {
-        bench: "raft",
-        case: format!("crowd/agents={agent_count},reservations={reservation_count}"),
-        ours: needs,
-        bar,
-        pass: needs.within(bar),
-        snapshot_bytes,
-        sign_ins_per_s,
-        reservations_per_s,
-        build: if cfg!(debug_assertions) { "debug" } else { "release" },
-        machine: &machine,
-    };
-    writeln!(out, "{}", serde_json::to_string(&line).map_err(Failure::new)?)?;
-    voters.down().await?;
-    Ok(line.pass)
+    verdict.report(
+        &format!("crowd/agents={agent_count},reservations={reservation_count}"),
+        ResultLine { ours: needs, snapshot_bytes, sign_ins_per_s, reservations_per_s },
+        needs.bars(BAR.times(agent_count.div_ceil(AGENT_COUNT) as u64)),
+    );
+    voters.down().await
 }
 
 async fn reserve(floor: &Floor, agent: usize) -> Result<(), Failure> {
@@ -204,7 +174,7 @@ mod tests {
             (needs(0, 1_001, 0), false),
             (needs(0, 0, 3_001), false),
         ] {
-            assert_eq!(needs.within(BAR), within, "{needs:?}");
+            assert_eq!(needs.bars(BAR).iter().all(Bar::met), within, "{needs:?}");
         }
     }
 }

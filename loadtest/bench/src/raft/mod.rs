@@ -17,18 +17,18 @@ mod etcd;
 mod seats;
 
 use std::collections::BTreeMap;
-use std::io::Write;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use hdrhistogram::Histogram;
 use serde::Serialize;
-use trunkline_rig::{Cluster, DirectoryLock, Failure, Place, machine};
+use trunkline_loadtest::floor::Floor;
+use trunkline_rig::{Bar, BenchVerdict, Cluster, DirectoryLock, Failure, Place};
 
 use self::etcd::Etcd;
 use self::seats::{Agent, Key, Seat, Sizes};
-use crate::bench_log::{Figures, Peer, Ratio, figures, histogram, medians, micros};
-use crate::floor::Floor;
+use crate::Paths;
+use crate::log::{Figures, Peer, Ratio, figures, histogram, medians, micros};
 
 const IN_FLIGHT: [usize; 3] = [1, 16, 128];
 const VOTER_COUNT: usize = 3;
@@ -38,26 +38,18 @@ const ROUND: Duration = Duration::from_secs(3);
 /// etcd writes to its database after replying, every 100 ms; this pause keeps that work in its own round.
 const AFTERMATH: Duration = Duration::from_millis(250);
 
-/// The options of a benchmark.
-#[derive(Debug, Clone)]
+#[derive(Debug, clap::Args)]
 pub struct Options {
-    /// The `trunkline` program.
-    pub program: PathBuf,
     /// The `etcd` program.
-    pub etcd: PathBuf,
-    /// Where both keep their data; emptied first.
-    pub dir: PathBuf,
+    #[arg(long, default_value = "etcd")]
+    etcd: PathBuf,
 }
 
 #[derive(Debug, Serialize)]
 struct ResultLine<'a> {
-    bench: &'static str,
-    case: String,
     ours: Figures,
     peer: Peer<'a>,
     ratio: Ratio,
-    /// At least the peer's throughput, and at most its p99.
-    pass: bool,
     measured: &'static str,
     /// The durations of the second half of a turn.
     release: Halves,
@@ -66,8 +58,13 @@ struct ResultLine<'a> {
     rounds: usize,
     entry_bytes: Sizes,
     log: &'static str,
-    build: &'static str,
-    machine: &'a str,
+}
+
+impl ResultLine<'_> {
+    fn bars(&self) -> [Bar; 2] {
+        let (ours, peer) = (self.ours, self.peer.figures);
+        [Bar::at_least("per_s", ours.per_s, peer.per_s), Bar::at_most("p99_us", ours.p99_us, peer.p99_us)]
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -87,28 +84,16 @@ struct Round {
     cpu_ms: u64,
 }
 
-/// Runs the benchmark, and writes one line of JSON per case to `out`. Ends every process that it started, also when it fails or
-/// is interrupted. Returns whether every figure is at least as good as the peer's.
-///
-/// # Errors
-/// When one of the groups does not come up, or refuses.
-pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    tokio::select! {
-        biased;
-        () = trunkline_rig::interrupted() => Err(Failure::new("interrupted")),
-        done = measured(&options, out) => done,
+pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    let program = paths.program()?;
+    let _alone = DirectoryLock::in_dir(&paths.dir)?;
+    if paths.dir.exists() {
+        std::fs::remove_dir_all(&paths.dir)?;
     }
-}
-
-async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    let _alone = DirectoryLock::in_dir(&options.dir)?;
-    if options.dir.exists() {
-        std::fs::remove_dir_all(&options.dir)?;
-    }
-    std::fs::create_dir_all(&options.dir)?;
-    let dir = options.dir.canonicalize()?;
+    std::fs::create_dir_all(&paths.dir)?;
+    let dir = paths.dir.canonicalize()?;
     let places = vec![Place::default(); VOTER_COUNT];
-    let voters = Cluster::voters(&dir.join("voters"), &options.program, places, &[]).await?;
+    let voters = Cluster::voters(&dir.join("voters"), &program, places, &[]).await?;
     let etcd = Etcd::start(&dir.join("etcd"), &options.etcd).await?;
     let version = etcd.version().await?;
     let seats = IN_FLIGHT.into_iter().max().unwrap_or(1);
@@ -120,17 +105,13 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<boo
         failure = floor.keep() => return Err(failure),
         rounds = rounds(&voters, &floor, &etcd, sizes) => rounds?,
     };
-    let machine = machine(&dir);
-    let mut passed = true;
     for ((in_flight, ours), peers) in IN_FLIGHT.into_iter().zip(ours).zip(peers) {
-        let line = line(in_flight, &ours, &peers, &version, sizes, &machine);
-        passed &= line.pass;
-        writeln!(out, "{}", serde_json::to_string(&line).map_err(Failure::new)?)?;
+        let line = line(&ours, &peers, &version, sizes);
+        verdict.report(&format!("reserve/in_flight={in_flight}"), &line, line.bars());
     }
     voters.down().await?;
     drop(etcd);
-    passed &= crowd::measured(&dir.join("crowd"), &options.program, crowd::AGENT_COUNT, out).await?;
-    Ok(passed)
+    crowd::measured(&dir.join("crowd"), &program, crowd::AGENT_COUNT, verdict).await
 }
 
 /// All rounds of both, by case.
@@ -210,14 +191,7 @@ async fn turns<S: Seat>(seats: Vec<S>) -> Result<Round, Failure> {
     })
 }
 
-fn line<'a>(
-    in_flight: usize,
-    ours: &[Round],
-    peers: &[Round],
-    version: &'a str,
-    sizes: Sizes,
-    machine: &'a str,
-) -> ResultLine<'a> {
+fn line<'a>(ours: &[Round], peers: &[Round], version: &'a str, sizes: Sizes) -> ResultLine<'a> {
     let medians_of =
         |rounds: &[Round], of: fn(&Round) -> Figures| medians(&rounds.iter().map(of).collect::<Vec<_>>());
     let (reserve, release) = (|round: &Round| round.reserve, |round: &Round| round.release);
@@ -228,11 +202,8 @@ fn line<'a>(
         rounds.iter().map(|round| round.cpu_ms).sum::<u64>() * 1_000 / turns.max(1)
     };
     ResultLine {
-        bench: "raft",
-        case: format!("reserve/in_flight={in_flight}"),
         ours: our,
         ratio: Ratio::new(our, peer),
-        pass: our.per_s >= peer.per_s && our.p99_us <= peer.p99_us,
         peer: Peer { name: "etcd".to_owned(), version, figures: peer },
         measured: "per_s: reservations, each with its release; times: the reservation alone",
         release: Halves {
@@ -245,8 +216,6 @@ fn line<'a>(
         rounds: ROUNDS,
         entry_bytes: sizes,
         log: "embedded, in the leader",
-        build: if cfg!(debug_assertions) { "debug" } else { "release" },
-        machine,
     }
 }
 
@@ -267,7 +236,7 @@ mod tests {
             (round(99, 9), round(100, 10), false),
             (round(101, 11), round(100, 10), false),
         ] {
-            assert_eq!(line(16, &[ours], &[peers], "3", sizes, "").pass, pass);
+            assert_eq!(line(&[ours], &[peers], "3", sizes).bars().iter().all(Bar::met), pass);
         }
     }
 }

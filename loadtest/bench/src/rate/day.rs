@@ -10,6 +10,7 @@ use trunkline_model::facts::{ContactFact, DirectoryFact, Outcome};
 use trunkline_model::samples::{FactRecorder, revision};
 use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch};
 use trunkline_proto::convert::WireFact;
+use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime::facts::FactWriter;
@@ -18,14 +19,17 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::telemetry::Telemetry;
 
-use crate::pure::{BEGIN, call, company, contract};
-use crate::{Failure, per_second, tell};
+use super::per_second;
+use super::pure::{BEGIN, call, company, contract};
+use crate::AnyError;
 
 /// Calls whose facts are in one record.
 const RECORD_LEN: u64 = 200;
 const DAY_MS: u64 = 86_400_000;
+const CALLS_PER_S_MIN: u64 = 10_000;
+const MEMORY_MIB_MAX: u64 = 300;
 
-pub async fn run(dir: &Path, calls: u64) -> Result<(), Failure> {
+pub async fn run(dir: &Path, calls: u64, verdict: &mut BenchVerdict) -> Result<(), AnyError> {
     let _ = std::fs::remove_dir_all(dir);
     std::fs::create_dir_all(dir)?;
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "bench", 1))?;
@@ -52,25 +56,31 @@ pub async fn run(dir: &Path, calls: u64) -> Result<(), Failure> {
     };
     let store = dir.join("ledger.redb");
     let mut epoch = 0;
-    let mut measured = async |case: &str| {
+    let mut measured = async |case: &str, item_count: u64| {
         epoch += 1;
         forget_peak()?;
         let began = Instant::now();
         let priced = price_all(&platform, &store, Epoch(epoch)).await?;
         let took: Duration = began.elapsed();
-        let count = priced.item_count.max(priced.waiting_count);
+        let (per_s, memory_mib) = (per_second(calls, took), peak_mib()?);
         let figures = json!({
             "calls": calls, "items": priced.item_count, "without_price": priced.waiting_count, "s": took.as_secs_f64().round(),
-            "per_s": per_second(count, took), "memory_mib": peak_mib()?, "store_mib": std::fs::metadata(&store)?.len() >> 20,
+            "per_s": per_s, "memory_mib": memory_mib, "store_mib": std::fs::metadata(&store)?.len() >> 20,
         });
-        tell(case, figures, dir);
-        Ok::<_, Failure>(())
+        let counts = (priced.item_count, priced.waiting_count);
+        let bars = [
+            Bar::holds("each call is counted once", counts == (item_count, calls - item_count)),
+            Bar::at_least("per_s", per_s, CALLS_PER_S_MIN),
+            Bar::at_most("memory_mib", memory_mib, MEMORY_MIB_MAX),
+        ];
+        verdict.report(case, figures, bars);
+        Ok::<_, AnyError>(())
     };
-    measured("a day without a contract, from the logs into the store").await?;
+    measured("a day without a contract, from the logs into the store", 0).await?;
     let late = [revision(2, BEGIN), DirectoryFact::ContractDefined(contract())];
     say(&mut directory, &mut pen, BEGIN + DAY_MS as i64, late).await?;
-    measured("the day priced again, by a contract that looks back").await?;
-    measured("a restart behind that day").await?;
+    measured("the day priced again, by a contract that looks back", calls).await?;
+    measured("a restart behind that day", calls).await?;
     Ok(())
 }
 
@@ -79,14 +89,14 @@ async fn say<F: WireFact>(
     pen: &mut FactRecorder,
     at: i64,
     facts: impl IntoIterator<Item = F>,
-) -> Result<(), Failure> {
+) -> Result<(), AnyError> {
     let outcome = Outcome { epoch: writer.epoch(), ..pen.outcome(at, facts) };
     writer.append(&outcome)?.await?;
     Ok(())
 }
 
 /// Conversations of one company, spread over a day.
-async fn write(log: &SharedLog, calls: u64) -> Result<(), Failure> {
+async fn write(log: &SharedLog, calls: u64) -> Result<(), AnyError> {
     let (mut writer, _) = FactWriter::<ContactFact>::open(log, Cell(0), "media/nod_one", Epoch(1)).await?;
     let mut facts = Vec::new();
     // A new recorder for each record: it remembers every stream, and each call is in only one record.
@@ -108,7 +118,7 @@ async fn write(log: &SharedLog, calls: u64) -> Result<(), Failure> {
 }
 
 /// The process's peak memory since [`forget_peak`].
-fn peak_mib() -> Result<u64, Failure> {
+fn peak_mib() -> Result<u64, AnyError> {
     let status = std::fs::read_to_string("/proc/self/status")?;
     let kib = status
         .lines()
@@ -116,6 +126,6 @@ fn peak_mib() -> Result<u64, Failure> {
     Ok(kib.ok_or("the system does not say how much memory a process has")? / 1_024)
 }
 
-fn forget_peak() -> Result<(), Failure> {
+fn forget_peak() -> Result<(), AnyError> {
     Ok(std::fs::write("/proc/self/clear_refs", "5")?)
 }

@@ -4,55 +4,23 @@
 mod day;
 mod pure;
 
-use std::path::{Path, PathBuf};
-use std::process::ExitCode;
+use std::path::Path;
 use std::time::Duration;
 
-use clap::Parser;
-use serde_json::{Value, json};
-use trunkline_rig::machine;
+use trunkline_rig::BenchVerdict;
 
-/// Why there is no figure.
-pub type Failure = Box<dyn std::error::Error + Send + Sync>;
+use crate::AnyError;
 
-/// CGRateS would be the program to compare with.
-const COMPARED: &str = "with nothing: CGRateS is not installed";
-
-/// The bench of rating.
-#[derive(Debug, Parser)]
-#[command(name = "trunkline-bench-rating")]
-struct Args {
-    /// The directory for data. It is emptied first.
-    #[arg(long, default_value = "target/bench-rate")]
-    dir: PathBuf,
+#[derive(Debug, clap::Args)]
+pub struct Options {
     /// The calls of the day.
-    #[arg(long, default_value_t = 2_000_000)]
+    #[arg(long, default_value_t = 2_000_000, value_parser = clap::value_parser!(u64).range(1..))]
     calls: u64,
 }
 
-fn main() -> ExitCode {
-    let args = Args::parse();
-    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    let done = runtime.map_err(Failure::from).and_then(|runtime| {
-        pure::run(&args.dir, args.calls)?;
-        runtime.block_on(day::run(&args.dir, args.calls))
-    });
-    match done {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            eprintln!("trunkline-bench-rating: {error}");
-            ExitCode::FAILURE
-        }
-    }
-}
-
-/// Prints one figure.
-fn tell(case: &str, figures: Value, dir: &Path) {
-    let build = if cfg!(debug_assertions) { "debug" } else { "release" };
-    println!(
-        "{}",
-        json!({"bench": "rate", "case": case, "figures": figures, "compared": COMPARED, "build": build, "machine": machine(dir)})
-    );
+pub async fn run(options: &Options, dir: &Path, verdict: &mut BenchVerdict) -> Result<(), AnyError> {
+    pure::run(options.calls, verdict)?;
+    day::run(dir, options.calls, verdict).await
 }
 
 /// How many a second.

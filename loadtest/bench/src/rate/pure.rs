@@ -1,7 +1,6 @@
 //! The rules alone: conversations under one price, and a month under a tariff with free time, bands, a surcharge and a minimum.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::time::Instant;
 
 use serde_json::json;
@@ -13,22 +12,26 @@ use trunkline_model::facts::{
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, Call, FactRecorder, euros, revision};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, Timestamp};
+use trunkline_rig::{Bar, BenchVerdict};
 
-use crate::{Failure, per_second, tell};
+use super::per_second;
+use crate::AnyError;
 
 /// 2026-03-01T00:00Z.
 pub const BEGIN: i64 = 1_772_323_200_000;
 const CALLS_MAX: u64 = 200_000;
+const ITEMS_PER_S_MIN: u64 = 200_000;
 
-pub fn run(dir: &Path, calls: u64) -> Result<(), Failure> {
+pub fn run(calls: u64, verdict: &mut BenchVerdict) -> Result<(), AnyError> {
     let calls = calls.min(CALLS_MAX);
+    let bar = |count, took| [Bar::at_least("items_per_s", per_second(count, took), ITEMS_PER_S_MIN)];
     let terms = terms();
     let work: Vec<Work> = work(calls);
     let began = Instant::now();
     let item_count: usize = work.iter().map(|it| rate(&terms, it).len()).sum();
     let took = began.elapsed();
     let figures = json!({"items": item_count, "items_per_s": per_second(item_count as u64, took)});
-    tell("one price, the rules alone", figures, dir);
+    verdict.report("one price, the rules alone", figures, bar(item_count as u64, took));
 
     let (tariff, usage) = (tariff(), usage(calls));
     let ever = (Timestamp(0), Timestamp(i64::MAX));
@@ -52,7 +55,8 @@ pub fn run(dir: &Path, calls: u64) -> Result<(), Failure> {
     let figures = json!({
         "items": items, "items_per_s": per_second(items, took), "ms": took.as_millis() as u64, "lines": bill.lines.len(),
     });
-    tell("a month with bands, free time, a night surcharge and a minimum, the rules alone", figures, dir);
+    let case = "a month with bands, free time, a night surcharge and a minimum, the rules alone";
+    verdict.report(case, figures, bar(items, took));
     Ok(())
 }
 

@@ -7,18 +7,27 @@ use trunkline_model::facts::{AgentFact, ContactFact, LogFact, Outcome, Recorded,
 use trunkline_model::samples::{self, Call, FactRecorder, id, signed_in};
 use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
+use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::id_generator::IdGenerator;
 
-use crate::serve::{Served, describe, open_log};
-use crate::{Failure, history, tell};
+use super::history;
+use super::serve::{Served, describe, open_log};
+use crate::AnyError;
 
 /// The minimum rate, in facts per second and core.
 const PER_S_MIN: u64 = 100_000;
 /// Contacts whose facts are in one record.
 const RECORD_LEN: u64 = 50;
+
+#[derive(Debug, clap::Args)]
+pub struct Options {
+    /// Contacts in the logs.
+    #[arg(long, default_value_t = 100_000)]
+    contacts: u64,
+}
 
 /// Writes facts of one log.
 struct LogWriter<F> {
@@ -28,7 +37,7 @@ struct LogWriter<F> {
 }
 
 impl<F: WireFact + LogFact> LogWriter<F> {
-    async fn open(log: &SharedLog, lane: &str) -> Result<Self, Failure> {
+    async fn open(log: &SharedLog, lane: &str) -> Result<Self, AnyError> {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(1)).await?;
         Ok(Self { writer, pen: FactRecorder::default(), facts: Vec::new() })
     }
@@ -37,7 +46,7 @@ impl<F: WireFact + LogFact> LogWriter<F> {
         self.facts.extend(facts.into_iter().map(|fact| self.pen.write(at, fact)));
     }
 
-    async fn write(&mut self) -> Result<(), Failure> {
+    async fn write(&mut self) -> Result<(), AnyError> {
         let facts = std::mem::take(&mut self.facts);
         let outcome = Outcome { epoch: self.writer.epoch(), consumed: Vec::new(), facts };
         self.writer.append(&outcome)?.await?;
@@ -45,7 +54,8 @@ impl<F: WireFact + LogFact> LogWriter<F> {
     }
 }
 
-pub async fn run(dir: &Path, count: u64) -> Result<bool, Failure> {
+pub async fn run(options: &Options, dir: &Path, verdict: &mut BenchVerdict) -> Result<(), AnyError> {
+    let count = options.contacts;
     let _ = std::fs::remove_dir_all(dir);
     std::fs::create_dir_all(dir)?;
     describe(dir).await?;
@@ -59,10 +69,12 @@ pub async fn run(dir: &Path, count: u64) -> Result<bool, Failure> {
         "facts_per_s_and_core": per_core, "memory_mib": memory_mib,
     });
     served.stop()?;
-    Ok(tell(&format!("fold contacts={count}"), figures, per_core >= PER_S_MIN, dir))
+    let bar = Bar::at_least("facts_per_s_and_core", per_core, PER_S_MIN);
+    verdict.report(&format!("contacts={count}"), figures, [bar]);
+    Ok(())
 }
 
-async fn write(log: &SharedLog, count: u64) -> Result<u64, Failure> {
+async fn write(log: &SharedLog, count: u64) -> Result<u64, AnyError> {
     let mut contacts = LogWriter::<ContactFact>::open(log, "media/nod_one").await?;
     let mut agents = LogWriter::<AgentFact>::open(log, "agents").await?;
     let team: Vec<_> = (0..100).map(|n| id(&format!("agt_{n}"))).collect();

@@ -20,17 +20,17 @@ use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
 
-use crate::Failure;
-use crate::history::{COMPANIES, QUEUES};
+use super::history::{COMPANIES, QUEUES};
+use crate::AnyError;
 
 /// The log of a data directory.
-pub fn open_log(dir: &Path) -> Result<SharedLog, Failure> {
+pub fn open_log(dir: &Path) -> Result<SharedLog, AnyError> {
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "bench", 1))?;
     Ok(Arc::new(log))
 }
 
 /// Writes the companies and queues of the history into the log.
-pub async fn describe(dir: &Path) -> Result<(), Failure> {
+pub async fn describe(dir: &Path) -> Result<(), AnyError> {
     let log = open_log(dir)?;
     let (mut writer, _) = FactWriter::<DirectoryFact>::open(&log, Cell(0), "directory/0", Epoch(1)).await?;
     let mut facts = vec![revision(1, 0), DirectoryFact::OperatorDefined(samples::operator())];
@@ -45,7 +45,7 @@ pub async fn describe(dir: &Path) -> Result<(), Failure> {
 }
 
 /// Runs reporting until standard input ends. Prints its address when it is ready.
-pub async fn run(dir: &Path) -> Result<(), Failure> {
+pub async fn run(dir: &Path) -> Result<(), AnyError> {
     let listener = TcpListener::bind("127.0.0.1:0")?;
     let address = listener.local_addr()?;
     let clock = Clock::system();
@@ -87,7 +87,7 @@ pub struct Served {
 }
 
 impl Served {
-    pub async fn start(dir: &Path) -> Result<Self, Failure> {
+    pub async fn start(dir: &Path) -> Result<Self, AnyError> {
         let began = Instant::now();
         let mut child = Command::new(std::env::current_exe()?)
             .args(["--dir".as_ref(), dir.as_os_str(), "serve".as_ref()])
@@ -108,7 +108,7 @@ impl Served {
     }
 
     /// The memory that the process has now.
-    pub fn memory_mib(&self) -> Result<u64, Failure> {
+    pub fn memory_mib(&self) -> Result<u64, AnyError> {
         let status = std::fs::read_to_string(format!("/proc/{}/status", self.child.id()))?;
         let kib = status
             .lines()
@@ -117,7 +117,7 @@ impl Served {
     }
 
     /// The processor time that the process has used, in milliseconds.
-    pub fn processor_ms(&self) -> Result<u64, Failure> {
+    pub fn processor_ms(&self) -> Result<u64, AnyError> {
         let stat = std::fs::read_to_string(format!("/proc/{}/stat", self.child.id()))?;
         // After the name in parentheses, user and system time are the 12th and 13th fields, in hundredths of a second.
         let fields = stat.rsplit_once(')').map_or("", |(_, rest)| rest).split_whitespace();
@@ -126,13 +126,13 @@ impl Served {
     }
 
     /// Kills it without a graceful shutdown.
-    pub fn kill(mut self) -> Result<(), Failure> {
+    pub fn kill(mut self) -> Result<(), AnyError> {
         self.child.kill()?;
         self.child.wait()?;
         Ok(())
     }
 
-    pub fn stop(mut self) -> Result<(), Failure> {
+    pub fn stop(mut self) -> Result<(), AnyError> {
         drop(self.child.stdin.take());
         self.child.wait()?;
         Ok(())

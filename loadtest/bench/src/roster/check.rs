@@ -1,9 +1,9 @@
 //! Judges a roster by the benchmark's own words. It shares no code with the solver.
 
-use crate::instance::{Employee, Instance};
+use super::instance::{Employee, Instance};
 
 /// The cost of a roster, or the first hard rule that it breaks.
-pub(crate) fn cost(instance: &Instance, rows: &[Vec<usize>]) -> Result<i64, String> {
+pub(super) fn cost(instance: &Instance, rows: &[Vec<usize>]) -> Result<i64, String> {
     if rows.len() != instance.staff.len() || rows.iter().any(|it| it.len() != instance.day_count) {
         return Err("the roster has the wrong size".to_owned());
     }
@@ -76,6 +76,6 @@ mod tests {
     fn the_solver_and_the_check_agree_on_the_best_roster() {
         let instance = Instance::parse(WEEK).unwrap();
         let solution = trunkline_solver::solve(&instance.problem((30.0, 0.5)), 1, 50_000, |_| true).unwrap();
-        assert_eq!((cost(&instance, &crate::rows(&solution)), solution.cost), (Ok(103), 103));
+        assert_eq!((cost(&instance, &crate::roster::rows(&solution)), solution.cost), (Ok(103), 103));
     }
 }

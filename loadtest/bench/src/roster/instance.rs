@@ -6,7 +6,7 @@ use trunkline_solver::{Demand, Person, Problem, ShiftType};
 
 /// Shifts are numbered from 1; 0 is a day off.
 #[derive(Debug, Default)]
-pub(crate) struct Instance {
+pub(super) struct Instance {
     pub day_count: usize,
     pub minutes: Vec<i32>,
     /// Pairs of shifts that must not follow each other.
@@ -17,7 +17,7 @@ pub(crate) struct Instance {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Employee {
+pub(super) struct Employee {
     pub shift_count_max: Vec<i32>,
     pub minutes_max: i32,
     pub minutes_min: i32,
@@ -29,7 +29,7 @@ pub(crate) struct Employee {
 }
 
 #[derive(Debug)]
-pub(crate) struct Request {
+pub(super) struct Request {
     pub employee: usize,
     pub day: usize,
     pub shift: usize,
@@ -39,7 +39,7 @@ pub(crate) struct Request {
 }
 
 #[derive(Debug)]
-pub(crate) struct Cover {
+pub(super) struct Cover {
     pub day: usize,
     pub shift: usize,
     pub count: i32,

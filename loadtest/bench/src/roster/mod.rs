@@ -4,13 +4,13 @@ mod check;
 mod instance;
 
 use std::path::PathBuf;
-use std::process::ExitCode;
 use std::time::Instant;
 
-use clap::Parser;
+use serde_json::json;
+use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_solver::{Problem, Search, Solution, Unsolvable};
 
-use crate::instance::Instance;
+use self::instance::Instance;
 
 /// Each instance, its best known cost, and by how many percent a roster may exceed it.
 const INSTANCES: [(u32, i64, Option<i64>); 14] = [
@@ -32,9 +32,8 @@ const INSTANCES: [(u32, i64, Option<i64>); 14] = [
 /// The moves between two readings of the clock.
 const BATCH_MOVE_COUNT: u64 = 20_000;
 
-/// Drafts each instance, checks the roster, and compares its cost with the best known one.
-#[derive(Parser)]
-struct Options {
+#[derive(Debug, clap::Args)]
+pub struct Options {
     /// The folder with Instance1.txt and the others.
     #[arg(long)]
     data: PathBuf,
@@ -58,29 +57,26 @@ struct Options {
     cold: f64,
 }
 
-fn main() -> ExitCode {
-    let options = Options::parse();
+/// Drafts each instance, checks the roster, and compares its cost with the best known one.
+pub fn run(options: &Options, verdict: &mut BenchVerdict) -> Result<(), String> {
     if let Some(unknown) =
         options.instances.iter().find(|number| !INSTANCES.iter().any(|it| it.0 == **number))
     {
-        eprintln!("instance {unknown} has no best known cost");
-        return ExitCode::FAILURE;
+        return Err(format!("instance {unknown} has no best known cost"));
     }
-    println!("instance  people × days  best known    cost     gap  bar  million moves  seconds");
-    let mut passed = true;
-    for (number, best, bar) in INSTANCES {
+    for known @ (number, ..) in INSTANCES {
         if options.instances.is_empty() || options.instances.contains(&number) {
-            passed &= measure(&options, number, best, bar).unwrap_or_else(|why| {
-                eprintln!("instance {number}: {why}");
-                false
-            });
+            measure(options, known, verdict).map_err(|why| format!("instance {number}: {why}"))?;
         }
     }
-    if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    Ok(())
 }
 
-/// Prints an instance's line, and returns whether it meets its bar.
-fn measure(options: &Options, number: u32, best: i64, bar: Option<i64>) -> Result<bool, String> {
+fn measure(
+    options: &Options,
+    (number, best, gap_percent_max): (u32, i64, Option<i64>),
+    verdict: &mut BenchVerdict,
+) -> Result<(), String> {
     let path = options.data.join(format!("Instance{number}.txt"));
     let text = std::fs::read_to_string(&path)
         .map_err(|error| format!("could not read {}: {error}", path.display()))?;
@@ -90,20 +86,15 @@ fn measure(options: &Options, number: u32, best: i64, bar: Option<i64>) -> Resul
         solve(options, &instance.problem((options.hot, options.cold)), began).map_err(|it| it.to_string())?;
     let seconds = began.elapsed().as_secs_f64();
     let cost = check::cost(&instance, &rows(&solution))?;
-    if cost != solution.cost {
-        return Err(format!("the solver claims a cost of {}, and the check counts {cost}", solution.cost));
-    }
-    let met = bar.is_none_or(|percent| cost * 100 <= best * (100 + percent));
-    println!(
-        "{number:8}  {:6} × {:4}  {best:10}  {cost:6}  {:5.1}%  {:>3}  {:13.1}  {seconds:7.1}{}",
-        instance.staff.len(),
-        instance.day_count,
-        (cost - best) as f64 * 100.0 / best as f64,
-        bar.map_or("-".to_owned(), |it| format!("{it}%")),
-        solution.move_count as f64 / 1e6,
-        if met { "" } else { "  missed" },
-    );
-    Ok(met)
+    let figures = json!({
+        "people": instance.staff.len(), "days": instance.day_count, "best_known_cost": best, "cost": cost,
+        "gap_percent": ((cost - best) as f64 * 1_000.0 / best as f64).round() / 10.0, "moves": solution.move_count,
+        "seconds": (seconds * 10.0).round() / 10.0,
+    });
+    let agreed = Bar::holds("the solver and the check count the same cost", cost == solution.cost);
+    let gap = gap_percent_max.map(|percent| Bar::at_most("cost", cost, best * (100 + percent) / 100));
+    verdict.report(&format!("instance={number}"), figures, gap.into_iter().chain([agreed]));
+    Ok(())
 }
 
 fn solve(options: &Options, problem: &Problem, began: Instant) -> Result<Solution, Unsolvable> {

@@ -2,29 +2,24 @@
 //! calls from the same phones. Each runs in a process of its own, whose processor time is divided by the packets that arrived.
 
 mod phones;
-mod plane;
+pub mod plane;
 mod rtpengine;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
-use std::process::{Child, ExitCode};
+use std::process::Child;
 use std::time::Duration;
 
-use clap::{Parser, Subcommand};
 use serde_json::json;
-use trunkline_rig::{Failure, machine};
+use trunkline_rig::{Bar, BenchVerdict, Failure};
 
-use phones::Phones;
+use self::phones::Phones;
 
 /// Each program is measured this often, one after the other.
 const ROUNDS: usize = 2;
 
-/// The bench of packets.
-#[derive(Debug, Parser)]
-#[command(name = "trunkline-bench-rtp")]
-struct Args {
-    #[command(subcommand)]
-    role: Option<Role>,
+#[derive(Debug, clap::Args)]
+pub struct Options {
     /// Calls that talk at the same time. Each side sends 50 packets a second.
     #[arg(long, default_value_t = 300)]
     calls: usize,
@@ -34,12 +29,6 @@ struct Args {
     /// The program `rtpengine`. Without it, Trunkline is measured alone.
     #[arg(long)]
     rtpengine: Option<PathBuf>,
-}
-
-#[derive(Debug, Subcommand)]
-enum Role {
-    /// The process that is measured: connects calls, and prints the ports of each.
-    Plane(plane::Calls),
 }
 
 /// A program that passes packets on, with all calls connected.
@@ -57,62 +46,38 @@ impl Drop for Relay {
     }
 }
 
-fn main() -> ExitCode {
-    let args = Args::parse();
-    let done = match &args.role {
-        Some(Role::Plane(calls)) => plane::serve(calls).map(|()| true),
-        None => compare(&args),
-    };
-    match done {
-        Ok(true) => ExitCode::SUCCESS,
-        Ok(false) => ExitCode::FAILURE,
-        Err(error) => {
-            eprintln!("trunkline-bench-rtp: {error}");
-            ExitCode::FAILURE
+/// Trunkline must need less than rtpengine in each round.
+pub fn run(options: &Options, verdict: &mut BenchVerdict) -> Result<(), Failure> {
+    let calls = options.calls;
+    for round in 1..=ROUNDS {
+        let ours = measure("trunkline", options, verdict, |phones| plane::start(phones, calls))?;
+        if let Some(program) = &options.rtpengine {
+            let theirs =
+                measure("rtpengine", options, verdict, |phones| rtpengine::start(program, phones, calls))?;
+            let bar = Bar::below("cpu_us_per_packet", ours, theirs);
+            verdict.report(&format!("round={round}"), json!({ "ratio": ours / theirs }), [bar]);
         }
     }
-}
-
-/// Prints a figure of each program in each round. Gives whether Trunkline needed less than rtpengine every time.
-fn compare(args: &Args) -> Result<bool, Failure> {
-    let mut less = true;
-    for _ in 0..ROUNDS {
-        let ours = measure("trunkline", args, |phones| plane::start(phones, args.calls))?;
-        if let Some(program) = &args.rtpengine {
-            let theirs = measure("rtpengine", args, |phones| rtpengine::start(program, phones, args.calls))?;
-            less &= ours < theirs;
-        }
-    }
-    Ok(less)
+    Ok(())
 }
 
 /// Lets all calls talk through one program. Gives its processor time for a packet, in µs.
 fn measure(
     name: &str,
-    args: &Args,
+    options: &Options,
+    verdict: &mut BenchVerdict,
     start: impl FnOnce(&Phones) -> Result<Relay, Failure>,
 ) -> Result<f64, Failure> {
     let phones = Phones::new()?;
     let relay = start(&phones)?;
-    let talk = phones.talk(&relay.calls, relay.child.id(), Duration::from_secs(args.seconds))?;
-    let build = if cfg!(debug_assertions) { "debug" } else { "release" };
-    let per_packet = talk.cpu_ms as f64 * 1_000.0 / talk.heard.max(1) as f64;
+    let talk = phones.talk(&relay.calls, relay.child.id(), Duration::from_secs(options.seconds))?;
+    let per_packet = (talk.cpu_ms as f64 * 100_000.0 / talk.heard.max(1) as f64).round() / 100.0;
     let figures = json!({
-        "calls": args.calls,
-        "packets_per_second": talk.heard / args.seconds.max(1),
-        "cpu_us_per_packet": (per_packet * 100.0).round() / 100.0,
+        "calls": options.calls,
+        "packets_per_second": talk.heard / options.seconds.max(1),
+        "cpu_us_per_packet": per_packet,
         "lost_percent": (talk.lost_share() * 10_000.0).round() / 100.0,
     });
-    println!(
-        "{}",
-        json!({"bench": "rtp", "case": name, "figures": figures, "build": build, "machine": machine(".".as_ref())})
-    );
-    if talk.silent > 0 {
-        return Err(Failure::new(format!(
-            "{name}: {} of {} sides heard nothing",
-            talk.silent,
-            2 * args.calls
-        )));
-    }
+    verdict.report(name, figures, [Bar::at_most("sides that heard nothing", talk.silent, 0)]);
     Ok(per_packet)
 }

@@ -9,8 +9,8 @@ use trunkline_media::plane::{MediaPlane, PlaneConfig, RemoteMedia};
 use trunkline_media::wire::Codec;
 use trunkline_rig::Failure;
 
-use crate::Relay;
-use crate::phones::Phones;
+use super::Relay;
+use super::phones::Phones;
 
 const HOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
@@ -26,7 +26,7 @@ pub struct Calls {
 }
 
 /// Starts this program again, as the process that is measured.
-pub fn start(phones: &Phones, count: usize) -> Result<Relay, Failure> {
+pub(super) fn start(phones: &Phones, count: usize) -> Result<Relay, Failure> {
     let [callers, agents] = phones.ports()?;
     let words = [count.to_string(), callers.to_string(), agents.to_string()];
     let mut child = Command::new(std::env::current_exe()?)

@@ -8,15 +8,15 @@ use std::time::{Duration, Instant};
 
 use trunkline_rig::{Failure, Ports};
 
-use crate::Relay;
-use crate::phones::Phones;
+use super::Relay;
+use super::phones::Phones;
 
 /// It needs this long to start, at most.
 const STARTED_WITHIN: Duration = Duration::from_secs(10);
 const ANSWERS_WITHIN: Duration = Duration::from_millis(500);
 
 /// Starts the program without its kernel module, as the media plane has none, and connects the calls.
-pub fn start(program: &Path, phones: &Phones, count: usize) -> Result<Relay, Failure> {
+pub(super) fn start(program: &Path, phones: &Phones, count: usize) -> Result<Relay, Failure> {
     let ports = Ports::take()?;
     let control = SocketAddr::from((Ipv4Addr::LOCALHOST, ports.port(0)));
     let child = Command::new(program)

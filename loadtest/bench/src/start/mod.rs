@@ -4,19 +4,21 @@
 mod history;
 
 use std::collections::BTreeMap;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use rdkafka::ClientConfig;
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use serde_json::{Value, json};
+use trunkline_loadtest::plan::OPERATOR_KEY;
 use trunkline_rig::http::text;
-use trunkline_rig::{Cluster, ClusterGuard, Failure, Process, Shape, State, clear, machine, within};
+use trunkline_rig::{
+    Bar, BenchVerdict, Cluster, ClusterGuard, Failure, Process, Shape, State, clear, within,
+};
 use trunkline_runtime::event_log::settings::{LogSettings, log_settings};
 use trunkline_runtime::event_log::{KafkaLog, SharedLog};
 
-use crate::plan::OPERATOR_KEY;
+use crate::Paths;
 
 /// The time limit for a start.
 const READY_MS_MAX: u64 = 15_000;
@@ -36,29 +38,23 @@ const SNAPSHOTS: [&str; 5] = ["media-agents", "media-contacts", "routing", "bill
 const FACTS: &str = "facts";
 const LOGS: [&str; 4] = ["contacts", "routing", "agents", "billing"];
 
-/// What to measure.
-#[derive(Debug, Clone)]
+#[derive(Debug, clap::Args)]
 pub struct Options {
-    /// The `trunkline` program.
-    pub program: PathBuf,
-    /// For data and logs. It is emptied first.
-    pub dir: PathBuf,
-    /// Facts in the history, at least.
-    pub fact_count: u64,
-    /// Whether the old cluster of the last run is started once more, instead of a new one.
-    pub again: bool,
+    /// The facts of the history, at least.
+    #[arg(long, default_value_t = 5_000_000, value_parser = clap::value_parser!(u64).range(1_000..=1_000_000_000))]
+    facts: u64,
+    /// Starts the old cluster of the last run once more, instead of making another one.
+    #[arg(long)]
+    again: bool,
 }
 
-/// Prints one line of JSON per service, and one for the whole cluster. Returns whether all limits are met.
-///
-/// # Errors
-/// When the cluster does not come up.
-pub async fn run(options: Options, out: &mut impl Write) -> Result<bool, Failure> {
+pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -> Result<(), Failure> {
     if !options.again {
-        clear(&options.dir)?;
+        clear(&paths.dir)?;
     }
-    let young = young(&options).await?;
-    let (cluster, fact_count) = if options.again { old(&options).await? } else { aged(&options).await? };
+    let young = young(paths).await?;
+    let (cluster, fact_count) =
+        if options.again { old(paths).await? } else { aged(paths, options.facts).await? };
     let (record_count, kept) = cut(&cluster).await?;
     if record_count >= SNAPSHOTS_FROM {
         copied(&cluster).await?;
@@ -74,39 +70,34 @@ pub async fn run(options: Options, out: &mut impl Write) -> Result<bool, Failure
     // Measured before any request, so that the caches are as empty as those of the young cluster.
     let memory = memory(&cluster);
     let after = figures(&cluster).await?;
-    let mut pass = true;
-    let mut tell = |case: &str, figures: Value, within: bool| {
-        let build = if cfg!(debug_assertions) { "debug" } else { "release" };
-        let machine = machine(&options.dir);
-        pass &= within;
-        writeln!(
-            out,
-            "{}",
-            json!({"bench": "start", "case": case, "figures": figures, "pass": within, "build": build, "machine": machine})
-        )
-    };
     for (name, ready_ms) in &ready {
         let (old, young) = (memory.get(name).copied().unwrap_or(0), young.get(name).copied().unwrap_or(0));
-        let within = *ready_ms <= READY_MS_MAX && old * 100 <= young * (100 + MORE_MEMORY_MAX);
+        let bars = [
+            Bar::at_most("ready_ms", *ready_ms, READY_MS_MAX),
+            Bar::at_most("memory_mib", old, young * (100 + MORE_MEMORY_MAX) / 100),
+        ];
         let figures = json!({"ready_ms": ready_ms, "memory_mib": old, "young_memory_mib": young});
-        tell(name, figures, within)?;
+        verdict.report(name, figures, bars);
     }
     let figures = json!({
         "facts": fact_count, "records": record_count, "records_kept": kept, "same_figures": after == before,
     });
-    tell("history", figures, after == before && kept * 100 <= record_count * KEPT_MAX)?;
+    let bars = [
+        Bar::holds("reports and invoices are unchanged", after == before),
+        Bar::at_most("records_kept", kept, record_count * KEPT_MAX / 100),
+    ];
+    verdict.report("history", figures, bars);
     if after != before {
         eprintln!("before {before}\nafter  {after}");
     }
-    cluster.down().await?;
-    Ok(pass)
+    cluster.down().await
 }
 
 /// A cluster that has folded a long history, with the number of its facts.
-async fn aged(options: &Options) -> Result<(ClusterGuard, u64), Failure> {
-    let cluster = made(&options.dir, options).await?;
+async fn aged(paths: &Paths, fact_count_min: u64) -> Result<(ClusterGuard, u64), Failure> {
+    let cluster = made(&paths.dir, paths).await?;
     cluster.archive(0, None)?;
-    let call_count = options.fact_count.div_ceil(history::FACTS);
+    let call_count = fact_count_min.div_ceil(history::FACTS);
     let began = Instant::now();
     let settings = log_settings(&cluster.dir, None, &[]).map_err(Failure::new)?;
     history::write(&open(&settings).await?, call_count).await?;
@@ -115,24 +106,23 @@ async fn aged(options: &Options) -> Result<(ClusterGuard, u64), Failure> {
     begin(&cluster).await?;
     eprintln!("the first start took {:.0} s", began.elapsed().as_secs_f64());
     let fact_count = call_count * history::FACTS;
-    std::fs::write(options.dir.join(FACTS), fact_count.to_string())?;
+    std::fs::write(paths.dir.join(FACTS), fact_count.to_string())?;
     Ok((cluster, fact_count))
 }
 
 /// The cluster of the last run.
-async fn old(options: &Options) -> Result<(ClusterGuard, u64), Failure> {
-    let fact_count =
-        std::fs::read_to_string(options.dir.join(FACTS))?.trim().parse().map_err(Failure::new)?;
-    let mut cluster = Cluster::open(&options.dir.join("data"))?;
-    cluster.program = options.program.canonicalize()?;
+async fn old(paths: &Paths) -> Result<(ClusterGuard, u64), Failure> {
+    let fact_count = std::fs::read_to_string(paths.dir.join(FACTS))?.trim().parse().map_err(Failure::new)?;
+    let mut cluster = Cluster::open(&paths.dir.join("data"))?;
+    cluster.program = paths.program()?.canonicalize()?;
     let cluster = cluster.hold();
     cluster.up().await?;
     Ok((cluster, fact_count))
 }
 
-async fn made(dir: &Path, options: &Options) -> Result<ClusterGuard, Failure> {
+async fn made(dir: &Path, paths: &Paths) -> Result<ClusterGuard, Failure> {
     let shape = Shape { voters: 1, brokers: 1, media: 1, routing: 1, ..Shape::default() };
-    Ok(Cluster::make(&dir.join("data"), &options.program, shape).await?.hold())
+    Ok(Cluster::make(&dir.join("data"), &paths.program()?, shape).await?.hold())
 }
 
 async fn open(settings: &LogSettings) -> Result<SharedLog, Failure> {
@@ -140,10 +130,10 @@ async fn open(settings: &LogSettings) -> Result<SharedLog, Failure> {
 }
 
 /// The memory that each process of a young cluster needs after a start.
-async fn young(options: &Options) -> Result<BTreeMap<String, u64>, Failure> {
-    let dir = options.dir.join("young");
+async fn young(paths: &Paths) -> Result<BTreeMap<String, u64>, Failure> {
+    let dir = paths.dir.join("young");
     clear(&dir)?;
-    let cluster = made(&dir, options).await?;
+    let cluster = made(&dir, paths).await?;
     begin(&cluster).await?;
     for process in &cluster.processes {
         process.kill().await?;

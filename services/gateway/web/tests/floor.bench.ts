@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from '@playwright/test';
 
 import type { Cluster } from './support/cluster';
-import { test } from './support/fixtures';
+import { expect, test } from './support/fixtures';
 import {
   addLargeFloor,
   AGENT_COUNT,
@@ -22,16 +22,21 @@ import { until } from './support/until';
 const CHANGES_PER_SECOND = Number(process.env.CHANGES_PER_SECOND ?? 100);
 const SAMPLE_COUNT = 30;
 const KEY_MS = 120;
+const ON_SCREEN_MS_MAX = 1000;
+const KEY_PAINTED_MS_MAX = 100;
 const SEARCHES = ['irina sokolov', '2417', 'felix', 'greta weiss 46', 'nobody at all', 'clara n'];
 
 const machine = { core_count: availableParallelism(), processor: cpus()[0]?.model };
 const print = (figure: object) => process.stdout.write(`${JSON.stringify({ ...figure, machine })}\n`);
 
-function report(figure: string, samples: number[]): void {
+/** Prints a figure. If its p95 is above the bar, the bench goes on and fails at its end. */
+function report(figure: string, samples: number[], p95_ms_max?: number): void {
   const sorted = samples.toSorted((one, other) => one - other);
   const at = (share: number) => Math.round(sorted[Math.ceil(share * sorted.length) - 1] ?? 0);
   const size = { agent_count: AGENT_COUNT, queue_count: QUEUE_COUNT, sample_count: sorted.length };
-  print({ figure, ...size, p50_ms: at(0.5), p95_ms: at(0.95), max_ms: at(1) });
+  const pass = sorted.length > 0 && at(0.95) <= (p95_ms_max ?? Infinity);
+  print({ figure, ...size, p50_ms: at(0.5), p95_ms: at(0.95), max_ms: at(1), p95_ms_max, pass });
+  expect.soft(pass, `${figure} meets its bar`).toBe(true);
 }
 
 const setReady = (cluster: Cluster, agent_id: string, ready: boolean) =>
@@ -121,8 +126,8 @@ test('floor', async ({ cluster, signIn }) => {
     const open = () => cluster.openContact(HOSTILE, TASKS.id, 'Benchmark');
     waits.push(await onScreenMs(page, '.floor-top tfoot td', `^${count}$`, open));
   }
-  report('agent state on screen', states);
-  report('waiting contact on screen', waits);
-  report('key painted', await typingMs(page));
+  report('agent state on screen', states, ON_SCREEN_MS_MAX);
+  report('waiting contact on screen', waits, ON_SCREEN_MS_MAX);
+  report('key painted', await typingMs(page), KEY_PAINTED_MS_MAX);
   print({ figure: 'background load', changes_per_second: await stop() });
 });

@@ -22,6 +22,7 @@ use trunkline_model::kernel::Engine;
 use trunkline_model::kernel::Rng;
 use trunkline_model::samples::Call;
 use trunkline_model::vocabulary::Millis;
+use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_routing_rules::{Input, Output, Router};
 
 use crate::floor::{Logs, Size};
@@ -210,9 +211,7 @@ fn median(mut rounds: Vec<Round>, (talking, waiting): (usize, usize)) -> Value {
 
 fn main() -> ExitCode {
     let args = Args::parse();
-    let machine = trunkline_rig::machine(std::path::Path::new("."));
-    let build = if cfg!(debug_assertions) { "debug" } else { "release" };
-    let mut passed = true;
+    let mut verdict = BenchVerdict::new("routing", std::path::Path::new("."));
     for case in [Case::Queueing, Case::Idle] {
         let name = format!("{case:?}").to_lowercase();
         let mut points: Vec<(usize, f64)> = Vec::new();
@@ -229,29 +228,24 @@ fn main() -> ExitCode {
         for (((times, agents, waiting), rounds), people) in SIZES.into_iter().zip(rounds).zip(people) {
             let ours = median(rounds, people);
             points.push((agents + waiting, ours["mean_ns"].as_f64().unwrap_or(f64::MAX)));
-            let (first_size, per_s) = (times == 1, ours["per_s"].as_u64().unwrap_or(0));
-            let pass = !first_size || per_s >= PER_S_MIN;
-            passed &= pass;
-            let bar = first_size.then(|| json!({"per_s": PER_S_MIN}));
-            println!(
-                "{}",
-                json!({
-                    "bench": "routing", "case": format!("{name}/size={times}"), "ours": ours, "bar": bar, "pass": pass,
-                    "size": {"agents": agents, "waiting": waiting, "skills": SKILLS, "queues": QUEUES},
-                    "measured": "the router alone, one core: from an input until its last output is taken",
-                    "rounds": args.rounds, "build": build, "machine": machine,
-                })
+            let per_s = ours["per_s"].as_u64().unwrap_or(0);
+            let figures = json!({
+                "ours": ours, "size": {"agents": agents, "waiting": waiting, "skills": SKILLS, "queues": QUEUES},
+                "measured": "the router alone, one core: from an input until its last output is taken", "rounds": args.rounds,
+            });
+            let bar = (times == 1).then(|| Bar::at_least("per_s", per_s, PER_S_MIN));
+            verdict.report(&format!("{name}/size={times}"), figures, bar);
+        }
+        let (first, first_ns) = points[0];
+        for (n, ns) in &points[1..] {
+            let (cost, log_n) = (ns / first_ns, (*n as f64).ln() / (first as f64).ln());
+            let figures = json!({"cost": cost, "log_n": log_n});
+            verdict.report(
+                &format!("{name}/growth={}", n / first),
+                figures,
+                [Bar::at_most("cost", cost, log_n)],
             );
         }
-        let (first, cost) = points[0];
-        let grown: Vec<Value> = points[1..]
-            .iter()
-            .map(|(n, ns)| json!({"times": n / first, "cost": ns / cost, "log_n": (*n as f64).ln() / (first as f64).ln()}))
-            .collect();
-        println!(
-            "{}",
-            json!({"bench": "routing", "case": format!("{name}/growth"), "ours": grown, "machine": machine})
-        );
     }
-    if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    verdict.conclude()
 }
