@@ -100,6 +100,8 @@ pub async fn run(options: &Options, paths: &Paths, verdict: &mut BenchVerdict) -
     });
     let bars = [
         Bar::at_least("connections", connections, browsers.len()),
+        // At 100 % the node needs more than its processor.
+        Bar::below("process_cpu_percent", whole, 100.0),
         Bar::above("delivered_percent", delivered, 99.0),
     ];
     verdict.report("load", figures, bars);
