@@ -34,6 +34,30 @@ need_rtpengine() {
     chmod +x "$rtpengine"
 }
 
+# Debian 12 has no Asterisk. So that of Debian unstable is unpacked with all that it depends on, and runs on its own C
+# library. Nothing is installed, and the machine's package lists stay as they are.
+need_asterisk() {
+    local dir apt package libraries keys=/usr/share/keyrings/debian-archive-keyring.gpg
+    dir=$(realpath -m "$(target)")/asterisk
+    asterisk=$dir
+    [[ ! -x $dir/run ]] || return 0
+    { command -v apt-get >/dev/null && [[ -f $keys ]]; } || stop "Asterisk comes from a Debian package; this is no Debian"
+    say "fetching Asterisk from Debian unstable"
+    mkdir -p "$dir"/apt/{lists,archives}/partial
+    echo "deb [signed-by=$keys] http://deb.debian.org/debian unstable main" >"$dir/apt/sources.list"
+    : >"$dir/apt/status"
+    apt=(apt-get -qq -o Dir::Etc::sourcelist="$dir/apt/sources.list" -o Dir::Etc::sourceparts=- -o Dir::State="$dir/apt"
+        -o Dir::State::status="$dir/apt/status" -o Dir::Cache="$dir/apt")
+    { "${apt[@]}" update && "${apt[@]}" install -y --no-install-recommends --download-only asterisk; } >/dev/null ||
+        stop "could not fetch asterisk from Debian unstable; see above"
+    for package in "$dir"/apt/archives/*.deb; do dpkg-deb -x "$package" "$dir"; done
+    rm -r "$dir/apt"
+    libraries=$(find "$dir/usr/lib" -name '*.so.*' -printf '%h\n' | sort -u | paste -sd:)
+    printf '#!/bin/sh\nexec %q --library-path %q %q "$@"\n' \
+        "$(find "$dir/usr/lib" -name 'ld-linux*' -type f -print -quit)" "$libraries" "$dir/usr/sbin/asterisk" >"$dir/run"
+    chmod +x "$dir/run"
+}
+
 # The last command of every bench is an `exec`, so its exit code is that of ./dev.
 bench() {
     (($#)) || misused
@@ -54,6 +78,10 @@ bench() {
         export KAFKA_JVM_PERFORMANCE_OPTS=${KAFKA_JVM_PERFORMANCE_OPTS:--XX:+UseSerialGC}
         # A dozen processes share the processors: with one worker each they wake each other half as often.
         export TOKIO_WORKER_THREADS=${TOKIO_WORKER_THREADS:-1} ;;
+    asterisk)
+        need_calls
+        need_asterisk
+        set -- --root "$asterisk" "$@" ;;
     raft) need_etcd ;;
     start) need_kafka ;;
     rtp)

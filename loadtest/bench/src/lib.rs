@@ -70,6 +70,8 @@ enum Bench {
     Call,
     /// As `call`, in a cell with 2,000 agents, at 50 and 200 calls a second.
     Assign,
+    /// The processor time of a queued call in one process, beside Asterisk.
+    Asterisk(call::asterisk::Options),
     /// The work of each process and the cost of a call in many cells, with one process of each service and with two.
     Cells(call::cells::Options),
     /// Reservations of three voters, beside compare-and-swap of three etcd members on the same disk.
@@ -125,6 +127,7 @@ fn run(name: &str, bench: Bench, paths: &Paths) -> Result<ExitCode, AnyError> {
         Bench::Log(options) => runtime()?.block_on(log::run(&options, dir, verdict))?,
         Bench::Call => interruptible(call::run(call::Kind::Call, paths, verdict))?,
         Bench::Assign => interruptible(call::run(call::Kind::Assign, paths, verdict))?,
+        Bench::Asterisk(options) => interruptible(call::asterisk::run(&options, paths, verdict))?,
         Bench::Cells(options) => interruptible(call::cells::run(&options, paths, verdict))?,
         Bench::Raft(options) => interruptible(raft::run(&options, paths, verdict))?,
         Bench::Agents(options) => interruptible(raft::crowd::run(&options, paths, verdict))?,

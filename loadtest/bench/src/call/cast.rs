@@ -14,6 +14,7 @@ use trunkline_runtime::id_generator::IdGenerator;
 
 /// The dialled number, from the range reserved for fiction.
 pub(super) const DIALLED: &str = "493023125500";
+pub(super) const MUSIC: &str = "macroform-cold_day";
 /// Agents that are made ready at the same time.
 const AT_ONCE: usize = 8;
 /// How long the directory's agents may take to reach agent-state.
@@ -21,10 +22,9 @@ const ROSTER_WITHIN: Duration = Duration::from_secs(60);
 /// How long the phones stay registered: longer than any run.
 const CALLABLE_MS: i64 = 3_600_000;
 
-/// The operator's document. It has the shortest possible greeting, so that the fact that queues a contact is a separate
-/// decision. Without a greeting that fact would have the time of the arrival, and the measurement would include the arrival's
-/// append.
-pub(super) fn document(agent_count: usize) -> String {
+/// The operator's document. Callers hear `greeting` before they are queued.
+pub(super) fn document(agent_count: usize, greeting: Option<&str>) -> String {
+    let greeting = greeting.map(|it| format!("greeting_prompt: {it}, ")).unwrap_or_default();
     let mut text = "operator: { id: opr_bench, name: Bench, time_zone: Europe/Berlin }\n\
          skills: [{ id: skl_voice, name: Voice }]\n\
          companies:\n\
@@ -33,13 +33,15 @@ pub(super) fn document(agent_count: usize) -> String {
          \x20   service_level_threshold: 20s\n\
          \x20   queues:\n\
          \x20     - { id: que_bench, name: Bench, required_skills: [skl_voice], offer_timeout: 15s, wrap_up: 0s, miss_count_max: 0, reoffer_after: 1s }\n\
-         \x20   flows: [{ id: flw_bench, greeting_prompt: beep, music: macroform-cold_day, queue: que_bench }]\n\
          \x20   numbers: [{ number: \"+49 30 23125 500\", flow: flw_bench }]\n\
-         \x20   contracts: [{ id: ctr_bench, version: 1, unit: talk_time, price: 0.12 EUR per minute, first_increment: 6s, increment: 6s }]\n\
-         agents:\n"
+         \x20   contracts: [{ id: ctr_bench, version: 1, unit: talk_time, price: 0.12 EUR per minute, first_increment: 6s, increment: 6s }]\n"
         .to_owned();
+    // Writing to a String cannot fail.
+    let _ = writeln!(
+        text,
+        "    flows: [{{ id: flw_bench, {greeting}music: {MUSIC}, queue: que_bench }}]\nagents:"
+    );
     for number in 1..=agent_count {
-        // Writing to a String cannot fail.
         let _ = writeln!(
             text,
             "  - {{ id: {}, name: Agent {number}, skills: [skl_voice], sip_user: \"{number}\", sip_password: bench-{number} }}",

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 use trunkline_rig::{Bar, BenchVerdict, Cluster, Failure, Process, Shape, clear, within};
 
+use super::phones::PhoneTiming;
 use super::usage::Cpu;
 use super::{Case, PAUSE, Stage, say};
 use crate::Paths;
@@ -177,8 +178,8 @@ async fn staff(cluster: &Cluster, counts: (usize, usize), agent_count: usize) ->
     let sizes =
         (0..agent_count).step_by(REVISION_AGENT_COUNT).map(|it| agent_count.min(it + REVISION_AGENT_COUNT));
     let documents: Vec<String> = sizes.map(|size| document(counts, size)).collect();
-    let stage =
-        Stage::open(dir, cluster, (documents, agent_count), (0..counts.0).map(dialled).collect()).await?;
+    let mut stage = Stage::new(dir, (0..counts.0).map(dialled).collect(), PhoneTiming::RINGING)?;
+    stage.staff(cluster, &cluster.grpc("agent-state"), documents, agent_count).await?;
     say(&format!("{agent_count} agents in {} cells are ready", counts.1));
     Ok(stage)
 }

@@ -7,6 +7,7 @@
 //! logs, with the times at which the broker took them, which the broker stamps itself. All processes use the machine's
 //! clock.
 
+pub mod asterisk;
 mod cast;
 pub mod cells;
 mod hops;
@@ -25,7 +26,7 @@ use std::time::Duration;
 use trunkline_rig::sipp::{Sipp, Start};
 use trunkline_rig::{BenchVerdict, Broker, Brokers, Cluster, Failure, Shape, clear};
 
-use self::phones::PhoneThread as PhoneLine;
+use self::phones::{PhoneThread, PhoneTiming};
 use self::records::Records;
 use self::report::{Around, ResultLine};
 use self::usage::{Appends, Cpu, Stolen};
@@ -116,8 +117,11 @@ pub async fn run(kind: Kind, paths: &Paths, verdict: &mut BenchVerdict) -> Resul
     cluster.up().await?;
     say("cluster is up");
     let agent_count = kind.agent_count();
-    let staff = (vec![cast::document(agent_count)], agent_count);
-    let stage = Stage::open(dir, &cluster, staff, vec![cast::DIALLED.to_owned()]).await?;
+    // The shortest greeting makes the fact that queues a contact a decision of its own. Without one that fact would have the time of
+    // the arrival, and the measurement would include the arrival's append.
+    let documents = vec![cast::document(agent_count, Some("beep"))];
+    let mut stage = Stage::new(dir, vec![cast::DIALLED.to_owned()], PhoneTiming::RINGING)?;
+    stage.staff(&cluster, &cluster.grpc("agent-state"), documents, agent_count).await?;
     say(&format!("{agent_count} agents are ready"));
 
     let before = Cpu::now(&cluster);
@@ -161,28 +165,34 @@ struct Stage {
     servers: Vec<String>,
     /// The numbers that callers dial in turn.
     dialled: Vec<String>,
-    phones: PhoneLine,
+    phones: PhoneThread,
     /// Holds the port that all audio is sent to; it is never read, so the kernel drops what comes.
     audio: UdpSocket,
 }
 
 impl Stage {
-    /// Applies the documents one after the other, and makes their agents ready.
-    async fn open(
-        dir: PathBuf,
+    /// Opens the phones. There is no server yet.
+    fn new(dir: PathBuf, dialled: Vec<String>, timing: PhoneTiming) -> Result<Self, Failure> {
+        let audio = UdpSocket::bind(("127.0.0.1", 0))?;
+        let phones = PhoneThread::open(audio.local_addr()?.port(), timing)?;
+        Ok(Self { dir, servers: Vec::new(), dialled, phones, audio })
+    }
+
+    /// Applies the documents one after the other, makes their agents ready, and directs the calls to the cluster.
+    async fn staff(
+        &mut self,
         cluster: &Cluster,
-        (documents, agent_count): (Vec<String>, usize),
-        dialled: Vec<String>,
-    ) -> Result<Self, Failure> {
-        let path = dir.join("operator.yaml").display().to_string();
+        voters: &[String],
+        documents: Vec<String>,
+        agent_count: usize,
+    ) -> Result<(), Failure> {
+        let path = self.dir.join("operator.yaml").display().to_string();
         for document in documents {
             std::fs::write(&path, document)?;
             cluster.trunkline().demand(&["apply", "-f", &path, "--author", "bench"]).await?;
         }
-        let audio = UdpSocket::bind(("127.0.0.1", 0))?;
-        let phones = PhoneLine::open(audio.local_addr()?.port())?;
-        cast::sign_in(&cluster.grpc("agent-state"), phones.local, agent_count).await?;
-        Ok(Self { dir, servers: cluster.sip(), dialled, phones, audio })
+        self.servers = cluster.sip();
+        cast::sign_in(voters, self.phones.local, agent_count).await
     }
 
     /// The calls of one round of a case, and what they cost.
@@ -199,7 +209,7 @@ impl Stage {
     }
 
     /// Places calls, in turns on each media node, and waits until all callers are gone.
-    async fn place(&self, case: Case, prefix: &str) -> Result<(), Failure> {
+    async fn place(&self, case: Case, prefix: &str) -> Result<Vec<Sipp>, Failure> {
         let Case { calls_per_s, call_count, .. } = case;
         let nodes = self.servers.len().max(self.dialled.len());
         let between = Duration::from_secs_f64(1.0 / calls_per_s as f64);
@@ -227,13 +237,13 @@ impl Stage {
         }
         let lasts = between * u32::try_from(call_count).unwrap_or(u32::MAX);
         let within = lasts + Duration::from_millis(STAY_MS) + GONE_WITHIN;
-        for mut caller in callers {
+        for caller in &mut callers {
             let code = caller.ended(within).await;
             if code != 0 {
                 say(&format!("sipp ended with {code}; see {}", caller.dir.display()));
             }
         }
-        Ok(())
+        Ok(callers)
     }
 }
 

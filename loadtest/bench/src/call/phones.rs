@@ -14,16 +14,25 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use trunkline_loadtest::sip_message::Message;
 use trunkline_rig::Failure;
 
-/// From the INVITE to the 200: long enough that ringing is a fact of its own, as with a person.
-const RINGS_US: i64 = 200_000;
-/// From the ACK to the BYE.
-const TALKS_US: i64 = 400_000;
 /// The retransmission interval (RFC 3261 T1).
 const AGAIN_US: i64 = 500_000;
 /// Maximum number of transmissions before the call is given up.
 const SENT_COUNT_MAX: u32 = 10;
 /// The longest wait before the thread checks for shutdown.
 const WAIT_MAX: Duration = Duration::from_millis(100);
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct PhoneTiming {
+    /// From the INVITE to the 200.
+    pub rings_us: i64,
+    /// From the ACK to the BYE.
+    pub talks_us: i64,
+}
+
+impl PhoneTiming {
+    /// Rings long enough that ringing is a fact of its own, as with a person.
+    pub const RINGING: Self = Self { rings_us: 200_000, talks_us: 400_000 };
+}
 
 /// A phone that rang. Times are Unix times in µs; 0 for what did not happen.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -67,6 +76,7 @@ struct Call {
 pub(super) struct Phones {
     local: String,
     audio_port: u16,
+    timing: PhoneTiming,
     /// By Call-ID.
     calls: BTreeMap<String, Call>,
     /// When each call's timer is due. Stale entries may remain for calls that have ended or were postponed.
@@ -77,10 +87,11 @@ pub(super) struct Phones {
 
 impl Phones {
     /// Phones that receive calls at `local` and announce `audio_port` for their audio.
-    pub fn new(local: SocketAddr, audio_port: u16) -> Self {
+    pub fn new(local: SocketAddr, audio_port: u16, timing: PhoneTiming) -> Self {
         Self {
             local: local.to_string(),
             audio_port,
+            timing,
             calls: BTreeMap::new(),
             due: BTreeSet::new(),
             out: VecDeque::new(),
@@ -139,7 +150,7 @@ impl Phones {
         };
         self.out.push_back((peer, call.sent.clone()));
         self.calls.insert(call_id.to_owned(), call);
-        self.look_again(call_id, now + RINGS_US);
+        self.look_again(call_id, now + self.timing.rings_us);
     }
 
     fn contact(&self) -> String {
@@ -165,7 +176,7 @@ impl Phones {
         };
         call.step = Step::Talking;
         self.rung[call.rung].acked_at = now;
-        self.look_again(call_id, now + TALKS_US);
+        self.look_again(call_id, now + self.timing.talks_us);
     }
 
     fn look_again(&mut self, call_id: &str, at: i64) {
@@ -226,12 +237,12 @@ impl PhoneThread {
     ///
     /// # Errors
     /// When there is no socket or no thread.
-    pub fn open(audio_port: u16) -> Result<Self, Failure> {
+    pub fn open(audio_port: u16, timing: PhoneTiming) -> Result<Self, Failure> {
         let socket = UdpSocket::bind(("127.0.0.1", 0))?;
         let local = socket.local_addr()?;
         let ends = Arc::new(AtomicBool::new(false));
         let asked = ends.clone();
-        let phones = Phones::new(local, audio_port);
+        let phones = Phones::new(local, audio_port, timing);
         let thread = std::thread::Builder::new()
             .name("phones".to_owned())
             .spawn(move || answer(&socket, phones, &asked))?;
@@ -310,7 +321,7 @@ mod tests {
     /// Plays a script of (ms, incoming message; empty for passing time), and checks the first lines of the messages sent.
     #[track_caller]
     fn check(script: &[(i64, &str)], said: Expect, rung: Expect) {
-        let mut phones = Phones::new("127.0.0.1:9".parse().unwrap(), 7);
+        let mut phones = Phones::new("127.0.0.1:9".parse().unwrap(), 7, PhoneTiming::RINGING);
         let mut lines = String::new();
         for (at_ms, what) in script {
             let at = at_ms * 1_000;
