@@ -37,8 +37,8 @@ need_cargo() {
     pkg-config --exists openssl 2>/dev/null || need_packages pkg-config libssl-dev
 }
 
-# The second has the prompts, the first only the name `en` for their directory.
-need_calls() { need_packages sip-tester asterisk-core-sounds-en asterisk-core-sounds-en-wav asterisk-moh-opsound-wav; }
+# Of the sound packages, the second has the prompts, the first only the name `en` for their directory.
+need_calls() { need_packages curl sip-tester asterisk-core-sounds-en asterisk-core-sounds-en-wav asterisk-moh-opsound-wav; }
 
 # Tests start Dovecot themselves, on loopback. The package would also start a server for the whole network.
 need_dovecot() {

@@ -17,6 +17,7 @@ mod cells;
 mod cli;
 mod configuration;
 mod contacts;
+mod first_company;
 mod forecast;
 mod forgotten;
 mod import;
