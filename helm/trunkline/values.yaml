@@ -1,4 +1,4 @@
-# docs/kubernetes.md says which of these matter, and why. Unknown keys are refused.
+# docs/operate/kubernetes.md says which of these matter, and why. Unknown keys are refused.
 
 # Whose logs these are: a name that no other cluster on the same Kafka has. Required; never changed again.
 cluster: ""
@@ -131,7 +131,7 @@ reporting:
   nodeSelector: {}
   tolerations: []
 
-# Chats, e-mail, messengers and webhooks (docs/channels.md). Without a bucket there are no inboxes and no webhooks.
+# Chats, e-mail, messengers and webhooks (docs/configure/channels.md). Without a bucket there are no inboxes and no webhooks.
 channels:
   replicas: 2              # they share the cells, and stand by for each other
   storage: 10Gi
@@ -145,7 +145,7 @@ channels:
   nodeSelector: {}
   tolerations: []
 
-# Outbound campaigns (docs/campaigns.md); it needs keyStore. With 0 replicas it does not run.
+# Outbound campaigns (docs/configure/campaigns.md); it needs keyStore. With 0 replicas it does not run.
 dialler:
   replicas: 0              # a second one is a standby
   storage: 20Gi
@@ -155,7 +155,7 @@ dialler:
   nodeSelector: {}
   tolerations: []
 
-# Evaluations, exams, trials and speech analytics (docs/quality.md). With 0 replicas it does not run.
+# Evaluations, exams, trials and speech analytics (docs/configure/quality.md). With 0 replicas it does not run.
 quality:
   replicas: 0              # a second one is a standby
   storage: 10Gi
@@ -165,7 +165,7 @@ quality:
   nodeSelector: {}
   tolerations: []
 
-# Forecasts and rosters (docs/rosters.md). With 0 replicas it does not run.
+# Forecasts and rosters (docs/use/planner.md). With 0 replicas it does not run.
 workforce:
   replicas: 0              # a second one is a standby
   storage: 1Gi
@@ -198,7 +198,7 @@ networkPolicy:
   enabled: false
   nodeNetworks: []         # of the machines media runs on: a policy sees the machine, not the pod, on the host network
 
-# `trunkline load` inside the cluster (docs/load.md): a CronJob that is suspended unless it has a schedule, and a Job on request.
+# `trunkline load` inside the cluster (docs/operate/load.md): a CronJob that is suspended unless it has a schedule, and a Job on request.
 load:
   enabled: false
   keySecret: ""            # a Secret whose entry `key` is an operator's API key
@@ -211,7 +211,7 @@ load:
   nodeSelector: {}
   tolerations: []
 
-# Lets the chaos rounds send SIGKILL and SIGSTOP (docs/chaos.md). The program is then not process 1 of its pod, which ignores them.
+# Lets the chaos rounds send SIGKILL and SIGSTOP (docs/develop/testing.md#chaos-rounds). The program is then not process 1 of its pod, which ignores them.
 chaos:
   enabled: false
 

@@ -1,4 +1,4 @@
-//! Signed webhooks, the event feed and the Bitrix24 connector (docs/integrations.md).
+//! Signed webhooks, the event feed and the Bitrix24 connector (docs/configure/integrations.md).
 //!
 //! [`Sender`] signs and posts one request. [`Webhooks`] delivers the events of a cell while its process holds the cell's lease, and
 //! answers `WebhookService`. Each endpoint reads the logs by itself and stores its position and outbox in a store that all

@@ -99,7 +99,7 @@
 {{- fail "load.keySecret: name a Secret whose entry `key` is an operator's API key" }}
 {{- end }}
 {{- if and .Values.load.enabled (not .Values.load.scenario.company) }}
-{{- fail "load.scenario: expected a scenario with its test company; see docs/load.md" }}
+{{- fail "load.scenario: expected a scenario with its test company; see docs/operate/load.md" }}
 {{- end }}
 {{- if and .Values.gateway.ingress.enabled (not .Values.gateway.ingress.host) }}
 {{- fail "gateway.ingress.host: name the host under which the portal is reached" }}

@@ -1,4 +1,4 @@
-# A ramp to two calls a second, a peak that the agents cannot keep up with, and the way back. docs/load.md explains the keys.
+# A ramp to two calls a second, a peak that the agents cannot keep up with, and the way back. docs/operate/load.md explains the keys.
 gateway: http://127.0.0.1:7400
 sip: [127.0.0.1:5060]
 company: cmp_load

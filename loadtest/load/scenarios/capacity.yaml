@@ -1,4 +1,4 @@
-# The highest call rate at which no call fails and phones ring within half a second. docs/load.md explains the keys.
+# The highest call rate at which no call fails and phones ring within half a second. docs/operate/load.md explains the keys.
 gateway: http://127.0.0.1:7400
 sip: [127.0.0.1:5060]
 company: cmp_load

@@ -1,4 +1,4 @@
-# The third and fourth hour of an Asterisk queue_log, ten times as fast. docs/load.md explains the keys.
+# The third and fourth hour of an Asterisk queue_log, ten times as fast. docs/operate/load.md explains the keys.
 gateway: http://127.0.0.1:7400
 sip: [127.0.0.1:5060]
 company: cmp_load

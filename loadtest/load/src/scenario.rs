@@ -21,7 +21,7 @@ const NAME_BYTES_MAX: usize = 24;
 /// The share of their time for which agents may be busy at the highest rate of a capacity search.
 const OCCUPANCY_MAX: f64 = 0.9;
 
-/// A load test. `docs/load.md` describes every key.
+/// A load test. `docs/operate/load.md` describes every key.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {

@@ -1,4 +1,4 @@
-//! Every test that docs/standards.md names is there.
+//! Every test that docs/reference/standards.md names is there.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -42,11 +42,11 @@ fn tests(row: &str) -> Vec<(&str, &str)> {
 
 #[test]
 fn every_test_on_the_page_of_standards_is_there() {
-    let page = fs::read_to_string(root().join("docs/standards.md")).unwrap();
+    let page = fs::read_to_string(root().join("docs/reference/standards.md")).unwrap();
     let rows = page.lines().filter(|line| line.starts_with("| "));
     let named: Vec<_> =
         rows.flat_map(|row| tests(row).into_iter().map(move |(folder, test)| (row, folder, test))).collect();
-    assert!(!named.is_empty(), "docs/standards.md names no tests");
+    assert!(!named.is_empty(), "docs/reference/standards.md names no tests");
     let mut sources = BTreeMap::new();
     let mut missing = Vec::new();
     for (row, folder, test) in named {
@@ -56,7 +56,11 @@ fn every_test_on_the_page_of_standards_is_there() {
             missing.push(format!("{standard}: {folder} has no test `{test}`"));
         }
     }
-    assert!(missing.is_empty(), "docs/standards.md names tests that are not there:\n{}", missing.join("\n"));
+    assert!(
+        missing.is_empty(),
+        "docs/reference/standards.md names tests that are not there:\n{}",
+        missing.join("\n")
+    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Channels: threads, their messages, and all digital contacts (docs/channels.md, ADR 0047).
+//! Channels: threads, their messages, and all digital contacts (docs/configure/channels.md, ADR 0047).
 //!
 //! `trunkline_channels_rules` makes every decision. `trunkline_runtime::cell_host` runs the cells.
 //!

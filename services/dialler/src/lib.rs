@@ -1,4 +1,4 @@
-//! The dialler: runs outbound campaigns (docs/campaigns.md, docs/calling-rules.md, ADR 0051).
+//! The dialler: runs outbound campaigns (docs/configure/campaigns.md, ADR 0051).
 //!
 //! `trunkline_dialler_rules` makes every decision. `trunkline_runtime::cell_host` runs the cells.
 //!

@@ -1,7 +1,7 @@
 //! The operator's configuration document: the whole desired configuration, in YAML.
 //!
 //! A document states everything: what it leaves out is removed. Its keys are defined in `schema.rs`, from which also the
-//! [`reference`] comes; `docs/configuration.md` has an example. A key that is not there is refused, with its line.
+//! [`reference`] comes; `docs/configure/document.md` has an example. A key that is not there is refused, with its line.
 
 mod campaigns;
 mod contracts;

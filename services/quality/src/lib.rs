@@ -1,4 +1,4 @@
-//! Quality: evaluations, KPIs, exams, trials and speech analytics (docs/quality.md, ADR 0054). No call waits for it.
+//! Quality: evaluations, KPIs, exams, trials and speech analytics (docs/configure/quality.md, ADR 0054). No call waits for it.
 //!
 //! `trunkline_quality_rules` makes every decision. `trunkline_runtime::cell_host` runs the cells.
 //!

@@ -95,7 +95,7 @@ pub(crate) fn text() -> String {
 const INTRODUCTION: &str = "# Reference
 
 Every key of the operator's document and every setting of a process. `trunkline reference` prints this page.
-[Configuration](configuration.md) explains how a document is written and applied.
+[Configuration](configure/document.md) explains how a document is written and applied.
 
 ## The document
 

@@ -1,4 +1,4 @@
-//! Workforce management: forecasts, rosters, absences and adherence (docs/rosters.md, ADR 0056).
+//! Workforce management: forecasts, rosters, absences and adherence (docs/use/planner.md, ADR 0056).
 //!
 //! `trunkline_workforce_rules` makes every decision. Staff groups span cells, so one process owns all of them under the lease
 //! `workforce/0`, and the others stand by. No call waits for this service.

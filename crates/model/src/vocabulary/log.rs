@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// The logs. Each lane of a log has one writer (see `docs/ARCHITECTURE.md`).
+/// The logs. Each lane of a log has one writer (see `docs/develop/architecture.md`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum LogName {
     /// Written by directory.

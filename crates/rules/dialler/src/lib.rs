@@ -1,4 +1,4 @@
-//! The rules of outbound campaigns (docs/calling-rules.md, ADR 0051).
+//! The rules of outbound campaigns (docs/configure/campaigns.md#calling-rules, ADR 0051).
 //!
 //! All lasting state is a fold of three logs into ordered rows, which the service keeps on disk. [`Index`] reads them. A
 //! [`Decision`] checks one command against them, and folds its facts into them at once.

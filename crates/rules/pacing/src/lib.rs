@@ -1,4 +1,4 @@
-//! How many calls a predictive campaign places (docs/campaigns.md).
+//! How many calls a predictive campaign places (docs/configure/campaigns.md).
 //!
 //! The [`Pacer`] estimates how many calls are worth the risk. The [`Budget`] has the last word, in integers, so no wrong estimate
 //! can break the abandon limit.

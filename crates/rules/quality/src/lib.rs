@@ -1,4 +1,4 @@
-//! The rules of quality management (docs/quality.md, ADR 0054).
+//! The rules of quality management (docs/configure/quality.md, ADR 0054).
 //!
 //! The state of a cell is a table of rows, folded from its quality, contacts and agents logs. A command is a function that reads
 //! the rows through a [`Decision`] and records facts in it.

@@ -115,7 +115,7 @@ mod tests {
             .into_iter()
             .flat_map(|(count, leaving, secs)| vec![visit(leaving, secs * 1_000); count])
             .collect();
-        let page = include_str!("../../../../docs/service-levels.md");
+        let page = include_str!("../../../../docs/configure/service-levels.md");
         for (name, definition) in ServiceLevel::PRESETS {
             let it = share(&definition, &visits);
             let basis_points = u32::try_from(it.basis_points().unwrap()).unwrap();

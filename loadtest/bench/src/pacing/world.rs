@@ -1,4 +1,4 @@
-//! The people that a simulated campaign calls, and its agents' habits. docs/performance.md describes them.
+//! The people that a simulated campaign calls, and its agents' habits. docs/reference/performance.md describes them.
 
 use std::f64::consts::TAU;
 

@@ -458,7 +458,7 @@ fn example(page: &str) -> &str {
 
 #[test]
 fn the_example_of_the_docs_can_be_applied_and_means_what_the_docs_say() {
-    let text = example(include_str!("../../../../docs/configuration.md"));
+    let text = example(include_str!("../../../../docs/configure/document.md"));
     assert_eq!(told(text), "");
     let wanted = crate::common::read(text).wanted;
     assert_eq!(wanted.numbers[0].wanted.number.reveal(), "+493055501001");

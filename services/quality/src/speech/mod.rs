@@ -1,4 +1,4 @@
-//! Speech analytics (docs/speech-analytics.md, ADR 0055). `trunkline_speech` has the arithmetic.
+//! Speech analytics (docs/configure/speech-analytics.md, ADR 0055). `trunkline_speech` has the arithmetic.
 //!
 //! | job | file |
 //! |---|---|

@@ -1,4 +1,4 @@
-//! `trunkline forecast`: the product's forecast and its track record from a call log, without a cluster (docs/forecast.md).
+//! `trunkline forecast`: the product's forecast and its track record from a call log, without a cluster (docs/reference/forecast.md).
 
 use std::collections::BTreeMap;
 use std::fmt::Write;

@@ -1,4 +1,4 @@
-//! Rule sets to start from. They follow secondary sources, and no lawyer has checked them (docs/calling-rules.md).
+//! Rule sets to start from. They follow secondary sources, and no lawyer has checked them (docs/configure/campaigns.md#calling-rules).
 //!
 //! A document copies a preset's values into the log, so a later release changes no rule set that is in effect.
 

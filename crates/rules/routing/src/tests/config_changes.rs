@@ -1,4 +1,4 @@
-//! The configuration changes while contacts wait. Each test is a cell of the table in `docs/configuration.md`.
+//! The configuration changes while contacts wait. Each test is a cell of the table in `docs/configure/document.md`.
 
 use super::bench::*;
 use super::shares::{of, sharing};

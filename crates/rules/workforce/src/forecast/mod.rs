@@ -1,4 +1,4 @@
-//! Forecasts of volume and handle time, and the agents that they need (docs/forecast.md, ADR 0057).
+//! Forecasts of volume and handle time, and the agents that they need (docs/reference/forecast.md, ADR 0057).
 //!
 //! | job | file |
 //! |---|---|

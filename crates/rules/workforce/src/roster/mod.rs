@@ -1,4 +1,4 @@
-//! Rosters: the shifts of a staff group's agents in one week (docs/rosters.md).
+//! Rosters: the shifts of a staff group's agents in one week (docs/use/planner.md).
 //!
 //! | job | file |
 //! |---|---|

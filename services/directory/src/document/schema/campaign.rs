@@ -6,7 +6,7 @@ use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// Outbound work on the company's lists. It is paused until it is started ([Campaigns](campaigns.md)).
+    /// Outbound work on the company's lists. It is paused until it is started ([Campaigns](configure/campaigns.md)).
     Campaign at "companies[].campaigns[]" {
         /// Its id.
         id: Text = NEEDED, "`cpg_…`";
@@ -83,7 +83,7 @@ parts! {
     }
 
     /// Rules for outbound calls. All rule sets that match a lead apply, and a lead that none matches is not called
-    /// ([Calling rules](calling-rules.md)).
+    /// ([Calling rules](configure/campaigns.md#calling-rules)).
     RuleSet at "operator.rule_sets[]" {
         /// Its id.
         id: Text = NEEDED, "`rul_…`";

@@ -6,7 +6,7 @@ use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// The exam that certifies agents for the company. [Approvals, exams and trials](approvals.md) describes it.
+    /// The exam that certifies agents for the company. [Approvals, exams and trials](configure/approvals.md) describes it.
     Exam at "companies[].exam" {
         /// Its id.
         id: Text = NEEDED, "`exm_…`";

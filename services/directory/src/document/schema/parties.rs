@@ -6,7 +6,7 @@ use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// A legal entity of the operator that issues invoices. [Invoices](invoices.md) explains their content.
+    /// A legal entity of the operator that issues invoices. [Invoices](reference/invoices.md) explains their content.
     Seller at "operator.sellers[]" {
         /// Its id.
         id: Text = NEEDED, "`sel_…`";

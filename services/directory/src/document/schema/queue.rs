@@ -70,7 +70,7 @@ parts! {
         service_level_threshold: Option<Text> = "0s", "span, at most 168h";
         /// Whether conversations are recorded. `on_request`: when the agent asks for it.
         recording: Option<Text> = "never", "`never`, `on_request` or `always`";
-        /// The page that opens when an agent answers. [Integrations](integrations.md#screen-pop) lists the variables.
+        /// The page that opens when an agent answers. [Integrations](configure/integrations.md#screen-pop) lists the variables.
         screen_pop: Option<Text> = NOTHING, "`https://crm.example/find?phone={caller}`";
         /// What waiting callers are told, over the music.
         announcements: Vec<Spanned<Announcement>> = NOTHING, "list, at most 10";

@@ -6,7 +6,7 @@ use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// What [rosters](rosters.md) are made of and judged by.
+    /// What [rosters](use/planner.md) are made of and judged by.
     Rostering at "operator.rosters" {
         /// The limits that rosters keep. An agent without rules of its own has the first.
         work_rules: Vec<Spanned<WorkRules>> = NOTHING, "list";

@@ -6,7 +6,7 @@ use super::Text;
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// One step of a script. [Scripts](scripts.md) has examples.
+    /// One step of a script. [Scripts](configure/campaigns.md#scripts) has examples.
     ScriptPage at "companies[].scripts[].pages[]" {
         /// Its name, to which branches refer.
         name: Text = NEEDED, "letters, digits and `_`";
@@ -57,7 +57,7 @@ parts! {
         to: Text = NEEDED, "page, or `end`";
     }
 
-    /// Transcripts of the company's recordings. See [Speech analytics](speech-analytics.md).
+    /// Transcripts of the company's recordings. See [Speech analytics](configure/speech-analytics.md).
     Speech at "companies[].speech" {
         /// Whether the company allows that its audio goes to the operator's speech-to-text server.
         transcribe: bool = "false", "`true` or `false`";

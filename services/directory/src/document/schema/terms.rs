@@ -4,7 +4,7 @@ use super::Text;
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// An agreed term of service, which reports compare with what happened. [Service levels](service-levels.md) explains how.
+    /// An agreed term of service, which reports compare with what happened. [Service levels](configure/service-levels.md) explains how.
     Term at "companies[].terms[]" {
         /// What the contract calls it. A term with another name is another term; any other change makes a new version.
         name: Text = NEEDED, "text";

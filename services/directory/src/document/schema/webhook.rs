@@ -6,7 +6,7 @@ use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
-    /// An endpoint for the company's events. [Integrations](integrations.md) describes payloads, secrets and retries.
+    /// An endpoint for the company's events. [Integrations](configure/integrations.md) describes payloads, secrets and retries.
     Webhook at "companies[].webhooks[]" {
         /// Its id. Its secret is the file `ID.secret` in `channels.secret_dir`.
         id: Text = NEEDED, "`whk_…`";

@@ -1,5 +1,5 @@
 /**
- * `/chat.js`: the script that a client puts into its pages (docs/web-chat.md). It draws the button, and loads the frame on the
+ * `/chat.js`: the script that a client puts into its pages (docs/configure/channels.md#web-chat). It draws the button, and loads the frame on the
  * first click. It is a classic script under 5 kB, and needs neither inline styles nor markup, so a strict content policy allows it.
  */
 
