@@ -483,8 +483,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the open callbacks that are assigned to an agent, the next due first; at most 1,000.
-         * @description Lists the open callbacks that are assigned to an agent, the next due first; at most 1,000.
+         * Lists the open callbacks that are assigned to an agent, the next due first.
+         * @description Lists the open callbacks that are assigned to an agent, the next due first.
          */
         get: operations["ListAgentCallbacks"];
         put?: never;
@@ -1652,8 +1652,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the latest 200 calibrations, newest first, without forms and scores.
-         * @description Lists the latest 200 calibrations, newest first, without forms and scores.
+         * Lists the calibrations, newest first, without forms and scores.
+         * @description Lists the calibrations, newest first, without forms and scores.
          */
         get: operations["ListCalibrations"];
         put?: never;
@@ -1672,8 +1672,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the open callbacks that callers of a company were promised, the next due first; at most 1,000.
-         * @description Lists the open callbacks that callers of a company were promised, the next due first; at most 1,000.
+         * Lists the open callbacks that callers of a company were promised, the next due first.
+         * @description Lists the open callbacks that callers of a company were promised, the next due first.
          */
         get: operations["ListCallbacks"];
         put?: never;
@@ -2449,8 +2449,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the latest contests of a company, newest first.
-         * @description Lists the latest contests of a company, newest first.
+         * Lists the contests of a company, newest first.
+         * @description Lists the contests of a company, newest first.
          */
         get: operations["ListContests"];
         put?: never;
@@ -3213,8 +3213,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists a company's pending proposals and the last 100 others, newest first.
-         * @description Lists a company's pending proposals and the last 100 others, newest first.
+         * Lists a company's proposals, newest first.
+         * @description Lists a company's proposals, newest first.
          */
         get: operations["ListProposals"];
         put?: never;
@@ -6034,6 +6034,8 @@ export interface components {
              * @description Unix time at which the last command of this state was proposed.
              */
             knownAtMs: string;
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /**
              * Format: uint64
              * @description The Raft index of this state.
@@ -6307,6 +6309,8 @@ export interface components {
         "trunkline.agreements.v1.ListContractsResponse": {
             /** @description The calendars that surcharges name, with their closed dates only. */
             calendars: components["schemas"]["trunkline.directory.v1.Calendar"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description The operator's IANA time zone; it applies where a tariff names none. */
             timeZone: string;
             /** @description Past, current and agreed future versions, oldest first. */
@@ -6652,6 +6656,7 @@ export interface components {
         };
         "trunkline.billing.v1.ListDisputesResponse": {
             disputes: components["schemas"]["trunkline.billing.v1.Dispute"][];
+            nextPageToken: string;
         };
         "trunkline.billing.v1.ListInvoicesResponse": {
             invoices: components["schemas"]["trunkline.billing.v1.Invoice"][];
@@ -6675,6 +6680,8 @@ export interface components {
         };
         /** @description Work without a price. */
         "trunkline.billing.v1.ListUnpricedWorkResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description By company, month and unit. */
             work: components["schemas"]["trunkline.billing.v1.UnpricedWork"][];
         };
@@ -7028,13 +7035,17 @@ export interface components {
         "trunkline.channels.v1.LinkCustomerResponse": Record<string, never>;
         /** @description Canned replies. */
         "trunkline.channels.v1.ListCannedRepliesResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description The replies, by title. */
             replies: components["schemas"]["trunkline.channels.v1.DeskCannedReply"][];
         };
         /** @description Cases. */
         "trunkline.channels.v1.ListCasesResponse": {
-            /** @description The cases, newest first; at most 100. */
+            /** @description The cases, newest first. */
             cases: components["schemas"]["trunkline.channels.v1.Case"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description Events. */
         "trunkline.channels.v1.ListEventsResponse": {
@@ -7044,11 +7055,15 @@ export interface components {
             events: components["schemas"]["trunkline.channels.v1.PublicEvent"][];
             /** @description Whether more may be read at once, even if this response has no event. */
             more: boolean;
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description Deliveries. The log keeps the last 500 delivered events, and as many failed ones. */
         "trunkline.channels.v1.ListWebhookDeliveriesResponse": {
             /** @description The deliveries, newest event first. */
             deliveries: components["schemas"]["trunkline.channels.v1.WebhookDelivery"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description How many there are in this state. */
             totalCount: number;
         };
@@ -7975,6 +7990,8 @@ export interface components {
         "trunkline.dialler.v1.ListAllCampaignsResponse": {
             /** @description By company. */
             campaigns: components["schemas"]["trunkline.dialler.v1.CampaignView"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description A company's campaigns. */
         "trunkline.dialler.v1.ListCampaignsResponse": {
@@ -8001,8 +8018,10 @@ export interface components {
         };
         /** @description The lists. */
         "trunkline.dialler.v1.ListLeadListsResponse": {
-            /** @description The newest 200. */
+            /** @description Newest first. */
             lists: components["schemas"]["trunkline.dialler.v1.LeadList"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description An agent's preview campaigns. */
         "trunkline.dialler.v1.ListPreviewCampaignsResponse": {
@@ -8013,7 +8032,9 @@ export interface components {
         "trunkline.dialler.v1.ListRowsResponse": {
             /** @description Whether further rows follow. */
             more: boolean;
-            /** @description At most 100. */
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description By line number. */
             rows: components["schemas"]["trunkline.dialler.v1.LeadRow"][];
         };
         /** @description The rule sets. */
@@ -8885,8 +8906,10 @@ export interface components {
         };
         /** @description The keys. */
         "trunkline.directory.v1.ListApiKeysResponse": {
-            /** @description All of them, by name. */
+            /** @description By name. */
             keys: components["schemas"]["trunkline.directory.v1.ApiKeyView"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description A company's certifications. */
         "trunkline.directory.v1.ListCertificationsResponse": {
@@ -8896,6 +8919,8 @@ export interface components {
             examTitle: string;
             /** @description The exam's version. */
             examVersion: number;
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description Whether only certified agents serve the company. */
             required: boolean;
             /** @description The queues that have no certified agent, or will have none within 14 days. */
@@ -8905,13 +8930,17 @@ export interface components {
         "trunkline.directory.v1.ListCompanyNamesResponse": {
             /** @description The company, its queues, the skills that they require, and agents, each kind by id. */
             names: components["schemas"]["trunkline.directory.v1.DisplayName"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description Its wrap-up codes. */
             wrapUpCodes: components["schemas"]["trunkline.directory.v1.WrapUpCodeName"][];
         };
         /** @description The definitions in force. */
         "trunkline.directory.v1.ListDefinitionsResponse": {
-            /** @description All of them, by kind and key. */
+            /** @description By kind and key. */
             definitions: components["schemas"]["trunkline.directory.v1.Definition"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /**
              * Format: uint64
              * @description The last revision.
@@ -8922,6 +8951,8 @@ export interface components {
         "trunkline.directory.v1.ListNamesResponse": {
             /** @description Companies, queues, skills and agents, each kind by id. */
             names: components["schemas"]["trunkline.directory.v1.DisplayName"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description The reasons that an agent can give for being not ready; any reason is allowed when the list is empty. */
             notReadyReasons: components["schemas"]["trunkline.directory.v1.NotReadyReasonName"][];
             /** @description The wrap-up codes of these companies. */
@@ -8929,16 +8960,22 @@ export interface components {
         };
         /** @description The people. */
         "trunkline.directory.v1.ListPeopleResponse": {
-            /** @description All of them, by login. */
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description By login. */
             people: components["schemas"]["trunkline.directory.v1.PersonView"][];
         };
         /** @description What is planned, by date. */
         "trunkline.directory.v1.ListPlannedRevisionsResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description One for each date. */
             revisions: components["schemas"]["trunkline.directory.v1.PlannedRevision"][];
         };
         /** @description A company's proposals. */
         "trunkline.directory.v1.ListProposalsResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description Newest first. */
             proposals: components["schemas"]["trunkline.directory.v1.ProposalView"][];
             /** @description What needs the company's approval now. */
@@ -8951,6 +8988,8 @@ export interface components {
              * @description The `before_revision` of the next page; zero on the last.
              */
             nextBeforeRevision: string;
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description Each with its first five differences, or with that of the definition asked for. */
             revisions: components["schemas"]["trunkline.directory.v1.Revision"][];
         };
@@ -10848,18 +10887,24 @@ export interface components {
         };
         /** @description The result. */
         "trunkline.quality.v1.ListAssignmentsResponse": {
-            /** @description At most 500 evaluations of each company. */
+            /** @description The evaluations. */
             evaluations: components["schemas"]["trunkline.quality.v1.Evaluation"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description The result. */
         "trunkline.quality.v1.ListBonusesResponse": {
             /** @description The bonuses. A month has them from the ninth day of the next one. */
             bonuses: components["schemas"]["trunkline.quality.v1.Bonus"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description The result. */
         "trunkline.quality.v1.ListCalibrationsResponse": {
             /** @description The calibrations. */
             calibrations: components["schemas"]["trunkline.quality.v1.Calibration"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description The result. */
         "trunkline.quality.v1.ListContactReasonsResponse": {
@@ -10870,12 +10915,14 @@ export interface components {
         };
         /** @description The result. */
         "trunkline.quality.v1.ListContestsResponse": {
-            /** @description The latest six contests. */
+            /** @description The contests. */
             contests: components["schemas"]["trunkline.quality.v1.ContestStanding"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description The result. */
         "trunkline.quality.v1.ListEvaluationsResponse": {
-            /** @description At most 200 evaluations. */
+            /** @description The evaluations. */
             evaluations: components["schemas"]["trunkline.quality.v1.Evaluation"][];
             /** @description Asks for the next page; empty on the last one. */
             nextPageToken: string;
@@ -10884,6 +10931,8 @@ export interface components {
         "trunkline.quality.v1.ListExamsResponse": {
             /** @description By company. */
             exams: components["schemas"]["trunkline.quality.v1.ExamView"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description The result. */
         "trunkline.quality.v1.ListFigureContactsResponse": {
@@ -10892,13 +10941,17 @@ export interface components {
              * @description How many there are in all.
              */
             contactCount: string;
-            /** @description The latest 500 contacts, newest first. */
+            /** @description The contacts, newest first. */
             contacts: components["schemas"]["trunkline.quality.v1.FigureContact"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description The result. */
         "trunkline.quality.v1.ListKpisResponse": {
             /** @description The KPIs of the agents that have a scorecard and served a contact. */
             kpis: components["schemas"]["trunkline.quality.v1.Kpi"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description Names a contact that has ended. */
         "trunkline.quality.v1.OpenCalibrationRequest": {
@@ -12370,6 +12423,8 @@ export interface components {
         "trunkline.reporting.v1.ListAgentCallbacksResponse": {
             /** @description The callbacks, by the time from which they are due. */
             callbacks: components["schemas"]["trunkline.reporting.v1.Callback"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         "trunkline.reporting.v1.ListAgentQueuesResponse": {
             queues: components["schemas"]["trunkline.reporting.v1.QueueBacklog"][];
@@ -12378,6 +12433,8 @@ export interface components {
         "trunkline.reporting.v1.ListCallbacksResponse": {
             /** @description The callbacks, by the time from which they are due. */
             callbacks: components["schemas"]["trunkline.reporting.v1.Callback"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description Asks for contact records. */
         "trunkline.reporting.v1.ListContactsRequest": {
@@ -12454,10 +12511,12 @@ export interface components {
         "trunkline.reporting.v1.ListErasuresResponse": {
             /** @description Whether the cluster has a key store. Without one, nothing can be erased. */
             encrypted: boolean;
-            /** @description The newest 1,000 erasures, newest first. */
+            /** @description The erasures, newest first. */
             erasures: components["schemas"]["trunkline.reporting.v1.Erasure"][];
             /** @description Whether the company is under legal hold. */
             held: boolean;
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description Personal data is erased this many days after a contact's end; zero for never. */
             personalDayCount: number;
         };
@@ -12491,6 +12550,8 @@ export interface components {
         "trunkline.reporting.v1.ListTimesheetsResponse": {
             /** @description The lines, by agent, then activity, then channel, then company. */
             lines: components["schemas"]["trunkline.reporting.v1.TimesheetLine"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         "trunkline.reporting.v1.ListTransferTargetsResponse": {
             colleagueCount: number;
@@ -13244,6 +13305,8 @@ export interface components {
         };
         /** @description The queues. */
         "trunkline.routing.v1.ListQueuesResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description The queues, by id. */
             queues: components["schemas"]["trunkline.routing.v1.QueueView"][];
         };
@@ -13967,6 +14030,8 @@ export interface components {
         "trunkline.workforce.v1.ListAdherenceResponse": {
             /** @description The agents with planned time. */
             agents: components["schemas"]["trunkline.workforce.v1.AgentAdherence"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description The operator's target. */
             targetBasisPoints: number;
             /**
@@ -13984,6 +14049,8 @@ export interface components {
         "trunkline.workforce.v1.ListAdjustmentsResponse": {
             /** @description Those that are not withdrawn, in the order in which they were made and apply. */
             adjustments: components["schemas"]["trunkline.workforce.v1.ForecastAdjustment"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description The answer of ListAgentShifts. */
         "trunkline.workforce.v1.ListAgentShiftsResponse": {
@@ -14000,14 +14067,20 @@ export interface components {
         "trunkline.workforce.v1.ListCoverCandidatesResponse": {
             /** @description The agents, those with the fewest hours first. */
             agents: components["schemas"]["trunkline.workforce.v1.AgentWeek"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
         };
         /** @description The answer of ListShiftRequests. */
         "trunkline.workforce.v1.ListShiftRequestsResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description The requests, earliest first. */
             requests: components["schemas"]["trunkline.workforce.v1.ShiftRequest"][];
         };
         /** @description The staff groups. */
         "trunkline.workforce.v1.ListStaffGroupsResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
             /** @description The groups, in the order of the configuration. */
             staffGroups: components["schemas"]["trunkline.workforce.v1.StaffGroupView"][];
             /** @description The IANA time zone of their days. */
@@ -14489,6 +14562,10 @@ export interface operations {
                 agentIds?: string[];
                 /** @description Unix time of the start; zero for today's midnight. */
                 fromMs?: string;
+                /** @description How many agents, at most 1,000; zero for all. A page may have fewer, or none, and a token. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
                 /** @description Only agents with a shift in this staff group's roster. */
                 staffGroupId?: string;
                 /** @description Unix time of the end, at most 32 days later; zero for now. */
@@ -14558,6 +14635,10 @@ export interface operations {
             query?: {
                 /** @description Only these agents, `agt_…`. Empty for all. */
                 agentIds?: string[];
+                /** @description How many agents, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
                 /**
                  * @description Whether any voter may answer from its own state without asking the others. Dashboards use it, so that they go on
                  *     without a leader. Base no decision on such an answer.
@@ -15300,7 +15381,12 @@ export interface operations {
     };
     ListAgentCallbacks: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many callbacks, at most 1,000; zero for 1,000. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The agent, `agt_…`. */
@@ -15662,7 +15748,12 @@ export interface operations {
     };
     ListCannedReplies: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many replies, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The agent, `agt_…`. */
@@ -16141,7 +16232,12 @@ export interface operations {
     };
     ListExams: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many exams, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The agent, `agt_…`. */
@@ -16770,6 +16866,10 @@ export interface operations {
             query?: {
                 /** @description Only those of this company, `cmp_…`. */
                 companyId?: string;
+                /** @description How many evaluations, at most 1,000; zero for the oldest 500 of each company. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path?: never;
@@ -17207,7 +17307,12 @@ export interface operations {
     };
     ListUnpricedWork: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many lines, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -17241,6 +17346,10 @@ export interface operations {
                 companyId?: string;
                 /** @description The month, as `2026-12`. */
                 month?: string;
+                /** @description How many bonuses, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path?: never;
@@ -17270,7 +17379,12 @@ export interface operations {
     };
     ListAllCampaigns: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many campaigns, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -17399,7 +17513,12 @@ export interface operations {
     };
     ListCalibrations: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many calibrations, at most 200; zero for 200. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The company, `cmp_…`. */
@@ -17434,6 +17553,10 @@ export interface operations {
             query?: {
                 /** @description Only callbacks for which this agent calls, `agt_…`; all when empty. */
                 agentId?: string;
+                /** @description How many callbacks, at most 1,000; zero for 1,000. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path: {
@@ -17757,7 +17880,12 @@ export interface operations {
     };
     ListLeadLists: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many lists, at most 200; zero for 200. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The campaign, `cpg_…`. */
@@ -17873,6 +18001,10 @@ export interface operations {
                 afterLineNumber?: string;
                 /** @description Only `taken`, `merged` or `refused` rows; all when empty. */
                 fate?: string;
+                /** @description How many rows, at most 1,000; zero for 100. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path: {
@@ -18102,6 +18234,10 @@ export interface operations {
             query?: {
                 /** @description Only cases with a lower number; zero for the newest. */
                 beforeCaseNumber?: string;
+                /** @description How many cases, at most 100; zero for 100. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
                 /** @description Only cases with this status; unspecified for all. */
                 status?: "CASE_STATUS_UNSPECIFIED" | "CASE_STATUS_OPEN" | "CASE_STATUS_WAITING" | "CASE_STATUS_SOLVED" | "CASE_STATUS_CLOSED";
             };
@@ -18136,7 +18272,12 @@ export interface operations {
     };
     ListCertifications: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many agents, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The company, `cmp_…`. */
@@ -19001,7 +19142,12 @@ export interface operations {
     };
     ListContests: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many contests, at most 6; zero for 6. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The company, `cmp_…`. */
@@ -19069,7 +19215,12 @@ export interface operations {
     };
     ListContracts: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many versions, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The company, `cmp_…`. */
@@ -19137,6 +19288,8 @@ export interface operations {
         parameters: {
             query?: {
                 invoiceId?: string;
+                pageSize?: number;
+                pageToken?: string;
             };
             header?: never;
             path: {
@@ -19268,6 +19421,8 @@ export interface operations {
     ListSuppressions: {
         parameters: {
             query?: {
+                /** @description How many numbers, at most 1,000; zero for 200. */
+                pageSize?: number;
                 /** @description `next_page_token` of the previous page; empty for the first. */
                 pageToken?: string;
             };
@@ -19374,7 +19529,12 @@ export interface operations {
     };
     ListErasures: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many erasures, at most 1,000; zero for 1,000. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The company, `cmp_…`. */
@@ -19411,6 +19571,8 @@ export interface operations {
                 agentId?: string;
                 /** @description The month, as `2026-12`; the running one when empty. */
                 month?: string;
+                /** @description How many evaluations, at most 1,000; zero for 200. */
+                pageSize?: number;
                 /** @description The `next_page_token` of the page before. */
                 pageToken?: string;
             };
@@ -19452,6 +19614,8 @@ export interface operations {
                 fromMs?: string;
                 /** @description About how many events a response has at most; zero for 100, at most 1,000. */
                 pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path: {
@@ -19694,7 +19858,12 @@ export interface operations {
     };
     ListAdjustments: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many adjustments, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The company, `cmp_…`. */
@@ -20346,7 +20515,12 @@ export interface operations {
     };
     ListCompanyNames: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many names, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The company, `cmp_…`. */
@@ -20486,7 +20660,12 @@ export interface operations {
     };
     ListProposals: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many proposals, at most 1,000; zero for the pending ones and the last 100 others. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path: {
                 /** @description The company, `cmp_…`. */
@@ -20712,6 +20891,10 @@ export interface operations {
                 metric?: string;
                 /** @description The month, as `2026-12`; the running one when empty. */
                 month?: string;
+                /** @description How many contacts, at most 500; zero for 500. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
                 /** @description The reason; empty for contacts without one. */
                 reason?: string;
             };
@@ -21743,6 +21926,8 @@ export interface operations {
             query?: {
                 /** @description The greatest number of entries; zero for 100, at most 1,000. */
                 pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
                 /** @description Only deliveries in this state: `pending`, `delivered` or `failed`. */
                 state?: string;
             };
@@ -23013,7 +23198,12 @@ export interface operations {
     };
     ListDefinitions: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many definitions, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -23074,7 +23264,12 @@ export interface operations {
     };
     ListPlannedRevisions: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many revisions, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -23112,6 +23307,8 @@ export interface operations {
                 kind?: string;
                 /** @description How many, at most 200; zero for 50. */
                 pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path?: never;
@@ -23371,7 +23568,12 @@ export interface operations {
     };
     ListApiKeys: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many keys, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -23509,6 +23711,10 @@ export interface operations {
                 agentIds?: string[];
                 /** @description The month, as `2026-12`; the running one when empty. */
                 month?: string;
+                /** @description How many agents, at most 1,000; zero for all. A page may have fewer, or none, and a token. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path?: never;
@@ -23605,6 +23811,10 @@ export interface operations {
             query?: {
                 /** @description Only the companies that this agent can serve, `agt_…`; empty for all. For an agent's session it is that agent. */
                 agentId?: string;
+                /** @description How many names, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path?: never;
@@ -23634,7 +23844,12 @@ export interface operations {
     };
     ListPeople: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many people, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -23842,6 +24057,10 @@ export interface operations {
             query?: {
                 /** @description Only the queues of this company, `cmp_…`; all when empty. */
                 companyId?: string;
+                /** @description How many queues, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path?: never;
@@ -24310,7 +24529,12 @@ export interface operations {
     };
     ListStaffGroups: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description How many staff groups, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -24414,6 +24638,10 @@ export interface operations {
             query?: {
                 /** @description Unix time of the start. */
                 fromMs?: string;
+                /** @description How many agents, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
                 /** @description Unix time of the end. */
                 toMs?: string;
             };
@@ -24820,6 +25048,10 @@ export interface operations {
             query?: {
                 /** @description Only this agent's requests. */
                 agentId?: string;
+                /** @description How many requests, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
             };
             header?: never;
             path: {
@@ -24913,6 +25145,10 @@ export interface operations {
                  *     beginning.
                  */
                 fromMs?: string;
+                /** @description How many lines, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
                 /** @description Unix time up to which open activities count; zero for the newest fact. */
                 untilMs?: string;
             };
