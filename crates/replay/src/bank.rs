@@ -11,11 +11,11 @@
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use crate::content::{LoggedCall, Outcome, Talk};
-use crate::table::datetime::date;
-use crate::table::fault::Place;
-use crate::table::notation::Notation;
-use crate::table::rows::{self, Field};
-use crate::table::values::{RowError, clock, seconds, whole};
+use trunkline_tables::datetime::date;
+use trunkline_tables::fault::Place;
+use trunkline_tables::notation::Notation;
+use trunkline_tables::rows::{self, Field};
+use trunkline_tables::values::{RowError, clock, seconds, whole};
 
 /// The head start of calls of priority 2.
 pub const HEAD_START: Millis = Millis::from_secs(90);
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
     use crate::day::{End, Shift};
     use crate::log::Log;
-    use crate::table::text::Text;
+    use trunkline_tables::text::Text;
 
     fn read(text: &str) -> Log {
         Log::read(&[Text::of("log", text.as_bytes(), None).unwrap()], 1).unwrap()

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use crate::day::Shift;
-use crate::table::fault::Place;
+use trunkline_tables::fault::Place;
 
 /// How a call left its queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -5,12 +5,12 @@
 
 use jiff::civil::Date;
 
-use crate::table::datetime::{Moment, date, moment};
-use crate::table::fault::Fault;
-use crate::table::notation::{DecimalMark, Evidence, Notation};
-use crate::table::rows::{Field, Rows, SEPARATORS, column};
-use crate::table::text::Text;
-use crate::table::values::RowError;
+use trunkline_tables::datetime::{Moment, date, moment};
+use trunkline_tables::fault::Fault;
+use trunkline_tables::notation::{DecimalMark, Evidence, Notation};
+use trunkline_tables::rows::{Field, Rows, SEPARATORS, column};
+use trunkline_tables::text::Text;
+use trunkline_tables::values::RowError;
 
 /// The header is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;

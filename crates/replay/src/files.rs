@@ -8,12 +8,12 @@ use trunkline_model::vocabulary::Timestamp;
 
 use crate::content::{LogContent, LoggedCall};
 use crate::log::Source;
-use crate::table::fault::{Fault, Place, Unread};
-use crate::table::notation::{Evidence, Notation};
-use crate::table::rows::{Field, Rows, SEPARATORS};
-use crate::table::text::Text;
-use crate::table::values::RowError;
 use crate::{bank, queue_log};
+use trunkline_tables::fault::{Fault, Place, Unread};
+use trunkline_tables::notation::{Evidence, Notation};
+use trunkline_tables::rows::{Field, Rows, SEPARATORS};
+use trunkline_tables::text::Text;
+use trunkline_tables::values::RowError;
 
 /// The header, or the first readable line, is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;

@@ -28,7 +28,6 @@ pub mod queue_log;
 pub mod random;
 mod sampling;
 pub mod strategy;
-pub mod table;
 pub mod what_if;
 
 pub use day::{Agent, Call, Day, End, Queue, Shift, play, play_and_tell};

@@ -22,9 +22,9 @@ use crate::content::{LogContent, Outcome};
 use crate::day::{Call, Day, End, Queue, Shift};
 use crate::files::Files;
 use crate::sampling::DurationSampler;
-use crate::table::fault::{Fault, Unread};
-use crate::table::notation::Notation;
-use crate::table::text::Text;
+use trunkline_tables::fault::{Fault, Unread};
+use trunkline_tables::notation::Notation;
+use trunkline_tables::text::Text;
 
 /// The product that wrote a log.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::Args;
 use jiff::tz::TimeZone;
 use trunkline_replay::cdr::{CallRecords, ColumnMapping, DurationFormat, Options, RepeatedHour};
-use trunkline_replay::table::notation::{DateOrder, DecimalMark, Notation};
-use trunkline_replay::table::text::{Text, encoding};
+use trunkline_tables::notation::{DateOrder, DecimalMark, Notation};
+use trunkline_tables::text::{Text, encoding};
 
 use crate::Failure;
 

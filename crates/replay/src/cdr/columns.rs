@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use super::DurationFormat;
 use super::formats::Format;
-use crate::table::rows::{Field, bare};
+use trunkline_tables::rows::{Field, bare};
 
 /// The meaning of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

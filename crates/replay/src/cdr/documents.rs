@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use percent_encoding::percent_decode_str;
 use serde_json::Value;
 
-use crate::table::rows::{Field, clean};
+use trunkline_tables::rows::{Field, clean};
 
 /// A record's line, and its values or why it has none.
 pub(super) type Record<T> = (usize, Result<Vec<T>, String>);

@@ -10,9 +10,9 @@ use crate::content::{self, LoggedCall, without};
 use crate::day::Shift;
 use crate::files::Files;
 use crate::log::Source;
-use crate::table::fault::Fault;
-use crate::table::text::Text;
-use crate::table::values::RowError;
+use trunkline_tables::fault::Fault;
+use trunkline_tables::text::Text;
+use trunkline_tables::values::RowError;
 
 /// Reads the files as one log, and adds the agents' attendance and the account of its lines to `records`.
 pub(super) fn read(files: &[&Text], options: &Options, records: &mut CallRecords) -> Result<Vec<Leg>, Fault> {

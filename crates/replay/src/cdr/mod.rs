@@ -23,10 +23,10 @@ pub use self::call::{Attendance, Call, Handling, Outcome, Segment};
 pub use self::columns::ColumnMapping;
 pub use self::report::RowReport;
 use self::table::{Recognized, Tables};
-use crate::table::fault::Fault;
-use crate::table::notation::Notation;
-use crate::table::text::Text;
-use crate::table::values::RowError;
+use trunkline_tables::fault::Fault;
+use trunkline_tables::notation::Notation;
+use trunkline_tables::text::Text;
+use trunkline_tables::values::RowError;
 
 /// What the user says about the files.
 #[derive(Debug, Clone)]

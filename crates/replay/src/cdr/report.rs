@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::table::fault::Fault;
+use trunkline_tables::fault::Fault;
 
 /// The account of all rows. Headers, titles and empty lines are not rows.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -9,10 +9,10 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use super::call::{Handling, Outcome, Segment};
 use super::columns::{Column, Header, Unit};
 use super::{DurationFormat, Options};
-use crate::table::datetime::{Moment, moment};
-use crate::table::notation::Notation;
-use crate::table::rows::Field;
-use crate::table::values::{RowError, SECONDS_MAX, clock, span};
+use trunkline_tables::datetime::{Moment, moment};
+use trunkline_tables::notation::Notation;
+use trunkline_tables::rows::Field;
+use trunkline_tables::values::{RowError, SECONDS_MAX, clock, span};
 
 /// From 1980 to 2100. Outside of it a number in a time column is something else, such as a duration.
 const PLAUSIBLE: std::ops::Range<Timestamp> = Timestamp(315_532_800_000)..Timestamp(4_102_444_800_000);

@@ -11,11 +11,11 @@ use super::legs::Leg;
 use super::row::Row;
 use super::{CallRecords, Options, RowReport};
 use crate::files::says_something;
-use crate::table::fault::Fault;
-use crate::table::notation::{Evidence, Notation};
-use crate::table::rows::{Field, Rows, SEPARATORS};
-use crate::table::text::Text;
-use crate::table::values::RowError;
+use trunkline_tables::fault::Fault;
+use trunkline_tables::notation::{Evidence, Notation};
+use trunkline_tables::rows::{Field, Rows, SEPARATORS};
+use trunkline_tables::text::Text;
+use trunkline_tables::values::RowError;
 
 /// The header is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;

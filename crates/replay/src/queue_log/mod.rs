@@ -26,11 +26,11 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use self::presence::Members;
 use self::visits::Visits;
 use crate::content::LogContent;
-use crate::table::datetime::event_time;
-use crate::table::fault::Place;
-use crate::table::notation::Notation;
-use crate::table::rows::{self, Field};
-use crate::table::values::{RowError, milliseconds, seconds};
+use trunkline_tables::datetime::event_time;
+use trunkline_tables::fault::Place;
+use trunkline_tables::notation::Notation;
+use trunkline_tables::rows::{self, Field};
+use trunkline_tables::values::{RowError, milliseconds, seconds};
 
 /// A relevant line of the log.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]

@@ -4,7 +4,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{By, Event, QueueEvent};
 use crate::content::{LoggedCall, Outcome, Talk};
-use crate::table::fault::Place;
+use trunkline_tables::fault::Place;
 
 /// One call in one queue.
 struct Visit {

@@ -8,8 +8,8 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_replay::calibration::Calibration;
 use trunkline_replay::intervals::Counts;
 use trunkline_replay::log::Log;
-use trunkline_replay::table::text::Text;
 use trunkline_replay::{End, play_and_tell};
+use trunkline_tables::text::Text;
 
 const DAY_MS: i64 = 86_400_000;
 

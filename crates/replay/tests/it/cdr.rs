@@ -4,8 +4,8 @@ use jiff::tz::TimeZone;
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook};
 use trunkline_model::vocabulary::Millis;
 use trunkline_replay::cdr::{Call, CallRecords, DurationFormat, Options, Outcome, RepeatedHour, Segment};
-use trunkline_replay::table::notation::{DateOrder, DecimalMark};
-use trunkline_replay::table::text::Text;
+use trunkline_tables::notation::{DateOrder, DecimalMark};
+use trunkline_tables::text::Text;
 
 pub fn options(zone: &str) -> Options {
     Options::in_zone(TimeZone::get(zone).unwrap())

@@ -1,7 +1,7 @@
 //! The CDRs of other products, as each of them writes a queue call, a transfer and an abandoned call.
 
 use trunkline_replay::cdr::CallRecords;
-use trunkline_replay::table::text::Text;
+use trunkline_tables::text::Text;
 
 use crate::cdr::{options, read, read_with, shown};
 use crate::data;

@@ -5,7 +5,7 @@ use std::io::Read;
 use trunkline_model::vocabulary::Millis;
 use trunkline_replay::End;
 use trunkline_replay::log::Log;
-use trunkline_replay::table::text::Text;
+use trunkline_tables::text::Text;
 
 /// Two members and three visits: one answered, one given up, one that times out and is answered in the next queue.
 const LINES: &str = "\

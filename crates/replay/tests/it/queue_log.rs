@@ -4,8 +4,8 @@ use crate::forms::log_of;
 
 use trunkline_model::vocabulary::Millis;
 use trunkline_replay::log::{Log, Source};
-use trunkline_replay::table::text::Text;
 use trunkline_replay::{End, Shift, play};
+use trunkline_tables::text::Text;
 
 const fn s(seconds: i64) -> Millis {
     Millis::from_secs(seconds)

@@ -23,8 +23,12 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("crates/connectors", &["trunkline-https"]),
     ("crates/exports", &["trunkline-buckets", "trunkline-model"]),
     ("crates/https", &[]),
+    ("crates/tables", &["trunkline-model"]),
     ("crates/invoices", &["trunkline-model"]),
-    ("crates/replay", &["trunkline-model", "trunkline-billing-rules", "trunkline-routing-rules"]),
+    (
+        "crates/replay",
+        &["trunkline-model", "trunkline-tables", "trunkline-billing-rules", "trunkline-routing-rules"],
+    ),
     ("crates/model", &[]),
     ("loadtest/load", &["trunkline-https", "trunkline-model", "trunkline-replay"]),
     ("crates/rig", &[]),
@@ -86,7 +90,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "trunkline-webhooks",
         ],
     ),
-    // It tries flows on media's state machine, and reads spreadsheets with the reader of call records.
+    // It tries flows on media's state machine.
     (
         "services/directory",
         &[
@@ -94,7 +98,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "trunkline-directory-rules",
             "trunkline-media-rules",
             "trunkline-proto",
-            "trunkline-replay",
+            "trunkline-tables",
             "trunkline-runtime",
         ],
     ),
@@ -138,7 +142,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "trunkline-directory-rules",
             "trunkline-exports",
             "trunkline-pacing",
-            "trunkline-replay",
+            "trunkline-tables",
             "trunkline-proto",
             "trunkline-runtime",
         ],
@@ -161,6 +165,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "trunkline-directory-rules",
             "trunkline-exports",
             "trunkline-replay",
+            "trunkline-tables",
             "trunkline-solver",
             "trunkline-proto",
             "trunkline-runtime",

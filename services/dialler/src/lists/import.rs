@@ -18,8 +18,8 @@ use trunkline_model::facts::InboxKind;
 use trunkline_model::facts::campaigns::{Campaign, RowFate};
 use trunkline_model::vocabulary::{CampaignId, CompanyId, ListId, Timestamp};
 use trunkline_proto::dialler::v1 as pb;
-use trunkline_replay::table::stream::NumberedRow;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_tables::stream::NumberedRow;
 
 use super::file::{ListFile, chosen_roles, obstacle};
 use super::results::shown_row;

@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{Currency, Money, Timestamp};
 use trunkline_proto::billing::v1::{CostEntry, CostRecorded, ListCostsRequest, RecordCostsRequest};
 use trunkline_proto::common::v1 as common;
 use trunkline_replay::costs::{Cost, read};
-use trunkline_replay::table::text::{Text, encoding};
+use trunkline_tables::text::{Text, encoding};
 
 use crate::billing::invoice::{Billing, Server};
 use crate::input::NotationArgs;

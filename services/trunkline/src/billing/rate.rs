@@ -13,7 +13,7 @@ use trunkline_model::facts::{Calendar, Contract, PricedPer, Tariff};
 use trunkline_model::vocabulary::{CalendarId, ContractId, Millis, Timestamp};
 use trunkline_replay::cdr::Call;
 use trunkline_replay::import::Definitions;
-use trunkline_replay::table::text::Text;
+use trunkline_tables::text::Text;
 
 use crate::Failure;
 use crate::config::check::{place, read};

@@ -338,8 +338,8 @@ impl Importer {
 mod tests {
     use jiff::tz::TimeZone;
     use trunkline_replay::cdr::{CallRecords, Options};
-    use trunkline_replay::table::text::Text;
     use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
+    use trunkline_tables::text::Text;
 
     use super::*;
 

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use trunkline_replay::log::Log;
 use trunkline_replay::strategy::Strategy;
-use trunkline_replay::table::text::{Text, encoding};
+use trunkline_tables::text::{Text, encoding};
 
 use self::runs::Run;
 use crate::Failure;

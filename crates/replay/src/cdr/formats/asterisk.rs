@@ -11,8 +11,8 @@ use crate::cdr::call::{Handling, Outcome};
 use crate::cdr::columns::{Column, Names};
 use crate::cdr::legs::{Leg, LegKind, Link};
 use crate::cdr::row::Row;
-use crate::table::rows::{Field, bare};
-use crate::table::values::RowError;
+use trunkline_tables::rows::{Field, bare};
+use trunkline_tables::values::RowError;
 
 pub(super) const NAMES: Names = &[
     (Column::CallId, "uniqueid"),

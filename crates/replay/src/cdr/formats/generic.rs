@@ -6,8 +6,8 @@ use crate::cdr::call::{Handling, Outcome};
 use crate::cdr::columns::Column;
 use crate::cdr::legs::Leg;
 use crate::cdr::row::Row;
-use crate::table::rows::bare;
-use crate::table::values::RowError;
+use trunkline_tables::rows::bare;
+use trunkline_tables::values::RowError;
 
 /// Outcomes that only say that an agent answered, and so are not imported as results.
 const ANSWERED: &str = "answered answer normalclearing yes y true 1 ja angenommen beantwortet";

@@ -10,8 +10,8 @@ pub(super) use self::generic::{is_yes_or_no, unknown_outcome};
 use super::columns::Names;
 use super::legs::Leg;
 use super::row::Row;
-use crate::table::rows::Field;
-use crate::table::values::RowError;
+use trunkline_tables::rows::Field;
+use trunkline_tables::values::RowError;
 
 /// A number with so many digits is external.
 const EXTERNAL_DIGITS: usize = 7;

@@ -8,7 +8,7 @@ use crate::cdr::call::{Handling, Outcome};
 use crate::cdr::columns::{Column, Names};
 use crate::cdr::legs::Leg;
 use crate::cdr::row::Row;
-use crate::table::values::{RowError, span};
+use trunkline_tables::values::{RowError, span};
 
 pub(super) const NAMES: Names = &[
     (Column::CallId, "uniqueid"),

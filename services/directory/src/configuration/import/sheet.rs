@@ -1,6 +1,6 @@
 //! Finds the table of agents in a file: its sheet, its separator, its headings and what they mean.
 
-use trunkline_replay::table::text::Text;
+use trunkline_tables::text::Text;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 

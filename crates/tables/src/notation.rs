@@ -21,7 +21,7 @@ pub enum DecimalMark {
 }
 
 impl DecimalMark {
-    pub(crate) fn character(self) -> char {
+    pub fn character(self) -> char {
         match self {
             Self::Point => '.',
             Self::Comma => ',',
@@ -40,7 +40,7 @@ pub struct Notation {
 
 /// What the unambiguous values of a file show about its notation.
 #[derive(Debug, Default)]
-pub(crate) struct Evidence {
+pub struct Evidence {
     day_first: bool,
     month_first: bool,
     point: bool,
@@ -49,7 +49,7 @@ pub(crate) struct Evidence {
 
 impl Evidence {
     /// Looks at a date, which may be followed by a time.
-    pub(crate) fn date(&mut self, text: &str) {
+    pub fn date(&mut self, text: &str) {
         let date = text.split([' ', 'T', ',']).next().unwrap_or(text);
         let parts: Vec<&str> = date.split(['/', '-', '.']).collect();
         let [first, second, year] = parts[..] else { return };
@@ -65,7 +65,7 @@ impl Evidence {
     }
 
     /// Looks at a number.
-    pub(crate) fn number(&mut self, text: &str) {
+    pub fn number(&mut self, text: &str) {
         let Some(at) = text.rfind(['.', ',']) else { return };
         let (whole, mark, fraction) = (&text[..at], &text[at..=at], &text[at + 1..]);
         let numeric = text.chars().all(|it| it.is_ascii_digit() || "., -".contains(it));
@@ -78,7 +78,7 @@ impl Evidence {
     }
 
     /// Fills in what the user left open. Contradicting evidence settles nothing.
-    pub(crate) fn complete(&self, given: Notation) -> Notation {
+    pub fn complete(&self, given: Notation) -> Notation {
         let date_order = match (self.day_first, self.month_first) {
             (true, false) => Some(DateOrder::Dmy),
             (false, true) => Some(DateOrder::Mdy),

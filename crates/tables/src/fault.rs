@@ -25,13 +25,13 @@ impl fmt::Display for Fault {
 
 /// A line of a file.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
-pub(crate) struct Place {
+pub struct Place {
     pub file: Arc<str>,
     pub line: usize,
 }
 
 impl Place {
-    pub(crate) fn fault(&self, reason: impl Into<String>) -> Fault {
+    pub fn fault(&self, reason: impl Into<String>) -> Fault {
         Fault { file: self.file.to_string(), line: Some(self.line), reason: reason.into() }
     }
 }
@@ -53,7 +53,7 @@ pub struct Unread {
 }
 
 impl Unread {
-    pub(crate) fn add(&mut self, fault: Fault) {
+    pub fn add(&mut self, fault: Fault) {
         self.count += 1;
         self.faults.push(fault.clone());
         match self.causes.iter().position(|(first, _)| first.reason == fault.reason) {

@@ -2,11 +2,11 @@
 
 use trunkline_model::vocabulary::Millis;
 
-use crate::table::notation::Notation;
+use crate::notation::Notation;
 
 /// Why a line is refused.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum RowError {
+pub enum RowError {
     /// It cannot be read; other lines can.
     Unread(String),
     /// The line is ambiguous, and so are others like it: the log's notation must be given.
@@ -20,10 +20,10 @@ impl From<String> for RowError {
 }
 
 /// The longest duration, in seconds.
-pub(crate) const SECONDS_MAX: i64 = 10_000_000;
+pub const SECONDS_MAX: i64 = 10_000_000;
 
 /// Billionths of `12`, `12.5`, `12,5`, `1,234.5` or `1.25E+1`; `None` when the text is no such number.
-pub(crate) fn billionths(what: &str, text: &str, notation: Notation) -> Result<Option<i128>, RowError> {
+pub fn billionths(what: &str, text: &str, notation: Notation) -> Result<Option<i128>, RowError> {
     let digits = |it: &str| !it.is_empty() && it.bytes().all(|it| it.is_ascii_digit());
     let (number, exponent) = match text.split_once(['e', 'E']) {
         Some((number, exponent)) => match exponent.parse::<i32>() {
@@ -69,31 +69,26 @@ pub(crate) fn billionths(what: &str, text: &str, notation: Notation) -> Result<O
 }
 
 /// A number of units of `unit_ms` each; `None` when it is no number or too long.
-pub(crate) fn span(
-    what: &str,
-    text: &str,
-    unit_ms: i64,
-    notation: Notation,
-) -> Result<Option<Millis>, RowError> {
+pub fn span(what: &str, text: &str, unit_ms: i64, notation: Notation) -> Result<Option<Millis>, RowError> {
     let ms =
         billionths(what, text, notation)?.map(|it| (it * i128::from(unit_ms) + 500_000_000) / 1_000_000_000);
     Ok(ms.and_then(|it| i64::try_from(it).ok()).filter(|it| *it <= SECONDS_MAX * 1_000).map(Millis))
 }
 
 /// A duration in seconds.
-pub(crate) fn seconds(what: &str, text: &str, notation: Notation) -> Result<Millis, RowError> {
+pub fn seconds(what: &str, text: &str, notation: Notation) -> Result<Millis, RowError> {
     span(what, text, 1_000, notation)?
         .ok_or_else(|| RowError::Unread(format!("{what}: expected seconds, found `{text}`")))
 }
 
 /// A duration in milliseconds.
-pub(crate) fn milliseconds(what: &str, text: &str, notation: Notation) -> Result<Millis, RowError> {
+pub fn milliseconds(what: &str, text: &str, notation: Notation) -> Result<Millis, RowError> {
     let span = span(what, text, 1, notation)?;
     span.ok_or_else(|| RowError::Unread(format!("{what}: expected milliseconds, found `{text}`")))
 }
 
 /// The digits of a whole number: spreadsheets write 990103 as 990,103 or 9.90103E+5, too. Anything else stays as it is.
-pub(crate) fn whole(what: &str, text: &str) -> Result<String, RowError> {
+pub fn whole(what: &str, text: &str) -> Result<String, RowError> {
     let groups: Vec<&str> = text.split([',', '.', ' ']).collect();
     if groups.len() > 1 && groups[0].len() <= 3 && groups[1..].iter().all(|group| group.len() == 3) {
         return Ok(groups.concat());
@@ -104,7 +99,7 @@ pub(crate) fn whole(what: &str, text: &str) -> Result<String, RowError> {
 }
 
 /// Parses a time of day as H:MM:SS, optionally with AM or PM.
-pub(crate) fn clock(what: &str, text: &str) -> Result<Millis, RowError> {
+pub fn clock(what: &str, text: &str) -> Result<Millis, RowError> {
     let wrong = || RowError::Unread(format!("{what}: expected H:MM:SS, found `{text}`"));
     let upper = text.to_ascii_uppercase();
     let (time, half) = match (upper.strip_suffix("AM"), upper.strip_suffix("PM")) {
@@ -166,7 +161,7 @@ mod tests {
 
     #[test]
     fn the_decimal_mark_settles_a_number_with_three_decimals() {
-        use crate::table::notation::DecimalMark::{Comma, Point};
+        use crate::notation::DecimalMark::{Comma, Point};
         for (text, mark, ms) in
             [("1.500", Point, 1_500), ("1.500", Comma, 1_500_000), ("1,500", Point, 1_500_000)]
         {

@@ -5,8 +5,8 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{Offset, TimeZone};
 use trunkline_model::vocabulary::Timestamp;
 
-use crate::table::notation::{DateOrder, Notation};
-use crate::table::values::{RowError, billionths, whole};
+use crate::notation::{DateOrder, Notation};
+use crate::values::{RowError, billionths, whole};
 
 /// The serial numbers that spreadsheets give the days from 1954 to 2119.
 const SERIAL_DAYS: std::ops::Range<i128> = 20_000..80_000;
@@ -31,7 +31,7 @@ const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 /// The content of a date or time field.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Moment {
+pub enum Moment {
     /// Unix time, or a date and time with an offset.
     Instant(Timestamp),
     /// A local date and time, with the zone's abbreviation if one is written.
@@ -41,7 +41,7 @@ pub(crate) enum Moment {
 }
 
 /// Reads a date, a time or both.
-pub(crate) fn moment(what: &str, text: &str, notation: Notation) -> Result<Moment, RowError> {
+pub fn moment(what: &str, text: &str, notation: Notation) -> Result<Moment, RowError> {
     if let Ok(it) = text.parse::<jiff::Timestamp>() {
         return Ok(Moment::Instant(Timestamp(it.as_millisecond())));
     }
@@ -74,7 +74,7 @@ pub(crate) fn moment(what: &str, text: &str, notation: Notation) -> Result<Momen
 }
 
 /// A time of an event log, and whether it is an instant. A local time is kept as it is written, as if it were UTC.
-pub(crate) fn event_time(what: &str, text: &str, notation: Notation) -> Result<(Timestamp, bool), RowError> {
+pub fn event_time(what: &str, text: &str, notation: Notation) -> Result<(Timestamp, bool), RowError> {
     if let (..=13, Ok(number)) = (text.len(), text.parse::<u64>()) {
         return Ok((unix_time(i128::from(number) * BILLION), true));
     }
@@ -89,7 +89,7 @@ pub(crate) fn event_time(what: &str, text: &str, notation: Notation) -> Result<(
 }
 
 /// A date without a time. Also reads YYMMDD, with or without the leading zeros that spreadsheets drop.
-pub(crate) fn date(what: &str, text: &str, notation: Notation) -> Result<Date, RowError> {
+pub fn date(what: &str, text: &str, notation: Notation) -> Result<Date, RowError> {
     let wrong = || RowError::Unread(format!("{what}: expected YYMMDD, found `{text}`"));
     let digits = whole(what, text)?;
     if let (3..=6 | 8, Ok(number)) = (digits.len(), digits.parse::<i32>()) {

@@ -11,14 +11,14 @@ use std::path::Path;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use flate2::read::MultiGzDecoder;
 
-use crate::table::fault::Fault;
-use crate::table::{rows, workbook};
+use crate::fault::Fault;
+use crate::{rows, workbook};
 
 /// Maximum unpacked size of a log, in bytes.
 pub const BYTES_MAX: usize = 2_000_000_000;
 
 /// The magic bytes of unsupported file formats, each with advice for the user.
-pub(crate) const OTHER_KINDS: [(&[u8], &str); 4] = [
+pub const OTHER_KINDS: [(&[u8], &str); 4] = [
     (b"BZh", "this is compressed by bzip2: unpack it with `bunzip2` first"),
     (b"\xfd7zXZ\0", "this is compressed by xz: unpack it with `unxz` first"),
     (b"\x28\xb5\x2f\xfd", "this is compressed by zstd: unpack it with `unzstd` first"),
@@ -30,9 +30,9 @@ pub(crate) const OTHER_KINDS: [(&[u8], &str); 4] = [
 pub struct Text {
     /// The file's name, for messages.
     pub name: String,
-    pub(crate) text: String,
+    pub text: String,
     /// One of several sheets of a workbook, which need not all hold calls.
-    pub(crate) has_siblings: bool,
+    pub has_siblings: bool,
 }
 
 /// An encoding by the names that browsers know, `windows-1252` or `shift_jis` for example.
@@ -168,7 +168,7 @@ fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> Result<String, Dec
 }
 
 /// Detects UTF-16 without a byte-order mark: in nearly every pair of bytes one is zero, always on the same side.
-pub(crate) fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
+pub fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
     let pairs = bytes[..bytes.len().min(4_096)].chunks_exact(2);
     let (mut count, mut first, mut second) = (0, 0, 0);
     for pair in pairs {
@@ -184,7 +184,7 @@ pub(crate) fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
 }
 
 /// Normalises line ends to `\n`, and removes the byte-order marks left inside concatenated files.
-pub(crate) fn plain(mut text: String) -> String {
+pub fn plain(mut text: String) -> String {
     if text.contains('\r') {
         text = text.replace("\r\n", "\n").replace('\r', "\n");
     }

@@ -10,9 +10,9 @@ use std::path::Path;
 use calamine::{Data, Reader, SheetType, SheetVisible, Xlsx};
 use encoding_rs::{DecoderResult, Encoding, UTF_8};
 
-use crate::table::rows::{Rows, clean};
-use crate::table::text::{OTHER_KINDS, plain, unmarked_utf16};
-use crate::table::workbook;
+use crate::rows::{Rows, clean};
+use crate::text::{OTHER_KINDS, plain, unmarked_utf16};
+use crate::workbook;
 
 /// The bytes that are read at once.
 const CHUNK_BYTES: usize = 256 * 1024;
@@ -194,7 +194,7 @@ mod tests {
     fn rows_that_cross_chunks_are_those_of_the_whole_text() {
         let text: String = (0..20_000).map(|nth| format!("{nth};Зоя;\"two\nlines\"\n")).collect();
         let whole: Vec<NumberedRow> =
-            crate::table::text::Text::of("", text.as_bytes(), None).unwrap().rows(';').collect();
+            crate::text::Text::of("", text.as_bytes(), None).unwrap().rows(';').collect();
         let windows = text.replace('\n', "\r\n");
         let utf16: Vec<u8> = format!("\u{feff}{windows}").encode_utf16().flat_map(u16::to_le_bytes).collect();
         let code_page = encoding_rs::WINDOWS_1251.encode(&windows).0.into_owned();

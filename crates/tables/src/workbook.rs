@@ -8,12 +8,12 @@ use calamine::{Data, ExcelDateTime, Range, Reader, SheetType, SheetVisible};
 const DURATION_DAYS_MAX: f64 = 366.0;
 
 /// Whether a file begins like a zip archive or an OLE container, as workbooks do.
-pub(crate) fn may_be_workbook(bytes: &[u8]) -> bool {
+pub fn may_be_workbook(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
 }
 
 /// The name and the CSV text of each visible sheet that has content. Line N of the text is row N of the sheet.
-pub(crate) fn sheets(bytes: &[u8]) -> Result<Vec<(String, String)>, String> {
+pub fn sheets(bytes: &[u8]) -> Result<Vec<(String, String)>, String> {
     let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(|_| {
         "this is a zip archive, or a damaged or encrypted workbook: unpack it, or save the table as CSV"
             .to_owned()
@@ -50,7 +50,7 @@ fn csv(cells: &Range<Data>) -> String {
     text
 }
 
-pub(crate) fn field(cell: &Data, timed: bool) -> String {
+pub fn field(cell: &Data, timed: bool) -> String {
     match cell {
         Data::DateTime(it) => date_time(it, timed),
         Data::Float(number) => {

@@ -7,16 +7,16 @@ use std::rc::Rc;
 use unicode_normalization::UnicodeNormalization;
 
 /// One field, without the blanks around it.
-pub(crate) type Field<'a> = Cow<'a, str>;
+pub type Field<'a> = Cow<'a, str>;
 
 /// The supported field separators.
-pub(crate) const SEPARATORS: [char; 4] = ['|', '\t', ';', ','];
+pub const SEPARATORS: [char; 4] = ['|', '\t', ';', ','];
 /// Maximum number of lines in a quoted field.
 const LINES_MAX: usize = 100;
 
 /// The rows of a text that are not empty, with the number of the line on which each begins.
 #[derive(Clone)]
-pub(crate) struct Rows<'a> {
+pub struct Rows<'a> {
     rest: &'a str,
     line: usize,
     separator: char,
@@ -25,22 +25,22 @@ pub(crate) struct Rows<'a> {
 }
 
 impl<'a> Rows<'a> {
-    pub(crate) fn new(text: &'a str, separator: char) -> Self {
+    pub fn new(text: &'a str, separator: char) -> Self {
         Self { rest: text, line: 1, separator, reader: Rc::default() }
     }
 
     /// The same position in the text, with another separator.
-    pub(crate) fn cut_at(&self, separator: char) -> Self {
+    pub fn cut_at(&self, separator: char) -> Self {
         Self { separator, reader: Rc::default(), ..*self }
     }
 
     /// The text that is still to be read, and the number of its first line.
-    pub(crate) fn remainder(&self) -> (&'a str, usize) {
+    pub fn remainder(&self) -> (&'a str, usize) {
         (self.rest, self.line)
     }
 
     /// Skips one line, whatever it contains.
-    pub(crate) fn pass_line(&mut self) -> Option<(usize, &'a str)> {
+    pub fn pass_line(&mut self) -> Option<(usize, &'a str)> {
         if self.rest.is_empty() {
             return None;
         }
@@ -78,7 +78,7 @@ impl<'a> Iterator for Rows<'a> {
 }
 
 /// Trims a field, turns database nulls into empty text, and normalises Unicode.
-pub(crate) fn clean(field: &str) -> Field<'_> {
+pub fn clean(field: &str) -> Field<'_> {
     match field.trim_matches(|it: char| it.is_whitespace() || it == '\0') {
         "\\N" | "NULL" => "".into(),
         other if other.is_ascii() => other.into(),
@@ -124,12 +124,12 @@ fn record<'a>(text: &str, reader: &mut csv_core::Reader) -> Option<Vec<Field<'a>
 }
 
 /// A column's name without what differs between programs: case, blanks and punctuation.
-pub(crate) fn bare(name: &str) -> String {
+pub fn bare(name: &str) -> String {
     name.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
 /// The position of a column that may have one of several names; the first name found counts.
-pub(crate) fn column(row: &[Field<'_>], names: &[&str]) -> Result<Option<usize>, String> {
+pub fn column(row: &[Field<'_>], names: &[&str]) -> Result<Option<usize>, String> {
     let row: Vec<String> = row.iter().map(|name| bare(name)).collect();
     for name in names {
         let wanted = bare(name);
@@ -144,7 +144,7 @@ pub(crate) fn column(row: &[Field<'_>], names: &[&str]) -> Result<Option<usize>,
 }
 
 /// The positions of columns in a header row. `None` if the row has no more than half of the names, and so is not the header.
-pub(crate) fn columns<const N: usize>(
+pub fn columns<const N: usize>(
     row: &[Field<'_>],
     wanted: [&[&str]; N],
 ) -> Option<Result<[usize; N], String>> {
