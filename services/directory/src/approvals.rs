@@ -17,9 +17,9 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::telemetry;
 
-use crate::document::excerpt;
 use crate::owner::State;
 use crate::service::{Api, OwnerRequest, author_of, change, comment_of};
+use trunkline_directory_document::excerpt;
 
 /// How many ended proposals a list has.
 const ENDED_COUNT_MAX: usize = 100;

@@ -22,12 +22,12 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 use trunkline_runtime::telemetry;
 
-use crate::document::{company_of, fields, print};
 use crate::owner::{State, rejected};
 use crate::service::{Api, ApplyRequest, OwnerRequest, author_of, change, comment_of};
 use crate::trial::{TrialCall, try_flow};
 use change_set::{Draft, definitions, restoring};
 use history::History;
+use trunkline_directory_document::{company_of, fields, print};
 
 const EDIT_COUNT_MAX: usize = 20_000;
 const AGENT_COUNT_MAX: usize = 5_000;

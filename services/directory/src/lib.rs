@@ -8,7 +8,6 @@ mod alerts;
 mod approvals;
 mod audit;
 mod configuration;
-pub mod document;
 mod owner;
 mod service;
 mod traffic;

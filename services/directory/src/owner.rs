@@ -21,8 +21,8 @@ use trunkline_runtime::shutdown::Shutdown;
 
 use crate::access::{AccessRequest, link_void, refused};
 use crate::configuration::history::History;
-use crate::document::PlacedProblem;
 use crate::service::{Answer, ApplyRequest, OwnerHandle, OwnerRequest, Planned};
+use trunkline_directory_document::PlacedProblem;
 
 /// The lease and the lane of the directory's one writer.
 const LANE: &str = "directory/0";
@@ -197,7 +197,7 @@ impl Owner<'_> {
         let at = order.command.effective_at.unwrap_or(now).max(now);
         // A document that was printed from a later revision comes from another cluster.
         let known = Some(document.known_revision).filter(|it| *it <= directory.revision()).unwrap_or(0);
-        let mut notices = document.kept_secrets.fill(wanted, directory, at, &self.platform.mint);
+        let mut notices = document.kept_secrets.fill(wanted, directory, at, || self.platform.mint.random());
         notices.extend(wanted.keep(directory, now));
         notices.extend(wanted.keep_portal_changes(directory, at, known, order.forced));
         order.place(&notices)

@@ -29,9 +29,9 @@ use trunkline_runtime::{lease, telemetry};
 use crate::access::{Access, AccessRequest};
 use crate::alerts::AlertApi;
 use crate::audit::{self, AuditDoor, Auditor};
-use crate::document::{Document, PlacedProblem};
 use crate::owner::{self, State};
 use crate::traffic::Sites;
+use trunkline_directory_document::{Document, PlacedProblem};
 
 /// Requests that may wait for the owner; the next is refused as overloaded.
 const ASKS_MAX: usize = 32;

@@ -5,7 +5,7 @@
 
 use std::fmt::{Debug, Write as _};
 
-use trunkline_directory::document::{Part, reference};
+use trunkline_directory_document::{Part, reference};
 
 use crate::settings::{EndpointsSection, ListenSection, ProcessSection};
 

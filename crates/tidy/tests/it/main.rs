@@ -23,6 +23,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("crates/connectors", &["trunkline-https"]),
     ("crates/exports", &["trunkline-buckets", "trunkline-model"]),
     ("crates/https", &[]),
+    ("crates/document", BELOW_RULES),
     ("crates/tables", &["trunkline-model"]),
     ("crates/invoices", &["trunkline-model"]),
     (
@@ -95,6 +96,7 @@ const LAYERS: &[(&str, &[&str])] = &[
         "services/directory",
         &[
             "trunkline-model",
+            "trunkline-directory-document",
             "trunkline-directory-rules",
             "trunkline-media-rules",
             "trunkline-proto",

@@ -11,7 +11,7 @@ use trunkline_proto::directory::v1 as pb;
 
 use super::Snapshot;
 use super::history::{Subject, Transition, subject_of};
-use crate::document::{KeptSecrets, company_of, fields, read_fragment};
+use trunkline_directory_document::{KeptSecrets, company_of, fields, read_fragment};
 
 /// Separates the definition from the field in the path of a problem. A login has dots, so a dot cannot.
 const FIELD_MARK: char = '\t';
@@ -108,7 +108,7 @@ impl Draft {
             }
         }
         remove_sign_ins(&mut wanted, snapshot, at);
-        let mut notices = kept_secrets.fill(&mut wanted, &snapshot.directory, at, &snapshot.mint);
+        let mut notices = kept_secrets.fill(&mut wanted, &snapshot.directory, at, || snapshot.mint.random());
         // A new agent without a password is usual: it has the browser phone.
         notices.retain(|it| {
             field_problem(it)

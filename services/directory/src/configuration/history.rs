@@ -10,8 +10,8 @@ use trunkline_model::kernel::replay;
 use trunkline_model::vocabulary::{ContractId, Timestamp};
 use trunkline_proto::directory::v1 as pb;
 
-use crate::document::{company_of, fields};
 use crate::service::change;
+use trunkline_directory_document::{company_of, fields};
 
 /// The kind and key of a definition. The key of a contract includes the version, as `ctr_aurora/2`.
 pub(crate) type Subject = (DefinitionKind, String);

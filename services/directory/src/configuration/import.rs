@@ -12,9 +12,9 @@ use trunkline_model::facts::{Agent, DirectoryFact, Person};
 use trunkline_model::vocabulary::{AgentId, LEVEL_MAX, SiteId};
 use trunkline_proto::directory::v1 as pb;
 
-use crate::document::{fields, sip_digests};
 use names::{Catalogue, slug};
 use sheet::{FIELDS, Sheet, field_of, folded};
+use trunkline_directory_document::{fields, sip_digests};
 
 /// Labels of a totals row below a table, as [`folded`] normalises them.
 const TOTALS: [&str; 7] = ["total", "grandtotal", "sum", "summe", "gesamt", "итого", "всего"];

@@ -1,6 +1,6 @@
 //! Campaigns and rule sets in a document.
 
-use trunkline_directory::document::Document;
+use trunkline_directory_document::Document;
 use trunkline_directory_rules::{PRESETS, notices, preset};
 
 use crate::common::told;

@@ -3,7 +3,7 @@ use crate::common;
 
 use common::{GOOD, told};
 use expect_test::{Expect, expect};
-use trunkline_directory::document::read_contract;
+use trunkline_directory_document::read_contract;
 use trunkline_directory_rules::{Directory, plan};
 use trunkline_model::facts::{Contract, DirectoryFact, PricedPer};
 use trunkline_model::vocabulary::Timestamp;

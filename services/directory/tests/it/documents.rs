@@ -3,7 +3,7 @@ use crate::common;
 
 use common::{GOOD, problems, told};
 use expect_test::{Expect, expect};
-use trunkline_directory::document::{DOCUMENT_BYTES_MAX, Document};
+use trunkline_directory_document::{DOCUMENT_BYTES_MAX, Document};
 use trunkline_model::facts::WrapUpMode;
 
 /// Replaces the one place where the good document has `from`.
@@ -492,7 +492,7 @@ fn a_day_with_its_own_hours_is_told_with_its_place_when_wrong() {
 /// The default that the reference gives for a key is the one that applies without it.
 #[test]
 fn a_default_that_is_written_down_changes_nothing() {
-    use trunkline_directory::document::{NEEDED, NOTHING, reference};
+    use trunkline_directory_document::{NEEDED, NOTHING, reference};
     let parts = [
         ("operator", "  time_zone: Europe/Berlin\nskills", "  "),
         ("companies[]", "    service_level_threshold: 20s\n", "    "),

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use expect_test::expect;
-use trunkline_directory::document::{Document, print};
+use trunkline_directory_document::{Document, print};
 
 use crate::common::{GOOD, assert_round_trip, read, told};
 
@@ -65,7 +65,7 @@ fn every_key_survives_printing() {
         "audio",
         "cell",
     ];
-    let keys = trunkline_directory::document::reference()
+    let keys = trunkline_directory_document::reference()
         .flat_map(|it| it.keys)
         .map(|it| it.name.trim_start_matches("r#"));
     let missing: Vec<&str> =

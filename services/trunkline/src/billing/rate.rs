@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use trunkline_billing_rules::{Bill, Billable, Month, Usage, UsageKind, bill_contacts};
-use trunkline_directory::document::{Document, PlacedProblem, read_contract};
+use trunkline_directory_document::{Document, PlacedProblem, read_contract};
 use trunkline_directory_rules::problems;
 use trunkline_model::facts::{Calendar, Contract, PricedPer, Tariff};
 use trunkline_model::vocabulary::{CalendarId, ContractId, Millis, Timestamp};

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use tonic::service::interceptor::InterceptedService;
-use trunkline_directory::document::{Document, PlacedProblem};
+use trunkline_directory_document::{Document, PlacedProblem};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_runtime::grpc;

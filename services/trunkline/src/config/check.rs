@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use trunkline_directory::document::{Document, PlacedProblem, decode};
+use trunkline_directory_document::{Document, PlacedProblem, decode};
 use trunkline_directory_rules::{Problem, Sound, notices, problems, sounds};
 use trunkline_media::plane::Library;
 use trunkline_model::vocabulary::Timestamp;

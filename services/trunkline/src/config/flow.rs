@@ -5,8 +5,8 @@ use std::io::{BufRead, IsTerminal, Write};
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use trunkline_directory::document::Document;
 use trunkline_directory::trial::{TrialCall, try_flow};
+use trunkline_directory_document::Document;
 use trunkline_directory_rules::{ApplyRevision, Directory, problems};
 use trunkline_media_rules::shown_as;
 use trunkline_model::kernel::{Decider, replay};

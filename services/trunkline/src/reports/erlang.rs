@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use trunkline_directory::document::{percent, span};
+use trunkline_directory_document::{percent, span};
 use trunkline_directory_rules::{percent_text, span_text};
 use trunkline_model::vocabulary::Millis;
 use trunkline_reporting_rules::{Demand, Goal, Service, StaffingError, blocking, lines_needed, staffing};

@@ -4,10 +4,9 @@
 pub mod portal;
 pub mod world;
 
-use trunkline_directory::document::{Document, PlacedProblem, print};
+use trunkline_directory_document::{Document, PlacedProblem, print};
 use trunkline_directory_rules::{ApplyRevision, Directory, plan};
 use trunkline_model::kernel::{Decider, replay};
-use trunkline_runtime::id_generator::IdGenerator;
 
 use world::NOW;
 
@@ -60,7 +59,7 @@ pub fn assert_round_trip(document: &Document) {
     let directory: Directory = replay(&facts);
     let text = print(&directory.configuration(NOW).unwrap(), 1);
     let mut again = Document::read(&text).unwrap_or_else(|problems| panic!("{problems:?}\n{text}"));
-    assert_eq!(again.kept_secrets.fill(&mut again.wanted, &directory, NOW, &IdGenerator::seeded(1)), []);
+    assert_eq!(again.kept_secrets.fill(&mut again.wanted, &directory, NOW, || 1), []);
     assert_eq!(plan(&directory, &again.wanted, NOW, u32::MAX).map(|it| it.changes), Ok(Vec::new()), "{text}");
     assert_eq!(again.wanted.contracts.len(), document.wanted.contracts.len());
     let wanted = &document.wanted;

@@ -47,7 +47,7 @@ const ARRIVED_AT: &str = "trunkline-arrived-at-ms";
 type NodeLocator = Box<dyn Fn(&NodeId) -> Option<String> + Send + Sync>;
 
 /// A node's end of the relay.
-pub(in crate::sip) struct Relay {
+pub(crate) struct Relay {
     node_id: NodeId,
     key: FlowKey,
     locator: OnceLock<NodeLocator>,

@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::{DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// The exam that certifies agents for the company. [Approvals, exams and trials](configure/approvals.md) describes it.

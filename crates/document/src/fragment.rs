@@ -14,7 +14,7 @@ use super::{parse, schema};
 const NESTED: [&str; 7] = ["queues", "flows", "numbers", "contracts", "scripts", "inboxes", "canned_replies"];
 
 /// A definition that was read.
-pub(crate) struct Fragment {
+pub struct Fragment {
     pub fact: DirectoryFact,
     /// Whether a contract states its effective date.
     pub dated: bool,
@@ -23,7 +23,7 @@ pub(crate) struct Fragment {
 }
 
 /// Reads a definition whose place is `at`, for an operator in the time zone `zone`.
-pub(crate) fn read_fragment(
+pub fn read_fragment(
     kind: DefinitionKind,
     at: &str,
     keys: &Map<String, Value>,

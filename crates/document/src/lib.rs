@@ -32,15 +32,15 @@ use serde_saphyr::{DefaultMessageFormatter, Location, MessageFormatter};
 use trunkline_directory_rules::{DesiredState, Problem};
 
 pub use draft::read_contract;
-pub(crate) use fragment::read_fragment;
+pub use fragment::read_fragment;
 pub use keys::{Key, NEEDED, NOTHING, Part};
 pub use print::print;
-pub(crate) use print::{excerpt, fields};
+pub use print::{excerpt, fields};
 pub use scalars::{percent, span};
 pub use secrets::KeptSecrets;
-pub(crate) use secrets::sip_digests;
+pub use secrets::sip_digests;
 pub use text::decode;
-pub(crate) use trunkline_directory_rules::company_of;
+pub use trunkline_directory_rules::company_of;
 
 /// The largest document accepted, in bytes.
 pub const DOCUMENT_BYTES_MAX: usize = 3 * 1024 * 1024;

@@ -85,21 +85,21 @@ macro_rules! parts {
             $(#[doc = $what])+
             #[derive(serde::Deserialize)]
             #[serde(deny_unknown_fields)]
-            pub(in crate::document) struct $part {
+            pub(crate) struct $part {
                 $(
                     $(#[doc = $meaning])+
-                    #[serde(default = "crate::document::keys::absent")]
+                    #[serde(default = "crate::keys::absent")]
                     pub $key: $type,
                 )+
             }
         )+
 
         /// The reference of these parts.
-        pub(in crate::document) const PARTS: &[crate::document::keys::Part] = &[$(
-            crate::document::keys::Part {
+        pub(crate) const PARTS: &[crate::keys::Part] = &[$(
+            crate::keys::Part {
                 place: $place,
                 meaning: concat!($($what),+),
-                keys: &[$(crate::document::keys::Key {
+                keys: &[$(crate::keys::Key {
                     name: stringify!($key),
                     form: $form,
                     default: $default,

@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::{DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// The questions by which contacts are scored. An evaluation keeps the version that it began with.

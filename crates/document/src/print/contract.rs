@@ -9,7 +9,7 @@ use trunkline_model::vocabulary::{Millis, Money, Timestamp};
 
 use super::tree::{Map, span};
 use super::week;
-use crate::document::scalars;
+use crate::scalars;
 
 pub(super) fn contract(it: &Contract, operator_zone: &str) -> Map {
     let zone = it.tariff.as_deref().map(|it| it.time_zone.as_str()).filter(|it| !it.is_empty());

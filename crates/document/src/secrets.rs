@@ -6,20 +6,19 @@ use md5::Md5;
 use sha2::{Digest, Sha256};
 use trunkline_directory_rules::{DesiredState, Directory, Located, Problem};
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_runtime::id_generator::IdGenerator;
 
 /// The realm of SIP digests (RFC 7616): the operator's telephones know it by this name.
 const SIP_REALM: &str = "trunkline";
 
 /// MD5 and SHA-256 of `user:realm:password`, in hex (RFC 7616 §3.4.2).
-pub(crate) fn sip_digests(sip_user: &str, password: &str) -> (String, String) {
+pub fn sip_digests(sip_user: &str, password: &str) -> (String, String) {
     let secret = format!("{sip_user}:{SIP_REALM}:{password}");
     (hex::encode(Md5::digest(&secret)), hex::encode(Sha256::digest(&secret)))
 }
 
 /// The places of the definitions that say `keep_secret`. They have placeholders until [`KeptSecrets::fill`] has run.
 #[derive(Debug, Clone, Default)]
-pub struct KeptSecrets(pub(crate) BTreeSet<String>);
+pub struct KeptSecrets(pub BTreeSet<String>);
 
 impl KeptSecrets {
     /// Replaces the placeholders by the secrets that are known at `at`, and says where there is none. Such an agent gets a random
@@ -29,7 +28,7 @@ impl KeptSecrets {
         wanted: &mut DesiredState,
         directory: &Directory,
         at: Timestamp,
-        mint: &IdGenerator,
+        random: impl Fn() -> u64,
     ) -> Vec<Problem> {
         let mut notices = Vec::new();
         let mut notice = |path: String, reason: String| notices.push(Problem { path, reason, other: None });
@@ -45,7 +44,7 @@ impl KeptSecrets {
                         wanted.sip_user
                     );
                     notice(format!("{path}.sip_password"), reason);
-                    sip_digests(&wanted.sip_user, &format!("{:016x}{:016x}", mint.random(), mint.random()))
+                    sip_digests(&wanted.sip_user, &format!("{:016x}{:016x}", random(), random()))
                 }
             };
         }

@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::{Alerts, DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// Where contacts wait.

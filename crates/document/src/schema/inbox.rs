@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::{DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// Where customers write to a company. It has one of `web_chat`, `email`, `telegram`, `whatsapp`, `sms` and `api`. Its secrets

@@ -5,8 +5,8 @@ use trunkline_model::facts::{AdherenceRules, BreakRule, Rostering, ShiftTemplate
 use trunkline_model::vocabulary::Millis;
 
 use super::{Lower, unplaced};
-use crate::document::scalars;
-use crate::document::schema::{DocumentSchema, Text, rostering as schema};
+use crate::scalars;
+use crate::schema::{DocumentSchema, Text, rostering as schema};
 
 impl Lower {
     pub(super) fn rostering(&mut self, at: &str, node: Option<&Spanned<schema::Rostering>>) -> Rostering {

@@ -4,15 +4,15 @@ use trunkline_model::facts::{ApprovalScope, Exam, ExamQuestion, Trial};
 use trunkline_model::vocabulary::Millis;
 
 use super::{Lower, unplaced};
-use crate::document::scalars;
-use crate::document::schema::{self, Text};
+use crate::scalars;
+use crate::schema::{self, Text};
 
 const COUNT: &str = "a count: 0 or more";
 const DAY_MS: i64 = 86_400_000;
 
 impl Lower {
     /// Sorted, so that another order is no change.
-    pub(in crate::document) fn approvals(&mut self, at: &str, nodes: &[Text]) -> Vec<ApprovalScope> {
+    pub(crate) fn approvals(&mut self, at: &str, nodes: &[Text]) -> Vec<ApprovalScope> {
         let mut scopes = Vec::new();
         for (index, node) in nodes.iter().enumerate() {
             let key = format!("approvals[{index}]");
@@ -23,7 +23,7 @@ impl Lower {
         scopes
     }
 
-    pub(in crate::document) fn exam(&mut self, at: &str, node: &schema::Exam) -> Box<Exam> {
+    pub(crate) fn exam(&mut self, at: &str, node: &schema::Exam) -> Box<Exam> {
         let (version, pass_mark) = (node.version.as_ref(), node.pass_mark.as_ref());
         Box::new(Exam {
             exam_id: self.id(at, "id", &node.id),
@@ -49,7 +49,7 @@ impl Lower {
         }
     }
 
-    pub(in crate::document) fn trial(&mut self, at: &str, node: &schema::Trial) -> Box<Trial> {
+    pub(crate) fn trial(&mut self, at: &str, node: &schema::Trial) -> Box<Trial> {
         Box::new(Trial {
             trial_id: self.id(at, "id", &node.id),
             first_date: self.text(at, "from", &node.from),

@@ -4,8 +4,8 @@ use trunkline_model::facts::{ClientCentre, Lending, OverflowDirection, StaffGrou
 use trunkline_model::vocabulary::Millis;
 
 use super::{COUNT, Lower, unplaced};
-use crate::document::scalars;
-use crate::document::schema::{self, Text, staffing};
+use crate::scalars;
+use crate::schema::{self, Text, staffing};
 
 impl Lower {
     pub(super) fn staff_groups(&mut self, at: &str, node: &schema::Operator) -> Vec<StaffGroup> {

@@ -1,7 +1,7 @@
 //! The schema of staff groups, lending and overflow to a client's centre.
 
 use super::{DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// Queues that share agents.

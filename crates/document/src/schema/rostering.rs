@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::{DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// What [rosters](use/planner.md) are made of and judged by.

@@ -220,7 +220,7 @@ fn unprintable(character: char) -> bool {
 }
 
 /// JSON that is YAML too.
-pub(in crate::document) fn escaped(json: &str) -> String {
+pub(crate) fn escaped(json: &str) -> String {
     let mut out = String::with_capacity(json.len());
     for character in json.chars() {
         match unprintable(character) {

@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::{DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// An endpoint for the company's events. [Integrations](configure/integrations.md) describes payloads, secrets and retries.

@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::{DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// A version of a contract. An agreed version never changes: a new price is a new version. It has either one price for one

@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::Text;
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// One step of a script. [Scripts](configure/campaigns.md#scripts) has examples.

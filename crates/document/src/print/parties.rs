@@ -4,7 +4,7 @@ use trunkline_directory_rules::percent_text;
 use trunkline_model::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};
 
 use super::tree::Map;
-use crate::document::parties::UNTAXED;
+use crate::parties::UNTAXED;
 
 pub(super) fn seller(it: &Seller) -> Map {
     let account = (it.account != BankAccount::default()).then(|| {

@@ -71,12 +71,12 @@ pub fn print(wanted: &DesiredState, revision: u64) -> String {
 }
 
 /// The keys of one definition, for an operator in this time zone. Empty for a fact that defines nothing.
-pub(crate) fn fields(fact: &DirectoryFact, zone: &str) -> serde_json::Map<String, Value> {
+pub fn fields(fact: &DirectoryFact, zone: &str) -> serde_json::Map<String, Value> {
     definition(fact, zone).unwrap_or_default().json()
 }
 
 /// Some keys of one definition, as a document has them.
-pub(crate) fn excerpt(fact: &DirectoryFact, zone: &str, shown: impl Fn(&str) -> bool) -> String {
+pub fn excerpt(fact: &DirectoryFact, zone: &str, shown: impl Fn(&str) -> bool) -> String {
     let mut out = String::new();
     definition(fact, zone).unwrap_or_default().only(shown).write_yaml(&mut out, 0);
     out

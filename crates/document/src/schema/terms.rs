@@ -1,7 +1,7 @@
 //! The schema of what a company agreed on besides prices: SLA terms, and how long reports keep its contacts.
 
 use super::Text;
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// An agreed term of service, which reports compare with what happened. [Service levels](configure/service-levels.md) explains how.

@@ -3,7 +3,7 @@
 use serde_saphyr::Spanned;
 
 use super::{Destination, DocumentSchema, Text};
-use crate::document::keys::{NEEDED, NOTHING, parts};
+use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
     /// A step of a flow. It has one of the keys from `say` to `lookup`.

@@ -7,8 +7,8 @@ use trunkline_model::facts::quality::{
 use trunkline_model::vocabulary::CompanyId;
 
 use super::{COUNT, Lower, unplaced};
-use crate::document::scalars;
-use crate::document::schema::{self, DocumentSchema, Text, quality};
+use crate::scalars;
+use crate::schema::{self, DocumentSchema, Text, quality};
 
 impl Lower {
     pub(super) fn evaluation_forms(&mut self, at: &str, node: &schema::Company) -> Vec<EvaluationForm> {
