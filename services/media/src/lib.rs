@@ -5,7 +5,7 @@
 //! contact has a task of its own. What the contact does is decided in `trunkline_media_rules`, which has no sockets
 //! and no clock.
 //!
-//! Each folder imports only folders above it in this table; a test in `crates/tidy` holds that.
+//! `wire` and `plane` are in `crates/audio`, and `sip` is `crates/sip`. Each folder imports only folders above it in this table; a test in `crates/tidy` holds that.
 //!
 //! | folder | contents |
 //! |---|---|
@@ -41,13 +41,10 @@ mod failover;
 mod intake;
 mod leg;
 mod node;
-pub mod plane;
 mod recording;
 mod registrar;
 mod service;
-pub mod sip;
 mod webrtc;
-pub mod wire;
 
 pub use crate::node::sites::describe_node;
 pub use config::MediaConfig;
@@ -56,4 +53,6 @@ pub use node::followed_state::{KnownAgents, KnownContacts};
 pub use recording::store::RecordingsConfig;
 pub use service::{Media, run};
 pub use sip::tls::SipTlsConfig;
+pub use trunkline_media_audio::{plane, wire};
+pub use trunkline_media_sip as sip;
 pub use webrtc::config::{BrowserCodec, WebrtcConfig};

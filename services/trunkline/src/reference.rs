@@ -52,10 +52,10 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "gateway.providers" "ProviderConfig" in "../../gateway/src/auth/providers/config.rs"
             = trunkline_gateway::ProviderConfig;
         "media" "MediaConfig" in "../../media/src/config.rs" = trunkline_media::MediaConfig;
-        "media.plane" "PlaneConfig" in "../../media/src/plane/config.rs" = trunkline_media::plane::PlaneConfig;
+        "media.plane" "PlaneConfig" in "../../../crates/audio/src/plane/config.rs" = trunkline_media::plane::PlaneConfig;
         "media.recordings" "RecordingsConfig" in "../../media/src/recording/store.rs"
             = trunkline_media::RecordingsConfig;
-        "media.sip_tls" "SipTlsConfig" in "../../media/src/sip/tls.rs" = trunkline_media::SipTlsConfig;
+        "media.sip_tls" "SipTlsConfig" in "../../../crates/sip/src/tls.rs" = trunkline_media::SipTlsConfig;
         "media.webrtc" "WebrtcConfig" in "../../media/src/webrtc/config.rs" = trunkline_media::WebrtcConfig;
         "reporting" "ReportingConfig" in "../../reporting/src/config.rs" = trunkline_reporting::ReportingConfig;
         "reporting.exports" "ExportsConfig" in "../../reporting/src/exports/config.rs"

@@ -44,7 +44,9 @@ fn used(constant: &str, text: &str) -> bool {
 #[test]
 fn every_name_of_a_metric_a_span_and_an_attribute_is_used() {
     let mut text = String::new();
-    for folder in ["crates/runtime/src", "crates/webhooks/src", "services"] {
+    for folder in
+        ["crates/audio/src", "crates/runtime/src", "crates/sip/src", "crates/webhooks/src", "services"]
+    {
         sources(&root().join(folder), &mut text);
     }
     let names = constants(&fs::read_to_string(root().join("crates/runtime/src/telemetry/names.rs")).unwrap());

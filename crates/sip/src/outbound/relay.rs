@@ -27,11 +27,11 @@ use trunkline_runtime::grpc::channel_given_up_after;
 use trunkline_runtime::tls::Identity;
 
 use super::FlowKey;
-use crate::sip::fields;
-use crate::sip::message::{Message, Method};
-use crate::sip::peer::{HomeNode, Peer, Transport};
-use crate::sip::stack::{ClientTransaction, Respond, Responder, ServerSignal, ServerTransaction, Stack};
-use crate::sip::transactions::local_response;
+use crate::fields;
+use crate::message::{Message, Method};
+use crate::peer::{HomeNode, Peer, Transport};
+use crate::stack::{ClientTransaction, Respond, Responder, ServerSignal, ServerTransaction, Stack};
+use crate::transactions::local_response;
 
 /// How long another node may take to accept a request.
 const ACCEPT_TIME_MAX: Duration = Duration::from_secs(3);

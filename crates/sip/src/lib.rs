@@ -23,5 +23,5 @@ pub mod stack;
 mod tcp;
 pub mod tls;
 mod transactions;
-pub(crate) mod trunks;
+pub mod trunks;
 pub mod validator;

@@ -53,7 +53,7 @@ use trunkline_media_rules::KeyCommand;
 use trunkline_model::vocabulary::Key;
 
 pub use self::config::PlaneConfig;
-pub(crate) use self::dtmf::ToneDetector;
+pub use self::dtmf::ToneDetector;
 pub use self::library::{BEEP, DEFAULT_MUSIC, Library, LibraryError, RINGING, SILENCE};
 pub use self::mixer::Audience;
 pub use self::outbound::new_session_id;

@@ -6,12 +6,12 @@ use md5::{Digest as _, Md5};
 use sha2::Sha256;
 use trunkline_model::facts::Trunk;
 
-use crate::sip::fields::split_list;
-use crate::sip::message::Message;
+use crate::fields::split_list;
+use crate::message::Message;
 
 /// The name and password of an account at a carrier.
 #[derive(Clone)]
-pub(crate) struct Account {
+pub struct Account {
     pub user: String,
     password: String,
 }

@@ -29,7 +29,7 @@ const AMPLITUDE: f32 = 7_000.0;
 
 /// Finds DTMF digits in the audio of one party.
 #[derive(Debug, Default)]
-pub(crate) struct ToneDetector {
+pub struct ToneDetector {
     block: Vec<f32>,
     /// The digit in the last block.
     last: Option<Key>,
@@ -40,7 +40,7 @@ pub(crate) struct ToneDetector {
 
 /// What a packet of audio holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct Detection {
+pub struct Detection {
     /// The digit whose press is recognised in this packet.
     pub pressed: Option<Key>,
     /// Whether a recognised digit sounds in any part of the packet.

@@ -1,20 +1,20 @@
 //! The trunks as this media node sees them: which are reachable, which one takes the next call, and the route to it.
 
-pub(crate) mod account;
+pub mod account;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::facts::Trunk;
 use trunkline_model::vocabulary::TrunkId;
 
-use crate::sip::stack::{Peer, Transport};
+use crate::stack::{Peer, Transport};
 
 /// The URI of a trunk, or of a number there. A `sips:` prefix on the address means TLS, as a `;transport=tls` suffix does. The
 /// URI is `sip:` regardless, because many carriers accept no other.
 ///
 /// The transport is in capitals, as the transaction layer writes it: the answer to a password request must name the URI of the
 /// request (RFC 7616 §3.4.6).
-pub(crate) fn uri_at(user: &str, address: &str) -> String {
+pub fn uri_at(user: &str, address: &str) -> String {
     let at = if user.is_empty() { "" } else { "@" };
     let secured = address.split_at_checked(5).filter(|(scheme, _)| scheme.eq_ignore_ascii_case("sips:"));
     let (host, transport) = match secured {
@@ -27,7 +27,7 @@ pub(crate) fn uri_at(user: &str, address: &str) -> String {
 
 /// The state of a node's trunks.
 #[derive(Default)]
-pub(crate) struct Trunks {
+pub struct Trunks {
     silent: BTreeSet<TrunkId>,
     /// Trunks that refuse the account's registration, with the reason.
     unregistered: BTreeMap<TrunkId, String>,

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use ring::hmac;
 
-use crate::sip::peer::Peer;
+use crate::peer::Peer;
 
 /// A node's secret key for flow tokens.
 pub struct FlowKey(hmac::Key);
@@ -50,7 +50,7 @@ fn signed_text(peer: &Peer) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sip::peer::Transport;
+    use crate::peer::Transport;
 
     #[test]
     fn a_token_is_valid_for_one_flow_of_one_node_also_after_a_restart() {

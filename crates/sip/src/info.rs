@@ -34,7 +34,7 @@ pub fn key_of(request: &Message) -> Option<Key> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sip::message::Method;
+    use crate::message::Method;
 
     #[test]
     fn a_key_is_read_from_what_devices_send() {

@@ -9,9 +9,9 @@ use std::sync::Arc;
 
 use trunkline_model::vocabulary::{AgentId, NodeId};
 
-use crate::sip::fields::{NameAddr, split_list, unescape};
-use crate::sip::message::{Message, Start};
-use crate::sip::peer::{HomeNode, Peer, Transport};
+use crate::fields::{NameAddr, split_list, unescape};
+use crate::message::{Message, Start};
+use crate::peer::{HomeNode, Peer, Transport};
 
 /// Begins the node's parameters in a stored URI.
 const HOME: &str = ";home=";

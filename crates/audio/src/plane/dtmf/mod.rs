@@ -6,4 +6,4 @@ mod tones;
 
 pub(super) use self::events::{EventDetector, FeatureKeyReader};
 pub(super) use self::sender::{DtmfFrame, DtmfSender};
-pub(crate) use self::tones::ToneDetector;
+pub use self::tones::ToneDetector;

@@ -340,8 +340,8 @@ mod tests {
 
     #[test]
     fn a_request_to_a_caller_of_rfc_2543_goes_to_its_address_and_has_no_to_tag() {
-        use crate::sip::dialog::Dialog;
-        use crate::sip::stack::{Peer, Transport};
+        use crate::dialog::Dialog;
+        use crate::stack::{Peer, Transport};
 
         let raw = GOOD.replace("OPTIONS", "INVITE").replace(";tag=1", "");
         let Verdict::Pass(invite) = MessageValidator::default().admit(raw.as_bytes(), source(), Timestamp(0))

@@ -6,10 +6,10 @@
 use trunkline_model::facts::SipDialog;
 
 use super::{Dialog, contact_uri, takes_update};
-use crate::sip::fields::param;
-use crate::sip::message::Message;
-use crate::sip::outbound::{Binding, contact_of};
-use crate::sip::stack::{Peer, Transport};
+use crate::fields::param;
+use crate::message::Message;
+use crate::outbound::{Binding, contact_of};
+use crate::stack::{Peer, Transport};
 
 /// Ends a stored target when the audio is not what the transport suggests: SRTP without TLS, or plain RTP with it.
 const OTHER_PROFILE: &str = ";other-rtp-profile";
@@ -89,7 +89,7 @@ impl Dialog {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sip::message::Method;
+    use crate::message::Method;
 
     #[test]
     fn another_node_s_requests_are_in_the_same_dialog_with_the_next_number() {
