@@ -39,7 +39,8 @@ fn exactly_the_bounded_lists_lack_the_standard_paging_fields() {
             let paged = has(&rpc.input(), "page_size", &Kind::Uint32)
                 && has(&rpc.input(), "page_token", &Kind::String)
                 && has(&rpc.output(), "next_page_token", &Kind::String);
-            if list && !paged {
+            // A stream is read in parts already.
+            if list && !paged && !rpc.is_server_streaming() {
                 unpaged.push(rpc.name().to_owned());
             }
         }

@@ -1,6 +1,6 @@
 //! Folds the logs into the rows.
 //!
-//! The owner folds its own facts when it decides them, and reads them again later, so a fact counts only if it is later than
+//! A file of an earlier release may be ahead of its readers' positions, so a fact counts only if it is later than
 //! its stream's last one. The three logs may be folded in any order.
 
 use std::fmt::Write as _;

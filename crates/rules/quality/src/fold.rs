@@ -6,7 +6,7 @@ use trunkline_model::kernel::rows::{Rows, RowsMut, read, write};
 
 use crate::{contacts, evaluations, figures};
 
-/// Folds a fact of the quality log, unless the rows have it: the owner folds its facts when it decides them.
+/// Folds a fact of the quality log, unless the rows have it: a file of an earlier release may be ahead of its readers' positions.
 pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
     let meta = &recorded.meta;
     if meta.sequence <= last_sequence(rows, &meta.stream) {

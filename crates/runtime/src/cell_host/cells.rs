@@ -22,6 +22,7 @@ use crate::host::placement::Placement;
 use crate::host::projection::ProjectionHost;
 use crate::host::store::{StoreHost, StoreSpec};
 use crate::owners::not_owned;
+use crate::retry::Backoff;
 use crate::shutdown::Shutdown;
 
 /// The pause before a cell's file is opened again after a failure.
@@ -195,7 +196,7 @@ impl<S: CellService> Cells<S> {
                 let reason = error_chain(&error);
                 tracing::error!(service = S::SPEC.name, %cell, reason, "cell is opened again");
                 cells.set(cell, CellState::NotReady(reason));
-                if tokio::time::timeout(REOPEN_AFTER, group.begun()).await.is_ok() {
+                if !Backoff::fixed(REOPEN_AFTER).wait(group.begun()).await {
                     return;
                 }
             }

@@ -46,5 +46,6 @@ impl ServiceContext {
         deadline: Duration,
     ) -> Owners {
         Owners::new(service, kind, configured, Some(self.agent_state.clone()), deadline)
+            .with_log(&self.platform.log)
     }
 }

@@ -23,6 +23,7 @@ use crate::error_chain;
 use crate::event_log::archive::Snapshots;
 use crate::health::Component;
 use crate::platform::Platform;
+use crate::retry::Backoff;
 use crate::shutdown::Shutdown;
 use crate::store::{
     FileCopies, LazyDownload, Schema, StoreError, StoreFile, UploadedCopy, discard_unfinished,
@@ -31,9 +32,7 @@ use crate::store::{
 
 /// The pause after a failed checkpoint.
 const CHECKPOINT_RETRY: Duration = Duration::from_secs(2);
-/// The pause after a failed rebuild. It doubles up to the maximum.
-const REBUILD_RETRY_MIN: Duration = Duration::from_secs(5);
-const REBUILD_RETRY_MAX: Duration = Duration::from_secs(60);
+const REBUILD_BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(5), Duration::from_secs(60));
 /// The longest time between two checks whether a copy is due.
 const COPY_CHECK_EVERY: Duration = Duration::from_secs(5);
 /// The pause after a copy is so many times as long as the copy took.
@@ -266,14 +265,13 @@ impl<T: StoreService> HostedStore<T> {
     async fn rebuild(&self, path: &Path) {
         let signal = self.service.file().rebuild().clone();
         signal.requested().await;
-        let (name, progress, mut pause) = (T::Schema::NAME, &self.spec.rebuild_health, REBUILD_RETRY_MIN);
+        let (name, progress, mut backoff) = (T::Schema::NAME, &self.spec.rebuild_health, REBUILD_BACKOFF);
         tracing::info!("{name} is built anew; the old one answers until then");
         while let Err(error) = self.service.rebuild(path, progress).await {
             let reason = error_chain(&error);
             tracing::warn!(reason, "{name} could not be built anew; the old one goes on answering");
             progress.ready_with(format!("could not be built anew: {reason}"));
-            tokio::time::sleep(pause).await;
-            pause = REBUILD_RETRY_MAX.min(pause * 2);
+            tokio::time::sleep(backoff.next_pause()).await;
         }
     }
 

@@ -1,7 +1,7 @@
 //! Folds the logs into the rows.
 //!
-//! The owner folds its own facts when it decides them, ahead of its readers' positions. After a restart it reads them again, so
-//! a fact counts only if it is later than its stream's last one.
+//! The host passes each record once. A file of an earlier release may be ahead of its readers' positions, so a
+//! fact counts only if it is later than its stream's last one.
 
 mod contacts;
 mod threads;
