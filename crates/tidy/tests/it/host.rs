@@ -1,0 +1,27 @@
+//! The services on the host have no writer, lease, follower or store of their own.
+
+use crate::{code, named, none};
+
+const HOSTED: [&str; 4] = ["channels", "dialler", "quality", "workforce"];
+const OF_THE_HOST: [&str; 7] =
+    ["FactWriter", "LaneWriter", "host::owner::hold", "Placement", "Sources", "StoreHost", "redb::"];
+
+#[test]
+fn a_hosted_service_does_not_go_around_the_host() {
+    let (mut findings, mut file_count) = (Vec::new(), 0);
+    for (path, text) in named(&["rs"]) {
+        if HOSTED.iter().any(|it| path.starts_with(&format!("services/{it}/src/")))
+            && !path.contains("/tests")
+        {
+            file_count += 1;
+            for (at, line) in code(&text) {
+                let used = OF_THE_HOST.iter().filter(|it| line.contains(**it));
+                findings.extend(
+                    used.map(|it| format!("{path}:{at}: {it} is the job of trunkline_runtime::cell_host")),
+                );
+            }
+        }
+    }
+    assert!(file_count > HOSTED.len(), "the services have moved");
+    none(findings);
+}
