@@ -72,9 +72,11 @@ const LAYERS: &[(&str, &[&str])] = &[
         &["trunkline-buckets", "trunkline-model", "trunkline-directory-rules", "trunkline-proto"],
     ),
     ("services/agent-state", BELOW_SERVICES),
+    // The tests of billing and reporting compare their stores with the recount of the invariants.
     (
         "services/billing",
         &[
+            "trunkline-invariants",
             "trunkline-model",
             "trunkline-directory-rules",
             "trunkline-exports",
@@ -133,6 +135,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "services/reporting",
         &[
+            "trunkline-invariants",
             "trunkline-workforce-rules",
             "trunkline-model",
             "trunkline-directory-rules",

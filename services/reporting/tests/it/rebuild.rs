@@ -14,7 +14,7 @@ use trunkline_proto::convert::WireFact;
 use trunkline_proto::reporting::v1::report_store_service_client::ReportStoreServiceClient;
 use trunkline_proto::reporting::v1::{GetReportRequest, ListContactsRequest, RebuildReportStoreRequest};
 use trunkline_reporting::{STORE_FILE, summary_of_file};
-use trunkline_runtime::event_log::archive::{Archive, Folder};
+use trunkline_runtime::event_log::archive::{Archive, Folder, Mirror};
 use trunkline_runtime::event_log::{ReadFrom, SharedLog, WholeLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::grpc;
@@ -157,7 +157,7 @@ async fn differences(log: &SharedLog, stored: &StoreSummary) -> Vec<(String, u64
 async fn doubled_rows_differ_from_the_logs_and_a_rebuild_replaces_the_store_and_its_copies() {
     let dir = tempfile::tempdir().unwrap();
     let (dir, store) = (dir.path(), dir.path().join(STORE_FILE));
-    let archive = Archive::new(Arc::new(Folder::new(dir)), "test");
+    let archive = Mirror::new(Archive::new(Arc::new(Folder::new(dir)), "test"), dir.join("mirror")).archive();
     let log: SharedLog = Arc::new(WholeLog::new(open_log(dir), archive));
     let mut scribes = LogWriters::open(&log).await;
     let mut running = Running::start(&log, dir, 50).await;

@@ -29,10 +29,10 @@ impl Snapshots {
         self.0.place.replace(&self.path(name), content).await
     }
 
-    /// Deletes everything in a folder.
+    /// Deletes the files in a folder.
     pub(crate) async fn remove_folder(&self, name: &str) -> Result<(), PlaceError> {
         let folder = self.path(name);
-        for file in self.0.place.walk(&folder).await?.keys() {
+        for file in self.0.place.list(&folder).await? {
             match self.0.place.remove(&format!("{folder}/{file}")).await {
                 Ok(()) | Err(PlaceError::Missing) => {}
                 Err(error) => return Err(error),
