@@ -61,7 +61,7 @@ need_asterisk() {
 # The last command of every bench is an `exec`, so its exit code is that of ./dev.
 bench() {
     (($#)) || misused
-    local name=$1 data=${TRUNKLINE_DATA:-../shared/data} brokers calls release
+    local name=$1 data=${TRUNKLINE_DATA:-../shared/data} brokers calls release wrapper=()
     release=$(target)/release
     shift
     case $name in
@@ -80,6 +80,10 @@ bench() {
         export TOKIO_WORKER_THREADS=${TOKIO_WORKER_THREADS:-1} ;;
     asterisk)
         need_calls
+        need_command ip iproute2
+        # Asterisk's DNS resolver binds every address, so the bench gets a network that has only loopback.
+        wrapper=(unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' -)
+        "${wrapper[@]}" true || stop "could not make a network namespace for Asterisk; see above"
         need_asterisk
         set -- --root "$asterisk" "$@" ;;
     raft) need_etcd ;;
@@ -103,6 +107,6 @@ bench() {
     case $name in
     floor) exec services/gateway/web/check --bench "$release/trunkline" ;;
     routing) exec "$release/trunkline-bench-routing" "$@" ;;
-    *) exec "$release/trunkline-bench" --dir "$(target)/bench-$name" "$name" "$@" ;;
+    *) exec "${wrapper[@]}" "$release/trunkline-bench" --dir "$(target)/bench-$name" "$name" "$@" ;;
     esac
 }

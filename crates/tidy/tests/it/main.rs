@@ -7,6 +7,7 @@ mod folders;
 mod host;
 mod links;
 mod timers;
+mod unused;
 
 use std::collections::BTreeSet;
 use std::fs;

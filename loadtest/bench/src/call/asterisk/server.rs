@@ -11,11 +11,11 @@ use trunkline_rig::{Failure, Ports, until};
 
 use crate::call::cast::{DIALLED, MUSIC};
 
-/// What a queued call needs. None of them listens on another socket than those of SIP and RTP.
+/// What a queued call needs. Without an authenticator, Asterisk would log a warning for each request.
 const MODULES: &str = "pbx_config res_sorcery_astdb res_sorcery_config res_sorcery_memory res_timing_timerfd res_rtp_asterisk \
     res_musiconhold res_pjproject res_pjsip res_pjsip_session res_pjsip_pubsub res_pjsip_sdp_rtp res_pjsip_caller_id \
     res_pjsip_authenticator_digest res_pjsip_endpoint_identifier_ip chan_pjsip codec_ulaw format_wav \
-    bridge_simple bridge_native_rtp";
+    bridge_simple bridge_native_rtp app_queue";
 
 /// Ends when it is dropped.
 pub(super) struct Asterisk {
@@ -36,6 +36,12 @@ impl Asterisk {
         let root = root
             .canonicalize()
             .map_err(|error| Failure::new(format!("no Asterisk in {}: {error}", root.display())))?;
+        // No setting confines the sockets of its DNS resolver to loopback. The first line of the routing table is a heading.
+        if fs::read_to_string("/proc/net/route")?.lines().count() > 1 {
+            return Err(Failure::new(
+                "Asterisk needs a network namespace with only loopback; ./dev bench asterisk makes one",
+            ));
+        }
         let ports = Ports::take()?;
         let sip = format!("127.0.0.1:{}", ports.port(0));
         for (name, text) in configuration(&root, dir, &sip, phones, agent_count) {
