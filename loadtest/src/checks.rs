@@ -24,7 +24,6 @@ const TALK_OFF_MS_MAX: i64 = 20;
 /// One promise, with its expected and actual value.
 #[derive(Debug, Clone, Serialize)]
 pub struct Check {
-    /// The promise, as a sentence.
     pub name: String,
     /// The value from the recount.
     pub expected: String,
@@ -55,7 +54,6 @@ impl Check {
 /// Everything the checks look at.
 #[derive(Debug)]
 pub struct Findings<'a> {
-    /// What was planned.
     pub plan: &'a Plan,
     /// The results from sipp and the audio probes.
     pub evidence: &'a Evidence,
@@ -336,7 +334,6 @@ impl<'a> Findings<'a> {
     }
 }
 
-/// The ids of the demo's companies.
 pub fn company_ids() -> impl Iterator<Item = &'static str> {
     COMPANIES.iter().map(|company| company.id)
 }

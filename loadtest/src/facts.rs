@@ -15,7 +15,6 @@ use trunkline_runtime::facts::FactReader;
 /// One contact, folded from its facts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Contact {
-    /// Its id.
     pub contact_id: String,
     /// The company it called; empty for an unknown number.
     pub company_id: String,
@@ -23,7 +22,6 @@ pub struct Contact {
     pub sip_call_id: String,
     /// Unix time of arrival, in ms.
     pub arrived_at: i64,
-    /// Queue visits begun.
     pub visit_count: usize,
     /// The agent that served it last.
     pub agent_id: String,
@@ -39,15 +37,11 @@ pub struct Contact {
     pub declined_count: usize,
     /// Offers that rang out.
     pub unanswered_count: usize,
-    /// Offers withdrawn.
     pub withdrawn_count: usize,
-    /// Offers that failed otherwise.
     pub failed_count: usize,
     /// How often it ended; must be once.
     pub ended_count: usize,
-    /// How it ended.
     pub cause: String,
-    /// The side that ended it.
     pub ended_by: String,
     /// The final SIP status, when it was never answered.
     pub sip_status: u16,
@@ -55,10 +49,8 @@ pub struct Contact {
     pub rtp: (u64, u64),
 }
 
-/// A session of an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
-    /// The agent.
     pub agent_id: String,
     /// Unix time of sign-in, in ms.
     pub from: i64,
@@ -69,9 +61,7 @@ pub struct Session {
 /// An agent's work on one contact, from the accepted reservation on.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Engagement {
-    /// The agent.
     pub agent_id: String,
-    /// The company it is for.
     pub company_id: String,
     /// Unix time of the acceptance, in ms.
     pub accepted_at: i64,

@@ -43,7 +43,6 @@ pub struct Floor {
     media_epoch: u64,
 }
 
-/// One offer to one agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Offer {
     /// The agent's number.

@@ -33,7 +33,6 @@ const SWITCHBOARDS: [(&str, &str, [&str; 2]); 3] = [
 /// What Borealis' carrier charged that month, in millionths of a dollar, and the rate in billionths.
 const CARRIER: (&str, i64, &str, i64) = ("412.00 USD", 412_000_000, "0.9137", 913_700_000);
 
-/// A call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct PastCall {
     /// Unix time at which it came, in seconds.
@@ -44,10 +43,8 @@ pub struct PastCall {
     pub talked: i64,
 }
 
-/// The calls of a company.
 #[derive(Debug, Clone)]
 pub struct PastMonth {
-    /// The company.
     pub company: &'static str,
     queue: &'static str,
     agents: [&'static str; 2],
@@ -148,7 +145,6 @@ impl PastMonth {
         log
     }
 
-    /// The shift in which a call is answered.
     fn shift_of(&self, call: &PastCall) -> usize {
         let [_, late] = &self.shifts;
         usize::from(late.iter().any(|(from, to)| (*from..*to).contains(&(call.at + call.waited))))

@@ -9,16 +9,13 @@ use crate::plan::{Intent, Plan};
 /// How much later than a phone's 486 a caller's BYE may be sent and still arrive first: the reordering of datagrams on loopback.
 const CROSSING_US: i64 = 5_000;
 
-/// The logs of one caller.
 #[derive(Debug, Clone, Default)]
 pub struct CallerLog {
     /// sipp's exit code.
     pub code: i32,
-    /// What it sent and received.
     pub messages: Vec<Message>,
 }
 
-/// The logs of one agent's phone.
 #[derive(Debug, Clone, Default)]
 pub struct AgentLog {
     /// sipp's exit code.
@@ -29,7 +26,6 @@ pub struct AgentLog {
     pub callers: BTreeMap<String, String>,
 }
 
-/// One call to an agent's phone.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AgentCall {
     /// Which agent, as in the plan.
@@ -42,7 +38,6 @@ pub struct AgentCall {
     pub acked_us: Option<i64>,
     /// When the first BYE was sent or came, in µs.
     pub bye_us: Option<i64>,
-    /// Whether the phone sent that BYE.
     pub bye_sent: bool,
     /// The status it refused with, 486, or 487 after CANCEL, and when it first sent that, in µs.
     pub refused: Option<(u16, i64)>,
@@ -53,7 +48,6 @@ pub struct AgentCall {
 pub struct Recounted {
     /// The cause the contact record should have.
     pub cause: &'static str,
-    /// The side that ended it.
     pub ended_by: &'static str,
     /// The final status of the INVITE.
     pub status: u16,
@@ -65,12 +59,10 @@ pub struct Recounted {
     pub queued: bool,
 }
 
-/// All of it.
 #[derive(Debug, Clone, Default)]
 pub struct Recount {
     /// By the plan's order; `None` when sipp's log does not make sense.
     pub calls: Vec<Option<Recounted>>,
-    /// Calls to agents' phones.
     pub agent_calls: Vec<AgentCall>,
 }
 

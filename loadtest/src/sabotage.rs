@@ -11,7 +11,6 @@ use trunkline_runtime::event_log::kafka::{TopicShape, create};
 use trunkline_runtime::event_log::settings::log_settings;
 use trunkline_runtime::event_log::{AppendTicket, EventLog, KafkaLog, ReadFrom, Record};
 
-/// The topics of the sabotaged logs.
 const PREFIX: &str = "sabotaged.";
 /// Maximum number of records in flight.
 const UNDER_WAY_MAX: usize = 512;

@@ -21,31 +21,24 @@ use crate::withheld::{RunQueueWaits, StallMonitor};
 /// The window within which lost CPU time counts as one stall, in ms.
 const STANDSTILL_MS: i64 = 200;
 
-/// The options of a run.
 #[derive(Debug, Clone)]
 pub struct Options {
     /// The `trunkline` program.
     pub program: PathBuf,
     /// Where the cluster's data and sipp's logs go; emptied first.
     pub dir: PathBuf,
-    /// The document to apply.
     pub document: PathBuf,
-    /// Where the prompts are.
     pub prompt_dir: PathBuf,
     /// Decides what callers and agents do, and when.
     pub seed: u64,
-    /// How many calls.
     pub call_count: usize,
-    /// The processes of the cluster.
     pub shape: Shape,
 }
 
 /// A run that has a cluster with signed-in agents.
 #[derive(Debug)]
 pub struct Stage {
-    /// The plan.
     pub plan: Plan,
-    /// The cluster.
     pub cluster: ClusterGuard,
     /// The operator's view.
     pub operator: Rest,

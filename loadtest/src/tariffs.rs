@@ -19,7 +19,6 @@ pub type Piece = (i64, i64);
 /// The month's charges of a company for its work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Charges {
-    /// Time that is charged, in ms.
     pub charged_ms: i64,
     /// All lines, before VAT.
     pub total_micros: i64,

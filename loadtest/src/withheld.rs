@@ -70,7 +70,6 @@ impl Look {
 }
 
 impl StallMonitor {
-    /// Starts sampling.
     pub fn watch() -> Self {
         let late = Lateness::watch();
         let looks = Arc::new(Mutex::new(vec![Look::now(&late)]));

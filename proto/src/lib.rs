@@ -6,14 +6,7 @@ pub mod convert;
 pub mod prose;
 pub mod rpc;
 
-#[allow(
-    missing_docs,
-    dead_code,
-    unused_imports,
-    clippy::all,
-    clippy::pedantic,
-    reason = "generated from the schemas"
-)]
+#[allow(dead_code, unused_imports, clippy::all, clippy::pedantic, reason = "generated from the schemas")]
 mod generated {
     include!(concat!(env!("OUT_DIR"), "/trunkline.rs"));
 }

@@ -22,11 +22,8 @@ pub const CONFIGURATION_COUNT_MAX: usize = 2_000_000;
 pub trait Model {
     /// The key that partitions the state into independent parts.
     type Key: Ord + Clone + Display;
-    /// The state of one key.
     type State: Clone + Eq + Hash + Debug;
-    /// A request.
     type Call: Debug;
-    /// A reply.
     type Reply: Debug;
 
     /// The state of a key before any request.
@@ -45,7 +42,6 @@ pub trait Model {
     fn expected(state: &Self::State, client: u32, call: &Self::Call) -> String;
 }
 
-/// An operation on a model.
 pub type OperationOf<M> = Operation<<M as Model>::Key, <M as Model>::Call, <M as Model>::Reply>;
 
 /// The result of checking a history.
@@ -60,7 +56,6 @@ pub enum Verdict {
     Violation(Box<UnplacedOperation>),
     /// The search of a key reached its limit. This is not a pass.
     Unknown {
-        /// Which key.
         key: String,
         /// Configurations visited there.
         visited: usize,

@@ -23,7 +23,6 @@ const ASKED_COUNT_MAX: u32 = 3;
 const TOKENS_AT_INDEX: u64 = 1024;
 /// The requested time to live of leases, in ms: the maximum.
 pub const TTL_MS: i64 = 300_000;
-/// The media node of all offers.
 pub const NODE: &str = "nod_linear-media";
 /// The queue and the company of all offers.
 pub const QUEUE: &str = "que_linear";
@@ -37,7 +36,6 @@ pub struct Names {
 }
 
 impl Names {
-    /// An agent.
     pub fn agent(self, number: u32) -> String {
         format!("agt_l{}-{number}", self.history)
     }
@@ -65,13 +63,9 @@ impl Names {
 /// The configuration that all clients of a history share.
 #[derive(Debug, Clone)]
 pub struct ClientConfig {
-    /// Names.
     pub names: Names,
-    /// How many agents there are.
     pub agents: u32,
-    /// The epoch of the lease of the routing partition.
     pub routing_epoch: u64,
-    /// The epoch of the lease of the media node.
     pub media_epoch: u64,
     /// When all offers expire, as Unix time: after the end of the history.
     pub expires_at_ms: i64,
@@ -79,7 +73,6 @@ pub struct ClientConfig {
     pub began: Instant,
 }
 
-/// A client with connections of its own.
 pub struct Client {
     number: u32,
     setting: ClientConfig,
@@ -89,7 +82,6 @@ pub struct Client {
     voters: Vec<AgentStateClient>,
 }
 
-/// How an operation is sent.
 #[derive(Debug, Clone, Copy)]
 pub struct SendMode {
     /// The voter to try first; the last known leader if `None`.
@@ -98,7 +90,6 @@ pub struct SendMode {
     pub insists: bool,
 }
 
-/// Why there is no answer.
 enum NoAnswerCause {
     /// The command may have taken effect.
     Undecided,

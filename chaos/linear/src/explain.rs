@@ -12,13 +12,11 @@ const SHOWN_COUNT_MAX: usize = 10;
 /// valid order, such as `placed`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnplacedOperation {
-    /// The key.
     pub key: String,
     /// The history index of the operation that fits in no order.
     pub misfit: usize,
     /// The longest linearizable part of the history, as history indexes in linearization order.
     pub placed: Vec<usize>,
-    /// The state after those operations.
     pub state: String,
     lines: Vec<String>,
 }

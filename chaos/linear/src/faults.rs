@@ -7,14 +7,12 @@ use trunkline_rig::{Cluster, Failure, Process, until};
 
 use crate::rng::Rng;
 
-/// The number of voters.
 pub const VOTER_COUNT: usize = 3;
 /// How long a voter that was killed stays away.
 const AWAY: Duration = Duration::from_millis(500);
 /// How long a voter is paused: longer than an election takes.
 const PAUSED: Duration = Duration::from_secs(2);
 
-/// One fault and its repair.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
     /// kill -9 the leader, and start it again.
@@ -49,7 +47,6 @@ impl Fault {
         Self::KillAll,
     ];
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::KillLeader => "kill-leader",

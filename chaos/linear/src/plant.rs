@@ -7,7 +7,6 @@ use std::str::FromStr;
 use crate::history::OperationResult;
 use crate::model::{AgentCall, Call, Key, LeaseCall, Op, Reply};
 
-/// The fault to plant in a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PlantedFault {
     /// A read shows a session whose end had been acknowledged before.
@@ -19,10 +18,8 @@ pub enum PlantedFault {
 }
 
 impl PlantedFault {
-    /// All of them.
     pub const ALL: [Self; 3] = [Self::StaleRead, Self::LostWrite, Self::DoubleGrant];
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::StaleRead => "stale-read",

@@ -27,10 +27,8 @@ const FEATURE_LEVEL: u32 = 3;
 /// How long wrap-up lasts unless it is finished, in ms: a year.
 const WRAP_UP_MS: i64 = 365 * 24 * 3600 * 1000;
 
-/// The parameters of a history.
 #[derive(Debug, Clone, Copy)]
 pub struct Shape {
-    /// Clients and keys.
     pub width: Width,
     /// How many operations: a read of all agents is one.
     pub operations: u64,
@@ -38,7 +36,6 @@ pub struct Shape {
     pub seed: u64,
 }
 
-/// A history with its metadata.
 #[derive(Debug)]
 pub struct Recorded {
     /// The clients' operations, unordered.
@@ -47,7 +44,6 @@ pub struct Recorded {
     pub operations: u64,
     /// The faults injected meanwhile.
     pub faults: Vec<&'static str>,
-    /// How long it took.
     pub lasted: Duration,
 }
 

@@ -22,10 +22,8 @@ const ANSWERED_PERCENT_MIN: u64 = 80;
 const SETTINGS: &[&str] =
     &["agent_state.snapshot_every=500", "agent_state.log_keep=300", "agent_state.wal_segment_bytes=131072"];
 
-/// The parameters of a test suite.
 #[derive(Debug, Clone)]
 pub struct Suite {
-    /// How many histories.
     pub histories: u32,
     /// The parameters of each history.
     pub shape: Shape,
@@ -40,9 +38,7 @@ pub struct Suite {
 /// The result of checking one history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Judgement {
-    /// The history is linearizable.
     Passed {
-        /// Configurations the checker visited.
         visited: usize,
     },
     /// The history is not linearizable; holds the explanation.

@@ -9,11 +9,8 @@ use crate::rng::Rng;
 /// The number of clients and keys in a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Width {
-    /// Clients at once.
     pub clients: u32,
-    /// Agents they share.
     pub agents: u32,
-    /// Leases they share.
     pub leases: u32,
 }
 
@@ -47,7 +44,6 @@ type Offers = Vec<(Mark, Option<u64>)>;
 const OFFER_COUNT_MAX: usize = 4;
 
 impl Board {
-    /// An empty board for this many agents.
     pub fn new(agents: u32) -> Self {
         Self(Mutex::new(vec![Offers::new(); agents as usize]))
     }
@@ -69,7 +65,6 @@ impl Board {
 }
 
 impl Workload {
-    /// The workload of one client.
     pub fn new(client: u32, width: Width, seed: u64) -> Self {
         let rng = crate::rng::stream(seed, 1 + u64::from(client));
         Self { client, width, rng, marks: 0, epochs: vec![Vec::new(); width.leases as usize] }
@@ -152,7 +147,6 @@ impl Workload {
         }
     }
 
-    /// Records a reply.
     pub fn heard(&mut self, key: Key, call: Call, reply: &Reply, board: &Board) {
         match (key, call, reply) {
             (Key::Lease(lease), Call::Lease(LeaseCall::Acquire), Reply::Epoch(epoch)) => {

@@ -13,9 +13,7 @@ use trunkline_rig::{Failure, Process, Shape, unix_ms, until};
 
 use crate::taking_over::Outcome;
 
-/// The name of the round.
 pub const NAME: &str = "break-a-campaign";
-/// A description of the round.
 pub const WHAT: &str =
     "kill -9 the dialler, a media node, a trunk and the Raft leader during a predictive campaign";
 

@@ -27,16 +27,11 @@ const AN_HOUR_AHEAD: &str = "process.clock_offset_ms=3600000";
 /// How long a clock stays wrong.
 const WRONG: Duration = Duration::from_secs(8);
 
-/// One kind of round.
 pub struct Fault {
-    /// Its name.
     pub name: &'static str,
-    /// A description of the fault.
     pub what: &'static str,
     pub length: Length,
-    /// The target processes.
     pub whom: FaultTarget,
-    /// The action applied to them.
     pub deed: FaultAction,
 }
 
@@ -49,11 +44,8 @@ pub enum FaultTarget {
     Media,
     /// The routing process that owns the cell.
     RoutingOwner,
-    /// The routing standby.
     RoutingStandby,
-    /// The voter that leads.
     Leader,
-    /// A voter that follows.
     Follower,
     /// The only process of a service.
     Only(&'static str),
@@ -63,16 +55,13 @@ pub enum FaultTarget {
     Everybody,
     /// The broker that leads the contacts log.
     BrokerLeader,
-    /// Every broker.
     AllBrokers,
     /// Everything at the first of two sites with calls: a media node, an owner of routing, two of five voters, a broker.
     Site,
 }
 
-/// The action of a fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FaultAction {
-    /// Nothing.
     Nothing,
     /// kill -9; started again after a while.
     Kill,
@@ -130,16 +119,12 @@ faults!(
     "forget-agent-state-follower", "a voter loses its databases and snapshots", Long, FaultTarget::Follower, FaultAction::Forget;
 );
 
-/// A process that was hit.
 pub enum Victim<'a> {
-    /// A Trunkline process.
     Process(&'a Process),
-    /// A broker.
     Broker(&'a Broker),
 }
 
 impl Victim<'_> {
-    /// Its name within the cluster.
     pub fn name(&self) -> &str {
         match self {
             Self::Process(process) => &process.name,
@@ -262,7 +247,6 @@ impl Fault {
         self.whom == FaultTarget::Site
     }
 
-    /// How long it lasts.
     pub fn lasts(&self) -> Duration {
         if self.needs_sites() { SITE_AWAY } else { self.deed.lasts() }
     }

@@ -56,7 +56,6 @@ pub struct RoundRecord {
 /// that it could not harm, and how often the round was repeated.
 pub const HEAD: &str = "round                        seconds  calls     up  silence ms repeats  verdict";
 
-/// The result of a round.
 pub struct Outcome {
     told: RoundRecord,
     seconds: u64,
@@ -68,7 +67,6 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// One line of JSON.
     pub fn json(&self) -> Value {
         let failed: Vec<_> =
             self.failed.iter().map(|(promise, found)| json!({"promise": promise, "found": found})).collect();

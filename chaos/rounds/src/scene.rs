@@ -42,7 +42,6 @@ const SETTLED_WITHIN: Duration = Duration::from_secs(60);
 
 /// A running cluster with agents at work.
 pub struct Scene {
-    /// Its processes.
     pub cluster: ClusterGuard,
     /// The command line, on the cluster's directory.
     pub trunkline: Trunkline,

@@ -16,10 +16,8 @@ use crate::scene::Scene;
 const STAY_MS_MIN: u64 = 13_000;
 const STAY_MS_MORE: u64 = 8_000;
 
-/// One call as its caller recorded it.
 #[derive(Debug, Clone)]
 pub struct Call {
-    /// What its Call-ID begins with.
     pub call_id_prefix: String,
     /// Which media node it went to, from 0.
     pub node: usize,
@@ -38,7 +36,6 @@ pub struct Call {
 }
 
 impl Call {
-    /// The final status of the INVITE.
     pub fn final_status(&self) -> Option<u16> {
         let finals = self.messages.iter().filter(|it| it.method == "INVITE" && !it.sent);
         finals.filter_map(|it| it.status).find(|status| *status >= 200)

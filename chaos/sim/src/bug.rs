@@ -31,7 +31,6 @@ pub enum Bug {
     AdvanceBeforePublish,
     /// A fact's time of occurrence is set to the time of publishing.
     StampAtPublishing,
-    /// A lease never lapses.
     LeaseNeverLapses,
     /// What is published is never recorded, so the outbox only grows.
     NeverAdvance,
@@ -105,7 +104,6 @@ impl Bug {
         format!("{self:?}")
     }
 
-    /// The bug of that name.
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|bug| bug.name() == name)
     }

@@ -35,12 +35,10 @@ use crate::voter::SAMPLE_EVERY;
 use crate::voter::disk::Payload;
 use crate::voter::replica::Replica;
 
-/// A broken promise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Violation {
     /// The name of the invariant's file.
     pub invariant: &'static str,
-    /// What is wrong.
     pub message: String,
 }
 
@@ -66,7 +64,6 @@ pub(crate) struct Checker {
 struct Watch {
     issued: BTreeMap<CommandId, Action>,
     applied: BTreeSet<CommandId>,
-    /// The outbox key of the next fact.
     next_fact: Option<OutboxKey>,
     one_effect: OneEffect,
     one_reservation: OneReservation,
@@ -99,7 +96,6 @@ impl Checker {
         &self.reference.members
     }
 
-    /// The index of the last committed entry.
     pub(crate) fn last_index(&self) -> u64 {
         self.reference.applied.0
     }
@@ -270,7 +266,6 @@ impl Watch {
     }
 }
 
-/// Counts the outcome of a command.
 fn count(it: &Committed<'_>, tally: &mut Tally) {
     tally.one("commands applied");
     if it.repeated {
@@ -305,7 +300,6 @@ fn count(it: &Committed<'_>, tally: &mut Tally) {
     }
 }
 
-/// Counts the outcomes of contacts and offers.
 fn count_contacts(history: &History, tally: &mut Tally) {
     let mut called = BTreeSet::new();
     for seen in history.contact_facts() {

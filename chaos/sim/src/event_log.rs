@@ -9,7 +9,6 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use crate::message::StoredRecord;
 
-/// The partitions.
 #[derive(Debug, Default)]
 pub(crate) struct EventLog(BTreeMap<(LogName, Cell), Vec<StoredRecord>>);
 
@@ -20,7 +19,6 @@ impl EventLog {
         Position(partition.len() as u64 - 1)
     }
 
-    /// Everything in a partition.
     pub(crate) fn records(&self, log: LogName, cell: Cell) -> &[StoredRecord] {
         self.0.get(&(log, cell)).map_or(&[], Vec::as_slice)
     }

@@ -13,7 +13,6 @@ use crate::world::{Event, World, node};
 
 const HOUR: i64 = 3_600_000;
 
-/// One fault.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Fault {
     CrashVoter,
@@ -52,7 +51,6 @@ pub(crate) enum Fault {
     NodeHearsLate,
 }
 
-/// A fault that is healed.
 #[derive(Debug, Clone)]
 pub(crate) enum HealedFault {
     Heard(Address),
@@ -100,7 +98,6 @@ const FAULTS: [(Fault, u32); 30] = [
 ];
 
 impl Fault {
-    /// The fault's name in the tally.
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::CrashVoter => "fault voter crashes",
@@ -277,7 +274,6 @@ impl World {
         }
     }
 
-    /// A fault ends.
     pub(crate) fn mend(&mut self, mended: HealedFault) {
         self.trace.say(self.agenda.now(), format_args!("mended: {mended:?}"));
         match mended {

@@ -44,19 +44,14 @@ use trunkline_model::vocabulary::Millis;
 
 use crate::world::World;
 
-/// The default duration of the storm.
 pub const STORM: Millis = Millis(14_000);
 
 /// The parameters of a simulation run.
 #[derive(Debug, Clone, Copy)]
 pub struct Plan {
-    /// The seed of all randomness.
     pub seed: u64,
-    /// The duration of the storm.
     pub storm: Millis,
-    /// A bug planted on purpose.
     pub bug: Option<Bug>,
-    /// Whether what happens is printed.
     pub printed: bool,
 }
 
@@ -76,14 +71,10 @@ impl Plan {
     }
 }
 
-/// The result of a run.
 #[derive(Debug, Clone)]
 pub struct Report {
-    /// What was run.
     pub plan: Plan,
-    /// The hash of the whole trace.
     pub trace_hash: u64,
-    /// Event counts.
     pub tally: Tally,
     /// In virtual time.
     pub elapsed: Millis,

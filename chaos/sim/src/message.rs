@@ -30,7 +30,6 @@ pub(crate) enum Address {
     Operator,
 }
 
-/// One message.
 #[derive(Debug, Clone)]
 pub(crate) enum Message {
     Raft(Raft),
@@ -130,7 +129,6 @@ pub(crate) enum LogSaid {
     Read { cell: Cell, records: Vec<StoredRecord> },
 }
 
-/// A record as the log keeps it.
 #[derive(Debug, Clone)]
 pub(crate) struct StoredRecord {
     pub(crate) record: Record,

@@ -8,7 +8,6 @@ use std::fmt;
 pub struct Tally(BTreeMap<&'static str, u64>);
 
 impl Tally {
-    /// Counts one more.
     pub(crate) fn one(&mut self, what: &'static str) {
         self.many(what, 1);
     }

@@ -22,12 +22,10 @@ impl Trace {
         self.hash
     }
 
-    /// Adds a number to the hash.
     pub(crate) fn number(&mut self, number: u64) {
         self.hash = (self.hash ^ number).wrapping_mul(0x0000_0100_0000_01B3).rotate_left(23);
     }
 
-    /// Adds a line to the trace.
     pub(crate) fn say(&mut self, now: Timestamp, line: fmt::Arguments<'_>) {
         let text = line.to_string();
         self.number(now.0 as u64);

@@ -73,7 +73,6 @@ pub(crate) enum Effect {
     Resumed {
         contact_id: ContactId,
     },
-    /// A contact was served to its end.
     Served {
         agent_id: AgentId,
     },
@@ -86,7 +85,6 @@ pub(crate) enum Effect {
     Disobeyed,
 }
 
-/// One entry, applied by one voter.
 #[derive(Debug)]
 pub(crate) struct Applied {
     pub(crate) entry: Rc<Entry>,
@@ -99,14 +97,12 @@ pub(crate) struct Applied {
 #[derive(Debug)]
 pub(crate) struct ClientView {
     pub(crate) phase: Phase,
-    /// The voters of agent-state.
     pub(crate) voters: Vec<u32>,
     pub(crate) agents: Vec<(AgentId, Cell)>,
     /// The blind media nodes.
     pub(crate) medias: Vec<NodeId>,
     /// The media nodes of the routed cell.
     pub(crate) nodes: Vec<NodeId>,
-    /// The content of the directory log.
     pub(crate) directory: Rc<Outcome<DirectoryFact>>,
     /// The directory folded from it.
     pub(crate) defined: Directory,
@@ -123,7 +119,6 @@ impl ClientView {
     }
 }
 
-/// The phase of a simulation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub(crate) enum Phase {
     /// All actors work while faults are injected.

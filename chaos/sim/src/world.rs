@@ -24,7 +24,6 @@ use crate::turn::{ClientView, Effect, Phase, Turn};
 use crate::voter::disk::Disk;
 use crate::voter::{TICK, Voter};
 
-/// The cells there are.
 pub(crate) const CELLS: [Cell; 2] = [Cell(0), Cell(1)];
 /// Agents; every other one serves the same cell.
 const AGENT_COUNT: u32 = 6;
@@ -34,7 +33,6 @@ const PROCESS_COUNT: u32 = 2;
 const BLIND: Cell = Cell(1);
 /// Between two ticks of all clients.
 const CLIENT_TICK: Millis = Millis(100);
-/// An event of the simulation.
 #[derive(Debug)]
 pub(crate) enum Event {
     Deliver { from: Address, to: Address, message: Message },
@@ -47,7 +45,6 @@ pub(crate) enum Event {
     Calm,
 }
 
-/// The whole simulated world.
 #[derive(Debug)]
 pub(crate) struct World {
     pub(crate) agenda: EventQueue<Event>,

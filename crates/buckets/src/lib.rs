@@ -28,20 +28,16 @@ const ROLE_VARIABLES: [[(&str, AmazonS3ConfigKey); 2]; 2] = [
     ],
 ];
 
-/// What is needed to use a bucket.
 #[derive(Clone, Copy)]
 pub struct BucketSettings<'a> {
-    /// Its name.
     pub name: &'a str,
     /// The folder in it; empty for none.
     pub folder: &'a str,
     /// The address of the service, `https://…`; empty for Amazon.
     pub endpoint: &'a str,
-    /// Its region.
     pub region: &'a str,
     /// The access key id. Without one, the role that the environment names is used.
     pub access_key_id: &'a str,
-    /// The key.
     pub secret_access_key: &'a str,
 }
 
@@ -54,9 +50,7 @@ pub enum SettingsError {
     /// The settings do not fit together.
     #[error("could not use the bucket {bucket}")]
     Settings {
-        /// Which bucket.
         bucket: String,
-        /// What is wrong.
         #[source]
         source: Box<object_store::Error>,
     },

@@ -3,13 +3,11 @@
 /// A customer's message, or the status of a reply.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ProviderEvent {
-    /// A customer wrote.
     Message(ProviderMessage),
     /// A reply has a new status.
     Status(ProviderStatus),
 }
 
-/// A customer's message.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ProviderMessage {
     /// The same in each delivery of this message, and unique in its inbox.
@@ -22,7 +20,6 @@ pub struct ProviderMessage {
     pub aliases: Vec<String>,
     /// Unix time in seconds at which the customer sent it, if the provider says so.
     pub sent_at_s: Option<i64>,
-    /// Its text or caption.
     pub text: String,
     /// Its files, which the provider keeps for a limited time.
     pub files: Vec<RemoteFile>,
@@ -76,7 +73,6 @@ impl Notice {
     }
 }
 
-/// The status of a reply.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProviderStatus {
     /// The id that was sent along with the reply, or else the provider's.
@@ -92,7 +88,6 @@ pub enum DeliveryState {
     Sent,
     /// It reached the customer's device.
     Delivered,
-    /// The customer has read it.
     Read,
     /// It cannot be delivered, for the reason with this code.
     Failed(String),

@@ -16,14 +16,12 @@ const UPDATE_TYPES: [&str; 2] = ["message", "edited_message"];
 /// How long Telegram holds a poll without updates.
 const POLL_SECONDS: u64 = 25;
 
-/// A client of one bot.
 pub struct TelegramBot {
     dialer: Dialer,
     api_url: String,
     token: String,
 }
 
-/// An update from a poll.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TelegramUpdate {
     /// The offset of the next poll, which acknowledges this update. Offsets restart after a quiet week, so none is stored.

@@ -131,30 +131,13 @@ fn failure_code(code: u64) -> String {
     if code == 131_047 { "window_closed".to_owned() } else { format!("whatsapp_{code}") }
 }
 
-/// What a reply consists of.
 #[derive(Debug, Clone, Copy)]
 pub enum WhatsAppContent<'a> {
-    /// Free text.
     Text(&'a str),
-    /// An approved template.
-    Template {
-        /// Its name.
-        name: &'a str,
-        /// Its language.
-        language: &'a str,
-        /// The values of its parameters.
-        parameters: &'a [String],
-    },
-    /// A file.
-    File {
-        /// Its name.
-        name: &'a str,
-        /// Its bytes.
-        content: &'a [u8],
-    },
+    Template { name: &'a str, language: &'a str, parameters: &'a [String] },
+    File { name: &'a str, content: &'a [u8] },
 }
 
-/// A client of one business number.
 pub struct WhatsAppNumber {
     dialer: Dialer,
     api_url: String,

@@ -18,7 +18,6 @@ use super::schema::{self, Text};
 /// The names of the ways to combine surcharges.
 const COMBINED: [(&str, Combined); 2] = [("highest", Combined::Highest), ("added", Combined::Added)];
 
-/// What a price is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Per {
     ms: Millis,
@@ -136,7 +135,6 @@ impl Lower {
         }
     }
 
-    /// A contract with a tariff.
     fn several(&mut self, at: &str, node: &schema::Contract) -> Contract {
         let single = [
             ("unit", node.unit.referenced),

@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{
 use super::lower::Lower;
 use super::{PlacedProblem, parse, schema};
 
-/// The contract's path.
 const PLACE: &str = "contract";
 
 /// Reads one contract, in the form that it has below `contracts` in a document. It needs neither `id` nor `version`. The queues

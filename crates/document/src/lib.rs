@@ -82,7 +82,6 @@ pub struct PlacedProblem {
     pub line_number: u32,
     /// From 1; 0 when unknown.
     pub column_number: u32,
-    /// What is wrong, in words.
     pub reason: String,
 }
 

@@ -4,7 +4,6 @@ use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan};
 
-/// The frequency of a scheduled export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Frequency {
     /// Daily, covering the previous day.
@@ -15,14 +14,10 @@ pub enum Frequency {
     Month(i8),
 }
 
-/// A regular export.
 #[derive(Debug, Clone)]
 pub struct Schedule {
-    /// How often.
     pub every: Frequency,
-    /// The local time.
     pub at: Time,
-    /// The time zone of the schedule.
     pub zone: TimeZone,
 }
 

@@ -7,9 +7,7 @@ use jiff::tz::TimeZone;
 /// A column's data type. Each file format writes it in its own type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
-    /// Text, as the user wrote it.
     Text,
-    /// A whole number.
     Whole,
     /// An exact number with this many decimal places, at most 18.
     Decimal {
@@ -18,13 +16,11 @@ pub enum Kind {
     },
     /// An instant, shown in the time zone of the table.
     Time,
-    /// A length of time.
     Duration,
     /// A ratio.
     Share,
 }
 
-/// One column.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Column {
     name: Cow<'static, str>,
@@ -55,12 +51,10 @@ impl Column {
         Self { name: Cow::Owned(title.to_owned()), kind: Kind::Text }
     }
 
-    /// Its name.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// What it holds.
     pub fn kind(&self) -> Kind {
         self.kind
     }
@@ -79,18 +73,14 @@ pub struct Table {
     pub name: &'static str,
     /// Its columns, in order.
     pub columns: Vec<Column>,
-    /// Times are shown in this zone.
     pub time_zone: TimeZone,
 }
 
-/// One value of a row.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Value {
     /// Unknown, or not applicable. Every column may have it.
     Missing,
-    /// Of a text column.
     Text(String),
-    /// Of a column of whole numbers.
     Whole(i64),
     /// Of a decimal column, in units of its last place: 1,250,000 is 1.25 in a column of six places.
     Decimal(i64),

@@ -33,13 +33,7 @@ pub enum HttpError {
     Request(#[from] legacy::Error),
     /// The body could not be read.
     #[error("the answer broke off or is too large: {reason}")]
-    Body {
-        /// The status of the response.
-        status: StatusCode,
-        /// The transport's error.
-        reason: String,
-    },
-    /// The deadline passed.
+    Body { status: StatusCode, reason: String },
     #[error("no answer in time")]
     TimedOut,
 }

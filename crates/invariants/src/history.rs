@@ -15,49 +15,31 @@ use trunkline_reporting_rules::signs_in_early;
 /// All non-void records of each log, by cell and position.
 #[derive(Debug, Clone, Default)]
 pub struct History {
-    /// A record of the directory log.
     pub directory: Vec<(Cell, Delivered<DirectoryFact>)>,
-    /// A record of the contacts log.
     pub contacts: Vec<(Cell, Delivered<ContactFact>)>,
-    /// A record of the routing log.
     pub routing: Vec<(Cell, Delivered<RoutingFact>)>,
-    /// A record of the agents log.
     pub agents: Vec<(Cell, Delivered<AgentFact>)>,
-    /// A record of the billing log.
     pub billing: Vec<(Cell, Delivered<BillingFact>)>,
-    /// A record of the reports log.
     pub reports: Vec<(Cell, Delivered<ReportFact>)>,
-    /// A record of the audit log.
     pub audit: Vec<(Cell, Delivered<AuditFact>)>,
-    /// A record of the threads log.
     pub threads: Vec<(Cell, Delivered<ThreadFact>)>,
-    /// A record of the campaigns log.
     pub campaigns: Vec<(Cell, Delivered<CampaignFact>)>,
-    /// A record of the quality log.
     pub quality: Vec<(Cell, Delivered<QualityFact>)>,
-    /// A record of the workforce log.
     pub workforce: Vec<(Cell, Delivered<WorkforceFact>)>,
 }
 
-/// The location of a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RecordLocation {
-    /// The log.
     pub log: LogName,
-    /// Its partition.
     pub cell: Cell,
-    /// The record.
     pub position: Position,
 }
 
-/// A fact with its location.
 #[derive(Debug)]
 pub struct LocatedFact<'a, F> {
-    /// Where.
     pub place: RecordLocation,
     /// Its id, stream, times and causes.
     pub meta: &'a Meta,
-    /// The fact.
     pub fact: &'a F,
 }
 
@@ -101,32 +83,26 @@ impl History {
         }
     }
 
-    /// The facts of the contacts log.
     pub fn contact_facts(&self) -> impl Iterator<Item = LocatedFact<'_, ContactFact>> {
         facts(&self.contacts)
     }
 
-    /// The facts of the agents log.
     pub fn agent_facts(&self) -> impl Iterator<Item = LocatedFact<'_, AgentFact>> {
         facts(&self.agents)
     }
 
-    /// The facts of the billing log.
     pub fn billing_facts(&self) -> impl Iterator<Item = LocatedFact<'_, BillingFact>> {
         facts(&self.billing)
     }
 
-    /// The facts of the campaigns log.
     pub fn campaign_facts(&self) -> impl Iterator<Item = LocatedFact<'_, CampaignFact>> {
         facts(&self.campaigns)
     }
 
-    /// The facts of the directory log.
     pub fn directory_facts(&self) -> impl Iterator<Item = LocatedFact<'_, DirectoryFact>> {
         facts(&self.directory)
     }
 
-    /// The facts of the routing log.
     pub fn routing_facts(&self) -> impl Iterator<Item = LocatedFact<'_, RoutingFact>> {
         facts(&self.routing)
     }

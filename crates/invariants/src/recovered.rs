@@ -8,7 +8,6 @@ use trunkline_model::vocabulary::{Cell, LogName, Timestamp};
 use crate::checks::{Violation, streams_have_no_gaps};
 use crate::history::{History, RecordLocation, facts};
 
-/// Where a recovery ended a history.
 #[derive(Debug, Clone, Default)]
 pub struct RecoveryCut {
     /// How many records of that history each partition kept.

@@ -23,14 +23,12 @@ impl Deref for Checked<'_> {
     }
 }
 
-/// One broken rule.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Broken {
     /// Its name: `BR-…` of EN 16931, `PEPPOL-…` of Peppol BIS Billing 3.0, `TL-…` our own. `docs/reference/invoices.md` lists them.
     pub rule: &'static str,
     /// Where: `line 3`.
     pub place: String,
-    /// What is wrong there.
     pub problem: String,
 }
 

@@ -94,11 +94,9 @@ pub struct Item {
     pub contact: String,
     /// Its beginning, in the contract's zone.
     pub from: Zoned,
-    /// Its end.
     pub to: Zoned,
     /// The caller, as far as the client may see it.
     pub caller: String,
-    /// The queue.
     pub queue: String,
     /// The agent, as far as the client may see the name.
     pub agent: String,
@@ -112,7 +110,6 @@ pub struct Item {
     pub added: Decimal,
     /// The charged quantity: `measured - free + added`.
     pub charged: Decimal,
-    /// The unit of these quantities.
     pub unit: Unit,
     /// The cost in major currency units, as precise as a decimal allows. Only the line is rounded to the currency's smallest
     /// unit.

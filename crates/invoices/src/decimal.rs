@@ -31,7 +31,6 @@ impl Decimal {
         Self { digits, places }
     }
 
-    /// A whole number.
     #[must_use]
     pub const fn whole(number: i64) -> Self {
         Self::new(number, 0)

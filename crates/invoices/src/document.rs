@@ -41,7 +41,6 @@ pub struct Document {
     pub totals: Totals,
     /// The VAT in the currency in which the seller accounts for it, when that is another one.
     pub tax_currency: Option<TaxCurrency>,
-    /// How and when to pay.
     pub payment: Payment,
     /// The contract's definitions of the terms used in the lines.
     pub definitions: Vec<Definition>,
@@ -53,7 +52,6 @@ pub struct Document {
     pub days: Vec<Day>,
 }
 
-/// What kind of document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// An invoice. Code 380.
@@ -68,9 +66,7 @@ pub enum Kind {
 /// Whole days, both ends included.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Period {
-    /// The first day.
     pub first: Date,
-    /// The last day.
     pub last: Date,
 }
 
@@ -81,7 +77,6 @@ pub struct Party {
     pub name: String,
     /// What the party calls itself, when that is shorter (BT-28, BT-45).
     pub trading_name: Option<String>,
-    /// Where it is.
     pub address: Address,
     /// With the code of its country: `DE136695976` (BT-31, BT-48).
     pub vat_id: Option<String>,
@@ -98,13 +93,10 @@ pub struct Party {
 /// A postal address (BG-5, BG-8).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Address {
-    /// Street and number.
     pub street: String,
     /// Floor, building or post box.
     pub extra: Option<String>,
-    /// The postal code.
     pub postcode: String,
-    /// The town.
     pub city: String,
     /// State or province, where addresses need it.
     pub region: Option<String>,
@@ -117,7 +109,6 @@ pub struct Address {
 pub struct Endpoint {
     /// Code of the scheme, from the list "Electronic Address Scheme".
     pub scheme: String,
-    /// The address.
     pub address: String,
 }
 
@@ -152,7 +143,6 @@ pub struct Line {
     pub description: Option<String>,
     /// The days that it is about (BG-26). Within the document's period.
     pub period: Option<Period>,
-    /// Which version of the contract set the price.
     pub contract_version: Option<u32>,
     /// How much was used (BT-129).
     pub quantity: Decimal,
@@ -166,15 +156,12 @@ pub struct Line {
     pub adjustments: Vec<Adjustment>,
     /// `quantity × price / per`, rounded half away from zero, and adjusted (BT-131).
     pub net: Amount,
-    /// How it is taxed.
     pub vat: Vat,
     /// The number of items in the line; zero for a fixed fee.
     pub item_count: u64,
 }
 
-/// What a quantity counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[expect(missing_docs, reason = "the names say it")]
 pub enum Unit {
     Second,
     Minute,
@@ -194,13 +181,11 @@ pub enum Unit {
 /// An allowance or a charge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Adjustment {
-    /// Which of the two.
     pub effect: Effect,
     /// How much; not negative.
     pub amount: Amount,
     /// When the amount is a share of something.
     pub share: Option<Share>,
-    /// Why, in words.
     pub reason: String,
     /// Why, as a code: of UNTDID 5189 for an allowance, of UNTDID 7161 for a charge.
     pub reason_code: Option<String>,
@@ -217,19 +202,15 @@ pub enum Effect {
     Charge,
 }
 
-/// A percentage of an amount.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Share {
     /// In percent.
     pub percent: Decimal,
-    /// The base amount.
     pub of: Amount,
 }
 
-/// How something is taxed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Vat {
-    /// The reason for the rate.
     pub category: VatCategory,
     /// In percent; zero for every category but the first.
     pub rate: Decimal,
@@ -276,7 +257,6 @@ pub struct Totals {
 /// The VAT breakdown for one category and rate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VatTotal {
-    /// The way.
     pub vat: Vat,
     /// The sum that is taxed (BT-116).
     pub taxable: Amount,
@@ -298,7 +278,6 @@ pub struct TaxCurrency {
     pub rate: String,
 }
 
-/// How and when to pay.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Payment {
     /// The due date (BT-9).
@@ -309,7 +288,6 @@ pub struct Payment {
     pub account: Option<Account>,
 }
 
-/// A bank account.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Account {
     /// The name of the account holder (BT-85).
@@ -320,7 +298,6 @@ pub struct Account {
     pub bic: Option<String>,
 }
 
-/// What a word means.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Definition {
     /// The word, as the lines use it.
@@ -332,18 +309,14 @@ pub struct Definition {
 /// The file that itemises the lines, as written by [`crate::csv::ItemFile`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Items {
-    /// Its name.
     pub file: String,
-    /// How many items are in it.
     pub count: u64,
     /// SHA-256 of its bytes. It shows whether a file is the one that was billed.
     pub sha256: [u8; 32],
 }
 
-/// The charges of one day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Day {
-    /// The day.
     pub on: Date,
     /// Before VAT.
     pub amount: Amount,

@@ -42,7 +42,6 @@ impl Xml {
         self.close(name);
     }
 
-    /// An element with text.
     pub(crate) fn text(&mut self, name: &str, text: impl AsRef<str>) {
         self.text_with(name, &[], text);
     }
@@ -54,7 +53,6 @@ impl Xml {
         }
     }
 
-    /// An element with attributes and text.
     pub(crate) fn text_with(&mut self, name: &str, attributes: &[(&str, &str)], text: impl AsRef<str>) {
         let text = clean(text.as_ref());
         if text.trim().is_empty() {

@@ -10,7 +10,6 @@ use crate::day::{Agent, Shift};
 /// An agent who leaves a caller waiting for longer than this counts as absent.
 const AWAY_AFTER: Millis = Millis::from_secs(30);
 
-/// All of them.
 #[derive(Default)]
 pub(crate) struct Agents<'a> {
     pub agents: Vec<Agent>,

@@ -23,7 +23,6 @@ const OUTCOMES: [&str; 3] = ["AGENT", "HANG", "PHANTOM"];
 /// The agent field of an answered call that reached no agent.
 const NO_SERVER: &str = "NO_SERVER";
 
-/// The positions of the required columns.
 #[derive(Debug, Clone)]
 pub(crate) struct Columns {
     priority: usize,
@@ -36,7 +35,6 @@ pub(crate) struct Columns {
     ser_start: usize,
     ser_time: usize,
     server: usize,
-    /// The number of columns.
     width: usize,
 }
 

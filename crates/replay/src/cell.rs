@@ -18,7 +18,6 @@ use crate::day::{Call, Day};
 const CELL: vocabulary::Cell = vocabulary::Cell(0);
 const EPOCH: Epoch = Epoch(1);
 
-/// A call was answered.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct AnsweredCall {
     pub at: Timestamp,
@@ -34,7 +33,6 @@ struct Talk {
     token: u64,
 }
 
-/// The partition.
 pub(crate) struct Cell {
     router: Router,
     now: Timestamp,
@@ -172,7 +170,6 @@ impl Cell {
         cell
     }
 
-    /// The router's next timeout.
     pub(crate) fn next_timeout(&self) -> Option<Timestamp> {
         self.router.next_timeout()
     }
@@ -213,7 +210,6 @@ impl Cell {
         self.tell_agents(vec![fact], heard);
     }
 
-    /// A call comes to its queue.
     pub(crate) fn comes(&mut self, at: Timestamp, call: usize, it: &Call, heard: &mut Vec<AnsweredCall>) {
         self.now = at;
         self.requests(call, it, (it.queue, 1), it.priority, heard);

@@ -16,7 +16,6 @@ pub(crate) enum Outcome {
     FlowedOut,
 }
 
-/// One offered call.
 #[derive(Debug, Clone)]
 pub(crate) struct LoggedCall {
     /// The call's id, which its other visits share; empty when the log has none.
@@ -56,7 +55,6 @@ pub(crate) struct Presence {
     pub missed: Vec<Shift>,
 }
 
-/// Everything that a log records.
 #[derive(Debug, Default)]
 pub(crate) struct LogContent {
     pub calls: Vec<LoggedCall>,

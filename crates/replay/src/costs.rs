@@ -30,7 +30,6 @@ const RATE_DATE: &[&str] = &["rate_date", "fx_date", "kursdatum"];
 pub struct Cost {
     /// The row's line in the file.
     pub line: usize,
-    /// The day.
     pub date: Date,
     /// In millionths of its currency.
     pub micros: i64,
@@ -40,11 +39,9 @@ pub struct Cost {
     pub price: String,
     /// Its unique reference.
     pub reference: String,
-    /// What it was for.
     pub description: String,
     /// The exchange rate of one unit of the currency, in billionths.
     pub rate_billionths: Option<i64>,
-    /// On which day.
     pub rate_date: Option<Date>,
 }
 
@@ -74,7 +71,6 @@ pub fn read(file: &Text, notation: Notation) -> Result<Vec<Cost>, Fault> {
     Ok(costs)
 }
 
-/// The positions of the columns.
 struct Columns {
     date: usize,
     amount: usize,

@@ -26,7 +26,6 @@ pub struct Shift {
     pub until: Timestamp,
 }
 
-/// An agent of the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Agent {
     /// As the log calls it.
@@ -37,10 +36,8 @@ pub struct Agent {
     pub shifts: Vec<Shift>,
 }
 
-/// A call that is offered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Call {
-    /// When it comes to its queue.
     pub at: Timestamp,
     /// The index of its queue in the day.
     pub queue: usize,
@@ -59,36 +56,27 @@ pub struct Call {
 /// The queues, agents and calls of a replay.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Day {
-    /// The queues.
     pub queues: Vec<Queue>,
-    /// The agents.
     pub agents: Vec<Agent>,
     /// The calls, in the order in which they come.
     pub calls: Vec<Call>,
     /// How long an agent takes from the end of one conversation until it could take the next.
     pub turnaround: Millis,
-    /// The plan of every queue.
     pub plan: QueuePlan,
 }
 
-/// The outcome of a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
-    /// It was answered.
     Answered {
         /// The index in the day of the agent who answered.
         agent: usize,
-        /// How long it had waited.
         waited: Millis,
     },
-    /// It gave up.
     Abandoned {
-        /// How long it had waited.
         waited: Millis,
     },
     /// Its queue sent it elsewhere.
     FlowedOut {
-        /// How long it had waited.
         waited: Millis,
     },
     /// It is still waiting at the end of the replay: no agent who could serve it is present.

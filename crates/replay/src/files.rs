@@ -18,13 +18,11 @@ use trunkline_tables::values::RowError;
 /// The header, or the first readable line, is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;
 
-/// The column layout of a file.
 enum Columns {
     Bank(bank::Columns),
     QueueLog(queue_log::Columns),
 }
 
-/// The content of a row.
 enum Item {
     Call(LoggedCall),
     NotOffered,
@@ -71,7 +69,6 @@ impl Columns {
     }
 }
 
-/// What the files hold.
 #[derive(Default)]
 pub(crate) struct Files {
     /// The format and the name of the first file.
@@ -87,7 +84,6 @@ pub(crate) struct Files {
     pub(crate) repeated: usize,
 }
 
-/// What one file holds.
 #[derive(Default)]
 struct FileContent {
     calls: Vec<LoggedCall>,

@@ -10,11 +10,8 @@ pub const THRESHOLD: Millis = Millis::from_secs(20);
 /// Counts of calls, and sums of their times.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// All.
     pub offered: u64,
-    /// The answered calls.
     pub answered: u64,
-    /// The abandoned calls.
     pub abandoned: u64,
     /// The calls that overflowed.
     pub flowed_out: u64,
@@ -33,7 +30,6 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// Counts a call.
     pub fn add(&mut self, call: &Call, end: &End) {
         self.offered += 1;
         match end {
@@ -55,7 +51,6 @@ impl Counts {
         }
     }
 
-    /// Counts all calls.
     pub fn of<'a>(calls: impl IntoIterator<Item = (&'a Call, &'a End)>) -> Self {
         let mut counts = Self::default();
         calls.into_iter().for_each(|(call, end)| counts.add(call, end));

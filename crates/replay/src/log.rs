@@ -39,7 +39,6 @@ pub enum Source {
 /// A log as a day to replay, with the outcomes that it recorded.
 #[derive(Debug, Clone, Default)]
 pub struct Log {
-    /// The product that wrote it.
     pub source: Source,
     /// The day to replay; it spans the whole log.
     pub day: Day,
@@ -67,7 +66,6 @@ pub struct Log {
     pub not_offered: usize,
     /// Queue visits that the log records too incompletely to count; most began before it or ended after it.
     pub cut_off: usize,
-    /// The skipped lines.
     pub unread: Unread,
     /// Repeated rows, which count once.
     pub repeated: usize,

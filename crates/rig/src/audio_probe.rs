@@ -14,18 +14,15 @@ use crate::unix_ms;
 const FRAME_LEN: usize = 160;
 const HEADER_LEN: usize = 12;
 
-/// The audio that was received.
 #[derive(Debug, Clone, Default)]
 pub struct ReceivedAudio {
     /// Packets, with the Unix time of their arrival in ms and their payload type and payload.
     pub packets: Vec<(i64, u8, Vec<u8>)>,
-    /// Packets said.
     pub said_count: u64,
 }
 
 /// A caller's audio. It sends to the source of the first received packet, or to an address that it is given.
 pub struct AudioProbe {
-    /// Where it listens.
     pub port: u16,
     told: Arc<Mutex<Option<SocketAddr>>>,
     heard: Arc<Mutex<ReceivedAudio>>,
@@ -51,7 +48,6 @@ impl AudioProbe {
         *self.told.lock() = Some(address);
     }
 
-    /// The audio received so far.
     pub fn heard(&self) -> ReceivedAudio {
         self.heard.lock().clone()
     }

@@ -6,9 +6,7 @@ use serde_json::Value;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-/// The longest wait for one answer.
 const ANSWER_WITHIN: Duration = Duration::from_secs(30);
-/// The largest answer read.
 const ANSWER_BYTES_MAX: u64 = 64 << 20;
 
 /// A client of the gateway with one API key; without a key also of health and metrics.
@@ -23,27 +21,12 @@ pub struct Rest {
 pub enum RestError {
     /// The server was not reached or broke off.
     #[error("could not {attempt} {path}: {error}")]
-    Network {
-        /// The operation that failed.
-        attempt: String,
-        /// Which path.
-        path: String,
-        /// The I/O error.
-        error: std::io::Error,
-    },
+    Network { attempt: String, path: String, error: std::io::Error },
     /// The answer is neither HTTP nor, where it must be, JSON.
     #[error("the answer to {0} makes no sense")]
     Malformed(String),
-    /// The server refused.
     #[error("{path} answered {status}: {body}")]
-    Refused {
-        /// Which path.
-        path: String,
-        /// The HTTP status.
-        status: u16,
-        /// Its body.
-        body: String,
-    },
+    Refused { path: String, status: u16, body: String },
 }
 
 impl From<RestError> for crate::Failure {

@@ -5,14 +5,11 @@ use std::path::{Path, PathBuf};
 
 use crate::{Brokers, Cluster, Failure, Process, SITES, Shape, secure, site};
 
-/// Where a voter runs.
 #[derive(Debug, Clone)]
 pub struct Place {
-    /// Its host address.
     pub host: String,
     /// The command prefix, see [`Process::wrap`].
     pub wrap: Vec<String>,
-    /// Settings of its own.
     pub settings: Vec<String>,
 }
 

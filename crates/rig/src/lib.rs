@@ -77,7 +77,6 @@ pub async fn interrupted() {
     }
 }
 
-/// The Unix time, in ms.
 pub fn unix_ms() -> i64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     i64::try_from(since.as_millis()).unwrap_or(i64::MAX)

@@ -20,7 +20,6 @@ pub struct Ports {
 }
 
 impl Ports {
-    /// How many ports there are.
     pub const COUNT: u16 = BLOCK_LEN - 1;
 
     /// Takes the next free block.

@@ -10,9 +10,7 @@ use crate::Failure;
 /// The `trunkline` program and the data directory it works on.
 #[derive(Debug, Clone)]
 pub struct Trunkline {
-    /// The program.
     pub program: PathBuf,
-    /// Its data directory.
     pub data: PathBuf,
 }
 
@@ -21,9 +19,7 @@ pub struct Trunkline {
 pub struct Output {
     /// The exit code; -1 when ended by a signal.
     pub code: i32,
-    /// Its standard output.
     pub stdout: String,
-    /// Its standard error.
     pub stderr: String,
 }
 

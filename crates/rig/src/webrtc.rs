@@ -31,7 +31,6 @@ const HEARD_COUNT_MAX: usize = 100_000;
 /// How a browser reaches the node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum IceTransport {
-    /// The usual way.
     Udp,
     /// As in a network that blocks UDP.
     Tcp,
@@ -55,18 +54,15 @@ impl Voice {
     }
 }
 
-/// A packet from the node.
 #[derive(Debug, Clone)]
 pub struct HeardPacket {
     /// Does not wrap.
     pub sequence: u64,
     /// In the connection's codec.
     pub payload: Vec<u8>,
-    /// When it arrived.
     pub at: Instant,
 }
 
-/// An offer that waits for its answer.
 pub struct BrowserOffer {
     /// The text for `ConnectPhone`.
     pub sdp: String,
@@ -214,7 +210,6 @@ impl Browser {
         let _ = self.orders.send(Order::Send(fields));
     }
 
-    /// Attaches a microphone.
     pub fn speak(&self, voice: Voice) {
         let _ = self.orders.send(Order::Speak(voice));
     }

@@ -124,43 +124,30 @@ macro_rules! calls {
     };
 }
 calls! {
-    /// Begins a session.
     sign_in(SignInRequest) -> SignInResponse;
     /// The heartbeat of the session's desktop.
     keep_session(KeepSessionRequest) -> KeepSessionResponse;
-    /// Ends a session.
     sign_out(SignOutRequest) -> SignOutResponse;
-    /// Makes the agent ready.
     go_ready(GoReadyRequest) -> GoReadyResponse;
-    /// Makes the agent not ready.
     go_not_ready(GoNotReadyRequest) -> GoNotReadyResponse;
-    /// A supervisor forces the agent's presence.
     force_presence(ForcePresenceRequest) -> ForcePresenceResponse;
-    /// Asks for wrap-up.
     request_wrap_up(RequestWrapUpRequest) -> RequestWrapUpResponse;
-    /// Extends wrap-up.
     extend_wrap_up(ExtendWrapUpRequest) -> ExtendWrapUpResponse;
     /// Saves the wrap-up code and the note entered so far.
     save_wrap_up_draft(SaveWrapUpDraftRequest) -> SaveWrapUpDraftResponse;
-    /// Records answers to a script.
     record_script_answers(RecordScriptAnswersRequest) -> RecordScriptAnswersResponse;
     /// The saved wrap-up code and note.
     get_wrap_up_draft(GetWrapUpDraftRequest) -> GetWrapUpDraftResponse;
-    /// Ends wrap-up.
     finish_wrap_up(FinishWrapUpRequest) -> FinishWrapUpResponse;
     /// The agents as the leader sees them.
     list_agents(ListAgentsRequest) -> ListAgentsResponse;
     /// Lists the leases and their holders, as the leader sees them.
     list_leases(ListLeasesRequest) -> ListLeasesResponse;
-    /// Registers a device.
     register_device(RegisterDeviceRequest) -> RegisterDeviceResponse;
-    /// Unregisters a device.
     unregister_device(UnregisterDeviceRequest) -> UnregisterDeviceResponse;
     /// The part of the directory that the state machine needs.
     define_roster(DefineRosterRequest) -> DefineRosterResponse;
-    /// Reserves agents for offers.
     reserve_agents(ReserveAgentsRequest) -> ReserveAgentsResponse;
-    /// The agent answered.
     accept_reservation(AcceptReservationRequest) -> AcceptReservationResponse;
     /// The contact went on hold, or was retrieved.
     hold_reservation(HoldReservationRequest) -> HoldReservationResponse;
@@ -168,13 +155,9 @@ calls! {
     report_internal_call(ReportInternalCallRequest) -> ReportInternalCallResponse;
     /// A media node carries the contact from now on.
     take_over_reservation(TakeOverReservationRequest) -> TakeOverReservationResponse;
-    /// Releases a reservation.
     release_reservation(ReleaseReservationRequest) -> ReleaseReservationResponse;
-    /// Acquires a lease.
     acquire_lease(AcquireLeaseRequest) -> AcquireLeaseResponse;
-    /// Renews a lease.
     renew_lease(RenewLeaseRequest) -> RenewLeaseResponse;
-    /// Releases a lease.
     release_lease(ReleaseLeaseRequest) -> ReleaseLeaseResponse;
 }
 
@@ -330,7 +313,6 @@ enum RetryAction {
     Wait(Duration),
     /// The leader's final answer.
     GiveUp,
-    /// Redirect to this leader.
     Follow(String),
     /// The leader is unknown, or this replica is unreachable.
     TryAnother,

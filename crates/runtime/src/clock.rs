@@ -130,12 +130,10 @@ impl ManualClock {
         self.0.send_replace(to);
     }
 
-    /// Advances the time.
     pub fn advance(&self, by: Millis) {
         self.0.send_modify(|now| *now = *now + by);
     }
 
-    /// The current time.
     pub fn now(&self) -> Timestamp {
         *self.0.borrow()
     }

@@ -27,7 +27,6 @@ pub const TRACEPARENT: &str = "traceparent";
 /// A reader yields after this many bytes: otherwise a long log would block, for seconds, a thread that also renews leases.
 const BYTES_AT_ONCE: usize = 64 * 1024;
 
-/// An outcome as a writer appends it.
 pub(crate) struct EncodedOutcome {
     pub log: LogName,
     traceparent: Option<String>,

@@ -43,7 +43,6 @@ pub enum ServeError {
     /// The socket cannot be used.
     #[error("could not listen for gRPC")]
     Listen(#[source] std::io::Error),
-    /// The server failed.
     #[error("could not serve gRPC")]
     Serve(#[source] tonic::transport::Error),
 }
@@ -231,7 +230,6 @@ pub enum RejectionKind {
     InvalidArgument,
     /// The state does not allow it now; another request must come first.
     FailedPrecondition,
-    /// It exists already.
     AlreadyExists,
     /// A concurrent change came first; read again and decide again.
     Conflict,
@@ -246,7 +244,6 @@ pub enum RejectionKind {
 }
 
 impl RejectionKind {
-    /// Every kind.
     pub const ALL: [RejectionKind; 9] = [
         RejectionKind::NotFound,
         RejectionKind::InvalidArgument,
@@ -277,13 +274,11 @@ impl RejectionKind {
 
 /// A rejection of a service's rules that can go over the wire. Its `Display` is the message.
 pub trait Refusal: std::fmt::Display {
-    /// The class of the rejection.
     fn kind(&self) -> RejectionKind;
     /// The machine-readable reason, upper snake case, as `OFFER_EXPIRED`. Part of the contract: never changed.
     fn reason(&self) -> &'static str;
 }
 
-/// The status of a rejection.
 pub fn refuse(refusal: &impl Refusal) -> Status {
     status_of(refusal.kind(), refusal.reason(), refusal.to_string())
 }

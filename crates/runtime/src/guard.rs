@@ -50,7 +50,6 @@ const AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// The kind of API key that an RPC requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RequiredKey {
-    /// An operator's.
     Operator,
     /// That of the company which the request names, or an operator's.
     Company,
@@ -59,7 +58,6 @@ pub(crate) enum RequiredKey {
 /// The access class of an RPC, from the schemas.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
-    /// Between processes.
     Internal,
     /// A read-only RPC that users may send.
     Question,

@@ -54,7 +54,6 @@ struct Shared {
     disk_full: AtomicBool,
 }
 
-/// The health of one component.
 enum State {
     Ready,
     Remarking(String),

@@ -62,27 +62,22 @@ impl IdGenerator {
         self.0.lock().entropy.draw()
     }
 
-    /// A new contact.
     pub fn contact(&self) -> ContactId {
         named(ContactId::from_name(&self.name()))
     }
 
-    /// A new offer.
     pub fn offer(&self) -> OfferId {
         named(OfferId::from_name(&self.name()))
     }
 
-    /// A new session.
     pub fn session(&self) -> SessionId {
         named(SessionId::from_name(&self.name()))
     }
 
-    /// A new leg.
     pub fn leg(&self) -> LegId {
         named(LegId::from_name(&self.name()))
     }
 
-    /// A new node.
     pub fn node(&self) -> NodeId {
         named(NodeId::from_name(&self.name()))
     }
@@ -97,7 +92,6 @@ impl IdGenerator {
         named(InvoiceId::from_name(&self.name()))
     }
 
-    /// A new dispute.
     pub fn dispute(&self) -> DisputeId {
         named(DisputeId::from_name(&self.name()))
     }

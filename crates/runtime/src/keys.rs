@@ -20,7 +20,6 @@ const KEY_BYTES_MAX: usize = 512;
 /// How long a service accepts a gateway's token.
 const VOUCHED_FOR: Millis = Millis(60_000);
 
-/// The client of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Caller {
     /// Sees everything.
@@ -111,7 +110,6 @@ impl Keys {
         self.passes.derived_keys(purpose)
     }
 
-    /// The configuration.
     pub fn directory(&self) -> &Directory {
         &self.directory
     }
@@ -127,7 +125,6 @@ impl Keys {
         })
     }
 
-    /// The name of the key that a request carries.
     pub fn name_of_key(&self, headers: &HeaderMap, at: Timestamp) -> Option<&str> {
         let key = hex::encode(Sha256::digest(bearer(headers)?));
         Some(&self.directory.api_key(&key, at)?.name)

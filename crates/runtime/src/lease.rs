@@ -62,10 +62,7 @@ pub enum AcquireError {
         left: Option<Millis>,
     },
     /// The lease would be granted, but the local clock is ahead of agent-state's by this much.
-    Ahead {
-        /// How far.
-        by: Millis,
-    },
+    Ahead { by: Millis },
     /// No replica that can decide has answered.
     Unanswered(Box<Status>),
     /// The request is one that agent-state will never grant.
@@ -75,16 +72,11 @@ pub enum AcquireError {
 /// Why there is no lease.
 #[derive(Debug, thiserror::Error)]
 pub enum LeaseError {
-    /// The process is ending.
     #[error("lease {resource} was not taken: shutdown has begun")]
-    ShuttingDown {
-        /// What.
-        resource: String,
-    },
+    ShuttingDown { resource: String },
     /// The request is one that agent-state will never grant.
     #[error("could not take lease {resource}")]
     Refused {
-        /// What.
         resource: String,
         /// Agent-state's status.
         #[source]
@@ -94,13 +86,10 @@ pub enum LeaseError {
 
 /// A process that competes for a lease.
 pub struct Candidate<'a> {
-    /// The client of agent-state, which grants leases.
     pub client: &'a AgentStateClient,
-    /// When.
     pub clock: &'a Clock,
     /// The resource, as `routing/0`.
     pub resource: &'a str,
-    /// The node that asks for the lease.
     pub holder: &'a NodeId,
     /// Where the holder answers gRPC, empty when it serves nothing.
     pub address: &'a str,

@@ -22,7 +22,6 @@ impl Network {
         IpNet::new(ip, bits).map(Self).map_err(|_| wrong())
     }
 
-    /// Whether an address is in this network.
     pub fn contains(&self, ip: IpAddr) -> bool {
         self.0.contains(&ip.to_canonical())
     }

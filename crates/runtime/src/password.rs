@@ -5,7 +5,6 @@ use argon2::Argon2;
 use argon2::password_hash::phc::PasswordHash;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 
-/// The longest password that is accepted, in bytes.
 pub const PASSWORD_BYTES_MAX: usize = 1_000;
 
 /// The minimum password length, in characters; shorter ones are too easy to guess.

@@ -24,7 +24,6 @@ pub type ServiceFuture<E, T = ()> = futures::future::BoxFuture<'static, Result<T
 /// The process-wide resources that a service uses.
 #[derive(Clone)]
 pub struct Platform {
-    /// The cluster's logs.
     pub log: SharedLog,
     /// The keys that encrypt personal data.
     pub keys: KeyStore,
@@ -38,24 +37,19 @@ pub struct Platform {
     pub data_dir: PathBuf,
     /// The id under which this process holds leases.
     pub node_id: NodeId,
-    /// The readiness of the process.
     pub health: Health,
-    /// The services' addresses.
     pub endpoints: Endpoints,
 }
 
 /// The services' gRPC addresses, as `host:port`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Endpoints {
-    /// Every voter of agent-state.
     pub agent_state: Vec<String>,
     /// Directory; with commas between the addresses of several processes, like reporting and billing.
     pub directory: String,
     /// Every owner and standby of routing.
     pub routing: Vec<String>,
-    /// Reporting.
     pub reporting: String,
-    /// Billing.
     pub billing: String,
     /// The media node of this process; the others are found in the agents log.
     pub media: String,
@@ -76,20 +70,15 @@ pub enum NodeIdError {
     /// The file could not be read or written.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// The operation that failed.
         action: &'static str,
-        /// On which file.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },
     /// The file holds something else.
     #[error("{} does not hold a node id", path.display())]
     NotAnId {
-        /// Which file.
         path: PathBuf,
-        /// What is wrong with it.
         #[source]
         source: IdError,
     },

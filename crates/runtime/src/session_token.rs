@@ -21,9 +21,7 @@ const KEY_KNOWN_WITHIN: Millis = Millis(300_000);
 /// The purpose of a session token.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PassKind {
-    /// A person is signed in.
     SignedIn,
-    /// A one-time sign-in link.
     Link,
     /// A gateway asks a service, on behalf of a person whose role it has checked.
     Gateway,
@@ -44,16 +42,13 @@ impl PassKind {
     }
 }
 
-/// The claims of a session token.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SessionToken {
-    /// What it is for.
     pub kind: PassKind,
     /// The token's id, known to gateways and to its person.
     pub pass_id: String,
     /// The person's login; empty in a gateway's token.
     pub login: String,
-    /// The start of its validity.
     pub minted_at: Timestamp,
     /// Until when, exclusive.
     pub expires_at: Timestamp,
@@ -155,7 +150,6 @@ impl SessionTokens {
     }
 }
 
-/// What a signature covers.
 fn covered(payload: &str, bound: &str) -> String {
     format!("{payload}\n{bound}")
 }

@@ -52,7 +52,6 @@ impl Shutdown {
         self.0.token.cancelled().await;
     }
 
-    /// Whether shutdown has begun.
     pub fn is_begun(&self) -> bool {
         self.0.token.is_cancelled()
     }
@@ -171,7 +170,6 @@ impl Drop for TaskEnd {
 pub struct Drain(Vec<(&'static str, Shutdown)>);
 
 impl Drain {
-    /// A drain without stages.
     pub fn new() -> Self {
         Self::default()
     }

@@ -78,9 +78,7 @@ impl LocalAddresses {
 /// An address that the node cannot listen on.
 #[derive(Debug)]
 pub struct BindError {
-    /// The address.
     pub address: SocketAddr,
-    /// The system's error.
     pub source: io::Error,
 }
 

@@ -12,9 +12,7 @@ use super::validator::NULL_TAG;
 /// A dialog. The other side is a caller that called us, or a phone that we called.
 #[derive(Debug, Clone)]
 pub struct Dialog {
-    /// The dialog's Call-ID.
     pub call_id: String,
-    /// Our tag.
     pub local_tag: String,
     /// The other side's tag.
     pub remote_tag: String,
@@ -114,7 +112,6 @@ impl Dialog {
         self.ack(self.invite_cseq)
     }
 
-    /// The next request inside the dialog.
     pub fn request(&mut self, method: Method) -> Message {
         self.local_cseq += 1;
         self.request_numbered(method, self.local_cseq)
@@ -193,7 +190,6 @@ fn takes_update(message: &Message) -> bool {
     message.list("allow").iter().any(|it| it.eq_ignore_ascii_case("UPDATE"))
 }
 
-/// The URI of the first Contact.
 fn contact_uri(message: &Message) -> Option<String> {
     let uri = NameAddr::parse(message.list("contact").first()?)?.uri;
     Uri::parse(&uri).is_some().then_some(uri)

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::fields::split_list;
 
-/// The realm of every phone.
 pub const REALM: &str = "trunkline";
 
 /// How long a nonce may be used.
@@ -21,7 +20,6 @@ const USED_COUNT_MAX: usize = 100_000;
 /// How many phones are remembered that have not answered a challenge.
 const CHALLENGED_COUNT_MAX: usize = 10_000;
 
-/// The result of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// The credentials are right, and not a replay.
@@ -31,7 +29,6 @@ pub enum Verdict {
     /// The credentials are right, but the nonce is too old, not ours, or was used with this count. The phone has to
     /// try again (`stale=true`).
     Stale,
-    /// The credentials are wrong.
     Wrong,
 }
 
@@ -63,7 +60,6 @@ impl Algorithm {
     }
 }
 
-/// The credentials of one request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Credentials {
     /// The user that the phone claims to be.
@@ -147,7 +143,6 @@ impl DigestAuthenticator {
         format!(r#"Digest realm="{REALM}", nonce="{nonce}", algorithm={name}, qop="auth"{stale}"#)
     }
 
-    /// A phone has answered.
     pub fn answered(&mut self, phone: &str) {
         self.challenged.remove(phone);
     }

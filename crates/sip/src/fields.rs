@@ -98,7 +98,6 @@ impl NameAddr {
         })
     }
 
-    /// A parameter of the header.
     pub fn param(&self, name: &str) -> Option<String> {
         param(&self.params, name)
     }
@@ -127,7 +126,6 @@ pub struct Uri {
     pub user: String,
     /// The host. An IPv6 address has no brackets. Empty for TEL.
     pub host: String,
-    /// The port, when the URI has one.
     pub port: Option<u16>,
     /// The URI's parameters as written, such as `transport=tcp`.
     pub params: String,
@@ -170,7 +168,6 @@ impl Uri {
         Some(Self { scheme, user: unescape(user), host: host.to_owned(), port, params: params.to_owned() })
     }
 
-    /// A parameter of the URI.
     pub fn param(&self, name: &str) -> Option<String> {
         param(&format!(";{}", self.params), name)
     }
@@ -197,21 +194,17 @@ pub fn unescape(text: &str) -> String {
     String::from_utf8_lossy(&out).into_owned()
 }
 
-/// One Via value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Via {
     /// `UDP` or `TCP`, in upper case.
     pub transport: String,
-    /// The sender's host.
     pub host: String,
-    /// The sender's port.
     pub port: Option<u16>,
     /// The whole value.
     pub text: String,
 }
 
 impl Via {
-    /// Reads one Via value.
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = split_outside(text, b';');
         let head = parts.next()?;
@@ -230,7 +223,6 @@ impl Via {
         Some(Self { transport, host: uri.host, port: uri.port, text: text.to_owned() })
     }
 
-    /// A parameter of the Via.
     pub fn param(&self, name: &str) -> Option<String> {
         param(&self.text, name)
     }

@@ -21,9 +21,7 @@ const HEADER_COUNT_MAX: usize = 256;
 const USUAL_HEADER_COUNT: usize = 12;
 const USUAL_HEAD_LEN: usize = 768;
 
-/// The method of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "each is the method of that name")]
 pub enum Method {
     Invite,
     Ack,
@@ -39,7 +37,6 @@ pub enum Method {
     Refer,
     Message,
     Publish,
-    /// A method that is none of the above.
     Other(String),
 }
 
@@ -67,7 +64,6 @@ impl Method {
         named.map_or_else(|| Method::Other(text.to_owned()), |(_, method)| method.clone())
     }
 
-    /// The name in a message.
     pub fn as_str(&self) -> &str {
         match self {
             Method::Other(name) => name,
@@ -76,12 +72,10 @@ impl Method {
     }
 }
 
-/// The value of a CSeq header.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CSeq {
     /// At most 2^31-1 (RFC 3261 §8.1.1.5).
     pub number: u32,
-    /// The request's method.
     pub method: Method,
 }
 
@@ -98,14 +92,11 @@ impl CSeq {
 /// The first line of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Start {
-    /// The first line of a request.
     Request {
-        /// The method.
         method: Method,
         /// The Request-URI, as written.
         uri: String,
     },
-    /// The first line of a response.
     Response {
         /// 100 to 699.
         status: u16,
@@ -114,10 +105,8 @@ pub enum Start {
     },
 }
 
-/// A SIP message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Message {
-    /// The first line.
     pub start: Start,
     /// The headers in order. Short names are written out, and folded lines are joined.
     pub headers: Vec<(String, String)>,
@@ -137,7 +126,6 @@ pub struct Malformed {
 }
 
 impl Message {
-    /// A request without headers.
     pub fn request(method: Method, uri: impl Into<String>) -> Self {
         Self { start: Start::Request { method, uri: uri.into() }, headers: Vec::new(), body: Vec::new() }
     }
@@ -247,7 +235,6 @@ impl Message {
         }
     }
 
-    /// The method of a request.
     pub fn method(&self) -> Option<&Method> {
         match &self.start {
             Start::Request { method, .. } => Some(method),
@@ -255,7 +242,6 @@ impl Message {
         }
     }
 
-    /// The status of a response.
     pub fn status(&self) -> Option<u16> {
         match self.start {
             Start::Response { status, .. } => Some(status),
@@ -269,7 +255,6 @@ impl Message {
         matches!(&self.start, Start::Response { status: 408 | 503, reason } if reason == NOT_SENT || self.to_tag().is_none())
     }
 
-    /// The Request-URI of a request.
     pub fn uri(&self) -> Option<&str> {
         match &self.start {
             Start::Request { uri, .. } => Some(uri),
@@ -332,22 +317,18 @@ impl Message {
         CSeq::parse(self.value("cseq")?)
     }
 
-    /// The From address.
     pub fn from(&self) -> Option<NameAddr> {
         NameAddr::parse(self.value("from")?)
     }
 
-    /// The To address.
     pub fn to(&self) -> Option<NameAddr> {
         NameAddr::parse(self.value("to")?)
     }
 
-    /// The tag of From.
     pub fn from_tag(&self) -> Option<String> {
         fields::param(self.value("from")?, "tag")
     }
 
-    /// The tag of To.
     pub fn to_tag(&self) -> Option<String> {
         fields::param(self.value("to")?, "tag")
     }

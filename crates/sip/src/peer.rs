@@ -7,12 +7,9 @@ use trunkline_model::vocabulary::NodeId;
 
 use super::fields::Uri;
 
-/// How a message travels.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Transport {
-    /// In a UDP datagram.
     Udp,
-    /// On a TCP connection.
     Tcp,
     /// On a TCP connection that is encrypted.
     Tls,
@@ -31,12 +28,10 @@ impl Transport {
         }
     }
 
-    /// The transport with this name in a Via.
     pub fn named(name: &str) -> Option<Self> {
         [Self::Udp, Self::Tcp, Self::Tls].into_iter().find(|it| it.name() == name)
     }
 
-    /// The name in a Via.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Udp => "UDP",
@@ -66,9 +61,7 @@ impl Transport {
 /// Where a message came from or goes to.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Peer {
-    /// The address.
     pub address: SocketAddr,
-    /// How messages reach it.
     pub transport: Transport,
     /// For TLS, the name that must be in the other side's certificate. Without it, the peer is reached on the connection that
     /// it opened itself, and on no other.
@@ -80,9 +73,7 @@ pub struct Peer {
 /// The media node that relays to a phone.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct HomeNode {
-    /// The node.
     pub node_id: NodeId,
-    /// The token that the node issued for the flow.
     pub flow_token: String,
 }
 

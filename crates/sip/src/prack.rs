@@ -9,7 +9,6 @@ use super::message::{Message, Method};
 use super::peer::Peer;
 use super::stack::Responder;
 
-/// The name of the extension.
 pub const EXTENSION: &str = "100rel";
 /// The first pause before a response is repeated. Each further one is twice as long.
 const T1: Duration = Duration::from_millis(500);

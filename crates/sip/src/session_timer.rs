@@ -5,7 +5,6 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use super::fields::param;
 use super::message::Message;
 
-/// The name of the extension.
 pub const EXTENSION: &str = "timer";
 
 /// The shortest session interval that we accept (RFC 4028 §5).
@@ -53,7 +52,6 @@ impl SessionTimer {
         refusal.value("min-se")?.split(';').next()?.trim().parse().ok().map(Millis::from_secs)
     }
 
-    /// The agreed session interval.
     pub fn interval(self) -> Millis {
         self.interval
     }

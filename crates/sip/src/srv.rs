@@ -20,7 +20,6 @@ const LOOKUP_TIME_MAX: Duration = Duration::from_secs(3);
 /// Asks name servers. Their answers are kept for as long as they allow.
 pub(super) struct SrvResolver(Option<TokioResolver>);
 
-/// One SRV record.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct SrvRecord {
     priority: u16,

@@ -42,7 +42,6 @@ const FINISHED_FACTOR: usize = 10;
 /// The To tag of a 503 that is sent without a transaction.
 const OVERLOADED: &str = "overloaded";
 
-/// The settings of the stack.
 pub struct StackConfig {
     /// The address to listen on, with UDP and TCP on the same port. With port 0 the system chooses.
     pub listen: SocketAddr,
@@ -68,16 +67,13 @@ pub struct StackConfig {
     pub name_servers: Vec<SocketAddr>,
 }
 
-/// A request that came in.
 #[derive(Debug)]
 pub struct ServerTransaction {
     /// The request. Its topmost Via says where it came from.
     pub request: Message,
     /// The sender's address.
     pub source: Peer,
-    /// When the request arrived.
     pub arrived_at: Timestamp,
-    /// Answers the request.
     pub responder: Responder,
     /// What happens to the request after its arrival.
     pub signals: mpsc::UnboundedReceiver<ServerSignal>,
@@ -127,7 +123,6 @@ impl Responder {
 pub struct ClientTransaction {
     /// The request as sent, with its Via.
     pub request: Message,
-    /// Where the request was sent.
     pub target: Peer,
     /// The responses. The last one is final. When the request could not be sent or got no response, that is a 408 or
     /// 503 without a To tag.
@@ -142,7 +137,6 @@ impl ClientTransaction {
         Self { request, target, responses }
     }
 
-    /// Waits for the final response.
     pub async fn final_response(&mut self) -> Option<Message> {
         loop {
             let response = self.responses.recv().await?;
@@ -285,7 +279,6 @@ impl Stack {
         self.0.addresses.tls_port()
     }
 
-    /// How many transactions are open.
     pub fn transaction_count(&self) -> usize {
         self.0.transactions.count()
     }
@@ -485,7 +478,6 @@ impl Shared {
         }
     }
 
-    /// Counts a refused message.
     pub fn count(&self, reason: &'static str) {
         self.refused(reason).inc();
     }

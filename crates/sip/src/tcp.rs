@@ -31,11 +31,9 @@ const STALL_MAX: Duration = Duration::from_secs(5);
 /// How many messages may wait for a peer that does not read. One more closes the connection.
 const WAITING_COUNT_MAX: usize = 1_024;
 
-/// The open connections.
 #[derive(Default)]
 pub(super) struct Flows(Mutex<BTreeMap<Peer, Flow>>);
 
-/// One open connection.
 #[derive(Clone)]
 pub(super) struct Flow {
     /// The connection, as the transaction layer knows it.

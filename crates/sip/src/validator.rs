@@ -40,10 +40,8 @@ const REMEMBERED_FOR: Millis = Millis(32_000);
 /// How many requests are remembered. The oldest are forgotten first.
 const REMEMBERED_COUNT_MAX: usize = 200_000;
 
-/// What to do with a message.
 #[derive(Debug)]
 pub enum Verdict {
-    /// Pass it to the transaction layer.
     Pass(Message),
     /// Send this answer, without a transaction.
     Answer(Message),

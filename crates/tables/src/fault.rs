@@ -36,13 +36,11 @@ impl Place {
     }
 }
 
-/// How many different causes are kept.
 const CAUSES_MAX: usize = 5;
 
 /// The lines that were skipped.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Unread {
-    /// How many.
     pub count: usize,
     /// The number of lines, without empty ones.
     pub lines: usize,

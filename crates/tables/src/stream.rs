@@ -18,7 +18,6 @@ use crate::workbook;
 const CHUNK_BYTES: usize = 256 * 1024;
 /// A row is split only when this much text follows its beginning, so no row may be longer.
 const ROW_BYTES_MAX: usize = 64 * 1024;
-/// The largest workbook, in bytes.
 pub const WORKBOOK_BYTES_MAX: u64 = 100_000_000;
 
 /// A row that is not empty: the number of its line, and its cells or why it cannot be split.
@@ -27,15 +26,12 @@ pub type NumberedRow = (usize, Result<Vec<String>, String>);
 /// Why a file cannot be read on.
 #[derive(Debug, thiserror::Error)]
 pub enum StreamError {
-    /// The disk failed.
     #[error("could not read the file")]
     Io(#[from] std::io::Error),
-    /// The text is in another encoding.
     #[error("line {line} is not {encoding}: name the file's code page, such as windows-1252 or windows-1251")]
     Encoding {
         /// From 1.
         line: usize,
-        /// The encoding that was tried.
         encoding: &'static str,
     },
     /// The file is no table; with the remedy.
@@ -43,7 +39,6 @@ pub enum StreamError {
     Format(String),
 }
 
-/// How a file is read.
 #[derive(Debug, Clone, Copy)]
 pub struct StreamOptions<'a> {
     /// Applies unless the file has a byte-order mark. UTF-8 when `None`.

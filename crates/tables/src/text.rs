@@ -25,7 +25,6 @@ pub const OTHER_KINDS: [(&[u8], &str); 4] = [
     (b"SQLite format 3\0", "this is a database: export the table as CSV with its column names"),
 ];
 
-/// A file as text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Text {
     /// The file's name, for messages.
@@ -92,7 +91,6 @@ impl Text {
         Ok(sheets.into_iter().map(sheet).collect())
     }
 
-    /// The supported field separators.
     pub const SEPARATORS: [char; 4] = rows::SEPARATORS;
 
     /// The rows that are not empty, each with the number of its line: its fields, or why it cannot be split.

@@ -12,7 +12,6 @@ use trunkline_webhooks_rules::Event;
 use crate::courier::Postponed;
 use crate::sender::{Failure, Sender};
 
-/// The longest call id that is stored.
 const CALL_ID_LEN_MAX: usize = 200;
 
 /// A portal, reached through an inbound webhook of it.

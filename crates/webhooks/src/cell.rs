@@ -25,7 +25,6 @@ use crate::{Context, TaskError};
 /// How often the definitions are looked at without a new fact: a scheduled revision takes effect silently.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// The logs that have public events.
 pub(crate) const EVENT_LOGS: [LogName; 3] = [LogName::Contacts, LogName::Threads, LogName::Agents];
 
 pub(crate) struct CellHost {

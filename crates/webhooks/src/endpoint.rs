@@ -78,7 +78,6 @@ struct EndpointTask {
 struct Gauges(Telemetry, String);
 
 impl Endpoint {
-    /// An endpoint, and the task that serves it.
     pub fn start(
         host: Arc<CellHost>,
         definition: DefinedEndpoint,

@@ -30,7 +30,6 @@ pub(crate) struct Cursor {
     marks: Marks,
 }
 
-/// The events of one request.
 pub(crate) struct Page {
     pub events: Vec<Event>,
     pub more: bool,

@@ -64,13 +64,11 @@ pub trait PersonalData: Send + Sync + 'static {
 pub struct Context {
     /// Logs, clock and metrics.
     pub platform: Platform,
-    /// The HTTP client.
     pub sender: Sender,
     /// A store that all processes share. Webhooks use its folder `webhooks`.
     pub store: Arc<dyn ArchiveStore>,
     /// The directory with the files `<webhook id>.secret`.
     pub secret_dir: PathBuf,
-    /// The source of personal values.
     pub personal_data: Arc<dyn PersonalData>,
 }
 

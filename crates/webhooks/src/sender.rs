@@ -29,17 +29,14 @@ pub struct Sender {
     cleartext: HttpClient,
 }
 
-/// What a request came to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
     /// The endpoint answered 2xx.
     Delivered {
-        /// The HTTP status.
         status: u16,
     },
     /// The endpoint answered 410: it wants no more requests.
     Gone,
-    /// Anything else.
     Failed(Failure),
 }
 
@@ -49,7 +46,6 @@ pub enum Outcome {
 pub struct Failure {
     /// The HTTP status; zero without a response.
     pub status: u16,
-    /// The cause, for the operator.
     pub reason: String,
 }
 

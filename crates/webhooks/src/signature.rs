@@ -15,7 +15,6 @@ pub struct Secrets(Vec<hmac::Key>);
 /// Why a text holds no secrets. It never quotes the text.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SecretError {
-    /// A line is malformed.
     #[error("line {0} is no secret: expected `whsec_` and the base64 of 24 to 64 bytes")]
     Malformed(usize),
     /// There are none, or too many.
@@ -40,7 +39,6 @@ impl Secrets {
         if (1..=SECRET_COUNT_MAX).contains(&keys.len()) { Ok(Self(keys)) } else { Err(SecretError::Count) }
     }
 
-    /// How many there are.
     pub fn count(&self) -> usize {
         self.0.len()
     }

@@ -19,7 +19,6 @@ const MUTE_MAX: Duration = Duration::from_secs(5);
 /// Events of phones that may wait for their caller.
 const EVENT_COUNT_MAX: usize = 64;
 
-/// How a call ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Outcome {
     Completed,
@@ -55,7 +54,6 @@ impl fmt::Display for Failure {
     }
 }
 
-/// What one caller experienced.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct CallRecord {
     /// The first INVITE, from the start of the run.

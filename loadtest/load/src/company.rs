@@ -15,11 +15,9 @@ pub(crate) struct Definition {
     pub kind: String,
     pub key: String,
     pub company_id: String,
-    /// Its keys, as in a document.
     pub keys: Value,
 }
 
-/// A simulated agent.
 #[derive(Debug, Clone)]
 pub(crate) struct TestAgent {
     /// From 1.

@@ -87,7 +87,6 @@ impl Gateway {
         }
     }
 
-    /// The definitions in force.
     pub(crate) async fn definitions(&self) -> Result<Vec<Definition>, LoadError> {
         let listed = self.send("/v1/directory/definitions", None).await?;
         let definition = |it: &Value| {

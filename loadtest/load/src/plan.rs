@@ -12,7 +12,6 @@ use crate::scenario::{Arrivals, CallLog, Scenario, Stage};
 /// The most calls in one run. Each takes about 250 bytes until the report is written.
 pub(crate) const CALL_COUNT_MAX: usize = 2_000_000;
 
-/// One call to place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct PlannedCall {
     /// From the start of the plan.

@@ -46,13 +46,11 @@ pub struct Options<'a> {
     pub setup: bool,
     /// The calls in [`Scenario::log_files`].
     pub logged: &'a [cdr::Call],
-    /// Stops the run early.
     pub stop: watch::Sender<Stop>,
     /// Gets a line about each phase.
     pub announce: &'a dyn Fn(&str),
     /// Gets the progress while calls are played.
     pub progress: &'a dyn Fn(Progress),
-    /// How often.
     pub progress_every: Duration,
 }
 

@@ -3,7 +3,6 @@
 use crate::quantity::{percent, span};
 use crate::report::{Check, Percentiles, Summary, duration_text, percent_text};
 
-/// One limit.
 #[derive(Debug, Clone)]
 pub(crate) struct Threshold {
     pub name: String,

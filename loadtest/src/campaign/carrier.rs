@@ -7,7 +7,6 @@ use trunkline_rig::sipp::Message;
 /// One call as the carrier saw it. Times are Unix times in ms.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CarrierCall {
-    /// The called number.
     pub number: String,
     /// The first INVITE.
     pub invited_at: i64,
@@ -18,7 +17,6 @@ pub struct CarrierCall {
 }
 
 impl CarrierCall {
-    /// When the lead answered.
     pub fn answered_at(&self) -> Option<i64> {
         self.response.filter(|it| it.0 == 200).map(|it| it.1)
     }

@@ -14,32 +14,25 @@ use super::carrier::{self, CarrierCall};
 use super::voice::Voice;
 use crate::plan::OPERATOR_KEY;
 
-/// The campaign in the REST API.
 pub const CAMPAIGN: &str = "/v1/companies/cmp_survey/campaigns/cpg_survey";
 /// The ranges of a thousand numbers each that Germany reserves for fiction.
 const RANGES: [&str; 5] = ["+493023125", "+496990009", "+494066969", "+492214710", "+498999998"];
-/// The most leads.
 pub const LEAD_COUNT_MAX: usize = RANGES.len() * 1_000;
 const CODEC: (&str, u8) = ("PCMU", 0);
 
-/// The size of a campaign.
 #[derive(Debug, Clone, Copy)]
 pub struct Size {
     /// Leads, at most [`LEAD_COUNT_MAX`].
     pub lead_count: usize,
-    /// Agents.
     pub agent_count: usize,
     /// The most attempts at a lead.
     pub attempt_count_max: u32,
 }
 
-/// A running campaign.
 pub struct CampaignFloor {
-    /// The cluster.
     pub cluster: ClusterGuard,
     /// The operator's client.
     pub rest: Rest,
-    /// The two trunks.
     pub carriers: Vec<Sipp>,
     pub voices: Vec<Voice>,
     phones: Vec<Sipp>,

@@ -34,7 +34,6 @@ const HOUR: i64 = 3_600;
 /// A client company's calls.
 #[derive(Debug)]
 pub struct Client {
-    /// The company.
     pub company: &'static str,
     /// Its queues; a queue that is listed twice gets twice the calls.
     pub queues: &'static [&'static str],
@@ -86,14 +85,11 @@ pub const CLIENTS: [Client; 3] = [
     },
 ];
 
-/// The days of the history.
 #[derive(Debug, Clone)]
 pub struct Weeks {
-    /// The first day.
     pub first: Date,
     /// The day on which Aurora's agents started late.
     pub bad_day: Date,
-    /// The last day of the last month.
     last_month_end: Date,
     today: Date,
     /// Unix time in seconds. Calls that end later are left out.

@@ -63,7 +63,6 @@ const NOTES: [&[&str]; 3] = [
 /// The sockets of the simulation, which the document names before the cluster starts.
 #[derive(Debug)]
 pub struct Endpoints {
-    /// All agents' phones.
     phones: Arc<UserAgent>,
     /// The trunk: callers come from it, and callbacks go to it.
     carrier: Arc<UserAgent>,
@@ -82,7 +81,6 @@ impl Endpoints {
         Ok(Self { phones, carrier, incoming: [to_phones, to_carrier] })
     }
 
-    /// The address of the trunk.
     pub fn carrier(&self) -> SocketAddr {
         self.carrier.address
     }
@@ -135,7 +133,6 @@ impl Simulation {
         Ok(Self { floor, incoming })
     }
 
-    /// How many agents it plays.
     pub fn agent_count(&self) -> usize {
         self.floor.agents.len()
     }

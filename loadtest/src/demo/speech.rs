@@ -12,7 +12,6 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use trunkline_rig::Failure;
 
-/// The payload type of DTMF in the session descriptions.
 pub const DTMF_PAYLOAD_TYPE: u8 = 101;
 const PACKET_TIME: Duration = Duration::from_millis(20);
 const PACKET_SAMPLES: usize = 160;

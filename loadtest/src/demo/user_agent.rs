@@ -26,7 +26,6 @@ const TAG: &str = "demo";
 /// One socket, and the dialogs that use it.
 #[derive(Debug)]
 pub struct UserAgent {
-    /// Where it listens.
     pub address: SocketAddr,
     socket: UdpSocket,
     /// By Call-ID.
@@ -246,7 +245,6 @@ impl Dialog {
         }
     }
 
-    /// Ends the call.
     pub async fn hang_up(mut self) {
         self.voice = None;
         // Without an answer the call is over all the same.

@@ -245,7 +245,6 @@ pub fn work_parts(parts: &Vec<WorkPart>) -> Vec<wire::WorkPart> {
     parts.to_wire()
 }
 
-/// Converts invoice lines for responses.
 pub fn invoice_lines(lines: &Vec<InvoiceLine>) -> Vec<wire::InvoiceLine> {
     lines.to_wire()
 }
@@ -255,12 +254,10 @@ pub fn counted_span(activity: Activity, from: Timestamp, to: Timestamp) -> wire:
     wire::CountedSpan { activity: activity.to_wire(), from_ms: from.0, to_ms: to.0 }
 }
 
-/// Converts VAT sums for responses.
 pub fn vat_sums(sums: &Vec<VatSum>) -> Vec<wire::VatSum> {
     sums.to_wire()
 }
 
-/// Converts a recorded cost for responses.
 pub fn recorded_cost(
     item_id: &ItemId,
     company_id: &CompanyId,
@@ -271,7 +268,6 @@ pub fn recorded_cost(
     wire::CostRecorded { item_id, company_id, cost: cost.to_wire(), occurred_at_ms: occurred_at.0 }
 }
 
-/// Converts items for responses.
 pub fn rated_items(items: &Vec<RatedItem>) -> Vec<wire::RatedItem> {
     items.to_wire()
 }

@@ -445,12 +445,10 @@ values!(AlertKind as wire::AlertKind [
     LongWait, QueueStopped, ServiceLevel, Unreachable, LongBreak, InboxFailing, CertificationsEnding
 ]);
 
-/// The kind of alert that a request names.
 pub fn alert_kind(number: i32) -> Option<AlertKind> {
     Field::from_wire(number, "kind").ok()
 }
 
-/// The wire number of an alert kind, for responses.
 pub fn alert_kind_number(kind: AlertKind) -> i32 {
     kind.to_wire()
 }
@@ -460,7 +458,6 @@ pub fn recording_rule(rule: RecordingRule) -> i32 {
     rule.to_wire()
 }
 
-/// The wire number of a role, for responses.
 pub fn role_number(role: Role) -> i32 {
     role.to_wire()
 }
@@ -473,12 +470,10 @@ pub fn role(number: i32) -> Result<Role, DecodeError> {
     Field::from_wire(number, "role")
 }
 
-/// Converts a webhook for responses.
 pub fn webhook(it: &Webhook) -> Option<wire::Webhook> {
     it.to_wire()
 }
 
-/// Converts a wrap-up code for responses.
 pub fn wrap_up_code(it: &WrapUpCode) -> Option<wire::WrapUpCode> {
     it.to_wire()
 }

@@ -153,7 +153,6 @@ impl Field for Option<Destination> {
     }
 }
 
-/// Encodes a destination.
 pub fn destination(to: &Destination) -> Option<wire::Destination> {
     to.to_wire()
 }

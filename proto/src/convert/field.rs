@@ -16,7 +16,6 @@ use crate::common::v1 as wire;
 pub(super) trait Field: Sized {
     /// What the generated message has in that place.
     type Wire;
-    /// The value to write.
     fn to_wire(&self) -> Self::Wire;
     /// The value that was read; `field` names the place in errors.
     fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError>;
@@ -24,7 +23,6 @@ pub(super) trait Field: Sized {
 
 /// A core enum whose values are numbers of a wire enum.
 pub(super) trait WireEnum: Sized {
-    /// Its number.
     fn to_number(self) -> i32;
     /// The value of a number; zero is a missing one.
     fn from_number(number: i32, field: &'static str) -> Result<Self, DecodeError>;

@@ -8,13 +8,11 @@ use crate::envelope::v1::fact::Body;
 
 /// The facts of one log as an arm of the envelope.
 pub trait FactBody: LogFact {
-    /// The schema version of the log.
     const SCHEMA_VERSION: u32;
     /// The oldest schema version whose readers understand this fact correctly.
     fn schema_version(&self) -> u32 {
         Self::SCHEMA_VERSION
     }
-    /// The arm to write.
     fn to_body(&self) -> Body;
     /// The fact that was read.
     ///

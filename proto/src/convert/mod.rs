@@ -59,7 +59,6 @@ pub use threads::{
     case_status, case_status_number, delivery_status, delivery_status_number, message_kind_number,
 };
 
-/// The facts of one log, with their wire form.
 pub trait WireFact: LogFact {
     /// The highest version written and read. Raised when an older reader would misunderstand; what it would not misunderstand
     /// is still written under the older version.

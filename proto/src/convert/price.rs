@@ -123,7 +123,6 @@ impl Field for Option<Box<Tariff>> {
     }
 }
 
-/// Converts a tariff for responses.
 pub fn tariff(tariff: &Tariff) -> Option<wire::Tariff> {
     tariff.to_wire()
 }

@@ -41,7 +41,6 @@ repeated!(Figure);
 message!(Correction { queue_id, name, old_numerator, old_denominator, new_numerator, new_denominator });
 repeated!(Correction);
 
-/// Converts published figures for responses.
 pub fn figures_published(it: &FiguresPublished) -> Option<wire::FiguresPublished> {
     it.to_wire()
 }

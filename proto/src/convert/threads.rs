@@ -28,12 +28,10 @@ values!(MessageKind as wire::MessageKind [Customer, Automatic, Bulk, Agent, Bot,
 values!(DeliveryStatus as wire::DeliveryStatus [Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read]);
 values!(CaseStatus as wire::CaseStatus [Open, Waiting, Solved, Closed]);
 
-/// The wire number of a message kind.
 pub fn message_kind_number(kind: MessageKind) -> i32 {
     kind.to_number()
 }
 
-/// The wire number of a delivery status.
 pub fn delivery_status_number(status: DeliveryStatus) -> i32 {
     status.to_number()
 }
@@ -43,7 +41,6 @@ pub fn delivery_status(number: i32) -> Option<DeliveryStatus> {
     WireEnum::from_number(number, "status").ok()
 }
 
-/// The wire number of a case status.
 pub fn case_status_number(status: CaseStatus) -> i32 {
     status.to_number()
 }

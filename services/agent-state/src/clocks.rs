@@ -40,16 +40,9 @@ pub enum ClockError {
     NotCompared,
     /// The clock is too far ahead of the other voters' clocks.
     #[error("this clock is {} ahead of the other voters'", seconds(*by))]
-    Off {
-        /// By how much.
-        by: Millis,
-    },
-    /// It was set ahead since it was compared.
+    Off { by: Millis },
     #[error("this clock jumped {} ahead and is compared again", seconds(*by))]
-    Jumped {
-        /// By how much.
-        by: Millis,
-    },
+    Jumped { by: Millis },
 }
 
 fn seconds(span: Millis) -> String {
@@ -66,7 +59,6 @@ pub enum Trust {
     Waits,
     /// Fewer than a majority reported their clocks in time.
     Unheard,
-    /// It agrees with the others.
     Agrees {
         /// Its reading when it was compared.
         at: Timestamp,
@@ -74,15 +66,9 @@ pub enum Trust {
         since: Instant,
     },
     /// It is ahead of the others.
-    Off {
-        /// By how much.
-        by: Millis,
-    },
+    Off { by: Millis },
     /// It was set ahead since it was compared.
-    Jumped {
-        /// By how much.
-        by: Millis,
-    },
+    Jumped { by: Millis },
 }
 
 impl Trust {

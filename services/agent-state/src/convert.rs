@@ -44,30 +44,12 @@ pub enum DoorError {
     /// A command without an action, or with one this program does not know.
     #[error("command has no action that is known here")]
     NoAction,
-    /// An id is malformed.
     #[error("{field}: {source}")]
-    Id {
-        /// Where.
-        field: &'static str,
-        /// Why.
-        source: IdError,
-    },
-    /// A field is outside its bounds.
+    Id { field: &'static str, source: IdError },
     #[error("{field} {problem}")]
-    Field {
-        /// Where.
-        field: &'static str,
-        /// Why.
-        problem: &'static str,
-    },
-    /// The agent's channels are invalid.
+    Field { field: &'static str, problem: &'static str },
     #[error("agents.channels of {agent_id}: {source}")]
-    Channels {
-        /// The agent.
-        agent_id: AgentId,
-        /// Why.
-        source: ChannelsError,
-    },
+    Channels { agent_id: AgentId, source: ChannelsError },
 }
 
 impl From<DoorError> for Status {
@@ -403,7 +385,6 @@ fn text(text: String, field: &'static str, len_max: usize) -> Result<String, Doo
     if text.len() <= len_max { Ok(text) } else { Err(DoorError::Field { field, problem: "is too long" }) }
 }
 
-/// Checks a note as the agent typed it.
 pub(crate) fn typed_note(note: &str) -> Result<(), DoorError> {
     text(note.to_owned(), "note", NOTE_LEN_MAX).map(drop)
 }
@@ -439,7 +420,6 @@ pub fn highest_cell(action: &Action) -> Cell {
     }
 }
 
-/// The answers to reservation requests.
 pub fn answers(answers: Vec<WishAnswer>) -> Vec<api::ReservationAnswer> {
     let answer = |it: WishAnswer| match it.granted {
         Ok(token) => {

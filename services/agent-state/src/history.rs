@@ -104,7 +104,6 @@ impl Gate {
     }
 }
 
-/// The result of a comparison.
 enum HistoryComparison {
     Same,
     Mismatch(Mismatch),

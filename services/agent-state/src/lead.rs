@@ -33,11 +33,8 @@ const PATIENCE: u32 = 20;
 
 /// One term in which this replica leads.
 pub struct Leading {
-    /// The replica.
     pub consensus: Consensus,
-    /// The term.
     pub term: u64,
-    /// The cluster's logs.
     pub log: SharedLog,
     /// The wrap-up codes, for request validation.
     pub codes: Codes,
@@ -47,7 +44,6 @@ pub struct Leading {
     pub health: Component,
     /// Whether the state continues the log.
     pub gate: Gate,
-    /// This replica's address.
     pub address: String,
     /// See [`crate::Config::lane_epoch_every`].
     pub lane_epoch_every: u64,
@@ -104,7 +100,6 @@ impl Leading {
         Ok(api::LoggedCommand { proposed_at_ms, traceparent: String::new(), action: Some(action) })
     }
 
-    /// A new command id.
     pub fn command_id(&self) -> String {
         self.mint.command().to_string()
     }

@@ -57,7 +57,6 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// Why agent-state ended without being asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum AgentStateError {
-    /// A value of the configuration is wrong.
     #[error("configuration of agent-state is wrong: {0}")]
     Config(String),
     /// Its data cannot be used.
@@ -69,7 +68,6 @@ pub enum AgentStateError {
     /// The disk failed, or this replica cannot read what the others wrote.
     #[error(transparent)]
     Failed(Arc<StoreError>),
-    /// The replica failed.
     #[error("agent-state replica failed")]
     Consensus(#[from] ConsensusError),
     /// The replica has stopped permanently and must be restarted.

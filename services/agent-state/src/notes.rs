@@ -9,7 +9,6 @@ use trunkline_runtime::key_store::KeyStore;
 /// How long a note waits for each of its two steps with the key store. It is sealed regardless.
 const KEY_STORE_TIME_MAX: Duration = Duration::from_millis(300);
 
-/// The contact that a note is about.
 pub(crate) struct NotedContact {
     pub offer_id: OfferId,
     company_id: CompanyId,

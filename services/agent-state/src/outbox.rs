@@ -51,7 +51,6 @@ pub enum OutboxError {
          older than the log; run `trunkline recover`"
     )]
     Older {
-        /// The cell.
         cell: Cell,
         /// The last index in the log.
         published: u64,
@@ -66,10 +65,7 @@ pub enum OutboxError {
     Interleaved,
     /// A fact in the lane has an id that agent-state did not generate.
     #[error("{event_id} in the agents log is not named by a raft index")]
-    Stranger {
-        /// Its id.
-        event_id: EventId,
-    },
+    Stranger { event_id: EventId },
 }
 
 /// One leader's writer for the lane in every cell.

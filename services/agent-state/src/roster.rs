@@ -65,7 +65,6 @@ pub fn has_call(agent: &Agent) -> bool {
     agent.slots.iter().any(|slot| call(slot) && (slot.held().is_some() || slot.deadline().is_some()))
 }
 
-/// The command that defines a roster.
 pub fn define_roster(command_id: String, roster: &Roster) -> Logged {
     let agent = |(agent_id, cell): (&AgentId, &Cell)| api::RosterAgent {
         agent_id: agent_id.to_string(),

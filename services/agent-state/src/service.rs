@@ -30,13 +30,10 @@ use crate::watch;
 
 /// Answers on the leader; a follower names the leader.
 pub struct Service {
-    /// The replica.
     pub consensus: Consensus,
     /// Ids for requests without one.
     pub mint: IdGenerator,
-    /// Spans and metrics.
     pub telemetry: Telemetry,
-    /// The wrap-up codes.
     pub codes: Codes,
     /// Seals notes.
     pub keys: KeyStore,

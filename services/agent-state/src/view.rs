@@ -41,7 +41,6 @@ pub fn agent_view(agent_id: &AgentId, state: &State) -> api::AgentView {
     api::AgentView { channels: rules, ..view }
 }
 
-/// The leases that are held, by resource.
 pub fn all_leases(state: &State) -> Vec<api::LeaseView> {
     let held = state.leases.iter().filter_map(|(resource, lease)| Some((resource, lease.holding.as_ref()?)));
     let view = |(resource, holding): (&String, &Holding)| api::LeaseView {

@@ -26,7 +26,6 @@ const ALIVE_AFTER: Duration = Duration::from_secs(5);
 /// Maximum number of agents in one message. A full snapshot may take several messages; only the first is flagged as whole.
 const AGENT_COUNT_MAX: usize = 1_000;
 
-/// A watching client.
 struct Watcher {
     consensus: Consensus,
     shutdown: Shutdown,

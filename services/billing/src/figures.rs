@@ -27,7 +27,6 @@ const RECORD_COUNT: usize = 256;
 /// The readers of the two logs of a cell that have figures.
 pub(crate) struct Figures(FigureReader<ReportFact>, FigureReader<QualityFact>);
 
-/// A record of one of them.
 pub(crate) enum FigureRecord {
     Reports(Delivered<ReportFact>),
     Quality(Delivered<QualityFact>),
@@ -48,7 +47,6 @@ impl Figures {
         }
     }
 
-    /// Applies a record.
     pub async fn take(&mut self, record: FigureRecord) {
         match record {
             FigureRecord::Reports(record) => self.0.take(record).await,
@@ -57,7 +55,6 @@ impl Figures {
     }
 }
 
-/// The facts of a log that has figures.
 trait FigureFact: WireFact {
     /// The figures that it publishes, if any.
     fn publication(self) -> Option<ReportFact>;

@@ -46,7 +46,6 @@ pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf
     StoreHost::prepare::<LedgerSchema>(platform, shutdown, spec).await
 }
 
-/// The ledger, as the host sees it.
 pub(crate) struct HostedLedger {
     platform: Platform,
     view: SharedView,

@@ -80,7 +80,6 @@ impl Inputs {
         }
     }
 
-    /// The positions of the consumed records.
     pub fn consumed(&self, directory: &FactReader<DirectoryFact>) -> Vec<InputPosition> {
         let positions = [
             (ContactFact::LOG, self.cell, self.contacts.position()),

@@ -9,28 +9,41 @@ use trunkline_model::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
 use crate::store::{CompanyDocuments, Settling, Store, StoreError};
 
-/// A command to the issuer.
 #[derive(Debug, Clone)]
 pub(crate) enum IssuerCommand {
     /// Issues the invoice of a month, optionally without the figures on which credits depend.
-    Issue { month: Month, without_figures: bool },
-    /// Cancels an invoice.
-    Cancel { invoice_id: InvoiceId, reason: String },
-    /// Credits part of an invoice.
-    Credit { invoice_id: InvoiceId, credits: Vec<LineCredit>, reason: String, request_key: String },
+    Issue {
+        month: Month,
+        without_figures: bool,
+    },
+    Cancel {
+        invoice_id: InvoiceId,
+        reason: String,
+    },
+    Credit {
+        invoice_id: InvoiceId,
+        credits: Vec<LineCredit>,
+        reason: String,
+        request_key: String,
+    },
     /// Marks an invoice as paid, or as unpaid without a payment.
-    MarkPaid { invoice_id: InvoiceId, payment: Option<Payment> },
-    /// Opens a dispute.
+    MarkPaid {
+        invoice_id: InvoiceId,
+        payment: Option<Payment>,
+    },
     Object(DisputeClaim),
-    /// Answers a dispute.
-    Answer { dispute_id: DisputeId, credited_micros: i64, answer: String },
-    /// Withdraws a dispute.
-    Withdraw { dispute_id: DisputeId },
+    Answer {
+        dispute_id: DisputeId,
+        credited_micros: i64,
+        answer: String,
+    },
+    Withdraw {
+        dispute_id: DisputeId,
+    },
     /// Records passed-on costs. Each has a reference.
     Record(Vec<CostEntry>),
 }
 
-/// The durable result of a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum IssuerResult {
     Document(InvoiceId),
@@ -46,12 +59,9 @@ pub(crate) struct IssuerRequest {
     pub answer: oneshot::Sender<Result<IssuerResult, Refused>>,
 }
 
-/// What a month is read for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
-    /// To display it.
     Show,
-    /// To issue it.
     Issue,
 }
 
@@ -98,7 +108,6 @@ impl InvoiceMonth {
         Ok(Self { ledger, unpriced: store.unpriced(Some(company_id))?, settled, settling, docs })
     }
 
-    /// The books to decide from.
     pub fn books<'a>(&'a self, terms: &'a Terms, without_figures: bool) -> InvoiceInputs<'a> {
         InvoiceInputs {
             terms,

@@ -66,7 +66,6 @@ pub enum BillingError {
     /// The owner of a cell ended.
     #[error("could not price: {0}")]
     Offline(String),
-    /// A blocking task panicked.
     #[error("could not finish a blocking task")]
     Task(#[from] tokio::task::JoinError),
 }

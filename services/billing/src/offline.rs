@@ -17,7 +17,6 @@ use crate::view::SharedView;
 /// The ledger's totals once all priceable work is priced.
 #[derive(Debug, Clone, Copy)]
 pub struct Priced {
-    /// Items.
     pub item_count: u64,
     /// Pieces of work without a price.
     pub waiting_count: u64,

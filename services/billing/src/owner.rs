@@ -212,7 +212,6 @@ pub(crate) async fn own(
     }
 }
 
-/// The state of a tenure.
 pub(crate) struct Owner<'a> {
     pub platform: &'a Platform,
     pub cell: Cell,

@@ -20,7 +20,6 @@ struct StoredWork {
     sequences: BTreeMap<CompanyId, u64>,
 }
 
-/// Work with its rated facts.
 type Rated = (Work, Vec<BillingFact>);
 
 /// Unpriced or contradictory work, for each company that would pay for it. `again` is the company under which all of it was

@@ -197,7 +197,6 @@ impl World {
     }
 }
 
-/// A running owner.
 struct Owned {
     view: SharedView,
     task: JoinHandle<Stopped>,

@@ -20,7 +20,6 @@ pub(crate) struct View {
     pub store: Store,
     /// The terms, from the cell that has read the directory furthest.
     pub terms: Arc<Terms>,
-    /// The agents' engagements in each cell.
     pub engagements: BTreeMap<Cell, SharedEngagements>,
     /// Command channel of the issuer; `None` unless it runs in this process.
     pub orders: Option<mpsc::Sender<IssuerRequest>>,

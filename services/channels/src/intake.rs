@@ -28,7 +28,6 @@ pub(crate) enum Origin {
     Bulk,
 }
 
-/// A message as an inbox got it.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct IncomingMessage {
     /// Unique within the inbox for ever, also after an erasure.
@@ -54,7 +53,6 @@ pub(crate) struct IncomingMessage {
     pub position: Option<String>,
 }
 
-/// Where a message is.
 pub(crate) type Received = Added;
 
 impl Port {

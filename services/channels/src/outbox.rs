@@ -65,7 +65,6 @@ impl Port {
         Ok(self.content().cached_message(&thread.company_id, &thread.thread_id, &message.message_id).await?)
     }
 
-    /// Loads a message with its files.
     pub async fn load(&self, thread_id: &ThreadId, number: u64) -> Result<OutgoingMessage, PortError> {
         let found = self.read(|index| index.thread(thread_id).zip(index.message(thread_id, number)))?;
         let (thread, message) = found.ok_or(Rejection::UnknownMessage)?;

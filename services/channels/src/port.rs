@@ -186,7 +186,6 @@ impl Port {
         self.shared.outgoing.send_modify(|count| *count += 1);
     }
 
-    /// The inboxes of this cell that are in effect.
     pub fn inboxes(&self) -> Vec<Inbox> {
         self.context().with_directory(|directory, now| {
             let here = |inbox: &&Inbox| directory.is_in_cell(&inbox.company_id, self.cell(), now);

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{AgentId, Party, ThreadId};
 /// A typing signal is void after this time.
 const TYPING_LASTS: Duration = Duration::from_secs(6);
 
-/// What a stream waits for.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Topic {
     /// A change of a thread or its contact. Only visitors' streams wait for it.
@@ -22,7 +21,6 @@ pub(crate) enum Topic {
     Visitor(String),
 }
 
-/// The streams of one tenure.
 #[derive(Default)]
 pub(crate) struct Watchers {
     topics: Mutex<HashMap<Topic, watch::Sender<()>>>,

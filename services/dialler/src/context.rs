@@ -20,7 +20,6 @@ const LEASES_TIME_MAX: Duration = Duration::from_millis(500);
 
 pub(crate) type MediaClient = CampaignCallServiceClient<Channel>;
 
-/// The clients of a process.
 pub(crate) struct Context {
     host: ServiceContext,
     pub routing: Owners,

@@ -19,7 +19,6 @@ use crate::port::Port;
 const DEMAND_TIME_MAX: Duration = Duration::from_millis(900);
 const NOTICE_TIME_MAX: Duration = Duration::from_secs(5);
 
-/// What became of a permit.
 pub(crate) enum Dialled {
     /// The node makes the call.
     Taken,

@@ -38,7 +38,6 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
     status_of(kind, rejection.code(), rejection.to_string())
 }
 
-/// The keys of one company.
 #[derive(Clone)]
 pub(crate) struct CompanyKeys {
     company_id: CompanyId,

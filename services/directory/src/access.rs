@@ -22,17 +22,22 @@ use crate::service::{OwnerHandle, OwnerRequest, author_of};
 const INVITED_FOR: Millis = Millis(3 * 24 * 3_600_000);
 /// The longest time that the old key stays valid after a rotation.
 const OVERLAP_MAX: Millis = Millis(31 * 24 * 3_600_000);
-/// The prefix of generated keys.
 const KEY_PREFIX: &str = "tk_";
 
 /// A request that concerns people or API keys.
 pub(crate) enum AccessRequest {
-    /// A change by its author.
-    Change { author: String, change: AccessChange },
-    /// The password that the person of a link chose.
-    SetPassword { link: String, password_hash: String },
+    Change {
+        author: String,
+        change: AccessChange,
+    },
+    SetPassword {
+        link: String,
+        password_hash: String,
+    },
     /// The end of all sessions of a person.
-    SignOut { login: String },
+    SignOut {
+        login: String,
+    },
 }
 
 pub(crate) struct Access {
@@ -344,7 +349,6 @@ fn invalid(reason: String) -> Status {
     status_of(RejectionKind::InvalidArgument, "INVALID_ARGUMENT", reason)
 }
 
-/// The status of a change that is refused.
 pub(crate) fn refused(rejection: &AccessRejection) -> Status {
     refuse(&Refused(rejection))
 }

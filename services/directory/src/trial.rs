@@ -10,17 +10,12 @@ use trunkline_model::vocabulary::{
     ContactId, FlowStep, Key, LegId, Millis, NodeId, PhoneNumber, StepAction, Timestamp,
 };
 
-/// The most inputs of one trial.
 const INPUT_COUNT_MAX: u32 = 1_000;
 
-/// A simulated call.
 #[derive(Debug, Clone)]
 pub struct TrialCall {
-    /// The caller's number.
     pub caller: PhoneNumber,
-    /// The dialled number.
     pub dialled: Option<PhoneNumber>,
-    /// When it arrives.
     pub at: Timestamp,
 }
 
@@ -72,7 +67,6 @@ struct Trial<'a> {
     replies: std::slice::Iter<'a, String>,
     now: Timestamp,
     contact: Contact,
-    /// Of legs to external numbers.
     leg_count: u32,
     /// Whether the caller gives no input to the question that it just heard.
     silent: bool,

@@ -7,17 +7,14 @@ use serde_json::json;
 use tonic::{Code, Status};
 use trunkline_runtime::grpc;
 
-/// An error response.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Problem {
     pub(crate) status: StatusCode,
     /// Upper snake case; part of the contract.
     pub(crate) reason: String,
-    /// One sentence for a person.
     pub(crate) detail: String,
     /// The allowed methods, for 405.
     allow: Option<String>,
-    /// After how many seconds to try again.
     retry_after_seconds: Option<i64>,
 }
 
@@ -118,7 +115,6 @@ impl Problem {
 }
 
 impl Problem {
-    /// As JSON.
     pub(crate) fn json(&self) -> String {
         let title = self.status.canonical_reason().unwrap_or("Problem");
         let body = json!({

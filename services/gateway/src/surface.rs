@@ -17,7 +17,6 @@ const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
 /// Why the schemas cannot be served.
 #[derive(Debug, thiserror::Error)]
 pub enum SurfaceError {
-    /// The descriptor set is invalid.
     #[error("could not read the descriptors of the schemas")]
     Descriptor(#[from] prost_reflect::DescriptorError),
     /// An annotation asks for something that is not supported, or contradicts its messages.
@@ -25,12 +24,10 @@ pub enum SurfaceError {
     Annotation {
         /// The RPC's full name.
         rpc: String,
-        /// What is wrong.
         reason: String,
     },
 }
 
-/// The service that answers an RPC.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Service {
     AgentState,
@@ -38,7 +35,6 @@ pub(crate) enum Service {
     Channels,
     Dialler,
     Directory,
-    /// The gateway itself.
     Gateway,
     Media,
     Quality,
@@ -94,11 +90,9 @@ pub(crate) enum Body {
     Field(FieldDescriptor),
 }
 
-/// One annotated RPC.
 #[derive(Debug)]
 pub(crate) struct Route {
     pub(crate) method: Method,
-    /// As annotated.
     pub(crate) template: String,
     pub(crate) rpc: MethodDescriptor,
     pub(crate) service: Service,
@@ -117,7 +111,6 @@ pub(crate) struct Route {
 #[derive(Debug, PartialEq, Eq)]
 enum Part {
     Literal(String),
-    /// The name of a field of the request.
     Field(String),
 }
 
@@ -312,7 +305,6 @@ impl Route {
         }
     }
 
-    /// The fields its path binds.
     pub(crate) fn path_fields(&self) -> impl Iterator<Item = &str> {
         self.parts.iter().filter_map(|part| match part {
             Part::Field(name) => Some(name.as_str()),

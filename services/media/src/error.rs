@@ -12,9 +12,7 @@ pub enum MediaError {
     /// The SIP port could not be opened.
     #[error("could not listen for SIP on {address}")]
     Sip {
-        /// The address to listen on.
         address: std::net::SocketAddr,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },

@@ -180,7 +180,6 @@ impl Media {
         })
     }
 
-    /// The address on which the node listens for SIP.
     pub fn sip_address(&self) -> SocketAddr {
         self.node.stack.local()
     }

@@ -25,7 +25,6 @@ use crate::store::{
     Applied, AudioQuarters, Checkpoint, Recalled, RetentionDays, Store, StoreError, StoreSnapshot, day_of,
 };
 
-/// A partition of a log.
 pub type Partition = (LogName, Cell);
 
 /// An ended contact is evicted once all logs are this far past its end. Until then they may still have facts about it.
@@ -50,21 +49,18 @@ pub struct Watermark {
     pub fence: FenceState,
     /// When the newest fact happened; `None` when no record had one.
     pub newest_at: Option<Timestamp>,
-    /// Facts folded.
     pub fact_count: u64,
 }
 
 /// Everything in memory. Folds, watermarks and stories change together, under one lock, and are stored together.
 #[derive(Default)]
 pub struct ReportState {
-    /// The projections.
     pub reporting: Reporting,
     /// The present contacts of each agent.
     pub desks: Desks,
     /// Every definition. It is folded from the start of its log each time, because that log is short.
     pub directory: Directory,
     agent_numbers: AgentNumbers,
-    /// By partition.
     pub watermarks: BTreeMap<Partition, Watermark>,
     /// Of each contact in memory: its records, each with the one before it in its partition that counts.
     pub stories: BTreeMap<ContactId, Story>,
@@ -86,7 +82,6 @@ pub struct ReportState {
     audio: AudioQuarters,
     /// The checkpoint that is being written. A failed write may have reached the disk, so it is repeated unchanged.
     pending: Option<Arc<Checkpoint>>,
-    /// The number of the last checkpoint.
     checkpoint_number: u64,
     /// Whether the last checkpoint hit the eviction limit, so that the next one has work at once.
     pub crowded: bool,
@@ -110,7 +105,6 @@ struct Changed {
 pub trait Folded: WireFact {
     /// Whether the fact may concern an evicted contact, which must then be reloaded.
     const RECALLS: bool = false;
-    /// Applies one fact.
     fn fold(book: &mut ReportState, event: &Recorded<Self>);
     /// Whether a record continues a stream of another partition, which has not been folded that far.
     fn is_early(_: &ReportState, _: &Outcome<Self>) -> bool {
@@ -308,7 +302,6 @@ impl ReportState {
         self.checkpoint_number = number;
     }
 
-    /// Restores a stored watermark.
     pub fn restore_mark(&mut self, partition: Partition, mark: Watermark) {
         match partition.0 {
             LogName::Contacts => self.reporting.contacts.restore_newest_at(mark.newest_at),

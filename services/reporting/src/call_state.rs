@@ -7,9 +7,7 @@ use trunkline_proto::reporting::v1::{ConsultationState, RecordingState};
 /// Folded from the facts of one contact.
 #[derive(Debug, Default)]
 pub struct CallState {
-    /// The state of the recording.
     pub recording: RecordingState,
-    /// The state of the consultation.
     pub consultation: ConsultationState,
     /// The consulted colleague; `None` for an external number.
     pub consulted: Option<AgentId>,

@@ -23,7 +23,6 @@ impl Desks {
         self.contacts.get(&(agent_id.clone(), contact_id.clone()))
     }
 
-    /// Folds a fact of an agent.
     pub fn fold(&mut self, fact: &AgentFact, at: Timestamp) {
         if let AgentFact::AgentSignedIn { agent_id, .. }
         | AgentFact::AgentSignedOut { agent_id, .. }

@@ -7,7 +7,6 @@ use trunkline_reporting_rules::ContactRecord;
 use crate::rows::StoredContact;
 use crate::store::{Checkpoint, Store, StoreError};
 
-/// Contacts in one transaction.
 const BATCH_LEN: usize = 20_000;
 
 /// Writes contacts into a new store in a data directory; gives how many. Blocks.

@@ -76,7 +76,6 @@ pub enum ReportingError {
     /// gRPC cannot be served.
     #[error("could not serve reports")]
     Serve(#[from] ServeError),
-    /// A blocking task panicked.
     #[error("could not finish a blocking task")]
     Task(#[from] tokio::task::JoinError),
 }

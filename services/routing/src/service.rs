@@ -31,7 +31,6 @@ const ASKS_MAX: usize = 64;
 /// How long a request waits for a busy owner.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 
-/// A query from a client.
 pub(crate) enum QueueQuery {
     /// The queues of a company, or of all.
     Queues(Option<CompanyId>, oneshot::Sender<Vec<pb::QueueView>>),
@@ -49,7 +48,6 @@ pub(crate) enum QueueQuery {
 pub(crate) enum QueueCommand {
     /// A supervisor command; answered once it is durable.
     Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
-    /// Subscribes to changes.
     Watch(oneshot::Sender<Watched>),
     /// The dialler's demand for agents.
     StandBys(Vec<StandByDemand>, oneshot::Sender<()>),

@@ -79,7 +79,6 @@ pub(crate) struct TakenOver {
     pub contacts_end: Option<Position>,
 }
 
-/// The state of the folds.
 struct Folded {
     cell: Cell,
     known: RecoveredRouter,
@@ -196,7 +195,6 @@ impl WarmStandby {
         self.state.backlog.len()
     }
 
-    /// The folded router.
     #[cfg(test)]
     pub(crate) fn router(&self) -> &Router {
         &self.state.known.router

@@ -223,7 +223,6 @@ async fn a_standby_that_followed_knows_what_one_that_begins_now_knows() {
     assert_eq!(left(&mut followed).await, left(&mut began).await);
 }
 
-/// The snapshots in the folder of the scene.
 fn snapshot(scene: &Scene) -> std::path::PathBuf {
     scene._data.path().join(format!("test/snapshots/routing-0.v{}", RecoveredRouter::VERSION))
 }

@@ -78,7 +78,6 @@ pub(crate) struct QueuePublisher {
     /// The board and its latest version; `None` while there are no watchers.
     board: Option<(Arc<Board>, watch::Sender<u64>)>,
     looked_at: Instant,
-    /// When the next refresh is due.
     due: Option<Instant>,
     /// When the last watcher left.
     alone_since: Option<Instant>,
@@ -89,7 +88,6 @@ impl QueuePublisher {
         Self { epoch, board: None, looked_at: Instant::now(), due: None, alone_since: None }
     }
 
-    /// Adds a watcher.
     pub(crate) fn join(&mut self, router: &mut Router) -> Watched {
         self.alone_since = None;
         if let Some((board, versions)) = &self.board {
@@ -145,7 +143,6 @@ pub(crate) struct Watched {
     heard: Option<u64>,
 }
 
-/// A watching client.
 struct Watcher {
     cells: Vec<Watched>,
     /// Only this company's queues; all when empty.

@@ -20,7 +20,6 @@ const CELLS_EVERY: Duration = Duration::from_secs(2);
 /// A record may wait for its acknowledgement this long before the log counts as stalled.
 const STALLED_AFTER: Duration = Duration::from_millis(1_500);
 
-/// A log open for writing.
 #[derive(Clone)]
 pub(crate) enum OpenLog {
     Embedded(Arc<EmbeddedLog>),

@@ -19,7 +19,6 @@ use crate::Failure;
 
 /// A service that a process may run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
-#[allow(missing_docs, reason = "the services, as docs/develop/architecture.md has them")]
 pub(crate) enum Service {
     Gateway,
     Media,

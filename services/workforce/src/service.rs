@@ -19,7 +19,6 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::tls::Identity;
 use trunkline_workforce_rules::{fold, last_sequence};
 
-/// The clients of a process.
 pub(crate) struct Workforce {
     host: ServiceContext,
     pub reporting: Owners,

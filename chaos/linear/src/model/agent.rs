@@ -64,7 +64,6 @@ pub enum AgentCall {
 /// How a client may end a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[allow(missing_docs, reason = "the outcomes of the lexicon")]
 pub enum ReservationEnd {
     Completed,
     Declined,
@@ -77,7 +76,6 @@ pub enum ReservationEnd {
 /// An agent's activity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[allow(missing_docs, reason = "the words of the lexicon")]
 pub enum Activity {
     SignedOut,
     NotReady,

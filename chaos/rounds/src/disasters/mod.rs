@@ -17,11 +17,8 @@ use self::stage::Stage;
 use crate::length::Length;
 use crate::taking_over::Outcome;
 
-/// A disaster round.
 pub struct Round {
-    /// Its name.
     pub name: &'static str,
-    /// Its fault.
     pub what: &'static str,
     pub length: Length,
     disaster: Disaster,
@@ -37,7 +34,6 @@ enum Disaster {
     FullDisk,
 }
 
-/// Every disaster round.
 pub const ROUNDS: [Round; 6] = [
     Round {
         name: "restore-backup",

@@ -65,12 +65,10 @@ const SNAPSHOT_EVERY: u64 = 20;
 /// The script that starts a program on a file system of its own.
 const ON_SMALL_DISK: &str = r#"mount -t tmpfs -o size=200m tmpfs "$SMALL_DISK" && exec "$0" "$@""#;
 
-/// A running cluster.
 pub struct Stage {
     pub cluster: ClusterGuard,
     /// The command line, on the directory with the cluster's settings or its embedded log.
     pub trunkline: Trunkline,
-    /// Calls that reached an agent.
     pub call_count: usize,
     /// The longest silence that [`Stage::still_talks`] found, in ms.
     pub silence_ms_max: i64,

@@ -17,7 +17,6 @@ const SCRIPT: &str = r#"echo $$; exec trunkline load - --json "$@""#;
 const AGENTS_FOR_ONE_CALL_A_SECOND: f64 = 20.0;
 const RATE_MAX: f64 = 20.0;
 
-/// The pod in which the calls are played.
 pub struct LoadPod {
     pub name: String,
     pub company: String,
@@ -59,7 +58,6 @@ impl LoadPod {
         })
     }
 
-    /// Begins the calls.
     pub async fn call(&self, release: &Release) -> Result<Callers, Failure> {
         let timeout = format!("--timeout={}s", release.timeout().as_secs());
         release.kubectl(&["wait", "pod", &self.name, "--for=condition=Ready", &timeout], "").await?;

@@ -10,12 +10,9 @@ use crate::faults::{FAULTS, Fault, FaultAction, FaultTarget};
 
 /// How long a process is paused, as in the local rounds.
 const PAUSE_SECONDS: u32 = 10;
-/// How long a manifest stays applied.
 const MANIFEST_STAYS: Duration = Duration::from_secs(40);
 
-/// The fault of one round.
 pub enum Injection {
-    /// A fault of the local rounds.
     Signal(&'static Fault),
     /// A rolling restart of every service.
     RestartAll,

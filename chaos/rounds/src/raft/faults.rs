@@ -30,7 +30,6 @@ const FOLLOWER_ALONE: &str = "follower alone";
 /// How long a voter may take to notice that its disk is full.
 const NOTICED_WITHIN: Duration = Duration::from_secs(20);
 
-/// The fault to inject into the voters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum VoterFault {
     KillLeader,
@@ -45,7 +44,6 @@ pub enum VoterFault {
     Flood,
 }
 
-/// Where voters run, and with which settings.
 #[derive(Debug, Default)]
 pub struct VoterEnvironment {
     pub places: Vec<Place>,
@@ -60,12 +58,10 @@ impl VoterFault {
         matches!(self, Self::Partition | Self::LoseSite | Self::FillDisk)
     }
 
-    /// The minimum number of voters for this fault.
     pub fn voter_count_min(self) -> usize {
         if self == Self::LoseSite { sites::VOTER_COUNT_MIN } else { 3 }
     }
 
-    /// How many agents there are.
     pub fn agent_count(self) -> usize {
         if self == Self::Flood { AGENT_COUNT + FLOODED_COUNT } else { AGENT_COUNT }
     }

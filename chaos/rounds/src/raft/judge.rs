@@ -16,14 +16,12 @@ pub struct Fact {
     /// The Raft index of the command that made it, and its place among the facts made there: its event id says both.
     pub index: u64,
     pub ordinal: u32,
-    /// The agent's number.
     pub agent: usize,
     /// Its place in the agent's stream, from 1.
     pub sequence: u64,
     pub what: FactKind,
 }
 
-/// The kind of a fact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FactKind {
     Reserved {

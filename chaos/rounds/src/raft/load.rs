@@ -38,17 +38,14 @@ pub const RECOVERED_WITHIN: Duration = Duration::from_secs(60);
 pub struct OfferRecord {
     /// The offer's number, see [`offer_number`].
     pub offer: u64,
-    /// The agent's number.
     pub agent: usize,
     /// When it was requested, before the first attempt.
     pub asked_at: u64,
-    /// When the reply arrived.
     pub answered_at: u64,
     /// The granted reservation; `None` for a refusal.
     pub granted: Option<Granted>,
 }
 
-/// A reservation that was acknowledged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Granted {
     /// Its fence.
@@ -71,7 +68,6 @@ pub struct Load {
 }
 
 impl Load {
-    /// Starts the clients.
     pub fn start(floor: Floor, seed: u64) -> Arc<Self> {
         let load = Arc::new(Self {
             floor,
@@ -214,7 +210,6 @@ pub fn offer_number(offer_id: &str) -> Option<u64> {
     Some(client.parse::<u64>().ok()? << 40 | nth.parse::<u64>().ok()?)
 }
 
-/// The id of an offer, from its number.
 pub fn offer_id(number: u64) -> String {
     format!("ofr_{}-{}", number >> 40, number & ((1 << 40) - 1))
 }

@@ -31,7 +31,6 @@ use self::stage::{FaultRecord, Stage};
 use crate::faults::Fault;
 use crate::length::Length;
 
-/// One kind of round.
 #[derive(Debug)]
 pub struct Round {
     pub name: &'static str,
@@ -51,12 +50,10 @@ struct RecoveryLimit {
     max_us: u64,
 }
 
-/// The limit for the failover of one leader.
 const FAILOVER: RecoveryLimit = RecoveryLimit { p99_us: 2_000_000, max_us: 10_000_000 };
 /// The limit when the fault itself takes a majority down for a while.
 const AWAY: RecoveryLimit = RecoveryLimit { p99_us: 10_000_000, max_us: 20_000_000 };
 
-/// All kinds of round.
 pub const ROUNDS: &[Round] = &[
     Round {
         name: "raft-kill-leader",
@@ -146,13 +143,11 @@ impl Round {
         self.deed.needs_namespaces()
     }
 
-    /// The minimum number of voters for this round.
     pub fn voter_count_min(&self) -> usize {
         self.deed.voter_count_min()
     }
 }
 
-/// How a round is played.
 pub struct Options {
     pub round: &'static Round,
     pub program: PathBuf,
@@ -166,7 +161,6 @@ pub struct Options {
     pub voter_count: usize,
 }
 
-/// The result of the round.
 pub struct Outcome {
     /// Promises that did not hold, with what was found.
     pub failed: Failed,
@@ -177,7 +171,6 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// One line of JSON.
     pub fn json(&self) -> &Value {
         &self.line
     }

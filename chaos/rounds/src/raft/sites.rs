@@ -83,7 +83,6 @@ pub async fn lose(stage: &mut Stage) -> InjectedFault {
     Ok((at, kind))
 }
 
-/// The answers of a partitioned replica.
 #[derive(Debug, Default)]
 struct IsolatedAnswer {
     /// How often it said that there is no quorum.

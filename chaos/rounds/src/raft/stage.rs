@@ -14,12 +14,10 @@ use super::load::{Load, RECOVERED_WITHIN};
 const WELL_US_MIN: u64 = 200_000;
 const WELL_US_MORE: u64 = 500_000;
 
-/// One injected fault and its observations.
 #[derive(Debug, Clone, Copy)]
 pub struct FaultRecord {
     /// µs since the load began.
     pub at: u64,
-    /// The exact kind of fault.
     pub kind: &'static str,
     /// The number of terms until the cluster had recovered.
     pub terms: u64,
@@ -128,7 +126,6 @@ impl Stage {
     }
 }
 
-/// The term a voter is in.
 pub async fn term(voter: &Process) -> u64 {
     voter.metric("trunkline_agent_state_raft_term").await.unwrap_or(0.0) as u64
 }

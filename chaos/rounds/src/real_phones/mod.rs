@@ -21,9 +21,7 @@ use trunkline_rig::{Cluster, ClusterGuard, Failure, Ports, Shape, clear, unix_ms
 use self::peer::Peer;
 use crate::taking_over::Outcome;
 
-/// The name of the round.
 pub const NAME: &str = "real-phones";
-/// A description of the round.
 pub const WHAT: &str = "kill -9 each media node in turn, with calls of pjsua on UDP, TCP and TLS, behind a filter, and of Chromium";
 
 /// How many calls have audio again in time after each kill, in percent.
@@ -36,7 +34,6 @@ const PAUSE_MS_MAX: i64 = 1_000;
 const OBSERVED_FOR: Duration = Duration::from_secs(10);
 /// How long phones and calls may take to be up, and to end.
 const SETTLED_WITHIN: Duration = Duration::from_secs(45);
-/// The programs of the peers.
 const PEERS: &str = "chaos/rounds/peers";
 /// The phones behind the filter have addresses of this network.
 const FILTERED_NETWORK: &str = "127.0.3";

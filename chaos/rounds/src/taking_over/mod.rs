@@ -22,9 +22,7 @@ use trunkline_runtime::id_generator::IdGenerator;
 
 use self::party::Party;
 
-/// The name of the round.
 pub const NAME: &str = "take-calls-over";
-/// A description of the round.
 pub const WHAT: &str = "kill -9 a media node with 50 calls up, for good; the other node goes on with them";
 
 /// Calls that are up when the node dies.
@@ -45,22 +43,17 @@ const DIALLED: &str = "+493023125500";
 
 /// The result of a round in which calls change their media node.
 pub struct Outcome {
-    /// The round.
     pub name: &'static str,
-    /// The length of the round.
     pub seconds: u64,
-    /// Calls that were up.
     pub call_count: usize,
     /// The longest silence in a surviving call, in ms.
     pub silence_ms_max: i64,
     /// Promises that did not hold, with what was found.
     pub failed: Vec<(&'static str, String)>,
-    /// What the round measured.
     pub figures: Value,
 }
 
 impl Outcome {
-    /// One line of JSON.
     pub fn json(&self) -> Value {
         let failed: Vec<_> =
             self.failed.iter().map(|(promise, found)| json!({"promise": promise, "found": found})).collect();

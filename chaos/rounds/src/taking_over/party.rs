@@ -26,7 +26,6 @@ const CALLED_COUNT_MAX: usize = 20;
 pub struct Party {
     /// The address at which it receives calls.
     pub local: SocketAddr,
-    /// Its tone.
     pub tone_hz: u32,
     ear: Arc<AudioProbe>,
     line: Arc<SipLeg>,

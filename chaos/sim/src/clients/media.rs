@@ -15,7 +15,6 @@ use crate::turn::{Effect, Phase, Turn};
 /// Maximum number of waiting contacts.
 const WAITING_COUNT_MAX: usize = 3;
 
-/// One incarnation of a media node.
 #[derive(Debug)]
 pub(crate) struct Media {
     pub(crate) node_id: NodeId,
@@ -59,7 +58,6 @@ enum Stage {
     },
 }
 
-/// How ringing ends.
 #[derive(Debug, Clone, Copy)]
 enum RingEnd {
     Answered,

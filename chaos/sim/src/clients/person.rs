@@ -14,7 +14,6 @@ const PATIENCE: Millis = Millis(2_500);
 /// How long a session lasts without a heartbeat.
 const SESSION_LEASE: Millis = Millis(4_000);
 
-/// One agent.
 #[derive(Debug)]
 pub(crate) struct Person {
     agent_id: AgentId,

@@ -9,12 +9,10 @@ use trunkline_model::vocabulary::{CommandId, Millis, Timestamp};
 use crate::message::{Address, Message, NotLeader};
 use crate::turn::{Effect, Turn};
 
-/// How long an answer is waited for.
 const ANSWER_TIME_MAX: (i64, i64) = (350, 700);
 /// The pause before trying another voter when no leader is known.
 const PAUSE: Millis = Millis(80);
 
-/// The commands of one client.
 #[derive(Debug)]
 pub(crate) struct PendingRequests {
     name: String,
@@ -31,7 +29,6 @@ struct PendingRequest {
     give_up_at: Option<Timestamp>,
 }
 
-/// A reply with its request.
 pub(crate) struct Answered {
     pub(crate) action: Action,
     pub(crate) asked_at: Timestamp,
@@ -47,7 +44,6 @@ impl PendingRequests {
         self.open.is_empty()
     }
 
-    /// Whether a matching request is pending.
     pub(crate) fn any(&self, which: impl Fn(&Action) -> bool) -> bool {
         self.open.values().any(|it| which(&it.action))
     }
@@ -74,7 +70,6 @@ impl PendingRequests {
         self.open.insert(command_id, PendingRequest { action, asked_at: turn.now, again_at, give_up_at });
     }
 
-    /// Retries unanswered requests.
     pub(crate) fn tick(&mut self, turn: &mut Turn<'_>) {
         let now = turn.now;
         self.open.retain(|_, it| it.give_up_at.is_none_or(|at| at > now));

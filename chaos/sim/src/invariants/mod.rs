@@ -25,9 +25,7 @@ pub(crate) struct Committed<'a> {
     /// The action that the client sent with that id; `None` for the leader's own commands.
     pub(crate) issued: Option<&'a Action>,
     pub(crate) reply: &'a Reply,
-    /// The state after the command.
     pub(crate) state: &'a State,
-    /// The facts it made.
     pub(crate) facts: &'a [(OutboxKey, OutboxFact)],
     /// Whether a command of that id was applied before.
     pub(crate) repeated: bool,

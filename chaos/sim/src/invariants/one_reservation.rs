@@ -15,7 +15,6 @@ use crate::directory::served;
 
 pub(crate) const NAME: &str = "one_reservation";
 
-/// An occupied slot of an agent.
 #[derive(Debug)]
 struct OccupiedSlot {
     channel: Channel,

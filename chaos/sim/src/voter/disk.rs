@@ -10,7 +10,6 @@ use trunkline_agent_state_rules::{Command, State};
 
 use crate::rng::Rng;
 
-/// One entry of the Raft log.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Entry {
     pub(crate) index: u64,
@@ -36,7 +35,6 @@ pub(crate) struct Snapshot {
     pub(crate) state: State,
 }
 
-/// One write.
 #[derive(Debug, Clone)]
 pub(crate) enum Write {
     Vote {
@@ -126,7 +124,6 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    /// The disk of a founding voter.
     pub(crate) fn founding(members: &BTreeSet<u32>) -> Self {
         let state = State::default();
         let snapshot = Rc::new(Snapshot { index: 0, term: 0, members: members.clone(), state });

@@ -84,7 +84,6 @@ enum Deferred {
 }
 
 impl Voter {
-    /// A voter that was never started.
     pub(crate) fn new(id: u32, disk: Disk, snapshot_every: u64) -> Self {
         Self {
             id,
@@ -246,7 +245,6 @@ impl Voter {
         self.members.iter().copied().filter(|member| *member != self.id).collect()
     }
 
-    /// Whether so many are a majority of the voters.
     fn majority(&self, count: usize) -> bool {
         count * 2 > self.members.len()
     }

@@ -25,7 +25,6 @@ use crate::world::CELLS;
 pub(crate) const LANE: &str = "agents";
 /// The approximate maximum of facts taken from the state at once.
 const TAKE_COUNT_MAX: usize = 48;
-/// The timeout of a log request.
 const LOG_TIME_MAX: Millis = Millis(1_500);
 /// The pause before the lane is opened again.
 const PAUSE: Millis = Millis(300);

@@ -8,7 +8,6 @@ use trunkline_model::vocabulary::{CAPACITY_MAX, Channel, ChannelRule, Channels, 
 use super::disk::{Entry, Payload, Snapshot};
 use crate::bug::Bug;
 
-/// The applied state.
 #[derive(Debug)]
 pub(crate) struct Replica {
     pub(crate) machine: Machine,
@@ -19,7 +18,6 @@ pub(crate) struct Replica {
 }
 
 impl Replica {
-    /// From nothing.
     pub(crate) fn new() -> Self {
         Self { machine: Machine::default(), applied: (0, 0), members: BTreeSet::new() }
     }

@@ -41,7 +41,6 @@ struct CandidateSource {
     count: u32,
 }
 
-/// What to do with a packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// Take it: it comes from the latched source.
@@ -86,7 +85,6 @@ impl Latch {
         self.window_ends = now.checked_add(self.window);
     }
 
-    /// Checks the source of one valid packet.
     pub fn check_source(&mut self, now: Instant, source: SocketAddr, ssrc: u32, sequence: u16) -> Verdict {
         let Some(signalled) = self.signalled else { return Verdict::Drop };
         if let Some(latched) = self.latched {

@@ -37,7 +37,6 @@ const FRAME_RANGE: Range<usize> = HEADER_LEN..HEADER_LEN + FRAME_LEN;
 /// The shard's buffer for one packet.
 pub(super) type Buffer = [u8; PACKET_LEN_MAX];
 
-/// The content of a packet.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content {
     Audio(Codec),
@@ -51,7 +50,6 @@ pub(super) struct Inbound {
     pub(super) payload: Range<usize>,
 }
 
-/// The result of one read.
 pub(super) enum Received {
     /// A packet of the peer. The address is set when this packet latched its source.
     Packet(Inbound, Option<SocketAddr>),
@@ -78,7 +76,6 @@ pub(super) struct Leg {
     /// `None` until signalling has named the peer.
     peer: Option<Peer>,
     player: Option<Player>,
-    /// Where the last music stopped.
     music: Option<MusicPosition>,
     events: EventDetector,
     tones: ToneDetector,

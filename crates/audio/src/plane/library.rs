@@ -40,25 +40,17 @@ pub enum LibraryError {
     Read {
         /// `prompt` or `music`.
         what: &'static str,
-        /// The name that was asked for.
         name: String,
         /// Where the file should be.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },
-    /// The file is larger than 64 MiB.
     #[error("{} is larger than 64 MiB", .0.display())]
     TooLarge(PathBuf),
     /// The file is not a WAV file that media can play.
     #[error("could not play {}: {reason}", path.display())]
-    Format {
-        /// The file.
-        path: PathBuf,
-        /// What is wrong with the file.
-        reason: WavError,
-    },
+    Format { path: PathBuf, reason: WavError },
     /// The directory of the class has no WAV file, or only empty ones.
     #[error("there is no music in {}", .0.display())]
     NoMusic(PathBuf),
@@ -113,7 +105,6 @@ impl Clip {
         codes.get(index * FRAME_LEN..(index + 1) * FRAME_LEN)
     }
 
-    /// How many packets the clip has.
     pub fn frame_count(&self) -> usize {
         self.pcmu.len() / FRAME_LEN
     }

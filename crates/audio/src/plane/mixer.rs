@@ -15,11 +15,9 @@ const CATCH_UP_MAX: Duration = Duration::from_millis(200);
 /// The legs that hear a leg in a mixer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Audience {
-    /// All others.
     All,
     /// No other leg: this one only listens.
     Nobody,
-    /// One other leg.
     One(LegHandle),
 }
 
@@ -36,7 +34,6 @@ impl Audience {
 /// Mixes the audio of the legs in a conference.
 pub(super) struct Mixer {
     members: Vec<Member>,
-    /// When the next packets are due.
     pub next_at: Instant,
 }
 

@@ -75,18 +75,14 @@ pub struct LegHandle {
 /// A new leg, and the address on which it receives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LegMedia {
-    /// The leg's id.
     pub handle: LegHandle,
     /// The address for the session description. The port is even.
     pub local: SocketAddr,
 }
 
-/// An event of the media plane.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PlaneEvent {
-    /// A prompt has ended.
     PlayEnded {
-        /// The leg that it was played to.
         leg: LegHandle,
         /// The prompt's name, as given to [`MediaPlane::play`].
         prompt: String,
@@ -97,45 +93,28 @@ pub enum PlaneEvent {
         end: PlayEnd,
     },
     /// The other side sent a DTMF digit.
-    Dtmf {
-        /// The leg that received it.
-        leg: LegHandle,
-        /// The digit.
-        key: Key,
-    },
+    Dtmf { leg: LegHandle, key: Key },
     /// An agent dialled a feature code, see [`MediaPlane::read_feature_codes`].
-    FeatureCode {
-        /// The agent's leg.
-        leg: LegHandle,
-        /// The command.
-        command: KeyCommand,
-    },
+    FeatureCode { leg: LegHandle, command: KeyCommand },
     /// The address of the other side is latched. Audio from it is heard from now on.
     Latched {
-        /// The leg.
         leg: LegHandle,
         /// The address that audio comes from and is sent to.
         source: SocketAddr,
     },
 }
 
-/// A packet of audio, as it was received.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReceivedAudio {
-    /// When the packet arrived.
     pub at: Instant,
-    /// Its RTP header.
     pub header: Header,
-    /// The codec of its payload.
     pub codec: Codec,
     /// One byte for each sample.
     pub payload: Box<[u8]>,
 }
 
-/// How a prompt ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PlayEnd {
-    /// All of it was sent.
     Finished,
     /// Another prompt or music replaced it, or the leg was stopped or freed.
     Cut,
@@ -156,13 +135,11 @@ pub enum PlaneError {
     /// The thread has ended. Nothing was done.
     #[error("the media thread has ended")]
     Ended,
-    /// The leg does not exist, or was freed.
     #[error("the leg does not exist")]
     UnknownLeg,
     /// Only legs of the same thread can be bridged, see [`MediaPlane::allocate_beside`].
     #[error("the two legs are on different media threads")]
     DifferentShards,
-    /// No pair of ports is free.
     #[error("no free pair of media ports on {ip} from {min} to {max}")]
     NoPort {
         /// The address on which ports were wanted.
@@ -172,12 +149,9 @@ pub enum PlaneError {
         /// The last port of the range.
         max: u16,
     },
-    /// The system refused.
     #[error("could not {attempt}")]
     System {
-        /// What was attempted.
         attempt: &'static str,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },

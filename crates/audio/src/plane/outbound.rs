@@ -55,7 +55,6 @@ pub(super) struct OutboundStream {
     /// The highest sequence number so far, and its timestamp.
     pub(super) sequence: u16,
     timestamp: u32,
-    /// When that packet was sent.
     pub(super) sent_at: Option<Instant>,
     /// The sequence numbers used so far.
     pub(super) numbered_count: u64,

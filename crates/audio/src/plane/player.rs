@@ -7,7 +7,6 @@ use super::library::Clip;
 use super::{LegHandle, PlaneEvent, PlayEnd};
 use crate::wire::Codec;
 
-/// The length of one packet.
 pub(super) const FRAME: Duration = Duration::from_millis(20);
 /// When the thread is later than this, it skips the time it missed instead of sending all packets at once.
 const CATCH_UP_MAX: Duration = Duration::from_millis(200);

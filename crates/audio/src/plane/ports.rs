@@ -12,7 +12,6 @@ const EPHEMERAL_ATTEMPT_COUNT_MAX: usize = 64;
 pub(super) struct Sockets {
     pub(super) rtp: UdpSocket,
     pub(super) rtcp: UdpSocket,
-    /// The address of the RTP socket.
     pub(super) local: SocketAddr,
 }
 

@@ -16,11 +16,8 @@ const INTERVAL_COUNT_MIN: u64 = 50;
 pub struct LegStats {
     /// Packets received from the peer.
     pub rtp_received_count: u64,
-    /// Packets sent to the peer.
     pub rtp_sent_count: u64,
-    /// Payload bytes received.
     pub received_bytes: u64,
-    /// Payload bytes sent.
     pub sent_bytes: u64,
     /// Packets of the peer that were lost: expected less received (RFC 3550 A.3). Never below 0 here.
     pub lost_count: u64,

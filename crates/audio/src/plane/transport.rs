@@ -15,7 +15,6 @@ use crate::wire::rtcp::Report;
 use crate::wire::sdp::RtcpRoute;
 use crate::wire::srtp::SrtpError;
 
-/// A port of a leg.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Port {
     Rtp,
@@ -26,7 +25,6 @@ pub(super) struct Transport {
     rtp: UdpSocket,
     rtcp: UdpSocket,
     pub(super) latch: Latch,
-    /// The signalled addresses of RTP and RTCP.
     signalled: Option<(SocketAddr, RtcpRoute)>,
     /// Where the peer's RTCP comes from, when it is not multiplexed.
     rtcp_source: Option<SocketAddr>,

@@ -34,7 +34,6 @@ impl Uploads {
         let _ = self.resolver.set(Box::new(resolver));
     }
 
-    /// Keeps a part of an upload.
     pub fn store(&self, sha256: &str, samples: &AudioSamples) {
         self.parts.lock().entry(sha256.to_owned()).or_insert_with(|| Part::Linear(samples.clone()));
     }

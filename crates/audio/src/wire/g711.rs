@@ -9,7 +9,6 @@ pub const CLOCK_HZ: u32 = 8_000;
 /// Samples in a packet of 20 ms. Each is one byte.
 pub const FRAME_LEN: usize = 160;
 
-/// A codec.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Codec {
     /// µ-law, payload type 0.
@@ -27,7 +26,6 @@ impl Codec {
         }
     }
 
-    /// The codec with this static payload type.
     pub const fn of_payload_type(payload_type: u8) -> Option<Self> {
         match payload_type {
             0 => Some(Self::Pcmu),
@@ -49,7 +47,6 @@ impl Codec {
         self.encode(0)
     }
 
-    /// The code of one sample.
     pub const fn encode(self, sample: i16) -> u8 {
         match self {
             Self::Pcmu => encode_ulaw(sample),
@@ -57,7 +54,6 @@ impl Codec {
         }
     }
 
-    /// The sample of one code.
     pub const fn decode(self, code: u8) -> i16 {
         match self {
             Self::Pcmu => ULAW[code as usize],

@@ -19,7 +19,6 @@ pub struct SenderInfo {
     pub ntp_time: u64,
     /// The same instant on the stream's clock.
     pub timestamp: u32,
-    /// Packets sent so far.
     pub packet_count: u32,
     /// Payload bytes sent so far.
     pub byte_count: u32,

@@ -20,10 +20,8 @@ pub struct Header {
     pub ssrc: u32,
 }
 
-/// A packet that was read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Packet<'a> {
-    /// The header fields.
     pub header: Header,
     /// The payload without padding. Not empty.
     pub payload: &'a [u8],
@@ -37,7 +35,6 @@ pub enum RtpError {
     /// It is shorter than its header says.
     #[error("too short")]
     Short,
-    /// It is not version 2.
     #[error("not version 2")]
     Version,
     /// Its second byte is a packet type of RTCP (RFC 5761 §4).
@@ -46,7 +43,6 @@ pub enum RtpError {
     /// The padding is longer than the packet, or zero.
     #[error("bad padding")]
     Padding,
-    /// It has no payload.
     #[error("no payload")]
     Empty,
 }

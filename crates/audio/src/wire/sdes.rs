@@ -20,7 +20,6 @@ impl Suite {
     /// The suites that media has, best first.
     pub const ALL: [Self; 2] = [Self::Sha1Tag80, Self::Sha1Tag32];
 
-    /// The name in a description.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Sha1Tag80 => "AES_CM_128_HMAC_SHA1_80",
@@ -37,10 +36,8 @@ impl Suite {
     }
 }
 
-/// The key of one direction.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Key {
-    /// What it is for.
     pub suite: Suite,
     /// The master key, followed by the salt.
     pub master: [u8; MASTER_LEN],
@@ -54,7 +51,6 @@ impl std::fmt::Debug for Key {
     }
 }
 
-/// The keys of a leg.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Keys {
     /// Encrypts what the leg sends.
@@ -90,7 +86,6 @@ impl Crypto {
         fields.all(ignored).then_some(Self { tag, key: Key { suite, master, mki_len } })
     }
 
-    /// The line for a description.
     pub fn line(&self) -> String {
         let Self { tag, key } = self;
         format!("a=crypto:{tag} {} inline:{}\r\n", key.suite.name(), STANDARD.encode(key.master))

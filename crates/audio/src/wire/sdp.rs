@@ -55,7 +55,6 @@ pub enum Profile {
 pub enum RtcpRoute {
     /// On its RTP port (RFC 5761).
     Multiplexed,
-    /// On a port of its own.
     Separate(SocketAddr),
 }
 
@@ -223,7 +222,6 @@ fn codec_of(media: &Media, format: &str) -> Option<(Codec, u8)> {
     Some((codec, payload_type))
 }
 
-/// Our offer.
 pub fn offer(local: &Local<'_>) -> String {
     let mut text = head(local);
     let g711 = local.codecs.iter().map(|codec| (codec.name(), codec.payload_type()));
@@ -316,7 +314,6 @@ fn head(local: &Local<'_>) -> String {
     format!("v=0\r\no=- {session_id} {version} IN {family} {ip}\r\ns=-\r\nc=IN {family} {ip}\r\nt=0 0\r\n")
 }
 
-/// The audio stream in one of our descriptions.
 struct AudioDescription<'a> {
     protocol: &'a str,
     /// Encoding names and payload types, best first.

@@ -182,14 +182,12 @@ impl Opener {
     }
 }
 
-/// The sequence and the source of a packet.
 fn sequence_and_ssrc(packet: &[u8]) -> Option<(u16, u32)> {
     let header: &[u8; HEADER_LEN] = packet.first_chunk()?;
     let [_, _, a, b, _, _, _, _, c, d, e, f] = *header;
     Some((u16::from_be_bytes([a, b]), u32::from_be_bytes([c, d, e, f])))
 }
 
-/// The source of an RTCP packet.
 fn rtcp_ssrc(packet: &[u8]) -> Option<u32> {
     packet.get(4..)?.first_chunk().map(|ssrc| u32::from_be_bytes(*ssrc))
 }
@@ -197,7 +195,6 @@ fn rtcp_ssrc(packet: &[u8]) -> Option<u32> {
 /// The latest packets of a stream.
 #[derive(Debug, Clone, Copy, Default)]
 struct ReplayWindow {
-    /// The highest index so far.
     highest: u64,
     /// Bit `n` is set when the packet `n` before the highest was seen. 0 before the first packet.
     seen: u128,

@@ -4,7 +4,6 @@ use super::Codec;
 use super::g711::CLOCK_HZ;
 use super::resample::at_8_khz;
 
-/// The highest rate of a file.
 const RATE_MAX: u32 = 192_000;
 
 /// Why a file cannot be played.

@@ -24,17 +24,13 @@ pub struct Draft<'a> {
     pub reply_to: Option<String>,
     /// The customer.
     pub to: &'a str,
-    /// Further recipients.
     pub cc: &'a [String],
-    /// Its subject.
     pub subject: String,
     /// Its Message-ID, without angle brackets. It stays the same when the reply is sent again.
     pub message_id: String,
     /// The ids of the thread, oldest first. The last one is the message that is answered.
     pub references: Vec<String>,
-    /// When it was written.
     pub date: SystemTime,
-    /// Its plain text.
     pub text: String,
     /// The name and the bytes of each file.
     pub files: Vec<(&'a str, &'a [u8])>,
@@ -46,7 +42,6 @@ pub struct Draft<'a> {
 #[derive(Debug, Clone)]
 pub struct ComposedMail {
     pub(super) envelope: Envelope,
-    /// The encoded message.
     pub raw: Vec<u8>,
 }
 

@@ -43,7 +43,6 @@ impl Unreadable {
 pub struct MailFile {
     /// Its name, made safe.
     pub name: String,
-    /// Its bytes.
     pub content: Vec<u8>,
     /// The id by which the message's HTML refers to it; may be empty.
     pub content_id: String,

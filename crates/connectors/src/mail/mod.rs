@@ -24,7 +24,6 @@ pub use smtp::SmtpClient;
 /// What signs in at a mail server.
 #[derive(Clone)]
 pub struct MailLogin {
-    /// The user name.
     pub user: String,
     /// The password or access token.
     pub secret: String,

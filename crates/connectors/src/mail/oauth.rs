@@ -8,13 +8,9 @@ use serde_json::Value;
 use crate::dialer::{REQUEST_TIMEOUT, RESPONSE_BYTES_MAX};
 use crate::{Dialer, ProviderError};
 
-/// A request for an access token.
 pub struct TokenRequest<'a> {
-    /// The token endpoint.
     pub token_url: &'a str,
-    /// The application's id.
     pub client_id: &'a str,
-    /// The application's secret.
     pub client_secret: &'a str,
     /// The scope; may be empty.
     pub scope: &'a str,
@@ -22,11 +18,8 @@ pub struct TokenRequest<'a> {
     pub refresh_token: Option<&'a str>,
 }
 
-/// A granted token.
 pub struct AccessToken {
-    /// The bearer token.
     pub token: String,
-    /// How long it is valid.
     pub lifetime: Duration,
     /// The refresh token that replaces the one of the request.
     pub refresh_token: Option<String>,

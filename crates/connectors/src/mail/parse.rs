@@ -25,10 +25,8 @@ pub struct MailAddress {
     pub address: String,
 }
 
-/// A received message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mail {
-    /// What wrote it.
     pub kind: MailKind,
     /// Why only its headers were read.
     pub unreadable: Option<Unreadable>,
@@ -38,13 +36,10 @@ pub struct Mail {
     pub message_id: Option<String>,
     /// The ids of the messages that it answers or reports on, the most direct first.
     pub references: Vec<String>,
-    /// Its author.
     pub from: Option<MailAddress>,
     /// Where its author wants answers.
     pub reply_to: Option<MailAddress>,
-    /// Its recipients.
     pub to: Vec<MailAddress>,
-    /// The recipients of copies.
     pub cc: Vec<MailAddress>,
     /// The addresses under which servers delivered it.
     pub delivered_to: Vec<String>,

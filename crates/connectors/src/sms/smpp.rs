@@ -23,9 +23,7 @@ const THROTTLE_PAUSE: Duration = Duration::from_secs(1);
 pub struct SmppAccount<'a> {
     /// `smpp://HOST:PORT`, or `smpps://` with TLS.
     pub url: &'a str,
-    /// The system id.
     pub system_id: &'a str,
-    /// Its password.
     pub password: &'a str,
     /// The system type; may be empty.
     pub system_type: &'a str,
@@ -51,7 +49,6 @@ pub fn segments(from: &str, to: &str, text: &str, reference: u8) -> Vec<SmsSegme
 /// What the SMS centre delivers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SmppEvent {
-    /// A customer's SMS.
     Part(SmsPart),
     /// A delivery receipt, with the id that [`SmppSender::submit`] returned.
     Receipt(ProviderStatus),
@@ -60,7 +57,6 @@ pub enum SmppEvent {
 /// A delivery that the SMS centre repeats unless it is acknowledged.
 #[derive(Debug)]
 pub struct SmppDelivery {
-    /// What was delivered.
     pub event: SmppEvent,
     sequence: u32,
     status: u32,
@@ -102,7 +98,6 @@ impl SmppSender {
     }
 }
 
-/// A bound connection.
 pub struct SmppLink {
     stream: Box<dyn Stream>,
     buffer: BytesMut,

@@ -16,13 +16,10 @@ use crate::{
 
 const MEDIA_COUNT_MAX: usize = 10;
 
-/// An account at the provider.
 pub struct TwilioAccount<'a> {
     /// The provider's base URL.
     pub api_url: &'a str,
-    /// The account id.
     pub account: &'a str,
-    /// Its auth token.
     pub token: &'a str,
     /// The public URL to which the provider posts.
     pub webhook_url: &'a str,

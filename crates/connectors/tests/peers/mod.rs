@@ -284,7 +284,6 @@ impl SmsCentre {
         centre
     }
 
-    /// The next event of a kind.
     pub fn next(&mut self, kind: &str) -> Value {
         loop {
             if let Some(at) = self.skipped.iter().position(|it| it["event"] == kind) {

@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::Millis;
 const LINE_LEN_MAX: usize = 200;
 const DAY_MS: i64 = 86_400_000;
 
-/// A value of a document.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Tree {
     Text(String),

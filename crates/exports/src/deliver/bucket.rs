@@ -31,20 +31,15 @@ pub enum BucketError {
     /// The file cannot be read.
     #[error("could not read {}", path.display())]
     Io {
-        /// Which file.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },
     /// The service cannot be reached, or refused.
     #[error("could not put {key} into the bucket {bucket}")]
     Put {
-        /// Which object.
         key: String,
-        /// Which bucket.
         bucket: String,
-        /// The bucket's error.
         #[source]
         source: Box<object_store::Error>,
     },

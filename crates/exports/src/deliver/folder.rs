@@ -15,9 +15,7 @@ pub enum FolderError {
     /// A file system operation failed.
     #[error("could not write {}", path.display())]
     Io {
-        /// What was to be written.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: io::Error,
     },

@@ -32,7 +32,6 @@ impl Key {
         }
     }
 
-    /// The name of the file.
     pub fn file_name(&self) -> &str {
         self.0.last().map_or("", String::as_str)
     }

@@ -23,7 +23,6 @@ const SEND_TIME_MAX: Duration = Duration::from_secs(60);
 const BYTES_PER_SECOND_MIN: u64 = 64 * 1024;
 const SUBJECT_LENGTH_MAX: usize = 200;
 
-/// How the connection is protected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Security {
     /// TLS from the first byte, usually on port 465.
@@ -34,14 +33,11 @@ pub enum Security {
     None,
 }
 
-/// The outgoing SMTP server.
 #[derive(Clone)]
 pub struct MailServer {
     /// Its name, as its certificate has it.
     pub host: String,
-    /// Its port.
     pub port: u16,
-    /// The protection.
     pub security: Security,
     /// User and password, when it asks for them.
     pub credentials: Option<(String, String)>,
@@ -74,10 +70,8 @@ pub enum LetterError {
     /// The recipient's address is invalid.
     #[error("{0:?} is no mail address")]
     Address(String),
-    /// The subject is invalid.
     #[error("a subject is one line of at most 200 characters")]
     Subject,
-    /// Of the id.
     #[error("the Message-ID of an e-mail has letters, digits, points, hyphens and underscores")]
     Id,
 }
@@ -88,13 +82,10 @@ pub enum MailError {
     /// The file cannot be read.
     #[error("could not read {}", path.display())]
     Io {
-        /// Which file.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: io::Error,
     },
-    /// The file is too large to attach.
     #[error("the file has {0} bytes, a mail takes {ATTACHMENT_BYTES_MAX}; use a folder or a bucket")]
     TooLarge(u64),
     /// The sender's address is invalid.

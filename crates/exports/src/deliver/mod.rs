@@ -18,38 +18,30 @@ use crate::attempts::Failure;
 /// A finished file on this machine's disk.
 #[derive(Debug, Clone)]
 pub struct ExportFile {
-    /// Where it is.
     pub path: PathBuf,
     /// Its path at the destination. An e-mail uses only the file name.
     pub key: Key,
-    /// Its media type.
     pub media_type: &'static str,
 }
 
-/// Where a file goes.
 #[derive(Debug, Clone)]
 pub enum Target<'a> {
     /// Below this folder, which exists. A file of the same name is replaced.
     Folder(&'a std::path::Path),
     /// An object of this bucket. One of the same name is replaced.
     Bucket(&'a Bucket),
-    /// An e-mail with the file, by this server.
     Mail(&'a MailServer, &'a Email),
 }
 
 /// Why a file did not arrive.
 #[derive(Debug, thiserror::Error)]
 pub enum DeliveryError {
-    /// Folder delivery failed.
     #[error(transparent)]
     Folder(#[from] FolderError),
-    /// Bucket delivery failed.
     #[error(transparent)]
     Bucket(#[from] BucketError),
-    /// Mail delivery failed.
     #[error(transparent)]
     Mail(#[from] MailError),
-    /// A blocking task panicked.
     #[error("could not finish the delivery")]
     Task(#[from] tokio::task::JoinError),
 }

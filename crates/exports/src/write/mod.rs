@@ -10,21 +10,18 @@ use std::path::{Path, PathBuf};
 
 use crate::table::{Table, Value};
 
-/// The format of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Format {
     /// RFC 4180 in UTF-8: commas, points, ISO times with their offset. For programs.
     Csv,
     /// Semicolons, decimal commas and a byte order mark, as spreadsheets in most of Europe open them by a double click.
     CsvSpreadsheet,
-    /// A workbook.
     Xlsx,
     /// Apache Parquet with logical types, compressed with Snappy.
     Parquet,
 }
 
 impl Format {
-    /// All of them.
     pub const ALL: [Format; 4] = [Format::Csv, Format::CsvSpreadsheet, Format::Xlsx, Format::Parquet];
 
     /// The format's name in requests.
@@ -37,7 +34,6 @@ impl Format {
         }
     }
 
-    /// The format with this name.
     pub fn parse(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.as_str() == word)
     }
@@ -51,7 +47,6 @@ impl Format {
         }
     }
 
-    /// Its media type.
     pub fn media_type(self) -> &'static str {
         match self {
             Format::Csv | Format::CsvSpreadsheet => "text/csv; charset=utf-8; header=present",
@@ -67,46 +62,24 @@ pub enum WriteError {
     /// An I/O operation failed.
     #[error("could not write {}", path.display())]
     Io {
-        /// Which file.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },
-    /// A row has the wrong number of values.
     #[error("row {row} has {found} values, the table has {expected} columns")]
-    Width {
-        /// Which row.
-        row: u64,
-        /// Its values.
-        found: usize,
-        /// The columns.
-        expected: usize,
-    },
-    /// A value is invalid for its column.
+    Width { row: u64, found: usize, expected: usize },
     #[error("row {row}, column {column}: {reason}")]
-    Value {
-        /// Which row.
-        row: u64,
-        /// Which column.
-        column: String,
-        /// What is wrong.
-        reason: String,
-    },
-    /// An error of the XLSX library.
+    Value { row: u64, column: String, reason: String },
     #[error("could not write the workbook")]
     Xlsx(#[from] rust_xlsxwriter::XlsxError),
-    /// An error of the Parquet library.
     #[error("could not write the Parquet file")]
     Parquet(#[from] ::parquet::errors::ParquetError),
 }
 
-/// A file that was written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Written {
     /// The number of rows, excluding the header.
     pub row_count: u64,
-    /// Its size.
     pub byte_count: u64,
 }
 
@@ -162,7 +135,6 @@ impl TableFile {
         Ok(())
     }
 
-    /// Rows so far.
     pub fn row_count(&self) -> u64 {
         self.row_count
     }

@@ -20,7 +20,6 @@ use trunkline_reporting_rules::{self as reporting, Agents, Figures, Reporting, S
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "agent_time_agrees",
     promise: "agent time in reports = timesheets = time measured for billing",
@@ -29,7 +28,6 @@ pub const INVARIANT: Invariant = Invariant {
 
 /// An agent's time by activity. Talk includes waiting for a customer to answer, and hold includes consultations.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-#[allow(missing_docs, reason = "the activities of the lexicon")]
 pub struct Time {
     pub talk: Millis,
     pub hold: Millis,

@@ -18,7 +18,6 @@ use trunkline_model::vocabulary::{
 use super::{Invariant, Violation};
 use crate::history::{History, facts};
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "billed_as_measured",
     promise: "an item bills the time between its facts, once, without overlap, and no work is left out",

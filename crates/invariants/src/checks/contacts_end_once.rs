@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::ContactId;
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "contacts_end_once",
     promise: "every contact arrives first and ends once, with a cause, as its last fact",

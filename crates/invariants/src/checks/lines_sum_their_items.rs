@@ -13,7 +13,6 @@ use trunkline_model::vocabulary::{CompanyId, Exact, Millis};
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "lines_sum_their_items",
     promise: "an invoice line is the exact sum of its items, rounded once",

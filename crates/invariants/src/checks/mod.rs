@@ -24,32 +24,25 @@ use std::fmt;
 
 use crate::history::{History, RecordLocation};
 
-/// A promise and its check.
 #[derive(Clone, Copy)]
 pub struct Invariant {
-    /// The name of its file.
     pub name: &'static str,
-    /// What is promised, as a sentence.
     pub promise: &'static str,
     /// Finds where a history breaks it. Pure.
     pub check: fn(&History) -> Vec<Violation>,
 }
 
-/// Where a promise was broken.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Violation {
-    /// The name of the invariant.
     pub invariant: &'static str,
     /// The record that breaks it; `None` if no single record does.
     pub place: Option<RecordLocation>,
     /// Its subject, as the text of an id.
     pub subject: String,
-    /// The violation, as a sentence.
     pub message: String,
 }
 
 impl Violation {
-    /// At a record.
     pub fn at(
         invariant: &'static str,
         place: RecordLocation,

@@ -9,7 +9,6 @@ use trunkline_model::facts::{ContactFact, ThreadFact};
 use super::{Invariant, Violation};
 use crate::history::{History, facts};
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "one_contact_per_thread",
     promise: "a thread has at most one live contact, and each message is stored and counted once",

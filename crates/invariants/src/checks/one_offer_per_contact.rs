@@ -13,7 +13,6 @@ use trunkline_model::vocabulary::{AgentId, ContactId, OfferId};
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "one_offer_per_contact",
     promise: "a contact has at most one live round of offers and one accepted reservation",

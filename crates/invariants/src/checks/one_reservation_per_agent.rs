@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::Channel;
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant =
     Invariant { name: "one_reservation_per_agent", promise: "no agent is held for two calls", check };
 

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{CapacityLimit, ContactId, Timestamp};
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "places_are_kept",
     promise: "the wait of a contact counts from its first visit, and a caller who is called back keeps the place",

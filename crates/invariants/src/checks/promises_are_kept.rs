@@ -12,7 +12,6 @@ use trunkline_model::vocabulary::{CallbackTerms, ContactEndCause, ContactId, Par
 use super::{Invariant, Violation};
 use crate::history::{History, LocatedFact};
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "promises_are_kept",
     promise: "a caller who was promised a callback is called until a conversation takes place, and no more often than promised",
@@ -127,7 +126,6 @@ impl<'a> OpenCallback<'a> {
     }
 }
 
-/// The retired definitions.
 fn retired(history: &History) -> BTreeSet<&str> {
     let keys = history.directory_facts().filter_map(|seen| match seen.fact {
         DirectoryFact::DefinitionRetired { key, .. } => Some(key.as_str()),

@@ -16,7 +16,6 @@ use trunkline_reporting_rules::{Reporting, VisitCounts};
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "reports_recount",
     promise: "reports equal a recount, and entered = answered + abandoned + flowed out + waiting",
@@ -97,7 +96,6 @@ impl<'a> Contact<'a> {
     }
 }
 
-/// Counts facts.
 fn recount(history: &History) -> BTreeMap<Queue<'_>, VisitCounts> {
     let mut counts: BTreeMap<Queue, VisitCounts> = BTreeMap::new();
     let mut contacts: BTreeMap<&ContactId, Contact> = BTreeMap::new();

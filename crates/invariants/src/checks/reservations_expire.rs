@@ -12,7 +12,6 @@ use trunkline_model::vocabulary::{Cell, OfferId, Timestamp};
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "reservations_expire",
     promise: "a reservation never outlives its expiry or its media node's grace",

@@ -20,7 +20,6 @@ use trunkline_reporting_rules::{Figures, HandlingIndex, Reporting, Scope, stays}
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "served_are_invoiced",
     promise: "contacts invoiced = contacts served = contacts handled in reports",
@@ -110,7 +109,6 @@ struct Entries<'a> {
     to: Timestamp,
     /// The names of the offers whose work has an entry.
     offers: BTreeSet<&'a str>,
-    /// Whether an entry has talk and wrap-up.
     talk_and_wrap_up: bool,
     /// Whether an entry says that the contact was still waiting when its node was lost.
     lost_wait: bool,

@@ -35,7 +35,6 @@ pub const PLANNING_MS_MAX: Millis = Millis(5_000);
 /// dated just after it.
 const CLOCKS_APART_MS_MAX: Millis = Millis(1_000);
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "served_in_order",
     promise: "in one queue, among equal skills, no contact is offered before a better-ranked one that could be",

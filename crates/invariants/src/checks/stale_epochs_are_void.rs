@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{Cell, Epoch, Position};
 use super::{Invariant, Violation};
 use crate::history::{History, RecordLocation};
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "stale_epochs_are_void",
     promise: "within a lane no record of a lower epoch counts after a higher one",

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::Cell;
 use super::{Invariant, Violation};
 use crate::history::{History, facts};
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "streams_have_no_gaps",
     promise: "the facts of a stream are numbered without gap, and each is there once",

@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{ContactEndCause, ContactId};
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "visits_end_once",
     promise: "every queue visit ends exactly once, and one ends before the next begins",

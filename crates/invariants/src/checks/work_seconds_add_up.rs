@@ -12,7 +12,6 @@ use trunkline_reporting_rules::Agents;
 use super::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "work_seconds_add_up",
     promise: "the time booked on activities is the wall clock of the sessions",

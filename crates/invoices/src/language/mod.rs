@@ -14,9 +14,7 @@ pub enum Language {
     /// British spelling and dates.
     #[default]
     English,
-    /// As in Germany.
     German,
-    /// As in Russia.
     Russian,
 }
 

@@ -14,7 +14,6 @@ const TOTALS: f32 = 278.0;
 /// The font size of the amount due, in points.
 const TOTAL_SIZE: f32 = 11.0;
 
-/// The columns of the table of lines.
 struct Columns {
     service: Column,
     quantity: Column,

@@ -37,7 +37,6 @@ pub(super) const fn quiet(size: f32) -> Style {
     Style { weight: Weight::Regular, size, colour: QUIET }
 }
 
-/// The line spacing.
 fn leading(style: Style) -> f32 {
     (style.size * 1.4).round()
 }
@@ -67,7 +66,6 @@ impl Column {
     }
 }
 
-/// A line of text, and how it looks.
 pub(super) type TextLine = (String, Style);
 /// A cell of a table: what it is, where, and its lines.
 pub(super) type Cell = (Role, Column, Vec<TextLine>);
@@ -153,7 +151,6 @@ impl<'a> Composer<'a> {
         }
     }
 
-    /// A paragraph.
     pub(super) fn paragraph(&mut self, column: Column, text: &str, style: Style) {
         let lines = self.wrap(text, style, column.width);
         self.need(height(&lines).min(WHOLE));

@@ -23,7 +23,6 @@ pub(super) enum Weight {
     SemiBold,
 }
 
-/// How text looks.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) struct Style {
     pub weight: Weight,

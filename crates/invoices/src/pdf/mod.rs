@@ -19,7 +19,6 @@ use sheet::Sheet;
 use crate::text::printable;
 use crate::{Checked, Kind, Language};
 
-/// How the document is printed.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Settings<'a> {
     /// Of everything that does not come from the contract.
@@ -34,15 +33,8 @@ pub enum PdfError {
     /// One of the fonts in the settings can't be read.
     #[error("a font for other scripts is not an OpenType font")]
     Font,
-    /// No font has this letter.
     #[error("no font has the letter `{letter}` of `{text}`; add one that does")]
-    Letter {
-        /// The letter.
-        letter: char,
-        /// The text that contains it.
-        text: String,
-    },
-    /// An error of the PDF library.
+    Letter { letter: char, text: String },
     #[error("could not write the PDF: {0}")]
     Written(String),
 }

@@ -4,7 +4,6 @@ use super::segment::{AgentRole, AgentSegment, QueueEntry, QueueExit, QueueOutcom
 use crate::facts::{ContactFact, FlowOutReason};
 use crate::vocabulary::{AgentId, ContactEndCause, OfferId, Timestamp};
 
-/// How a contact began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Origin {
     /// The customer called or wrote.
@@ -12,9 +11,7 @@ pub enum Origin {
     Inbound,
     /// The customer is called back, on request from a queue or by appointment.
     Callback,
-    /// An agent called the customer.
     ManualOutbound,
-    /// A campaign called the customer.
     Campaign,
 }
 

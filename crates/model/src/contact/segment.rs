@@ -3,18 +3,13 @@
 use crate::facts::FlowOutReason;
 use crate::vocabulary::{AgentId, CompanyId, Millis, OfferId, QueueId, Timestamp};
 
-/// One visit of a contact to one queue.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueSegment {
     /// The visit's number within the contact, from 1. Consultations take numbers too, so there may be gaps.
     pub visit: u32,
-    /// The queue's company.
     pub company_id: CompanyId,
-    /// The queue.
     pub queue_id: QueueId,
-    /// How the contact came to the queue.
     pub entry: QueueEntry,
-    /// When the wait in this queue began.
     pub entered_at: Timestamp,
     /// How the visit ended; `None` while the contact waits.
     pub exit: Option<QueueExit>,
@@ -45,7 +40,6 @@ impl QueueSegment {
     }
 }
 
-/// How a contact came to a queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum QueueEntry {
     /// The first queue of an inbound contact.
@@ -80,19 +74,15 @@ impl QueueEntry {
     }
 }
 
-/// The end of a queue visit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueExit {
-    /// When the contact left the queue.
     pub at: Timestamp,
-    /// How it left.
     pub outcome: QueueOutcome,
 }
 
 /// The three ways in which a queue visit ends.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum QueueOutcome {
-    /// An agent answered this offer.
     Answered(OfferId),
     /// The caller hung up.
     Abandoned,
@@ -105,7 +95,6 @@ pub enum QueueOutcome {
 pub struct AgentSegment {
     /// The offer, which also names the agent's reservation in the agents log.
     pub offer_id: OfferId,
-    /// The agent.
     pub agent_id: AgentId,
     /// The visit that the agent answered, or during whose conversation the agent was called in.
     pub visit: u32,

@@ -9,13 +9,10 @@ use crate::vocabulary::{
 facts! {
     /// A fact about one agent, or about one lease.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/agents/v1")]
     pub enum AgentFact {
         /// A session began; the agent is not ready until it says otherwise.
         AgentSignedIn { agent_id: AgentId, session_id: SessionId, site_id: Option<SiteId> },
-        /// A session ended.
         AgentSignedOut { agent_id: AgentId, session_id: SessionId, reason: String },
-        /// The agent takes contacts.
         AgentBecameReady { agent_id: AgentId },
         /// The agent takes no contacts, and why; `until` is when it returns by itself.
         AgentBecameNotReady { agent_id: AgentId, reason: String, until: Option<Timestamp> },
@@ -74,7 +71,6 @@ facts! {
         },
         /// It is no longer on hold.
         ReservationRetrieved { agent_id: AgentId, offer_id: OfferId, contact_id: ContactId, token: u64 },
-        /// The reservation is over.
         ReservationReleased {
             agent_id: AgentId,
             offer_id: OfferId,
@@ -171,15 +167,12 @@ facts! {
         },
         /// The owner did not renew in time.
         LeaseLapsed { resource: String, holder: NodeId, epoch: Epoch },
-        /// The owner released the lease.
         LeaseReleased { resource: String, holder: NodeId, epoch: Epoch },
     }
 
     /// The agent it is about; `None` for a lease.
     some agent_id: AgentId;
-    /// The contact that the fact relates to.
     some contact_id: ContactId;
-    /// What is leased.
     some resource: String;
 }
 
@@ -205,10 +198,8 @@ impl ForcedPresence {
     }
 }
 
-/// How a reservation ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ReleaseOutcome {
-    /// The conversation ended.
     Completed,
     /// The agent refused the offer.
     Declined,
@@ -222,7 +213,6 @@ pub enum ReleaseOutcome {
     Expired,
     /// The offer could not be carried out.
     Failed,
-    /// The media node was lost.
     MediaLost,
     /// The agent signed out or was forced out.
     SignedOut,

@@ -10,7 +10,6 @@ facts! {
     /// A fact about the use of the product.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum AuditFact {
-        /// An action was audited.
         ActionAudited(ActionAudited),
     }
 }
@@ -20,7 +19,6 @@ facts! {
 pub struct ActionAudited {
     /// Its sequence number in the log, from 1 without gaps.
     pub number: u64,
-    /// The action.
     pub entry: AuditEntry,
     /// The digest of everything up to here, hex: see [`AuditEntry::digest`].
     pub digest: String,
@@ -28,7 +26,6 @@ pub struct ActionAudited {
 
 /// An action, and the person, key or command behind it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/audit/v1")]
 pub struct AuditEntry {
     pub source: String,
     pub note_number: u64,

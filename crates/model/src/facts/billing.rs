@@ -9,7 +9,6 @@ use crate::vocabulary::{
 facts! {
     /// A fact about what a client company owes.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/billing/v1")]
     pub enum BillingFact {
         /// A piece of work was priced under one contract version. The item's id is a function of what it prices, so a
         /// second rating of the same work is the same item.
@@ -64,9 +63,7 @@ facts! {
             wrap_up_code: String,
             /// The time by activity, in order.
             spans: Vec<WorkSpan>,
-            /// When it began.
             began_at: Timestamp,
-            /// When it ended.
             ended_at: Timestamp,
             /// The facts that bound the work.
             causes: Vec<EventId>,
@@ -122,7 +119,6 @@ facts! {
             /// There is one in everything that was ever written.
             document: Option<Box<IssuedDocument>>,
         },
-        /// An issued invoice was corrected.
         CreditNoteIssued {
             invoice_id: InvoiceId,
             corrects: InvoiceId,
@@ -160,7 +156,6 @@ facts! {
             credited: Money,
             credit_note_id: Option<InvoiceId>,
         },
-        /// A company withdrew a dispute.
         DisputeWithdrawn { dispute_id: DisputeId, company_id: CompanyId },
         /// A company objected to a line of a month that has no invoice yet, or to one contact on it.
         ChargeDisputed {
@@ -190,11 +185,8 @@ facts! {
 
     /// The company whose account it concerns.
     each company_id: CompanyId;
-    /// The contact that the fact relates to.
     some contact_id: ContactId;
-    /// The item that the fact concerns.
     some item_id: ItemId;
-    /// The dispute that the fact belongs to.
     some dispute_id: DisputeId;
 }
 
@@ -223,7 +215,6 @@ impl BillingFact {
 /// A part of a piece of work with a single activity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WorkSpan {
-    /// With what.
     pub activity: Activity,
     /// The start, inclusive.
     pub from: Timestamp,
@@ -242,7 +233,6 @@ impl WorkSpan {
     }
 }
 
-/// What is charged for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UsageUnit {
     /// Time caller and agent heard each other.

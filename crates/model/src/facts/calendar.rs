@@ -12,7 +12,6 @@ pub enum CalendarError {
     /// No such zone in the IANA data this program carries.
     #[error("`{0}` is not a time zone: expected an IANA name, as in Europe/Berlin")]
     TimeZone(String),
-    /// Not a day.
     #[error("`{0}` is not a day: expected YYYY-MM-DD")]
     Date(String),
 }

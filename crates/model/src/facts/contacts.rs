@@ -18,7 +18,6 @@ facts! {
     /// Order within one contact: `Arrived` first, `Ended` last and exactly once; every `QueueRequested` is closed by exactly one
     /// of `Connected`, `Abandoned`, `FlowedOut` of the same visit, or by `Ended` with cause `media_lost`.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/contacts/v1")]
     pub enum ContactFact {
         /// An INVITE was received. CSTA: ServiceInitiated.
         ContactArrived {
@@ -129,7 +128,6 @@ facts! {
             queue_id: QueueId,
             /// The next number after the contact's last visit. The caller is in no queue.
             visit: u32,
-            /// The agent that asks.
             agent_id: AgentId,
             /// `None` asks for any agent of `queue_id`.
             colleague_id: Option<AgentId>,
@@ -196,12 +194,10 @@ facts! {
         FlowEntered { contact_id: ContactId, company_id: CompanyId, flow_id: FlowId },
         /// The customer rated the contact in an IVR step.
         ContactRated { contact_id: ContactId, company_id: CompanyId, scale: crate::vocabulary::RatingScale, rating: u8 },
-        /// The contact leaves an IVR step.
         FlowStepTaken {
             contact_id: ContactId,
             company_id: CompanyId,
             flow_id: FlowId,
-            /// The step's name.
             step: String,
             /// The step's result: a DTMF key, `open`, or the result of a CRM lookup. Empty when the step has only one outcome.
             outcome: String,
@@ -292,9 +288,7 @@ facts! {
         },
         /// The lead answered a progressive or predictive call, and no agent was connected.
         AttemptAbandoned { contact_id: ContactId, attempt_id: AttemptId, cause: AbandonCause },
-        /// The lead pressed the opt-out key.
         OptOutHeard { contact_id: ContactId, attempt_id: AttemptId, campaign_id: CampaignId, lead_id: LeadId },
-        /// Voicemail recording began.
         VoicemailBegun { contact_id: ContactId, company_id: CompanyId },
         /// The caller left a voicemail, which is stored on the media node's disk.
         VoicemailLeft {
@@ -322,9 +316,7 @@ facts! {
         },
         /// The agent paused the recording: audio is not stored from here on.
         RecordingPaused { contact_id: ContactId, recording: u32 },
-        /// The recording goes on.
         RecordingResumed { contact_id: ContactId, recording: u32 },
-        /// The recording is over.
         RecordingEnded {
             contact_id: ContactId,
             recording: u32,
@@ -375,14 +367,12 @@ facts! {
         },
     }
 
-    /// The contact it is about.
     each contact_id: ContactId;
 }
 
 /// A contact's subject, as its author described it. The message text itself stays in the source system.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct About {
-    /// How it reaches an agent.
     pub channel: Channel,
     /// Its id in the source system, such as a ticket number. Unique among the company's live contacts.
     pub reference: String,
@@ -394,19 +384,14 @@ pub struct About {
     pub author: String,
 }
 
-/// The writer of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MessageAuthor {
-    /// The customer.
     Customer,
-    /// An agent.
     Agent,
-    /// The bot of an inbox.
     Bot,
 }
 
 impl MessageAuthor {
-    /// The name in the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Customer => "customer",
@@ -418,7 +403,6 @@ impl MessageAuthor {
 
 /// What RTP and RTCP say about a leg. Inbound is from the party to the media node.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/contacts/v1/quality.proto")]
 pub struct LegQuality {
     pub codec: String,
     pub encrypted: bool,

@@ -6,17 +6,13 @@ use crate::vocabulary::{CalendarId, CompanyId, ContractId, Currency, Millis, Mon
 /// What a client company pays.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Contract {
-    /// Its id.
     pub contract_id: ContractId,
-    /// The company that pays.
     pub company_id: CompanyId,
     /// From 1; a version never changes.
     pub version: u32,
     /// When this version takes effect.
     pub effective_at: Timestamp,
-    /// In what.
     pub currency: Currency,
-    /// For what.
     pub unit: UsageUnit,
     /// Price of one `price_per_ms`.
     pub price: Money,
@@ -89,7 +85,6 @@ pub struct Tariff {
     pub fees: Vec<Fee>,
     /// Other prices at certain times.
     pub surcharges: Vec<Surcharge>,
-    /// How overlapping surcharges combine.
     pub surcharges_combined: Combined,
     /// The least that a month or quarter costs.
     pub minimum: Option<Minimum>,
@@ -115,12 +110,10 @@ impl Tariff {
     }
 }
 
-/// One price of a tariff.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Price {
     /// Its name in the contract; names the invoice lines too.
     pub name: String,
-    /// What is counted.
     pub measure: Measure,
     /// The price of one `per_ms` or `per_count`. Ignored for pass-through costs.
     pub price: Money,
@@ -136,7 +129,6 @@ pub struct Price {
     pub activities: Vec<Activity>,
     /// Whether time on concurrent contacts is charged to each in full, or divided among them.
     pub simultaneous: Simultaneous,
-    /// How time is rounded.
     pub steps: Steps,
     /// This price does not charge this much time at the start of each contact.
     pub after_ms: Millis,
@@ -162,17 +154,14 @@ pub struct Price {
     pub passed_basis_points: u32,
 }
 
-/// What a price counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Measure {
-    /// The time that agents spent on contacts.
     #[default]
     ContactTime,
     /// The time of the agents in the company's team.
     TeamTime,
     /// The time that callers spent with menus, announcements and music.
     AutomatedTime,
-    /// Contacts that an agent served.
     Contacts,
     /// Contacts with a certain result, such as a sale, by wrap-up code.
     Results,
@@ -180,11 +169,8 @@ pub enum Measure {
     Messages,
     /// Pass-through amounts of money, such as a carrier's bill.
     Passed,
-    /// Messages that agents sent to customers.
     AgentMessages,
-    /// Messages that customers wrote.
     CustomerMessages,
-    /// Messages that bots sent to customers.
     BotMessages,
     /// Threads in which an agent replied, each once.
     Conversations,
@@ -387,7 +373,6 @@ impl Default for Steps {
 /// In which direction time is rounded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Rounding {
-    /// Up.
     #[default]
     Up,
     /// To the nearest; halves round up.
@@ -419,7 +404,6 @@ pub struct Band {
     pub flat: Money,
 }
 
-/// What the price of a band is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum BandRule {
     /// For what is within the band.
@@ -442,22 +426,18 @@ pub enum Boundary {
 /// A fixed fee: it is charged for every month of the contract, or once, with or without work.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fee {
-    /// Its name in the contract.
     pub name: String,
     /// What one costs.
     pub price: Money,
     /// How many: seats, teams, lines.
     pub unit_count: u32,
-    /// How often it is due.
     pub due: Due,
     /// Whether a partial month is prorated by calendar days.
     pub prorated: bool,
 }
 
-/// How often a fee is due.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Due {
-    /// Each month.
     #[default]
     Monthly,
     /// Once, in the month in which the first version begins.
@@ -467,7 +447,6 @@ pub enum Due {
 /// Another price at certain times.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Surcharge {
-    /// Its name in the contract.
     pub name: String,
     /// What is added, in hundredths of a percent; negative for a discount.
     pub basis_points: i32,
@@ -493,7 +472,6 @@ pub struct SurchargeHours {
 /// How overlapping surcharges combine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Combined {
-    /// The highest counts.
     #[default]
     Highest,
     /// They add up: 25 % and 50 % make 75 %.
@@ -503,9 +481,7 @@ pub enum Combined {
 /// The least that a period costs, over all prices and fees.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Minimum {
-    /// So much.
     pub amount: Money,
-    /// The period to which the minimum applies.
     pub period: MinimumPeriod,
     /// Whether a partial period is prorated by calendar days.
     pub prorated: bool,
@@ -513,10 +489,8 @@ pub struct Minimum {
     pub after_credits: bool,
 }
 
-/// The period of a minimum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum MinimumPeriod {
-    /// Each calendar month.
     #[default]
     Month,
     /// Each calendar quarter; the shortfall is due with its last month.

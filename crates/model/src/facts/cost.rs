@@ -2,7 +2,6 @@
 
 use crate::vocabulary::{Currency, Exact, Money};
 
-/// A cost, as it was recorded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PassedCost {
     /// The price of the contract that passes it on, by its name.
@@ -20,7 +19,6 @@ pub struct PassedCost {
 /// What one unit of a currency was worth in another one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExchangeRate {
-    /// The target currency.
     pub currency: Currency,
     /// In billionths: 913,700,000 for 0.9137.
     pub billionths: i64,
@@ -43,7 +41,6 @@ impl PassedCost {
         }
     }
 
-    /// The currency in which it is charged.
     pub fn charged_in(&self) -> Currency {
         self.exchange.as_ref().map_or(self.amount.currency, |it| it.currency)
     }

@@ -17,7 +17,6 @@ const CSEQ_MAX: i64 = (1 << 31) - 1_000;
 /// Has personal data, so `Debug` prints none of it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct SipDialog {
-    /// The dialog's Call-ID.
     pub call_id: String,
     /// The From value of our requests, with our tag.
     pub local: String,

@@ -38,9 +38,7 @@ use crate::vocabulary::{
 };
 
 facts! {
-    /// One change of the configuration.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
     pub enum DirectoryFact {
         /// A revision begins, with its author and effective time.
         RevisionApplied {
@@ -113,7 +111,6 @@ facts! {
         CertificationGranted(Certification),
         /// A certification ended before its expiry. It belongs to no revision.
         CertificationRevoked { company_id: CompanyId, agent_id: AgentId, author: String, revoked_at: Timestamp },
-        /// A supervisor acknowledged alerts of the floor.
         AlertsAcknowledged {
             kind: AlertKind,
             queue_ids: Vec<QueueId>,
@@ -132,7 +129,6 @@ facts! {
     }
 }
 
-/// A site's share of the traffic.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SiteShare {
     /// Its name, as in `media.site`.
@@ -141,9 +137,7 @@ pub struct SiteShare {
     pub percent: u32,
 }
 
-/// The kinds of definition in the directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs, reason = "each is the definition of that name")]
 pub enum DefinitionKind {
     Operator,
     Company,
@@ -213,9 +207,7 @@ impl DefinitionKind {
 /// The outsourcer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Operator {
-    /// Its id.
     pub operator_id: OperatorId,
-    /// Its name.
     pub name: String,
     /// IANA zone of its invoices' months.
     pub time_zone: String,
@@ -239,17 +231,14 @@ pub struct Operator {
     pub rostering: Rostering,
     /// What agents are paid. An agent without a rule of its own has the first.
     pub pay_rules: Vec<PayRule>,
-    /// The rules for outbound calls.
     pub rule_sets: Vec<super::campaigns::RuleSet>,
     /// How agents' KPIs and bonuses are computed.
     pub scorecards: Vec<crate::facts::quality::Scorecard>,
     /// The groups of queues that are staffed together.
     pub staff_groups: Vec<StaffGroup>,
-    /// When the floor raises alerts.
     pub alerts: AlertThresholds,
 }
 
-/// A not-ready reason code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NotReadyReason {
     /// The word.
@@ -258,10 +247,8 @@ pub struct NotReadyReason {
     pub limit_ms: Millis,
 }
 
-/// A client company.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Company {
-    /// Its id.
     pub company_id: CompanyId,
     /// Its name, as on invoices.
     pub name: String,
@@ -273,11 +260,9 @@ pub struct Company {
     pub share: Share,
     /// When its dedicated agents may serve other companies; at any time when absent.
     pub lending: Option<Lending>,
-    /// The forms by which its contacts are scored.
     pub evaluation_forms: Vec<crate::facts::quality::EvaluationForm>,
     /// The reasons for contact that agents choose from.
     pub contact_reasons: Vec<crate::facts::quality::ReasonGroup>,
-    /// Its SLA terms.
     pub terms: Vec<Term>,
     /// Days after a contact ends until reports erase its personal data; zero for never.
     pub personal_day_count: u32,
@@ -295,35 +280,26 @@ pub struct Company {
     pub invoicing: Option<Box<Invoicing>>,
     /// The allowed wrap-up codes; any code is accepted when empty.
     pub wrap_up_codes: Vec<WrapUpCode>,
-    /// Its outbound campaigns.
     pub campaigns: Vec<super::campaigns::Campaign>,
     /// The endpoints to which its events are sent.
     pub webhooks: Vec<Webhook>,
     /// What changes only with its approval, sorted.
     pub approvals: Vec<ApprovalScope>,
-    /// The exam that certifies agents for it.
     pub exam: Option<Box<Exam>>,
-    /// Its trial period.
     pub trial: Option<Box<Trial>>,
 }
 
 /// Something an agent can do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Skill {
-    /// Its id.
     pub skill_id: SkillId,
-    /// Its name.
     pub name: String,
 }
 
-/// Where contacts wait.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Queue {
-    /// Its id.
     pub queue_id: QueueId,
-    /// The company that owns its contacts.
     pub company_id: CompanyId,
-    /// Its name.
     pub name: String,
     /// An agent must fulfil all of these to serve it.
     pub required_skills: Vec<Clause>,
@@ -355,7 +331,6 @@ pub struct Queue {
     pub plan: QueuePlan,
     /// Answered within this counts for the service level; zero for its company's.
     pub service_level_threshold_ms: Millis,
-    /// Announcements for waiting callers.
     pub announcements: Vec<Announcement>,
     /// Whether conversations are recorded.
     pub recording: RecordingRule,
@@ -417,7 +392,6 @@ pub enum WrapUpMode {
     /// It ends at its deadline, or before when the agent says so. None when its length is zero.
     #[default]
     Timed,
-    /// There is none.
     None,
     /// It ends at its deadline and not before.
     TimedForced,
@@ -452,11 +426,9 @@ impl WrapUpMode {
 /// A call flow: opening hours, greeting, IVR steps, queue with music, agent, survey.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Flow {
-    /// Its id.
     pub flow_id: FlowId,
     /// Its name; may be empty.
     pub name: String,
-    /// The company that owns it.
     pub company_id: CompanyId,
     /// Business hours; always open when absent.
     pub calendar_id: Option<CalendarId>,
@@ -464,11 +436,8 @@ pub struct Flow {
     pub closed_prompt: String,
     /// Where a contact goes after the closed prompt; it ends when absent.
     pub closed_to: Option<Destination>,
-    /// Played on arrival.
     pub greeting_prompt: String,
-    /// Music while waiting.
     pub music: String,
-    /// Where it waits.
     pub queue_id: QueueId,
     /// The IVR steps before the queue; may be empty.
     pub steps: Vec<FlowStep>,
@@ -498,14 +467,11 @@ impl Flow {
     }
 }
 
-/// A dialled number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Number {
     /// E.164.
     pub number: PhoneNumber,
-    /// The company that owns it.
     pub company_id: CompanyId,
-    /// Where its contacts begin.
     pub flow_id: FlowId,
 }
 

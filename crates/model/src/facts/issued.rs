@@ -10,13 +10,10 @@ pub struct InvoiceLine {
     pub line_id: String,
     /// What it sums.
     pub kind: InvoiceLineKind,
-    /// What it is for, in words.
     pub description: String,
     /// Items it sums; zero for a minimum, a fee or a credit.
     pub item_count: u64,
-    /// Measured time.
     pub measured_ms: Millis,
-    /// Charged time.
     pub billed_ms: Millis,
     /// How many pieces are charged; zero for time.
     pub piece_count: u64,
@@ -92,9 +89,7 @@ impl LineDetails {
 /// How a credit or bonus for service was computed. Basis points are hundredths of a percent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ServiceCredit {
-    /// The measured level.
     pub measured_basis_points: u32,
-    /// The agreed level.
     pub target_basis_points: u32,
     /// The rate: the part of the charges at risk for each percentage point.
     pub point_basis_points: u32,
@@ -109,7 +104,6 @@ pub struct ServiceCredit {
 }
 
 impl InvoiceLine {
-    /// A line with an amount alone.
     pub fn new(line_id: String, kind: InvoiceLineKind, description: String, amount_micros: i64) -> Self {
         Self {
             line_id,
@@ -132,12 +126,9 @@ impl InvoiceLine {
     }
 }
 
-/// What a line sums.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum InvoiceLineKind {
-    /// Time.
     Time,
-    /// Pieces.
     Pieces,
     /// Pass-through costs and values.
     Passed,
@@ -145,7 +136,6 @@ pub enum InvoiceLineKind {
     Flat,
     /// A fixed fee, independent of the work done.
     Fee,
-    /// The top-up to the minimum.
     Minimum,
     /// A credit for service below an SLA term.
     Credit,
@@ -182,7 +172,6 @@ pub struct VatSum {
     pub reason: String,
 }
 
-/// What was charged for one day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChargedDay {
     /// The local day, `YYYY-MM-DD`.
@@ -241,7 +230,6 @@ pub struct IssuedDocument {
 /// The billing status of time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WorkFate {
-    /// It is on the invoice.
     Charged,
     /// A rule of the contract makes it free, or the operator did.
     Free,
@@ -252,11 +240,9 @@ pub enum WorkFate {
 /// A month's time with one billing status and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WorkPart {
-    /// The billing status.
     pub fate: WorkFate,
     /// The rule or cause, in words; empty for charged time.
     pub reason: String,
-    /// How many pieces of work.
     pub work_count: u64,
     /// How long they took.
     pub measured_ms: Millis,
@@ -265,19 +251,12 @@ pub struct WorkPart {
 /// An item as it stood when a company disputed it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RatedItem {
-    /// The item.
     pub item_id: ItemId,
-    /// Its line.
     pub line_id: String,
-    /// The contact, for contact work.
     pub contact_id: Option<ContactId>,
-    /// The agent.
     pub agent_id: Option<AgentId>,
-    /// The measured time.
     pub measured_ms: Millis,
-    /// The charged time.
     pub billed_ms: Millis,
-    /// When the work ended.
     pub occurred_at: Timestamp,
     /// The facts that mark the start and end of the work.
     pub causes: Vec<EventId>,

@@ -60,7 +60,6 @@ pub struct Meta {
     pub stream: String,
     /// Its place in its stream, from 1, without gaps.
     pub sequence: u64,
-    /// When it happened.
     pub occurred_at: Timestamp,
     /// When the writer put it into the log.
     pub recorded_at: Timestamp,
@@ -72,23 +71,19 @@ pub struct Meta {
     pub traceparent: String,
 }
 
-/// A fact with its meta.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recorded<F> {
     /// Its id, stream, times and causes.
     pub meta: Meta,
-    /// What it says.
     pub fact: F,
 }
 
 /// A record as a reader gets it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delivered<F> {
-    /// Its position in the log.
     pub position: Position,
     /// The writer: the resource whose lease fences the writer, as `routing/0` or `media/nod_x`.
     pub lane: String,
-    /// What it says.
     pub outcome: Outcome<F>,
 }
 
@@ -103,15 +98,12 @@ pub struct Outcome<F> {
     pub facts: Vec<Recorded<F>>,
 }
 
-/// The facts of one log.
 pub trait LogFact: Clone + std::fmt::Debug + PartialEq + Send + Sync + 'static {
-    /// The log they are written in.
     const LOG: LogName;
     /// The name of the fact, as in the schema (`ContactArrived`).
     fn name(&self) -> &'static str;
     /// The stream it belongs to: the text of the id of what it is about.
     fn stream(&self) -> String;
-    /// The contact that the fact relates to.
     fn contact(&self) -> Option<&ContactId>;
 }
 
@@ -119,26 +111,15 @@ pub trait LogFact: Clone + std::fmt::Debug + PartialEq + Send + Sync + 'static {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(clippy::large_enum_variant, reason = "read one at a time by tools")]
 pub enum AnyFact {
-    /// Of the directory log.
     Directory(DirectoryFact),
-    /// Of the contacts log.
     Contacts(ContactFact),
-    /// Of the routing log.
     Routing(RoutingFact),
-    /// Of the agents log.
     Agents(AgentFact),
-    /// Of the billing log.
     Billing(BillingFact),
-    /// Of the reports log.
     Reports(ReportFact),
-    /// Of the audit log.
     Audit(AuditFact),
-    /// Of the threads log.
     Threads(ThreadFact),
-    /// Of the campaigns log.
     Campaigns(campaigns::CampaignFact),
-    /// Of the quality log.
     Quality(quality::QualityFact),
-    /// Of the workforce log.
     Workforce(workforce::WorkforceFact),
 }

@@ -5,11 +5,8 @@ use crate::vocabulary::SellerId;
 /// A legal entity of the operator that issues invoices.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Seller {
-    /// Its id.
     pub seller_id: SellerId,
-    /// Its name and address.
     pub party: LegalParty,
-    /// Where companies pay to.
     pub account: BankAccount,
     /// What its invoice numbers begin with, as `BB-`.
     pub number_prefix: String,
@@ -18,15 +15,11 @@ pub struct Seller {
 /// A party of an invoice. A text is empty when there is none.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct LegalParty {
-    /// The full legal name.
     pub name: String,
-    /// Street and number.
     pub street: String,
     /// Floor, building or post box.
     pub address_extra: String,
-    /// The postal code.
     pub postcode: String,
-    /// The town.
     pub city: String,
     /// State or province, where addresses need it.
     pub region: String,
@@ -44,7 +37,6 @@ pub struct LegalParty {
     pub endpoint: String,
     /// The person or department to ask.
     pub contact_name: String,
-    /// Its phone.
     pub contact_phone: String,
     /// Its e-mail address.
     pub contact_email: String,
@@ -57,16 +49,13 @@ pub struct BankAccount {
     pub holder: String,
     /// The IBAN, or another number where there are none.
     pub number: String,
-    /// The bank's BIC.
     pub bic: String,
 }
 
-/// How a company is invoiced.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invoicing {
     /// Which legal entity issues its invoices.
     pub seller_id: SellerId,
-    /// Its legal name and address.
     pub party: LegalParty,
     /// `en`, `de` or `ru`.
     pub language: String,
@@ -84,7 +73,6 @@ pub struct Invoicing {
     pub profile: InvoiceProfile,
 }
 
-/// The rules of an XML invoice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum InvoiceProfile {
     /// EN 16931 alone.

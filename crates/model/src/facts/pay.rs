@@ -10,18 +10,14 @@ pub struct PayRule {
     pub name: String,
     /// What an hour costs.
     pub price: Money,
-    /// Which hours are paid.
     pub paid: PaidTime,
     /// More or less pay at certain times, in the operator's time zone.
     pub surcharges: Vec<Surcharge>,
-    /// How overlapping surcharges combine.
     pub surcharges_combined: Combined,
 }
 
-/// Which time of a session is paid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum PaidTime {
-    /// All of it.
     #[default]
     SignedIn,
     /// All but pauses.

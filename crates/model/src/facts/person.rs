@@ -7,15 +7,12 @@ use crate::vocabulary::{AgentId, CompanyId, TeamId, Timestamp};
 pub struct Person {
     /// What the person types to sign in, in lower case: an e-mail address or a word.
     pub login: String,
-    /// Shown name.
     pub name: String,
-    /// What the person may do.
     pub role: Role,
     /// The companies that a manager or a reader sees, or that a supervisor is limited to.
     pub companies: Vec<CompanyId>,
     /// The teams that a supervisor is limited to.
     pub teams: Vec<TeamId>,
-    /// The person's agent id.
     pub agent_id: Option<AgentId>,
     /// The language of the portal for this person, as `de`; empty for the browser's.
     pub language: String,
@@ -29,10 +26,8 @@ pub struct Person {
     pub password_chosen: bool,
 }
 
-/// A key of the REST interface.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ApiKey {
-    /// What the operator calls it.
     pub name: String,
     /// SHA-256 of the key, hex. The key itself is not stored.
     pub key_sha256: String,

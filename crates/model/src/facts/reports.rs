@@ -12,9 +12,7 @@ facts! {
     }
 }
 
-/// The published figures of one company for one period.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/reports/v1")]
 pub struct FiguresPublished {
     pub company_id: CompanyId,
     /// A local day or month, as `2026-12-24` or `2026-12`.
@@ -38,7 +36,6 @@ pub struct FiguresPublished {
 
 /// One figure of a period, as numerator and denominator.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/reports/v1")]
 pub struct Figure {
     /// `None` for the whole company.
     pub queue_id: Option<QueueId>,
@@ -66,7 +63,6 @@ impl Figure {
 
 /// A published figure that changed. A figure that is new, or no longer there, is 0 of 0 on that side.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/reports/v1")]
 pub struct Correction {
     /// `None` for the whole company.
     pub queue_id: Option<QueueId>,

@@ -9,7 +9,6 @@ use crate::vocabulary::{
 facts! {
     /// A fact about a queued contact or an offer.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/routing/v1")]
     pub enum RoutingFact {
         /// A contact took its place in a queue.
         ContactQueued {
@@ -103,7 +102,6 @@ facts! {
             /// The rank of the company's contacts against other companies'.
             claim: Claim,
         },
-        /// The agent took it.
         OfferAccepted { contact_id: ContactId, offer_id: OfferId, agent_id: AgentId },
         /// The offer is over without an answer; the contact keeps its place.
         OfferEnded { contact_id: ContactId, offer_id: OfferId, agent_id: AgentId, end: OfferEnd },
@@ -119,7 +117,6 @@ facts! {
             /// The number of contacts waiting under the exceeded limit, or else in the queue; includes this contact if it was
             /// waiting.
             waiting_count: u32,
-            /// Why, and where it goes.
             way_out: WayOut,
             /// The capacity limit that was reached, if that is the reason.
             room: CapacityLimit,
@@ -143,14 +140,12 @@ facts! {
         PartitionTaken { owner: NodeId, epoch: Epoch },
     }
 
-    /// The contact that the fact relates to.
     some contact_id: ContactId;
 }
 
 /// Whether a queue takes in contacts, and offers them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum QueueMode {
-    /// It does both.
     Open,
     /// Waiting contacts keep their places and are not offered; new ones may still join.
     Paused,
@@ -175,7 +170,6 @@ impl QueueMode {
 /// A candidate that was not chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PassedOver {
-    /// The agent.
     pub agent_id: AgentId,
     /// Why not, as a word of the closed list [`PassedOverReason`].
     pub reason: PassedOverReason,
@@ -186,15 +180,12 @@ pub struct PassedOver {
 pub enum PassedOverReason {
     /// Ready and skilled, but idle for less time than the chosen agent.
     IdleLessLong,
-    /// Lacks a required skill.
     LacksSkill,
-    /// Signed in but not ready.
     NotReady,
     /// Reserved, talking or in wrap-up.
     Busy,
     /// Missed or declined this contact a moment ago.
     MissedThisContact,
-    /// Has no reachable device.
     NoDevice,
     /// Eligible, but ranked below the chosen agent.
     RanksBehind,
@@ -243,7 +234,6 @@ impl PassedOverReason {
 pub enum OpenedReason {
     /// The wait timed out.
     TimeOver,
-    /// The agent is not signed in.
     SignedOut,
     /// The agent is not ready, or will not be after the current contact.
     NotReady,
@@ -251,9 +241,7 @@ pub enum OpenedReason {
     NoDevice,
     /// The agent has another contact, and the contact does not wait for busy agents.
     Busy,
-    /// The agent lacks a required skill.
     LacksSkill,
-    /// The agent missed the offer.
     Missed,
     /// The agent has no valid certification for the company.
     NotCertified,
@@ -290,7 +278,6 @@ impl OpenedReason {
 /// How an offer ended without an answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OfferEnd {
-    /// The agent refused.
     Declined,
     /// The agent did not answer in time.
     Unanswered,
@@ -305,9 +292,7 @@ pub enum OfferEnd {
 /// Why a contact left a queue, as routing saw it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DequeueReason {
-    /// An agent answered.
     Answered,
-    /// The caller left.
     Abandoned,
     /// The plan sent it away.
     FlowedOut,

@@ -5,13 +5,10 @@ use crate::vocabulary::{CompanyId, QueueId, ScriptId};
 /// An agent script: what agents say and ask in a company's contacts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Script {
-    /// Its id.
     pub script_id: ScriptId,
-    /// The company that owns its contacts.
     pub company_id: CompanyId,
     /// The queues it is for; every queue of the company when none is named.
     pub queues: Vec<QueueId>,
-    /// The title.
     pub title: String,
     /// The text, plain or with the simple structure of Markdown.
     pub text: String,
@@ -35,7 +32,6 @@ pub struct ScriptPage {
     pub title: String,
     /// The text, with placeholders such as `{{lead.city}}`.
     pub text: String,
-    /// Its form.
     pub fields: Vec<ScriptField>,
     /// The first branch that matches names the next page.
     pub branches: Vec<ScriptBranch>,
@@ -56,11 +52,9 @@ pub struct ScriptField {
     pub name: String,
     /// What the agent reads; the name when empty.
     pub label: String,
-    /// What it accepts.
     pub kind: ScriptFieldKind,
     /// Whether the page cannot be left without an answer.
     pub required: bool,
-    /// The options of a choice.
     pub options: Vec<String>,
     /// The least number, as decimal text; empty for no bound.
     pub at_least: String,
@@ -70,7 +64,6 @@ pub struct ScriptField {
     pub initial: String,
 }
 
-/// What a field of a script accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ScriptFieldKind {
     /// One line.
@@ -78,19 +71,13 @@ pub enum ScriptFieldKind {
     Text,
     /// Several lines.
     LongText,
-    /// A whole number.
     Integer,
-    /// A decimal number.
     Number,
     /// `yes` or `no`.
     YesNo,
-    /// One of the options.
     Choice,
-    /// Any of the options.
     MultipleChoice,
-    /// A calendar date.
     Date,
-    /// A telephone number.
     Phone,
     /// An e-mail address.
     Email,

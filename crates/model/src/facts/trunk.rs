@@ -5,7 +5,6 @@ use crate::vocabulary::{PhoneNumber, TrunkId};
 /// A SIP trunk to the telephone network.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trunk {
-    /// Its id.
     pub trunk_id: TrunkId,
     /// Where it takes calls, as `sip.example.net:5060`; over TCP with `;transport=tcp`, over TLS with `;transport=tls`.
     pub address: String,
@@ -86,7 +85,6 @@ pub struct CallRule {
     pub allowed: bool,
 }
 
-/// The time zone of numbers with a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NumberZone {
     /// How they begin: `+` and digits. The longest that fits a number counts.

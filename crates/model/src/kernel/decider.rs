@@ -8,7 +8,6 @@ pub trait Decider: Default {
     type Command;
     /// An event, named in the past tense.
     type Event;
-    /// Why not.
     type Rejection;
 
     /// All business rules. Pure: the same state, command and time give the same events.

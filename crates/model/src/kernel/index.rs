@@ -102,12 +102,10 @@ impl<K: Eq + Hash, V> Index<K, V> {
         self.0.entry(key.clone()).or_default()
     }
 
-    /// The number of entries.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether the table is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

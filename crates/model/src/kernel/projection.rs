@@ -2,7 +2,6 @@
 
 /// A fold. Folding the same events in the same per-stream order gives the same state, whatever the interleaving of streams.
 pub trait Projection {
-    /// The type of event that is folded.
     type Event;
     /// Applies one event. Cannot fail: the event has already happened.
     fn fold(&mut self, event: &Self::Event);

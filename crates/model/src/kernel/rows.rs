@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use super::{Saved, restored, saved};
 
-/// The direction of a range.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Order {
     /// Smallest key first.
@@ -16,13 +15,11 @@ pub enum Order {
 /// Reads a table. An implementation that fails remembers the error and answers as if the row were absent; its user then discards
 /// the whole result.
 pub trait Rows {
-    /// The row of a key.
     fn get(&self, key: &str) -> Option<Vec<u8>>;
     /// At most `count_max` rows with `from <= key < to`.
     fn range(&self, from: &str, to: &str, order: Order, count_max: usize) -> Vec<Vec<u8>>;
 }
 
-/// Changes a table.
 pub trait RowsMut: Rows {
     /// Writes or replaces a row.
     fn put(&mut self, key: &str, row: Vec<u8>);
@@ -54,7 +51,6 @@ impl RowsMut for BTreeMap<String, Vec<u8>> {
     }
 }
 
-/// The value of a row.
 pub fn read<T: Saved>(rows: &dyn Rows, key: &str) -> Option<T> {
     restored(&rows.get(key)?)
 }

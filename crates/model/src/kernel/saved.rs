@@ -15,13 +15,11 @@ use super::Index;
 
 /// A value that can be in a snapshot.
 pub trait Saved: Sized {
-    /// Appends the value.
     fn save(&self, out: &mut Vec<u8>);
     /// Decodes a value from the front of `input`; `None` when there is no valid one.
     fn restore(input: &mut &[u8]) -> Option<Self>;
 }
 
-/// The bytes of a value.
 pub fn saved(value: &impl Saved) -> Vec<u8> {
     let mut out = Vec::new();
     value.save(&mut out);
@@ -100,12 +98,10 @@ fn save_len(len: usize, out: &mut Vec<u8>) {
     u32::try_from(len).expect("a state has fewer than four billion entries").save(out);
 }
 
-/// How many values follow.
 fn restore_len(input: &mut &[u8]) -> Option<u32> {
     u32::restore(input)
 }
 
-/// Appends a text.
 pub fn save_text(text: &str, out: &mut Vec<u8>) {
     save_len(text.len(), out);
     out.extend_from_slice(text.as_bytes());

@@ -27,24 +27,20 @@ impl fmt::Debug for StateHash {
 pub struct StateHasher(Sha256);
 
 impl StateHasher {
-    /// An empty digest.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Adds raw bytes.
     pub fn bytes(&mut self, bytes: &[u8]) -> &mut Self {
         self.0.update((bytes.len() as u64).to_le_bytes());
         self.0.update(bytes);
         self
     }
 
-    /// Adds text.
     pub fn text(&mut self, text: &str) -> &mut Self {
         self.bytes(text.as_bytes())
     }
 
-    /// Adds a number.
     pub fn number(&mut self, number: i128) -> &mut Self {
         self.bytes(&number.to_le_bytes())
     }
@@ -78,7 +74,6 @@ impl SetHash {
         lanes
     }
 
-    /// Adds a state.
     pub fn add(&mut self, state: &StateHash) {
         self.0.iter_mut().zip(Self::lanes(state)).for_each(|(sum, lane)| *sum = sum.wrapping_add(lane));
     }

@@ -35,12 +35,10 @@ impl<K: Ord + Hash + Clone> Timers<K> {
         }
     }
 
-    /// The deadline of a name.
     pub fn get(&self, name: &K) -> Option<Timestamp> {
         self.by_name.get(name).copied()
     }
 
-    /// The earliest deadline.
     pub fn next_timeout(&self) -> Option<Timestamp> {
         self.by_time.first().map(|(at, _)| *at)
     }
@@ -56,7 +54,6 @@ impl<K: Ord + Hash + Clone> Timers<K> {
         Some((at, name))
     }
 
-    /// How many deadlines are set.
     pub fn len(&self) -> usize {
         self.by_name.len()
     }

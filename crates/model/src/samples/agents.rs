@@ -9,7 +9,6 @@ pub fn signed_in(agent_id: &AgentId) -> AgentFact {
     AgentFact::AgentSignedIn { agent_id: agent_id.clone(), session_id: id("ses_one"), site_id: None }
 }
 
-/// The agent ended it.
 pub fn signed_out(agent_id: &AgentId) -> AgentFact {
     AgentFact::AgentSignedOut { agent_id: agent_id.clone(), session_id: id("ses_one"), reason: String::new() }
 }

@@ -13,13 +13,9 @@ use crate::vocabulary::{
 /// One call: what its facts in all logs have in common. Each method makes one fact of it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Call {
-    /// Which.
     pub contact_id: ContactId,
-    /// The company that is called.
     pub company_id: CompanyId,
-    /// The media node that holds it.
     pub node_id: NodeId,
-    /// Where it waits.
     pub queue_id: QueueId,
     /// The visit number, from 1.
     pub visit: u32,
@@ -33,7 +29,6 @@ pub struct Call {
     pub caller_digest: Option<CallerDigest>,
     /// The agent whose contact it is.
     pub owner: Option<Owner>,
-    /// The offer, and the reservation behind it.
     pub offer_id: OfferId,
     /// The agent who gets the offer.
     pub agent_id: AgentId,
@@ -70,7 +65,6 @@ fn leg() -> LegId {
     id("leg_one")
 }
 
-/// What media writes.
 impl Call {
     /// It came in from +4930123456 to +4930555000.
     pub fn arrived(&self) -> ContactFact {
@@ -87,7 +81,6 @@ impl Call {
         }
     }
 
-    /// It asked for its queue.
     pub fn requested(&self) -> ContactFact {
         ContactFact::ContactQueueRequested {
             contact_id: self.contact_id.clone(),
@@ -104,7 +97,6 @@ impl Call {
         }
     }
 
-    /// The agent refused.
     pub fn declined(&self) -> ContactFact {
         ContactFact::OfferDeclined {
             contact_id: self.contact_id.clone(),
@@ -198,7 +190,6 @@ impl Call {
         }
     }
 
-    /// The agent calls the customer.
     pub fn placed(&self) -> ContactFact {
         ContactFact::CallPlaced {
             contact_id: self.contact_id.clone(),
@@ -273,7 +264,6 @@ impl Call {
         }
     }
 
-    /// It is over.
     pub fn ended(&self, cause: ContactEndCause) -> ContactFact {
         let hung_up = matches!(cause, ContactEndCause::Completed | ContactEndCause::Abandoned);
         ContactFact::ContactEnded {
@@ -288,7 +278,6 @@ impl Call {
     }
 }
 
-/// What routing writes.
 impl Call {
     /// It has the first place in its queue.
     pub fn queued(&self) -> RoutingFact {
@@ -346,7 +335,6 @@ impl Call {
         }
     }
 
-    /// The call left the queue.
     pub fn dequeued(&self, reason: DequeueReason) -> RoutingFact {
         RoutingFact::ContactDequeued {
             contact_id: self.contact_id.clone(),
@@ -359,7 +347,6 @@ impl Call {
 
 /// What agent-state writes.
 impl Call {
-    /// The agent is reserved for the call.
     pub fn reserved(&self) -> AgentFact {
         AgentFact::AgentReserved {
             agent_id: self.agent_id.clone(),
@@ -375,7 +362,6 @@ impl Call {
         }
     }
 
-    /// The agent answered.
     pub fn accepted(&self) -> AgentFact {
         AgentFact::ReservationAccepted {
             agent_id: self.agent_id.clone(),
@@ -417,7 +403,6 @@ impl Call {
         }
     }
 
-    /// The reservation is released.
     pub fn released(&self, outcome: ReleaseOutcome) -> AgentFact {
         AgentFact::ReservationReleased {
             agent_id: self.agent_id.clone(),

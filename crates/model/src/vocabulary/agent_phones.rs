@@ -19,9 +19,7 @@ pub fn device_id(agent_id: &AgentId, contact_uri: &str) -> DeviceId {
 pub struct Phone {
     /// The SIP URI to call.
     pub contact_uri: String,
-    /// Until when.
     pub expires_at: Timestamp,
-    /// When it was last registered.
     pub registered_at: Timestamp,
 }
 
@@ -35,7 +33,6 @@ impl AgentPhones {
         self.0.insert(device_id, device);
     }
 
-    /// Removes a registration.
     pub fn unregister(&mut self, device_id: &DeviceId) {
         self.0.remove(device_id);
     }

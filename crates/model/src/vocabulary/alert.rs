@@ -2,7 +2,6 @@
 
 /// The cause of an alert, in order of urgency: callers before agents.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs, reason = "meanings stand once, in proto/trunkline/directory/v1/alerts.proto")]
 pub enum AlertKind {
     LongWait,
     QueueStopped,

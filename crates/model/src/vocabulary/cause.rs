@@ -1,11 +1,8 @@
 //! The causes for which a contact ends, and the party that ended it, with the codes of the wire form.
 
-/// A side of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Party {
-    /// The caller.
     Caller,
-    /// The agent.
     Agent,
     /// Trunkline itself: a flow's end, a refusal, a shutdown.
     System,
@@ -24,7 +21,6 @@ pub enum ContactEndCause {
     LeftInFlow,
     /// The number was outside its business hours; the caller heard so.
     Closed,
-    /// The caller is on the blocklist.
     Blocked,
     /// No company owns the dialled number.
     UnknownNumber,
@@ -32,7 +28,6 @@ pub enum ContactEndCause {
     Overloaded,
     /// The flow sent the contact away: queue full, no agent signed in, waited too long.
     FlowedOut,
-    /// The media node that held the contact was lost.
     MediaLost,
     /// The cluster was told to stop and its grace period ran out.
     Drained,

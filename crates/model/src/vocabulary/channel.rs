@@ -44,7 +44,6 @@ impl std::fmt::Display for Channel {
 /// How many contacts of one channel an agent serves at once, and which channels may interrupt them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChannelRule {
-    /// The channel.
     pub channel: Channel,
     /// How many at once: 1 to [`CAPACITY_MAX`], of voice 1.
     pub capacity: u32,
@@ -60,15 +59,7 @@ pub enum ChannelsError {
     NoCapacity(Channel),
     /// The capacity exceeds the channel's maximum.
     #[error("{channel} has capacity {capacity}; the most is {max}")]
-    TooMuch {
-        /// Of which channel.
-        channel: Channel,
-        /// The capacity that was given.
-        capacity: u32,
-        /// The maximum capacity.
-        max: u32,
-    },
-    /// Two rules for one channel.
+    TooMuch { channel: Channel, capacity: u32, max: u32 },
     #[error("{0} is there twice")]
     Twice(Channel),
     /// A channel lists itself as interrupting; its capacity governs that.
@@ -76,12 +67,7 @@ pub enum ChannelsError {
     ByItself(Channel),
     /// An interrupting channel is not served, so its contacts would never be offered.
     #[error("{channel} is interrupted by {by}, which the agent does not serve")]
-    NotServed {
-        /// The channel.
-        channel: Channel,
-        /// The one that is missing.
-        by: Channel,
-    },
+    NotServed { channel: Channel, by: Channel },
 }
 
 /// The channels that an agent serves. By default one call at a time and nothing else.

@@ -28,7 +28,6 @@ const DIGITS: [(&str, usize); 14] = [
     ("SE", 12),
 ];
 
-/// Whether this is the code of a country.
 pub fn country(code: &str) -> bool {
     code.len() == 2 && COUNTRIES.split(' ').any(|it| it == code)
 }

@@ -4,17 +4,13 @@ use std::fmt;
 
 use super::{CalendarId, Destination, Millis};
 
-/// Steps of one flow, at most.
 pub const FLOW_STEPS_MAX: usize = 50;
 /// Digits that a caller types in one step, at most.
 pub const DIGITS_MAX: u32 = 30;
 
-/// A step of a flow.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FlowStep {
-    /// Its name within the flow.
     pub name: String,
-    /// What happens in it.
     pub act: StepAction,
     /// The branches from this step, by outcome.
     pub ways: Vec<StepWay>,
@@ -47,14 +43,10 @@ pub enum StepAction {
     Rating {
         /// The prompt, timeout and number of tries.
         asking: Asking,
-        /// The scale.
         scale: RatingScale,
     },
     /// Checks a calendar. The outcome is [`StepAction::OPEN`] or [`StepAction::CLOSED`].
-    Hours {
-        /// The calendar.
-        calendar_id: CalendarId,
-    },
+    Hours { calendar_id: CalendarId },
     /// Sets the language of the caller's prompts. No outcome.
     Language {
         /// Its code, as `de`.
@@ -66,13 +58,9 @@ pub enum StepAction {
         by: i32,
     },
     /// Branches on a telephone number or the caller's digits; the longest matching prefix wins.
-    Number {
-        /// Which.
-        of: NumberOf,
-    },
+    Number { of: NumberOf },
     /// A CRM lookup supplies the outcome, which is [`StepAction::FAILED`] when it does not answer in time.
     Lookup {
-        /// The lookup's URL.
         url: String,
         /// The lookup's timeout.
         wait_ms: Millis,
@@ -122,21 +110,17 @@ impl RatingScale {
 /// The source of the digits that select a branch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum NumberOf {
-    /// The caller's number.
     #[default]
     Caller,
-    /// The number that was dialled.
     Dialled,
     /// What the caller typed last.
     Digits,
 }
 
-/// One branch of a step.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct StepWay {
     /// The outcome that selects this branch.
     pub when: String,
-    /// Where it leads.
     pub way: StepTarget,
 }
 
@@ -145,7 +129,6 @@ pub struct StepWay {
 pub enum StepTarget {
     /// Another step of the flow, by its name.
     Step(String),
-    /// Out of the flow.
     To(Destination),
 }
 
@@ -164,9 +147,7 @@ impl NumberOf {
 }
 
 impl StepAction {
-    /// The outcome when the calendar is open.
     pub const OPEN: &'static str = "open";
-    /// The outcome when the calendar is closed.
     pub const CLOSED: &'static str = "closed";
     /// The outcome when the caller pressed no key.
     pub const NOTHING: &'static str = "nothing";

@@ -14,9 +14,7 @@ pub const ID_LEN_MAX: usize = 64;
 pub struct IdError {
     /// What was given, cut at 80 characters.
     pub text: String,
-    /// The kind of id that was wanted.
     pub kind: &'static str,
-    /// Its prefix.
     pub prefix: &'static str,
 }
 
@@ -168,19 +166,15 @@ ids! {
     DisputeId "dsp";
     /// The scores of one agent's part of a contact.
     EvaluationId "evl";
-    /// One fact.
     EventId "evt";
     /// The questions that certify agents for a company.
     ExamId "exm";
-    /// A report as a file.
     ExportId "exp";
     /// What a contact goes through on arrival.
     FlowId "flw";
-    /// The questions of an evaluation.
     FormId "frm";
     /// A company's web chat, mailbox, messenger account or SMS number.
     InboxId "inb";
-    /// An issued invoice.
     InvoiceId "inv";
     /// A rated item: a function of the fact or segment it prices.
     ItemId "itm";
@@ -188,7 +182,6 @@ ids! {
     LeadId "led";
     /// One party's connection.
     LegId "leg";
-    /// One upload of leads.
     ListId "lst";
     /// The stored content of a message or a case.
     MessageId "msg";
@@ -200,11 +193,9 @@ ids! {
     OperatorId "opr";
     /// Changes that wait for a client's approval.
     ProposalId "prp";
-    /// Where contacts wait.
     QueueId "que";
     /// Dated rules for outbound calls.
     RuleSetId "rul";
-    /// A regular export.
     ScheduleId "sch";
     /// How an agent's KPI is computed.
     ScorecardId "scd";
@@ -222,11 +213,9 @@ ids! {
     StaffGroupId "stg";
     /// A request to exchange shifts.
     SwapId "swp";
-    /// A group of agents.
     TeamId "tem";
     /// The messages with one customer at one inbox.
     ThreadId "thr";
-    /// A trial period of a client.
     TrialId "trl";
     /// A SIP trunk to the telephone network.
     TrunkId "trk";

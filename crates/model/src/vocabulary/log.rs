@@ -62,7 +62,6 @@ impl LogName {
         }
     }
 
-    /// The log of that name.
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|log| log.as_str() == text)
     }
@@ -108,9 +107,7 @@ impl fmt::Display for Position {
 /// A record of another log that a decision consumed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct InputPosition {
-    /// The log.
     pub log: LogName,
-    /// Its partition.
     pub cell: Cell,
     /// The last record consumed.
     pub position: Position,

@@ -9,7 +9,6 @@ pub struct Currency([u8; 3]);
 /// Why money could not be read or added.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum MoneyError {
-    /// Not three capital letters.
     #[error("`{0}` is not a currency code: expected three capital letters, as in EUR")]
     Currency(String),
     /// Not a decimal number, or finer than a micro-unit.
@@ -35,7 +34,6 @@ impl Currency {
         }
     }
 
-    /// The code.
     pub fn as_str(&self) -> &str {
         std::str::from_utf8(&self.0).unwrap_or("???")
     }
@@ -72,14 +70,12 @@ impl fmt::Debug for Currency {
 /// An amount in integer micro-units (1 EUR = 1,000,000).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Money {
-    /// The currency.
     pub currency: Currency,
     /// Micro-units; negative for a credit.
     pub micros: i64,
 }
 
 impl Money {
-    /// Nothing.
     pub fn zero(currency: Currency) -> Self {
         Self { currency, micros: 0 }
     }
@@ -153,7 +149,6 @@ fn gcd(mut a: i128, mut b: i128) -> i128 {
 }
 
 impl Exact {
-    /// Nothing.
     pub const ZERO: Exact = Exact { numerator: 0, denominator: 1 };
 
     /// `numerator / denominator` micro-units; `None` when the denominator is not positive.
@@ -165,7 +160,6 @@ impl Exact {
         Some(Self { numerator: numerator / divisor, denominator: denominator / divisor })
     }
 
-    /// A whole amount.
     pub fn from_money(money: Money) -> Self {
         Self { numerator: i128::from(money.micros), denominator: 1 }
     }

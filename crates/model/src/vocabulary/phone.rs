@@ -18,7 +18,6 @@ pub struct PhoneNumber(String);
 /// Why a text is not an E.164 number.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PhoneNumberError {
-    /// No leading plus.
     #[error("a telephone number starts with `+` and its country code, as in +4930123456")]
     NoPlus,
     /// Something else than digits, or a leading zero.

@@ -3,7 +3,6 @@
 /// Whether a queue records the conversations of its callers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum RecordingRule {
-    /// None of them.
     #[default]
     Never,
     /// Those for which the agent asks.
@@ -26,16 +25,13 @@ impl RecordingRule {
     }
 }
 
-/// Why a recording ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RecordingEnd {
-    /// The conversation was over.
     Over,
     /// The agent ended it.
     Stopped,
     /// The disk accepted no more data, or the recording reached its maximum length.
     Cut,
-    /// The media node was lost.
     MediaLost,
 }
 

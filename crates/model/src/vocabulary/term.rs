@@ -7,13 +7,11 @@ use super::{CalendarId, Millis, QueueId};
 pub struct Term {
     /// What the contract calls it; unique within the company.
     pub name: String,
-    /// What is measured.
     pub metric: TermMetric,
     /// What was agreed, in hundredths of a percent, when the metric is a share.
     pub target_basis_points: u32,
     /// What was agreed, when the metric is a time.
     pub target_ms: Millis,
-    /// Over what it is measured.
     pub period: TermPeriod,
     /// The queues it is about; all of the company when empty.
     pub queues: Vec<QueueId>,
@@ -45,7 +43,6 @@ impl Term {
     }
 }
 
-/// The metric of an SLA term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TermMetric {
     /// The share of visits that were served in time.
@@ -58,7 +55,6 @@ pub enum TermMetric {
     AverageSpeedOfAnswer,
     /// The mean time that an agent spent on an answered visit: talk, hold and wrap-up.
     AverageHandlingTime,
-    /// The longest wait of any visit.
     LongestWait,
     /// The share of contacts whose first message an agent answered within the threshold.
     FirstResponseInTime,
@@ -190,11 +186,8 @@ impl TermMetric {
 /// What the customer of a digital contact waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ResponseKind {
-    /// The first reply of an agent.
     First,
-    /// A later reply.
     Next,
-    /// The completion of the contact.
     Resolution,
 }
 
@@ -202,7 +195,6 @@ impl ResponseKind {
     /// Every kind. Stored rows hold a position in this list, so new kinds go at the end.
     pub const ALL: [Self; 3] = [Self::First, Self::Next, Self::Resolution];
 
-    /// The name in the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::First => "first_response",
@@ -215,13 +207,10 @@ impl ResponseKind {
 /// The calendar period over which a term is measured, in the operator's time zone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TermPeriod {
-    /// Each day.
     Day,
     /// Each week, from Monday.
     Week,
-    /// Each month.
     Month,
-    /// Each quarter of the year.
     Quarter,
 }
 
@@ -301,11 +290,9 @@ pub struct ServiceLevel {
     pub threshold_ms: Millis,
     /// Callers who gave up sooner than this don't count; zero when all do.
     pub short_ms: Millis,
-    /// The treatment of abandoned calls.
     pub abandons: Treatment,
     /// The treatment of contacts that left the queue without an agent, except for a callback.
     pub flow_outs: Treatment,
-    /// The treatment of callback requests.
     pub callbacks: Treatment,
 }
 
@@ -336,7 +323,6 @@ impl ServiceLevel {
         ]
     };
 
-    /// The definition of a preset.
     pub fn preset(name: &str) -> Option<Self> {
         Self::PRESETS.iter().find(|(known, _)| *known == name).map(|(_, definition)| *definition)
     }

@@ -25,20 +25,15 @@ pub struct Call {
 /// A wait in one queue and what followed it.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Segment {
-    /// The queue's name.
     pub queue: String,
-    /// When the wait began.
     pub queued_at: Timestamp,
     /// Includes ringing.
     pub wait: Millis,
-    /// How the wait ended.
     pub outcome: Outcome,
 }
 
-/// How a wait ended.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Outcome {
-    /// An agent answered.
     Answered(Handling),
     /// The caller hung up, or the customer was not reached.
     Abandoned,
@@ -49,7 +44,6 @@ pub enum Outcome {
 /// One agent's work on a call. A duration that the records do not have is zero.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct Handling {
-    /// The agent's name.
     pub agent: String,
     /// The name is that of an extension or trunk, which may carry several calls at once.
     pub endpoint: bool,
@@ -59,7 +53,6 @@ pub struct Handling {
     pub ring: Millis,
     /// Without hold.
     pub talk: Millis,
-    /// Time on hold.
     pub hold: Millis,
     /// After-call work.
     pub wrap_up: Millis,

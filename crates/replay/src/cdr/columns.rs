@@ -7,7 +7,6 @@ use super::DurationFormat;
 use super::formats::Format;
 use trunkline_tables::rows::{Field, bare};
 
-/// The meaning of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Column {
     CallId,
@@ -120,7 +119,6 @@ pub struct ColumnMapping {
     pub(super) header: String,
 }
 
-/// The header of a table.
 #[derive(Debug, Clone)]
 pub(super) struct Header {
     pub format: Format,
@@ -247,7 +245,6 @@ impl Header {
         self.units.get(place).copied().flatten()
     }
 
-    /// How many of its names are known.
     pub(super) fn known_count(&self) -> usize {
         self.places.values().flatten().count()
     }

@@ -35,7 +35,6 @@ pub(super) struct Leg {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum LegKind {
-    /// A visit to a queue.
     Visit,
     /// A switch's record of a channel, which may be no more than the hang-up after a conversation.
     Channel,

@@ -39,7 +39,6 @@ pub struct Options {
     pub duration_format: Option<DurationFormat>,
     /// Which instant a time means that occurs twice when daylight saving time ends.
     pub repeated_hour: Option<RepeatedHour>,
-    /// Columns that the user names.
     pub columns: Vec<ColumnMapping>,
 }
 
@@ -61,7 +60,6 @@ pub enum RepeatedHour {
     Second,
 }
 
-/// The calls of some files.
 #[derive(Debug, Clone, Default)]
 pub struct CallRecords {
     /// In order of their start.
@@ -70,7 +68,6 @@ pub struct CallRecords {
     pub attendance: BTreeMap<String, Attendance>,
     /// Whether a time had no offset, so that the calls depend on [`Options::zone`].
     pub has_local_times: bool,
-    /// The account of all rows.
     pub report: RowReport,
 }
 
@@ -109,7 +106,6 @@ impl CallRecords {
 }
 
 impl Options {
-    /// Default options with this zone.
     pub fn in_zone(zone: TimeZone) -> Self {
         Self {
             zone,

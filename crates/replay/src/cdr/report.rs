@@ -9,7 +9,6 @@ use trunkline_tables::fault::Fault;
 pub struct RowReport {
     /// Rows that went into a call or an agent's attendance.
     pub used_count: usize,
-    /// Rows that repeat another row.
     pub duplicate_count: usize,
     /// The other rows, each with its line and the reason.
     pub refused: Vec<Fault>,

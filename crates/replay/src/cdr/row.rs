@@ -17,7 +17,6 @@ use trunkline_tables::values::{RowError, SECONDS_MAX, clock, span};
 /// From 1980 to 2100. Outside of it a number in a time column is something else, such as a duration.
 const PLAUSIBLE: std::ops::Range<Timestamp> = Timestamp(315_532_800_000)..Timestamp(4_102_444_800_000);
 
-/// A row with what is needed to read it.
 pub(super) struct Row<'a> {
     pub header: &'a Header,
     pub fields: &'a [Field<'a>],

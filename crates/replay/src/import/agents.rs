@@ -14,14 +14,10 @@ use crate::cdr::{Attendance, Handling, Segment};
 /// From a sign-in to its sign-out.
 pub type Session = (Timestamp, Timestamp);
 
-/// A fact of an agent, with its time.
 #[derive(Debug)]
 pub struct AgentEvent {
-    /// When it happened.
     pub at: Timestamp,
-    /// The stream that it belongs to.
     pub agent_id: AgentId,
-    /// What happened.
     pub fact: AgentFact,
     /// The order within one instant: sign-ins, presence, the ends of calls, the beginnings of calls, sign-outs.
     rank: u8,

@@ -28,7 +28,6 @@ const NAME_LEN: usize = 16;
 pub struct Import {
     /// A digest of the company and the calls; part of every id.
     pub name: String,
-    /// The company that gets the calls.
     pub company_id: CompanyId,
     /// In order of their start.
     pub calls: Vec<Call>,
@@ -76,12 +75,10 @@ impl Import {
         id(&format!("ctc_import-{}-{call:08}", self.name))
     }
 
-    /// The company that gets the calls.
     pub fn company_id(&self) -> &CompanyId {
         &self.company_id
     }
 
-    /// The node that the facts name.
     pub fn node_id(&self) -> NodeId {
         id(&format!("nod_import-{}", self.name))
     }

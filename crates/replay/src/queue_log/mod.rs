@@ -97,7 +97,6 @@ const OTHERS: [&str; 9] = [
     "RINGINUSE",
 ];
 
-/// The positions of the required columns.
 #[derive(Debug, Clone)]
 pub(crate) struct Columns {
     pub time: usize,

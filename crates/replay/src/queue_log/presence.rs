@@ -50,7 +50,6 @@ impl Times {
     }
 }
 
-/// One of them.
 #[derive(Default)]
 struct Member {
     /// All queues it is in anywhere in the log.
@@ -59,7 +58,6 @@ struct Member {
     told: bool,
     /// A line that records its sign-in or sign-out has been read.
     placed: bool,
-    /// The queues it was added to.
     queues: BTreeSet<String>,
     paused: BTreeSet<String>,
     there: Times,
@@ -180,7 +178,6 @@ impl Member {
     }
 }
 
-/// All members of a log.
 pub(super) struct Members {
     first: Timestamp,
     members: By<Member>,

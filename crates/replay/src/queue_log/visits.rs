@@ -6,7 +6,6 @@ use super::{By, Event, QueueEvent};
 use crate::content::{LoggedCall, Outcome, Talk};
 use trunkline_tables::fault::Place;
 
-/// One call in one queue.
 struct Visit {
     call: String,
     queue: String,
@@ -23,7 +22,6 @@ struct Connected {
     member: String,
 }
 
-/// Open and finished visits.
 #[derive(Default)]
 pub(super) struct Visits {
     open: By<Vec<Visit>>,

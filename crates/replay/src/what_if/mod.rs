@@ -23,15 +23,11 @@ const QUARTER_HOUR_MS: i64 = 900_000;
 /// The definitions that contacts are played with.
 #[derive(Debug, Clone)]
 pub struct Floor {
-    /// The operator.
     pub operator: Operator,
-    /// The companies of the queues.
     pub companies: Vec<Company>,
-    /// The queues of calls and chats.
     pub queues: Vec<Queue>,
 }
 
-/// What one queue is offered.
 #[derive(Debug, Clone, PartialEq)]
 pub struct QueueLoad {
     /// The start of each quarter-hour, its contacts, and their mean handle time in milliseconds.
@@ -42,10 +38,8 @@ pub struct QueueLoad {
     pub patience_ms: f64,
 }
 
-/// An agent and the agent's time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RosteredAgent {
-    /// The definition.
     pub agent: Agent,
     /// The spans on queue.
     pub on_queue: Vec<Shift>,
@@ -58,16 +52,12 @@ pub struct RosteredAgent {
 pub struct Run {
     /// The contacts, whose queues are indexes into [`Floor::queues`].
     pub calls: Vec<Call>,
-    /// Their outcomes.
     pub ends: Vec<End>,
 }
 
-/// Counts of contacts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ServiceTally {
-    /// All.
     pub offered: u64,
-    /// The answered.
     pub answered: u64,
     /// Those whose caller gave up.
     pub abandoned: u64,

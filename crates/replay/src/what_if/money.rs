@@ -19,7 +19,6 @@ use crate::day::{End, Shift};
 /// The contracts in force, and what pricing needs beside them.
 #[derive(Debug, Clone, Default)]
 pub struct PriceList {
-    /// The contracts of the companies.
     pub contracts: Vec<Contract>,
     /// The calendars that surcharges may name.
     pub calendars: BTreeMap<CalendarId, Calendar>,
@@ -41,10 +40,8 @@ pub struct CompanyMoney {
 /// Why a run has no price.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PricingError {
-    /// No pay rule is defined.
     #[error("the operator's document does not say what agents are paid: see `operator.pay`")]
     NoPay,
-    /// Pay and charges are in different currencies.
     #[error("the contracts and pay rules are in both {0} and {1}")]
     Currencies(Currency, Currency),
     /// A tariff cannot be applied.

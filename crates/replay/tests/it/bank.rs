@@ -20,7 +20,6 @@ fn january() -> Log {
     log
 }
 
-/// The calls of the days that are replayed.
 fn replayed() -> Log {
     let mut log = january();
     if std::env::var("TRUNKLINE_LONG").as_deref() != Ok("1") {

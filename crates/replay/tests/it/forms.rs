@@ -26,7 +26,6 @@ const LINES: &str = "\
 1650000200|NONE|help|PJSIP/21|UNPAUSE|
 ";
 
-/// A log of one file.
 #[track_caller]
 pub fn log_of(text: &str) -> Log {
     Log::read(&[Text::of("log", text.as_bytes(), None).unwrap()], 1).unwrap()

@@ -9,7 +9,6 @@ pub struct Message {
     pub at_us: i64,
     /// Sent by this sipp, or received.
     pub sent: bool,
-    /// Call-ID.
     pub call_id: String,
     /// The method of CSeq.
     pub method: String,

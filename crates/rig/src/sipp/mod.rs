@@ -16,7 +16,6 @@ use crate::{Failure, Ports};
 /// A running sipp with its own directory of logs. It is ended when this is dropped.
 #[derive(Debug)]
 pub struct Sipp {
-    /// Where its logs are.
     pub dir: PathBuf,
     /// Where it listens for SIP.
     pub port: u16,
@@ -24,14 +23,11 @@ pub struct Sipp {
     _ports: Ports,
 }
 
-/// How a sipp is started.
 #[derive(Debug)]
 pub struct Start<'a> {
     /// The scenario, as XML.
     pub scenario: &'a str,
-    /// Where its logs go.
     pub dir: &'a Path,
-    /// Further arguments.
     pub args: Vec<String>,
     /// Where it calls; empty when it only listens.
     pub server: &'a str,

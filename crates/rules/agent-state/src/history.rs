@@ -147,7 +147,6 @@ impl LoggedState {
         }
     }
 
-    /// The agents with a session.
     pub fn signed_in(&self) -> impl Iterator<Item = &AgentId> {
         self.agents.iter().filter(|(_, it)| it.open_session.is_some()).map(|(agent_id, _)| agent_id)
     }

@@ -3,7 +3,6 @@
 use crate::FEATURE_LEVEL_CHANNELS_LEASE;
 use trunkline_model::vocabulary::{Cell, Epoch, NodeId, Timestamp};
 
-/// The lease state of a resource.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Lease {
     /// The current holder, if any.
@@ -16,10 +15,8 @@ pub struct Lease {
     pub sequence: u64,
 }
 
-/// One grant of a lease.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Holding {
-    /// The holder.
     pub holder: NodeId,
     /// The fencing token: the Raft index of the grant.
     pub epoch: Epoch,
@@ -30,7 +27,6 @@ pub struct Holding {
 }
 
 impl Lease {
-    /// The epoch of the current holder.
     pub fn epoch(&self) -> Option<Epoch> {
         self.holding.as_ref().map(|it| it.epoch)
     }
@@ -42,7 +38,6 @@ pub fn cell_of_resource(resource: &str) -> Cell {
     Cell(number.unwrap_or_default())
 }
 
-/// The resource of a routing partition.
 pub(super) fn routing_resource(cell: Cell) -> String {
     format!("routing/{cell}")
 }

@@ -117,7 +117,6 @@ pub const LEASE_COUNT_MAX: usize = 4096;
 /// The shortest and the longest time to live of a lease.
 pub const LEASE_TTL: std::ops::RangeInclusive<Millis> = Millis(30)..=Millis(300_000);
 
-/// The shortest and the longest lease of a session.
 pub const SESSION_LEASE: std::ops::RangeInclusive<Millis> = Millis(1_000)..=Millis(3_600_000);
 
 /// How long a lost session waits for its desktop before it gives back its digital contacts and ends, unless it has a call. Long

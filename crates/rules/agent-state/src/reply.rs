@@ -9,21 +9,16 @@ pub type Reply = Result<CommandResult, Rejection>;
 /// The result of an accepted command. The variant follows from the action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CommandResult {
-    /// The live session.
     SignedIn {
-        /// Its id.
         session_id: SessionId,
         /// The client's highest command sequence number so far; a client that resumes a session continues from it.
         client_sequence: u64,
     },
-    /// The heartbeat was accepted.
     SessionKept {
         /// When the session's lease expires without another heartbeat; `None` if it needs none.
         expires_at: Option<Timestamp>,
     },
-    /// The session that ended.
     SignedOut {
-        /// Its id.
         session_id: SessionId,
     },
     /// Ready, now or after the contact.
@@ -34,42 +29,31 @@ pub enum CommandResult {
     Forced,
     /// Wrap-up will follow, if the queue's wrap-up is on request.
     WrapUpRequested,
-    /// Wrap-up ended.
     WrapUpFinished,
-    /// Wrap-up ends later.
     WrapUpExtended {
-        /// When.
         ends_at: Timestamp,
     },
-    /// The note is written.
     ContactNoted,
-    /// The draft is saved.
     DraftSaved,
     /// The report of a call between colleagues is applied.
     InternalCallReported,
-    /// The device is registered.
     DeviceKnown,
-    /// The device is unregistered.
     DeviceForgotten,
     /// The roster is at least of that revision.
     RosterDefined,
     /// One answer per reservation request, in the same order.
     Reserved {
-        /// The answers.
         answers: Vec<WishAnswer>,
     },
     /// The legs may be bridged.
     Accepted,
-    /// The hold state is recorded.
     HoldKnown,
     /// The media node carries the contact.
     TakenOver,
-    /// The reservation is over.
     Released {
         /// Whether this command ended it.
         released: bool,
     },
-    /// The lease is granted.
     LeaseAcquired {
         /// The fencing token: the Raft index of this grant.
         epoch: Epoch,
@@ -78,12 +62,10 @@ pub enum CommandResult {
         /// The last renewal of the lease before this one.
         previous_renewed_at: Option<Timestamp>,
     },
-    /// The lease is renewed.
     LeaseRenewed {
         /// When it lapses unless renewed again.
         expires_at: Timestamp,
     },
-    /// The resource is free.
     LeaseReleased,
     /// All due deadlines have fired.
     Expired,
@@ -93,48 +75,30 @@ pub enum CommandResult {
     FeatureLevelRaised,
 }
 
-/// The answer to one reservation request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WishAnswer {
-    /// The offer.
     pub offer_id: OfferId,
     /// The token of the reservation, or why there is none.
     pub granted: Result<u64, Rejection>,
 }
 
-/// Why not.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Rejection {
-    /// The directory knows no such agent.
     #[error("the directory knows no agent {agent_id}")]
-    UnknownAgent {
-        /// The agent named in the command.
-        agent_id: AgentId,
-    },
-    /// The directory knows no such queue.
+    UnknownAgent { agent_id: AgentId },
     #[error("the directory knows no such queue")]
     UnknownQueue,
     /// The agent has no session.
     #[error("agent is not signed in")]
     NotSignedIn,
-    /// The agent has another session.
     #[error("agent is already signed in with session {session_id}")]
-    AlreadySignedIn {
-        /// The live one.
-        session_id: SessionId,
-    },
+    AlreadySignedIn { session_id: SessionId },
     /// The command names a session other than the agent's current one.
     #[error("session is not the agent's live one, which is {session_id}")]
-    WrongSession {
-        /// The live one.
-        session_id: SessionId,
-    },
+    WrongSession { session_id: SessionId },
     /// The command names an offer other than that of the agent's conversation or wrap-up.
     #[error("offer is not the agent's live one, which is {offer_id}")]
-    WrongOffer {
-        /// The live one.
-        offer_id: OfferId,
-    },
+    WrongOffer { offer_id: OfferId },
     /// The contact has the maximum number of reservations.
     #[error("the contact rings at as many agents as may be")]
     RingFull,
@@ -153,57 +117,41 @@ pub enum Rejection {
     /// The agent takes no contacts.
     #[error("agent is not ready")]
     NotReady,
-    /// The agent is reserved for another offer.
     #[error("agent is already reserved for offer {offer_id}")]
-    AlreadyReserved {
-        /// That offer.
-        offer_id: OfferId,
-    },
+    AlreadyReserved { offer_id: OfferId },
     /// The directory gives the agent no contacts of the channel.
     #[error("agent does not serve {channel}")]
-    ChannelNotServed {
-        /// The channel.
-        channel: Channel,
-    },
+    ChannelNotServed { channel: Channel },
     /// The agent has as many contacts of the channel as it serves at once.
     #[error("agent has {capacity} contacts of {channel}, as many as it serves at once")]
     ChannelFull {
-        /// The channel.
         channel: Channel,
         /// The agent's capacity for the channel.
         capacity: u32,
     },
     /// The agent has a contact of another channel, which this one may not interrupt.
     #[error("agent has a contact of {channel}, which is not interrupted")]
-    BusyElsewhere {
-        /// The other channel.
-        channel: Channel,
-    },
+    BusyElsewhere { channel: Channel },
     /// The command names no offer and could refer to several contacts.
     #[error("agent has several contacts this could be about; name the offer")]
     WhichOffer,
     /// The agent is in wrap-up (after-call work, ACW).
     #[error("agent is in wrap-up")]
     InWrapUp,
-    /// The agent is not in wrap-up.
     #[error("agent is not in wrap-up")]
     NotInWrapUp,
-    /// The agent has no device that can be called.
     #[error("agent has no device that can be called")]
     Unreachable,
     /// The reason is not in the operator's list.
     #[error("the directory knows no such reason")]
     UnknownReason,
-    /// The agent is not in a conversation.
     #[error("agent is not talking")]
     NotTalking,
     /// The queue's wrap-up ends at its deadline and not before.
     #[error("wrap-up lasts until its deadline")]
     WrapUpForced,
-    /// The queue requires a wrap-up code.
     #[error("wrap-up cannot be finished without a code")]
     WrapUpCodeRequired,
-    /// Open-ended wrap-up has no deadline to extend.
     #[error("wrap-up has no deadline")]
     WrapUpOpenEnded,
     /// The queue does not allow an extension that long.
@@ -212,16 +160,10 @@ pub enum Rejection {
         /// The remaining allowance.
         left: Millis,
     },
-    /// The agent serves another cell.
     #[error("agent serves another cell")]
     WrongCell,
-    /// Another agent is reserved for the contact.
     #[error("contact is already reserved for offer {offer_id}")]
-    ContactReserved {
-        /// That offer.
-        offer_id: OfferId,
-    },
-    /// The deadline has passed.
+    ContactReserved { offer_id: OfferId },
     #[error("deadline is not in the future")]
     DeadlinePassed,
     /// The deadline is further away than a reservation may last.
@@ -230,13 +172,11 @@ pub enum Rejection {
     /// The command has too many reservation requests.
     #[error("too many wishes in one command")]
     TooManyWishes,
-    /// The agent has the maximum number of devices.
     #[error("agent has too many devices")]
     TooManyDevices,
     /// The requester does not hold the resource's lease, or no longer does.
     #[error("epoch of {resource} is not current")]
     StaleEpoch {
-        /// The resource.
         resource: String,
         /// The epoch of its live lease.
         current: Option<Epoch>,
@@ -261,19 +201,14 @@ pub enum Rejection {
     NotAccepted,
     /// Only the state machine may use this release outcome.
     #[error("a client may not ask for the outcome {}", outcome.as_str())]
-    OutcomeReserved {
-        /// The outcome asked for.
-        outcome: ReleaseOutcome,
-    },
+    OutcomeReserved { outcome: ReleaseOutcome },
     /// Another process holds the resource's lease.
     #[error("lease is held by {holder}")]
     LeaseHeld {
-        /// The holder.
         holder: NodeId,
         /// When it lapses unless renewed.
         expires_at: Timestamp,
     },
-    /// The requested time to live is out of bounds.
     #[error("lease time to live is out of bounds")]
     TtlOutOfBounds,
     /// The maximum number of resources is reached.

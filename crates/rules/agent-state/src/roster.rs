@@ -67,7 +67,6 @@ impl Roster {
         roster
     }
 
-    /// The channels that an agent serves.
     pub(super) fn channels(&self, agent_id: &AgentId) -> Cow<'_, Channels> {
         self.channels.get(agent_id).map_or_else(|| Cow::Owned(Channels::default()), Cow::Borrowed)
     }

@@ -10,7 +10,6 @@ use trunkline_model::facts::{AgentFact, LogFact, Meta, Recorded};
 use trunkline_model::kernel::{StateHash, StateHasher};
 use trunkline_model::vocabulary::{AgentId, Cell, CommandId, EventId, Timestamp};
 
-/// The replicated state of the machine.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct State {
     /// The highest `proposed_at` seen.
@@ -31,7 +30,6 @@ pub struct State {
     pub history_id: String,
     /// What is added to a Raft index wherever the machine uses one. A recovery raises it, so that epochs never fall.
     pub index_offset: u64,
-    /// The roster from the directory.
     pub roster: Roster,
     /// Every agent that ever signed in or had a device.
     pub agents: BTreeMap<AgentId, Agent>,
@@ -54,7 +52,6 @@ pub struct Answer {
     pub reply: Reply,
 }
 
-/// The place of a fact in the outbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OutboxKey {
     /// The Raft index of the command that made it.
@@ -70,11 +67,9 @@ pub struct OutboxFact {
     pub cell: Cell,
     /// Its place in its stream, from 1.
     pub sequence: u64,
-    /// When it happened.
     pub occurred_at: Timestamp,
     /// The trace it belongs to; empty when none.
     pub traceparent: String,
-    /// What it says.
     pub fact: AgentFact,
 }
 
@@ -104,20 +99,15 @@ impl OutboxFact {
 pub struct DirtyKeys {
     /// Whether the roster changed.
     pub roster: bool,
-    /// Agents.
     pub agents: BTreeSet<AgentId>,
     /// The changed agents whose change is visible to other clients; a desktop's heartbeat is not.
     pub seen: BTreeSet<AgentId>,
-    /// Leases.
     pub leases: BTreeSet<String>,
-    /// Answers.
     pub answers: BTreeSet<CommandId>,
-    /// Facts.
     pub outbox: BTreeSet<OutboxKey>,
 }
 
 impl DirtyKeys {
-    /// Every key of a state.
     pub fn everything(state: &State) -> Self {
         Self {
             roster: true,

@@ -81,7 +81,6 @@ pub(super) fn balance_of<'a>(
 }
 
 impl WorkBalance {
-    /// The parts in their order.
     pub fn into_parts(self) -> Vec<WorkPart> {
         let parts = self.parts.into_iter().map(|((fate, reason), count)| WorkPart {
             fate,
@@ -92,7 +91,6 @@ impl WorkBalance {
         parts.collect()
     }
 
-    /// The total work time.
     pub fn worked_ms(&self) -> Millis {
         self.parts.values().map(|it| it.measured_ms).sum()
     }
@@ -107,7 +105,6 @@ impl WorkBalance {
         }
     }
 
-    /// Adds this work as charged by one tariff version.
     fn add_version(&mut self, version: &Charged<'_>, work: &[&MeasuredWork]) {
         let mut charges: BTreeMap<&str, Vec<(bool, &Charge)>> = BTreeMap::new();
         for price in &version.tariff.prices {

@@ -18,62 +18,44 @@ const DESCRIPTION_LEN_MAX: usize = 500;
 /// How far in the future a cost may be dated: tomorrow's costs may be known today, and in another time zone.
 const AHEAD_MAX: Millis = Millis(2 * 86_400_000);
 
-/// A cost that is to be recorded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CostEntry {
-    /// The price that passes it on, by its name.
     pub price_name: String,
     /// Identifies the cost; empty if its content does.
     pub reference: String,
-    /// What it was for.
     pub description: String,
-    /// What was paid.
     pub amount: Money,
     /// The value of one unit of the cost's currency in the contract's currency, in billionths, and the date of that rate.
     pub rate: Option<(i64, String)>,
     /// The day, as 2026-11-30.
     pub day: String,
-    /// The time of the cost on that day.
     pub occurred_at: Timestamp,
 }
 
-/// Why a cost is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CostError {
-    /// No price passes this cost on.
     #[error("{company_id} has no price `{name}` of passed_costs at that time; it has {}", listed(.known))]
     NoPrice {
-        /// The company.
         company_id: CompanyId,
-        /// The requested price name.
         name: String,
         /// The available price names.
         known: Vec<String>,
     },
     /// The contract has another currency, and no exchange rate is given.
     #[error("this is in {paid}, and the contract in {charged}: a rate is missing")]
-    NoRate {
-        /// The cost's currency.
-        paid: Currency,
-        /// The contract's currency.
-        charged: Currency,
-    },
+    NoRate { paid: Currency, charged: Currency },
     /// An exchange rate is given, but the cost is already in the contract's currency.
     #[error("this is in {0}, as the contract: it needs no rate")]
     NeedlessRate(Currency),
     /// The exchange rate is not positive.
     #[error("a rate is more than nothing")]
     Rate,
-    /// The amount is zero.
     #[error("a cost of nothing is no cost")]
     Nothing,
-    /// The cost is dated in the future.
     #[error("this is in the future")]
     Future,
-    /// A text is too long.
     #[error("the {what} has more than {most} characters")]
     Long {
-        /// Which text.
         what: &'static str,
         /// The limit, in characters.
         most: usize,
@@ -83,7 +65,6 @@ pub enum CostError {
         "`{reference}` was recorded before with another content, as {before}: record a correction under a reference of its own"
     )]
     Changed {
-        /// Its reference.
         reference: String,
         /// What it was.
         before: Money,
@@ -107,7 +88,6 @@ pub fn name_costs(costs: &mut [CostEntry]) {
     }
 }
 
-/// The item id of a cost.
 pub fn cost_item(company_id: &CompanyId, reference: &str) -> Option<ItemId> {
     let mut name = StateHasher::new();
     name.text(company_id.as_str()).text(reference);

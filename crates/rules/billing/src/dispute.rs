@@ -24,12 +24,10 @@ const EVIDENCE_COUNT_MAX: usize = 1_000;
 /// The maximum number of open disputes per company.
 const OPEN_COUNT_MAX: usize = 1_000;
 
-/// What a company objects to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DisputeClaim {
     /// The invoice, or the month.
     pub target: DisputeTarget,
-    /// The line.
     pub line_id: String,
     /// One contact on the line; `None` for the whole line.
     pub contact_id: Option<ContactId>,
@@ -39,17 +37,14 @@ pub struct DisputeClaim {
     pub claimed_micros: i64,
 }
 
-/// The bill that a dispute is about.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DisputeTarget {
-    /// An issued invoice.
     Invoice(InvoiceId),
     /// The charges of a month that has no invoice yet.
     Month(Month),
 }
 
 impl DisputeTarget {
-    /// The invoice, once there is one.
     pub fn invoice_id(&self) -> Option<&InvoiceId> {
         match self {
             Self::Invoice(invoice_id) => Some(invoice_id),
@@ -58,7 +53,6 @@ impl DisputeTarget {
     }
 }
 
-/// The state of a dispute.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DisputeState {
     /// The operator has to answer.
@@ -69,30 +63,23 @@ pub enum DisputeState {
     PartlyAccepted,
     /// Nothing is.
     Refused,
-    /// The company withdrew the dispute.
     Withdrawn,
 }
 
 /// A dispute, with a snapshot of its evidence and its outcome.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Dispute {
-    /// Its id.
     pub dispute_id: DisputeId,
-    /// The company.
     pub company_id: CompanyId,
     /// The claim; here `claimed_micros` is always the actual amount.
     pub objection: DisputeClaim,
-    /// The claimed amount with its currency.
     pub claimed: Money,
     /// The first of the disputed items.
     pub evidence: Vec<RatedItem>,
     /// The number of disputed items.
     pub evidence_count: u64,
-    /// When it was opened.
     pub opened_at: Timestamp,
-    /// The fact that opened the dispute.
     pub opened_by: EventId,
-    /// Where it stands.
     pub state: DisputeState,
     /// When it was answered or withdrawn.
     pub closed_at: Option<Timestamp>,
@@ -100,11 +87,9 @@ pub struct Dispute {
     pub answer: String,
     /// The credited amount, before VAT, in micro-units.
     pub credited_micros: i64,
-    /// The credit note for that amount.
     pub credit_note_id: Option<InvoiceId>,
 }
 
-/// The fold of all disputes.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Disputes {
     disputes: BTreeMap<DisputeId, Dispute>,

@@ -17,14 +17,10 @@ use trunkline_model::facts::{Contract, InvoiceLine, InvoiceLineKind, LineDetails
 use trunkline_model::kernel::{StateHash, StateHasher};
 use trunkline_model::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Money, Month, Timestamp};
 
-/// An invoice in its current state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invoice {
-    /// The company.
     pub company_id: CompanyId,
-    /// Its name.
     pub company_name: String,
-    /// For which month.
     pub month: Month,
     /// `None` when there is neither an item nor a contract.
     pub currency: Option<Currency>,
@@ -32,7 +28,6 @@ pub struct Invoice {
     pub lines: Vec<InvoiceLine>,
     /// Sum of the lines, in micro-units.
     pub total_micros: i64,
-    /// The digest of the items.
     pub items_hash: StateHash,
     /// SLA terms that a credit or bonus depends on and that have no published figures yet.
     pub awaited: Vec<String>,
@@ -41,7 +36,6 @@ pub struct Invoice {
 /// Why an invoice cannot be made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvoiceError {
-    /// The company was never defined.
     #[error("no such company")]
     UnknownCompany,
     /// The operator's zone is not an IANA zone.

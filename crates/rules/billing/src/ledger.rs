@@ -14,7 +14,6 @@ use trunkline_model::vocabulary::{
 
 /// A rated piece of work.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand at `BillingFact::UsageRated`")]
 pub struct Item {
     pub item_id: ItemId,
     pub company_id: CompanyId,
@@ -52,9 +51,7 @@ impl Item {
 /// A piece of work that could not be priced.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnratedItem {
-    /// The company.
     pub company_id: CompanyId,
-    /// Why.
     pub reason: String,
     /// The contradictory facts.
     pub causes: Vec<EventId>,
@@ -62,7 +59,6 @@ pub struct UnratedItem {
 
 /// What the operator decided about a suspended piece of work.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand at `BillingFact::WorkReleased`")]
 pub struct Released {
     pub company_id: CompanyId,
     pub charged: bool,
@@ -283,7 +279,6 @@ impl Ledger {
         Some(self.items_of(company_id, from, to).collect())
     }
 
-    /// Every item, by id.
     pub fn items(&self) -> impl Iterator<Item = &Item> {
         self.items.values()
     }
@@ -342,7 +337,6 @@ impl Ledger {
         &self.unrated
     }
 
-    /// How many items were priced.
     pub fn item_count(&self) -> usize {
         self.items.len() + self.measured.len()
     }
@@ -359,7 +353,6 @@ impl Ledger {
         all
     }
 
-    /// All entries.
     pub fn entries(&self) -> impl Iterator<Item = Entry<'_>> {
         let priced = self.items.iter().map(|(item_id, it)| Entry {
             kind: EntryKind::Priced,
@@ -400,10 +393,8 @@ impl Ledger {
     }
 }
 
-/// What kinds of entries a ledger has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum EntryKind {
-    /// Work with a price.
     Priced,
     /// Work that a tariff prices with its month.
     Measured,
@@ -415,21 +406,16 @@ pub enum EntryKind {
 
 /// A ledger entry, with the keys by which a ledger on disk indexes it.
 pub struct Entry<'a> {
-    /// The kind.
     pub kind: EntryKind,
-    /// The item.
     pub item_id: &'a ItemId,
-    /// The company.
     pub company_id: &'a CompanyId,
     /// When the work began, where that matters; else when it ended.
     pub from: Timestamp,
-    /// When it ended.
     pub to: Timestamp,
     says: &'a dyn Canonical,
 }
 
 impl Entry<'_> {
-    /// Its digest.
     pub fn hash(&self) -> StateHash {
         let mut hasher = StateHasher::new();
         hasher.text(self.item_id.as_str()).canonical_v1(self.says);

@@ -20,28 +20,22 @@ const HOUR: Millis = Millis(3_600_000);
 pub struct AgentTime {
     /// When the quarter began.
     pub from: Timestamp,
-    /// The agent.
     pub agent_id: AgentId,
     /// The company served; `None` when the agent was idle or paused.
     pub company_id: Option<CompanyId>,
     /// Whether the agent was paused.
     pub paused: bool,
-    /// How long.
     pub ms: Millis,
 }
 
-/// An hour of a company.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct MarginHour {
     /// The charges for its work, in micro-units.
     pub revenue_micros: i64,
-    /// What its agents cost.
     pub cost_micros: i64,
-    /// How long agents worked for it.
     pub worked_ms: Millis,
 }
 
-/// A month of a company.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Margin {
     /// `None` when there is neither a charge nor a cost.
@@ -50,9 +44,7 @@ pub struct Margin {
     pub hours: BTreeMap<Timestamp, MarginHour>,
     /// Amounts that belong to no hour: fees, the top-up to a minimum, credits, passed-on costs and rounding differences.
     pub monthly_micros: i64,
-    /// What the month is charged.
     pub revenue_micros: i64,
-    /// What agents cost.
     pub cost_micros: i64,
     /// What agents cost, of all companies, in hours in which they worked for none and were in no team.
     pub idle_cost_micros: i64,
@@ -61,17 +53,10 @@ pub struct Margin {
 /// Why there is no margin.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum MarginError {
-    /// No pay rule is defined.
     #[error("the operator's document does not say what agents are paid: see `operator.pay`")]
     NoPay,
-    /// Pay and charges are in different currencies.
     #[error("agents are paid in {pay}, and the company is charged in {charged}")]
-    Currencies {
-        /// The currency of the pay rules.
-        pay: Currency,
-        /// The contract's currency.
-        charged: Currency,
-    },
+    Currencies { pay: Currency, charged: Currency },
     /// The month cannot be added up.
     #[error(transparent)]
     Invoice(#[from] InvoiceError),

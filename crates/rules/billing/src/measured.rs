@@ -187,13 +187,10 @@ impl MeasuredWork {
 /// A part of a line: what one piece of work is charged on it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MeasuredItem<'a> {
-    /// The line.
     pub line_id: String,
-    /// The work.
     pub work: &'a MeasuredWork,
     /// The charged time; zero when pieces are charged.
     pub billed_ms: Millis,
-    /// The exact amount.
     pub amount: Exact,
     /// How a time price billed the work. The items of one price and piece of work share it.
     pub breakdown: Option<Arc<Breakdown>>,

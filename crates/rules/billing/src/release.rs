@@ -20,14 +20,12 @@ const BEFORE_MAX: Millis = Millis::from_secs(31 * 86_400);
 pub struct Release {
     /// The work's start and end (exclusive); `None` makes it free.
     pub worked: Option<(Timestamp, Timestamp)>,
-    /// Why, in words.
     pub reason: String,
 }
 
 /// Why work is not released.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReleaseRejection {
-    /// There is no such suspended work.
     #[error("no suspended work of the company has this item")]
     Unknown,
     /// The work has a duration and only lacks a contract.
@@ -35,7 +33,6 @@ pub enum ReleaseRejection {
         "the work waits for a contract: the first one that counts from then prices it. It can be made free"
     )]
     AwaitsContract,
-    /// No price covers the work.
     #[error("no price of the contract is for this work; it can be made free")]
     NoPrice,
     /// The end is not after the start, is in the future, or the duration is too long.

@@ -18,7 +18,6 @@ type Figures = BTreeMap<String, (u64, u64)>;
 /// The terms that determine a month's credits and bonuses.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Service {
-    /// The terms that were measured.
     pub kept: Vec<TermResult>,
     /// The terms for which reporting has published nothing yet.
     pub awaited: Vec<String>,

@@ -31,7 +31,6 @@ struct Dated<T> {
     revision_at: Timestamp,
     /// When it was recorded in the directory log.
     known_at: Timestamp,
-    /// When it takes effect.
     effective_at: Timestamp,
     value: Option<T>,
 }
@@ -68,9 +67,7 @@ pub struct Terms {
     companies: BTreeMap<CompanyId, BTreeMap<Timestamp, (String, Cell)>>,
     /// Likewise, the SLA terms of the companies that have any.
     agreed: BTreeMap<CompanyId, BTreeMap<Timestamp, Vec<Term>>>,
-    /// Likewise.
     time_zones: BTreeMap<Timestamp, String>,
-    /// Likewise.
     calendars: BTreeMap<CalendarId, Calendar>,
     revision: u64,
     /// Every version of each calendar, by the revision that defined it.
@@ -317,7 +314,6 @@ impl Terms {
         agreed.iter().find(|it| it.name == name)
     }
 
-    /// The calendars, by id.
     pub fn calendars(&self) -> &BTreeMap<CalendarId, Calendar> {
         &self.calendars
     }
@@ -392,7 +388,6 @@ impl Terms {
         teams.into_iter().flatten().any(|it| it.value.as_ref().and_then(Option::as_ref) == Some(company_id))
     }
 
-    /// The agents' definitions.
     pub fn staff(&self) -> &Staff {
         &self.staff
     }

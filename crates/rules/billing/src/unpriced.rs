@@ -21,7 +21,6 @@ pub struct Unpriced {
 /// An amount of unpriced work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Count {
-    /// How many pieces of work.
     pub work_count: u64,
     /// How long they took.
     pub measured_ms: Millis,
@@ -44,13 +43,11 @@ impl Count {
 /// What a piece of work adds to the time without a price.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnpricedPart {
-    /// The company that the work was for.
     pub company_id: CompanyId,
     /// In which month of the operator's zone.
     pub month: Month,
     /// The unit that a contract would charge; `None` when there is a contract, which makes this free.
     pub suspended: Option<UsageUnit>,
-    /// How long.
     pub measured_ms: Millis,
 }
 

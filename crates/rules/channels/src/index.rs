@@ -28,7 +28,6 @@ impl Index<'_> {
         read(self.0, &key::sequence(stream)).unwrap_or(0)
     }
 
-    /// A thread.
     pub fn thread(self, thread_id: &ThreadId) -> Option<ThreadRecord> {
         read(self.0, &key::thread(thread_id))
     }
@@ -41,12 +40,10 @@ impl Index<'_> {
         self.thread(thread_id).filter(|it| it.company_id == *company_id).ok_or(Rejection::UnknownThread)
     }
 
-    /// The work on a thread.
     pub fn work(self, thread_id: &ThreadId) -> ThreadWork {
         read(self.0, &key::work(thread_id)).unwrap_or_default()
     }
 
-    /// A message.
     pub fn message(self, thread_id: &ThreadId, number: u64) -> Option<MessageRecord> {
         read(self.0, &key::message(thread_id, number))
     }
@@ -166,7 +163,6 @@ impl Index<'_> {
         read(self.0, &key::position(inbox_id))
     }
 
-    /// A case.
     pub fn case(self, company_id: &CompanyId, case_number: u64) -> Option<CaseRecord> {
         read(self.0, &key::case(company_id, case_number))
     }
@@ -192,7 +188,6 @@ impl Index<'_> {
         read(self.0, &key::contact(contact_id))
     }
 
-    /// All contacts of a thread.
     pub fn thread_contacts(self, thread_id: &ThreadId) -> Vec<ContactId> {
         below(self.0, &key::thread_contacts(thread_id), Ascending, usize::MAX)
     }

@@ -6,18 +6,12 @@ use trunkline_model::vocabulary::{
     Timestamp,
 };
 
-/// A thread, from the threads log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ThreadRecord {
-    /// Its id.
     pub thread_id: ThreadId,
-    /// The company.
     pub company_id: CompanyId,
-    /// The inbox.
     pub inbox_id: InboxId,
-    /// The customer.
     pub customer_id: CustomerId,
-    /// When it was opened.
     pub opened_at: Timestamp,
     /// When its last message or note was added. Automatic mail does not count.
     pub last_at: Timestamp,
@@ -59,11 +53,8 @@ pub struct MessageRecord {
     pub number: u64,
     /// The name of its encrypted object.
     pub message_id: MessageId,
-    /// Its kind.
     pub kind: MessageKind,
-    /// The agent that wrote it.
     pub agent_id: Option<AgentId>,
-    /// When it was added.
     pub added_at: Timestamp,
     /// `None` unless it is outgoing.
     pub status: Option<DeliveryStatus>,
@@ -71,20 +62,14 @@ pub struct MessageRecord {
     pub reason: String,
 }
 
-/// A case, without its texts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CaseRecord {
     /// Its number within the company.
     pub case_number: u64,
-    /// The company.
     pub company_id: CompanyId,
-    /// Its thread.
     pub thread_id: ThreadId,
-    /// Its status.
     pub status: CaseStatus,
-    /// When it last changed.
     pub changed_at: Timestamp,
-    /// When it is due.
     pub due_at: Option<Timestamp>,
     /// The encrypted object with its texts and its token.
     pub content_id: MessageId,
@@ -97,7 +82,6 @@ pub struct CaseRecord {
 /// A contact of a thread, live or ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ContactRecord {
-    /// Its thread.
     pub thread_id: ThreadId,
     /// The agents that have served it, in order.
     pub agent_ids: Vec<AgentId>,
@@ -106,9 +90,7 @@ pub struct ContactRecord {
 /// A digital contact that has not ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LiveContact {
-    /// Its id.
     pub contact_id: ContactId,
-    /// The company.
     pub company_id: CompanyId,
     /// Its description as the log has it, so with sealed texts.
     pub about: About,
@@ -116,20 +98,15 @@ pub struct LiveContact {
     pub held: bool,
     /// `None` when its text is in another system.
     pub thread: Option<(ThreadId, InboxId)>,
-    /// When it arrived.
     pub arrived_at: Timestamp,
-    /// When its last fact happened.
     pub last_at: Timestamp,
     /// Its present or last queue visit; `None` while a bot has it.
     pub visit: Option<Visit>,
-    /// Where it is.
     pub phase: Phase,
-    /// The offers that agents see.
     pub offers: Vec<OpenOffer>,
 }
 
 impl LiveContact {
-    /// The agent that serves it.
     pub fn agent_id(&self) -> Option<&AgentId> {
         match &self.phase {
             Phase::Active { agent_id, .. } => Some(agent_id),
@@ -142,7 +119,6 @@ impl LiveContact {
         self.agent_id().into_iter().chain(self.offers.iter().map(|offer| &offer.agent_id))
     }
 
-    /// Its thread.
     pub fn thread_id(&self) -> Option<&ThreadId> {
         self.thread.as_ref().map(|(thread_id, _)| thread_id)
     }
@@ -166,7 +142,6 @@ impl LiveContact {
 /// A contact's stay in one queue.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Visit {
-    /// The queue.
     pub queue_id: QueueId,
     /// Its number within the contact, from 1.
     pub number: u32,
@@ -178,37 +153,35 @@ pub struct Visit {
     pub keeps_place: bool,
 }
 
-/// Where a live contact is.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "the variants say it")]
 pub enum Phase {
     /// With a bot, or between two facts of one record.
     Unqueued,
-    /// In the queue of its visit.
-    Waiting { since: Timestamp },
+    Waiting {
+        since: Timestamp,
+    },
     /// With an agent, who has or has not replied since accepting it.
-    Active { offer_id: OfferId, agent_id: AgentId, since: Timestamp, replied: bool },
+    Active {
+        offer_id: OfferId,
+        agent_id: AgentId,
+        since: Timestamp,
+        replied: bool,
+    },
 }
 
 /// An offer on an agent's desk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OpenOffer {
-    /// Its id.
     pub offer_id: OfferId,
-    /// The agent.
     pub agent_id: AgentId,
-    /// When it appeared.
     pub since: Timestamp,
 }
 
 /// An agent's reservation for a digital contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reservation {
-    /// The offer.
     pub offer_id: OfferId,
-    /// The agent.
     pub agent_id: AgentId,
-    /// The contact.
     pub contact_id: ContactId,
     /// The fencing token.
     pub token: u64,

@@ -4,7 +4,6 @@ use trunkline_model::vocabulary::{Channel, Epoch, QueueId};
 
 /// Why a command is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum Rejection {
     #[error("there is no such live digital contact")]
     UnknownContact,
@@ -63,7 +62,6 @@ pub enum Rejection {
 }
 
 impl Rejection {
-    /// The reason code in the API.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::UnknownContact => "CONTACT_GONE",

@@ -7,7 +7,6 @@ const DAY_MS: i64 = 86_400_000;
 
 /// The attempts of a day or a period.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/dialler/v1/reports.proto")]
 pub struct ComplianceTally {
     pub attempt_count: u64,
     pub connected_count: u64,

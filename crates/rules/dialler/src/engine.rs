@@ -13,15 +13,12 @@ use crate::{
     fold_contacts,
 };
 
-/// What wakes the dialler.
 #[derive(Debug, Clone)]
 #[allow(clippy::large_enum_variant, reason = "handled one at a time")]
 pub enum Input {
     /// A fact of an earlier owner. A new owner reads all of them before anything else.
     Campaign(Recorded<CampaignFact>),
-    /// A fact of the contacts log.
     Contact(Recorded<ContactFact>),
-    /// A fact of the agents log.
     Agent(AgentFact),
     /// The tick, with the reports of the media nodes that take calls.
     Nodes(Vec<NodeReport>),
@@ -32,15 +29,12 @@ pub enum Input {
 /// What the shell does, in order.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Output {
-    /// Appends one record to the campaigns log.
     Append(Vec<Recorded<CampaignFact>>),
     /// Carries this out once all records before it are durable.
     Effect(Effect),
 }
 
-/// One tenure of the dialler.
 pub struct Dialler {
-    /// The configuration.
     pub directory: Directory,
     /// What the tenure knows besides the rows.
     pub state: DiallerState,
@@ -56,7 +50,6 @@ impl Dialler {
         Self { directory, state, rows: BTreeMap::new(), outputs: VecDeque::new(), tick_at: now }
     }
 
-    /// Reads its rows.
     pub fn index(&self) -> Index<'_> {
         Index(&self.rows)
     }

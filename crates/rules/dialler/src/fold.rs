@@ -43,7 +43,6 @@ pub(crate) fn is_pooled(mode: DialMode) -> bool {
     matches!(mode, DialMode::Progressive | DialMode::Predictive)
 }
 
-/// Folds one fact of the campaigns log.
 pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<CampaignFact>) {
     if meta.sequence <= Index(&*rows).sequence(&meta.stream) {
         return;
@@ -429,7 +428,6 @@ fn change_progress(rows: &mut dyn RowsMut, contact_id: &ContactId, change: impl 
     }
 }
 
-/// Folds one fact of the contacts log.
 pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ContactFact>) {
     change_progress(rows, fact.contact_id(), |it| match fact {
         ContactFact::AttemptBegun { .. } => it.begun = true,
@@ -466,7 +464,6 @@ pub fn fold_contacts(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<
     });
 }
 
-/// Folds one fact of the agents log.
 pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
     let Some(contact_id) = fact.contact_id() else { return };
     if let (AgentFact::ScriptAnswered { script_id, answers, .. }, Some(attempt_id)) =

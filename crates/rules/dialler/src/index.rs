@@ -29,7 +29,6 @@ pub(crate) mod key {
     }
 
     pub(crate) const LIVE: &str = "live/";
-    /// The time of the latest fact.
     pub(crate) const LATEST: &str = "latest";
     pub(crate) const WITHDRAWING: &str = "withdrawing/";
 
@@ -91,7 +90,6 @@ impl Index<'_> {
         read(self.0, &key::budget(campaign_id)).unwrap_or_default()
     }
 
-    /// A list.
     pub fn list(self, list_id: &ListId) -> Option<ListRecord> {
         read(self.0, &key::list(list_id))
     }
@@ -110,7 +108,6 @@ impl Index<'_> {
         between(self.0, &from, &to, Order::Ascending, count_max)
     }
 
-    /// A lead.
     pub fn lead(self, lead_id: &LeadId) -> Option<LeadRecord> {
         read(self.0, &key::lead(lead_id))
     }
@@ -134,7 +131,6 @@ impl Index<'_> {
         below::<Vec<LeadTally>>(self.0, &key::tallies(campaign_id), Order::Ascending, usize::MAX).concat()
     }
 
-    /// An attempt.
     pub fn attempt(self, attempt_id: &AttemptId) -> Option<AttemptRecord> {
         read(self.0, &key::attempt(attempt_id))
     }

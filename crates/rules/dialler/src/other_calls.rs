@@ -12,7 +12,6 @@ const UNCOUNTED: &str = "uncounted/";
 
 /// One outbound call that no campaign made.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in OtherCallCounted")]
 pub struct OtherCall {
     pub company_id: CompanyId,
     pub contact_id: ContactId,

@@ -12,7 +12,6 @@ use trunkline_model::{saved_choices, saved_records};
 
 /// One upload, or the leads that a client adds by API.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in ListImported")]
 pub struct ListRecord {
     pub list_id: ListId,
     pub campaign_id: CampaignId,
@@ -35,9 +34,7 @@ impl ListRecord {
     }
 }
 
-/// One row of a list.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in ListRow")]
 pub struct RowRecord {
     pub line_number: u64,
     pub fate: RowFate,
@@ -55,9 +52,7 @@ pub struct Place {
     pub time_zones: Vec<String>,
 }
 
-/// A person on a list.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in ListRow")]
 pub struct LeadRecord {
     pub lead_id: LeadId,
     pub list_id: ListId,
@@ -96,7 +91,6 @@ pub struct LeadState {
     pub failure_count: u32,
     /// Whether a person talked to an agent, an agentless call was answered, or a notice was sent.
     pub reached: bool,
-    /// The outcome of the last attempt.
     pub last_outcome: Option<AttemptOutcome>,
     /// The last wrap-up code that an agent chose.
     pub last_code: String,
@@ -104,7 +98,6 @@ pub struct LeadState {
     pub codes: Vec<String>,
     /// Its attempts, oldest first, with the digests of their numbers. Unused permits are left out.
     pub attempts: Vec<(AttemptId, String)>,
-    /// The last of them.
     pub last_attempt_id: Option<AttemptId>,
     /// Whether that one is under way.
     pub calling: bool,
@@ -139,12 +132,10 @@ pub(crate) fn reaches(outcome: AttemptOutcome) -> bool {
 }
 
 impl LeadRecord {
-    /// Its present state.
     pub fn state(&self) -> LeadState {
         self.state_at(Timestamp(i64::MAX))
     }
 
-    /// Its state at an instant.
     pub fn state_at(&self, at: Timestamp) -> LeadState {
         let (mut state, mut keeps_callback) = (LeadState::default(), false);
         for (_, event) in self.events.iter().take_while(|(event_at, _)| *event_at <= at) {
@@ -191,7 +182,6 @@ impl LeadRecord {
 
 /// What a funnel tells leads apart by.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in LeadState")]
 pub struct LeadClass {
     pub closed: Option<CloseReason>,
     pub calling: bool,
@@ -220,7 +210,6 @@ impl From<LeadState> for LeadClass {
 
 /// The number of a list's leads in one class. A list's tallies add up to its taken rows.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "said above")]
 pub struct LeadTally {
     pub list_id: ListId,
     pub class: LeadClass,
@@ -229,7 +218,6 @@ pub struct LeadTally {
 
 /// A permit, and its result once it is settled.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in AttemptPermitted")]
 pub struct AttemptRecord {
     pub attempt_id: AttemptId,
     pub lead_id: LeadId,
@@ -247,9 +235,7 @@ pub struct AttemptRecord {
     pub settlement: Option<Settlement>,
 }
 
-/// The result of an attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in AttemptSettled")]
 pub struct Settlement {
     pub settled_at: Timestamp,
     pub outcome: AttemptOutcome,
@@ -326,7 +312,6 @@ pub(crate) struct Consent {
 
 /// An entry of a company's do-not-call list.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in NumberSuppressed")]
 pub struct Suppression {
     pub number_digest: String,
     pub sealed_number: String,
@@ -336,7 +321,6 @@ pub struct Suppression {
 
 /// A start or a pause of a campaign.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in CampaignSwitched")]
 pub struct CampaignSwitch {
     pub switched_at: Timestamp,
     pub running: bool,

@@ -2,7 +2,6 @@
 
 /// A refused command. It has recorded nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "each has its message")]
 pub enum Rejection {
     #[error("no such campaign")]
     UnknownCampaign,

@@ -11,45 +11,36 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 /// A change of one person or key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AccessChange {
-    /// Adds a person.
     AddPerson(Person),
     /// Changes all fields of a person except the password.
     ChangePerson(Person),
     /// Removes a person and ends all sessions.
     RemovePerson {
-        /// The login.
         login: String,
     },
-    /// The person chose a password.
     SetPassword {
-        /// The login.
         login: String,
         /// Argon2 in the PHC string format.
         password_hash: String,
     },
     /// An identity provider describes the person of `subject`. The person may be new.
     Admit(Person),
-    /// Adds a key.
     AddKey(ApiKey),
     /// Replaces a key by a new one of the same name.
     RotateKey {
-        /// Its name.
         name: String,
         /// SHA-256 of the new key, hex.
         key_sha256: String,
         /// How long the old key stays valid too.
         overlap: Millis,
     },
-    /// Revokes a key.
     RevokeKey {
-        /// Its name.
         name: String,
     },
 }
 
 /// Why a person or a key is not changed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum AccessRejection {
     #[error("nothing is configured yet: apply a document first")]
     NothingConfigured,

@@ -9,11 +9,9 @@ use trunkline_model::vocabulary::{AgentId, SkillId, SkillLevel, Timestamp};
 /// Skills to give to agents and to take from them. Their other skills stay.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SkillChange {
-    /// The agents.
     pub agents: BTreeSet<AgentId>,
     /// Skills to add, or to set to another level.
     pub set: Vec<SkillLevel>,
-    /// Skills to take away.
     pub removed: Vec<SkillId>,
 }
 
@@ -22,7 +20,6 @@ pub struct SkillChange {
 pub struct SkillRevision {
     /// The facts, `RevisionApplied` first; none when nothing differs.
     pub facts: Vec<DirectoryFact>,
-    /// What they change.
     pub changes: Vec<Change>,
     /// The agents that are not defined. They do not block the others.
     pub unknown: Vec<AgentId>,

@@ -11,11 +11,9 @@ use trunkline_model::vocabulary::Timestamp;
 pub struct Located<T> {
     /// As `companies[0].queues[1]`; a field of it is `companies[0].queues[1].offer_timeout`.
     pub path: String,
-    /// The desired definition.
     pub wanted: T,
 }
 
-/// A desired contract version.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WantedContract {
     /// The version; its `effective_at` applies only when `dated`.
@@ -26,7 +24,6 @@ pub struct WantedContract {
 
 /// The desired state: every definition that shall exist. Omitted ones are retired.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "each is the definitions of that name")]
 pub struct DesiredState {
     pub operator: Located<Operator>,
     pub skills: Vec<Located<Skill>>,
@@ -52,7 +49,6 @@ pub struct DesiredState {
 pub struct Problem {
     /// Where, as `companies[0].queues[1].required_skills[0]`.
     pub path: String,
-    /// What is wrong, in words.
     pub reason: String,
     /// The other place it collides with.
     pub other: Option<String>,

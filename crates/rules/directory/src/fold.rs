@@ -127,7 +127,6 @@ impl Directory {
         self.traffic.as_ref()
     }
 
-    /// The operator.
     pub fn operator(&self, at: Timestamp) -> Option<&Operator> {
         self.operators.all(at).next()
     }
@@ -159,7 +158,6 @@ impl Directory {
         Some(longest.map_or(&operator.time_zone, |zone| &zone.time_zone))
     }
 
-    /// A client company.
     pub fn company(&self, company_id: &CompanyId, at: Timestamp) -> Option<&Company> {
         self.companies.get(company_id.as_str(), at)
     }
@@ -169,22 +167,18 @@ impl Directory {
         self.companies.stated(company_id.as_str()).next().map(|it| it.test)
     }
 
-    /// The client companies, by id.
     pub fn companies(&self, at: Timestamp) -> impl Iterator<Item = &Company> {
         self.companies.all(at)
     }
 
-    /// A skill.
     pub fn skill(&self, skill_id: &SkillId, at: Timestamp) -> Option<&Skill> {
         self.skills.get(skill_id.as_str(), at)
     }
 
-    /// The skills, by id.
     pub fn skills(&self, at: Timestamp) -> impl Iterator<Item = &Skill> {
         self.skills.all(at)
     }
 
-    /// Business hours.
     pub fn calendar(&self, calendar_id: &CalendarId, at: Timestamp) -> Option<&Calendar> {
         self.calendars.get(calendar_id.as_str(), at)
     }
@@ -199,22 +193,18 @@ impl Directory {
         self.calendar(calendar_id, at).is_some_and(|calendar| calendar.open_at(at).unwrap_or(false))
     }
 
-    /// A queue.
     pub fn queue(&self, queue_id: &QueueId, at: Timestamp) -> Option<&Queue> {
         self.queues.get(queue_id.as_str(), at)
     }
 
-    /// The queues, by id.
     pub fn queues(&self, at: Timestamp) -> impl Iterator<Item = &Queue> {
         self.queues.all(at)
     }
 
-    /// A flow.
     pub fn flow(&self, flow_id: &FlowId, at: Timestamp) -> Option<&Flow> {
         self.flows.get(flow_id.as_str(), at)
     }
 
-    /// The flows, by id.
     pub fn flows(&self, at: Timestamp) -> impl Iterator<Item = &Flow> {
         self.flows.all(at)
     }
@@ -229,12 +219,10 @@ impl Directory {
         self.numbers.all(at)
     }
 
-    /// An agent.
     pub fn agent(&self, agent_id: &AgentId, at: Timestamp) -> Option<&Agent> {
         self.agents.get(agent_id.as_str(), at)
     }
 
-    /// The agents, by id.
     pub fn agents(&self, at: Timestamp) -> impl Iterator<Item = &Agent> {
         self.agents.all(at)
     }
@@ -314,7 +302,6 @@ impl Directory {
         self.api_keys.all(at).find(|key| key.opens(key_sha256, at))
     }
 
-    /// The API keys, by name.
     pub fn api_keys(&self, at: Timestamp) -> impl Iterator<Item = &ApiKey> {
         self.api_keys.all(at)
     }
@@ -430,7 +417,6 @@ impl Directory {
         }
     }
 
-    /// Applies one fact.
     pub(super) fn take(&mut self, fact: &DirectoryFact) {
         let since = self.folding;
         let key = fact.subject().map(|(_, key)| key).unwrap_or_default();

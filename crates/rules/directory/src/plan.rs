@@ -8,27 +8,20 @@ use crate::{DesiredState, Directory, Problem};
 use trunkline_model::facts::{DefinitionKind, DirectoryFact};
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 
-/// The kind of change to a definition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ChangeKind {
-    /// It is new.
     Added,
-    /// It differs.
     Changed,
-    /// It is retired.
     Retired,
 }
 
 /// One difference between the current and the desired configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Change {
-    /// What happens to it.
     pub kind: ChangeKind,
-    /// What kind of thing it is.
     pub subject: DefinitionKind,
     /// Which: the key of [`DirectoryFact::subject`], and for a contract `/` and the version.
     pub key: String,
-    /// What differs, in words.
     pub detail: String,
     /// Whether it needs confirmation: it removes a company, a contract, or all existing API keys.
     pub grave: bool,

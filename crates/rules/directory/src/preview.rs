@@ -9,7 +9,6 @@ use crate::{
 use trunkline_model::facts::{DefinitionKind, DirectoryFact, Proposal};
 use trunkline_model::vocabulary::Timestamp;
 
-/// The preview of a configuration change.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ChangePreview {
     /// When it would take effect.
@@ -29,9 +28,7 @@ pub struct ChangePreview {
 pub struct Planned {
     /// The last revision of that date.
     pub revision: u64,
-    /// The author of that revision.
     pub author: String,
-    /// When it takes effect.
     pub effective_at: Timestamp,
     /// What changes then, by all revisions of that date.
     pub changes: Vec<Change>,

@@ -15,7 +15,6 @@ pub struct ApplyRevision {
     pub wanted: Option<DesiredState>,
     /// A planned revision to withdraw first, with all others of its date.
     pub withdraws: Option<u64>,
-    /// Its author.
     pub author: String,
     /// When it takes effect; `None` for now, or for the date of the revision that it withdraws.
     pub effective_at: Option<Timestamp>,
@@ -29,7 +28,6 @@ pub struct ApplyRevision {
 
 /// Why a revision is not applied.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum Rejection {
     #[error("a revision cannot count from the past: {effective_at}")]
     EffectiveInThePast { effective_at: Timestamp },

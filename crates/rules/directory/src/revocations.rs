@@ -47,7 +47,6 @@ impl Principal for Person {
     }
 }
 
-/// The origin of a revision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 enum RevisionSource {
     #[default]
@@ -61,7 +60,6 @@ enum RevisionSource {
 #[derive(Clone, Default)]
 pub(super) struct Revocations {
     revoked: BTreeMap<Credential, Timestamp>,
-    /// Of the revision that is being folded.
     source: RevisionSource,
 }
 

@@ -6,9 +6,7 @@ use trunkline_model::vocabulary::{Destination, StepTarget, spoken};
 /// A file that callers are to hear.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Sound {
-    /// A prompt, by its name.
     Prompt(String),
-    /// A music class, by its name.
     Music(String),
 }
 

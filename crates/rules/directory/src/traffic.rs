@@ -31,7 +31,6 @@ pub struct Traffic {
 
 /// Why shares cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum TrafficError {
     #[error("no site has a share")]
     Empty,
@@ -121,17 +120,14 @@ impl Traffic {
         shares
     }
 
-    /// The target shares.
     pub fn wanted(&self) -> &BTreeMap<String, u32> {
         &self.to
     }
 
-    /// By how many percents shares change in a minute.
     pub fn percent_per_minute(&self) -> u32 {
         self.percent_per_minute
     }
 
-    /// How many percents move in a time.
     fn percents_in(&self, time: Millis) -> u32 {
         let moved = time.0.max(0).saturating_mul(i64::from(self.percent_per_minute)) / 60_000;
         u32::try_from(moved).unwrap_or(WHOLE).min(WHOLE)

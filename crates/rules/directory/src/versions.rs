@@ -100,9 +100,7 @@ impl<T: Rebase> Versions<T> {
 pub(super) struct Divergence<'a, T> {
     /// As it would be without them.
     pub base: Option<T>,
-    /// As it is.
     pub current: Option<&'a T>,
-    /// The last of them.
     pub revision: u64,
 }
 
@@ -189,7 +187,6 @@ impl<T: Rebase> Table<T> {
         })
     }
 
-    /// The versions of each key.
     pub(super) fn versions(&self) -> impl Iterator<Item = (&str, &Versions<T>)> {
         self.by_key.iter().map(|(key, versions)| (key.as_str(), versions))
     }

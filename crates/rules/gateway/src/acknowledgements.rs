@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{AlertKind, Timestamp};
 /// A supervisor has taken care of an alert.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Acknowledgement {
-    /// When it was given.
     pub at: Timestamp,
     /// When the alert opens again, if its cause is still there.
     pub expires_at: Timestamp,

@@ -17,7 +17,6 @@ const INTERNAL_CALL: &str = "internal_call";
 /// A queue as routing sees it now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueStatus {
-    /// The queue.
     pub queue_id: QueueId,
     /// Since when its longest contact waits.
     pub waiting_since: Option<Timestamp>,
@@ -28,7 +27,6 @@ pub struct QueueStatus {
 /// The service level of a queue, as contacts in time and contacts that count.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueLevel {
-    /// The queue.
     pub queue_id: QueueId,
     /// Since midnight.
     pub today: (u64, u64),
@@ -41,13 +39,9 @@ pub struct QueueLevel {
 /// An agent in a state that can raise an alert.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AgentStatus {
-    /// The agent.
     pub agent_id: AgentId,
-    /// The site of its session.
     pub site_id: Option<SiteId>,
-    /// The state.
     pub activity: AgentActivity,
-    /// When the state began.
     pub since: Timestamp,
 }
 
@@ -60,18 +54,14 @@ pub enum AgentActivity {
     NotReady(String),
 }
 
-/// What an alert is about.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AlertSubject {
-    /// A queue.
     Queue(QueueId),
-    /// An agent.
     Agent(AgentId),
 }
 
 /// One queue or agent beyond a threshold.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/floor/v1")]
 pub struct Breach {
     pub kind: AlertKind,
     pub subject: AlertSubject,
@@ -86,7 +76,6 @@ pub struct Breach {
 /// Breaches of one kind that a supervisor decides about together.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Alert {
-    /// The cause.
     pub kind: AlertKind,
     /// The site of unreachable agents: a site's phones tend to fail together.
     pub site_id: Option<SiteId>,

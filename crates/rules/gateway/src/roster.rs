@@ -11,17 +11,14 @@ use trunkline_model::vocabulary::{
 /// The floor as it is configured at an instant.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Roster {
-    /// The agents.
     pub agents: BTreeMap<AgentId, RosterAgent>,
     /// The distinct sets of skills. Thousands of agents share few of them, so queues are matched once for each.
     pub profiles: Vec<SkillProfile>,
-    /// The queues.
     pub queues: BTreeMap<QueueId, RosterQueue>,
 }
 
 /// An agent's place on the floor.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/floor/v1")]
 pub struct RosterAgent {
     pub team_id: Option<TeamId>,
     pub site_id: Option<SiteId>,
@@ -36,13 +33,10 @@ pub struct SkillProfile {
     pub skills: Vec<SkillLevel>,
     /// The queues whose requirements they meet.
     pub queues: BTreeSet<QueueId>,
-    /// The companies of those queues.
     pub companies: BTreeSet<CompanyId>,
 }
 
-/// What a queue asks of an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/floor/v1")]
 pub struct RosterQueue {
     pub company_id: CompanyId,
     pub channel: Channel,

@@ -18,7 +18,6 @@ pub struct SupervisorScope {
 /// The parties of a contact, by which a scope covers it.
 #[derive(Debug, Clone, Copy)]
 pub struct ContactParties<'a> {
-    /// Its company.
     pub company_id: &'a str,
     /// The agents who took part.
     pub agent_ids: &'a [String],

@@ -18,12 +18,10 @@ const RESERVED_PART: usize = 8;
 pub struct CallLoad(BTreeMap<CompanyId, usize>);
 
 impl CallLoad {
-    /// A call of a company begins.
     pub fn add(&mut self, company_id: CompanyId) {
         *self.0.entry(company_id).or_default() += 1;
     }
 
-    /// A call of a company ends.
     pub fn remove(&mut self, company_id: &CompanyId) {
         match self.0.get_mut(company_id) {
             Some(count) if *count > 1 => *count -= 1,
@@ -68,7 +66,6 @@ impl RefusalBudget {
     }
 }
 
-/// A caller's identity, as the blocklist sees it.
 #[derive(Debug, Clone, Copy)]
 pub struct CallerIdentity<'a> {
     /// The number, which a trusted trunk may give also when it is withheld.
@@ -90,7 +87,6 @@ impl CallerIdentity<'_> {
 pub struct Admission {
     /// The flow, or the refusal.
     pub plan: Plan,
-    /// The contact's cell.
     pub cell: Cell,
     /// `Company: Queue`, for the agent's phone.
     pub shown_as: String,

@@ -17,7 +17,6 @@ const RINGS_FOR: Millis = Millis(60_000);
 /// How an agent names the queue for which it calls.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CallFor {
-    /// By its id.
     Queue(QueueId),
     /// By the last digits of a number that leads to it.
     Number(String),
@@ -30,9 +29,7 @@ pub enum CallFor {
 pub enum Availability {
     /// It has no session.
     SignedOut,
-    /// It is on a break.
     NotReady,
-    /// It talks to a colleague.
     InternalCall,
     /// It has a caller by this offer, or its phone rings for one.
     OnCall(OfferId),
@@ -51,7 +48,6 @@ impl Availability {
 
 /// Why an agent cannot place a call.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum DialRefusal {
     #[error("no rule of operator.agents_may_call allows this number")]
     NotAllowed,
@@ -70,7 +66,6 @@ pub enum DialRefusal {
 }
 
 impl DialRefusal {
-    /// The SIP status for the phone that dialled.
     pub const fn sip_status(&self) -> u16 {
         match self {
             Self::SeveralCompanies => 485,
@@ -84,11 +79,8 @@ impl DialRefusal {
 
 /// An agent that places a call or is called.
 pub struct DialParty<'a> {
-    /// The agent.
     pub agent_id: &'a AgentId,
-    /// Its state.
     pub availability: Availability,
-    /// Whether it has a registered device.
     pub has_device: bool,
 }
 

@@ -16,9 +16,7 @@ pub struct HomeDevices(BTreeMap<DeviceId, HomeDevice>);
 /// A device that registered at this node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HomeDevice {
-    /// The device's agent.
     pub agent_id: AgentId,
-    /// The registration.
     pub phone: Phone,
     /// Whether the registration was removed as [`FLOW_LOST`], and has to be made again.
     pub displaced: bool,
@@ -33,7 +31,6 @@ impl HomeDevices {
         }
     }
 
-    /// One device.
     pub fn get(&self, device_id: &DeviceId) -> Option<&HomeDevice> {
         self.0.get(device_id)
     }

@@ -11,14 +11,12 @@ use trunkline_model::vocabulary::{
     Owner, Party, PhoneNumber, Promise, QueueId, RecordingRule, Timestamp, TrunkId, VoicemailTerms,
 };
 
-/// One thing that happened.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Input {
     /// A caller's INVITE arrived, and media looked the number up in the directory. Always the first input of a call.
     Invited(Box<IncomingCall>),
     /// The caller acknowledged our 200.
     CallerAcked,
-    /// The caller hung up (BYE).
     CallerBye,
     /// The caller hung up before the answer (CANCEL).
     CallerCancelled,
@@ -26,12 +24,10 @@ pub enum Input {
     CallerFailed,
     /// A party began or ended a hold (re-INVITE or UPDATE).
     Direction {
-        /// The party that sent it.
         by: Party,
         /// Whether this party now holds the other.
         held: bool,
     },
-    /// The caller pressed a key.
     Key(Key),
     /// The caller's message is over: the caller has been silent for [`SILENCE_MS_MAX`](crate::SILENCE_MS_MAX), or the
     /// disk cannot take more.
@@ -43,9 +39,7 @@ pub enum Input {
     },
     /// Media answers the contact's question with this number.
     Answered {
-        /// The number of the question.
         number: u32,
-        /// The result of the lookup.
         answer: Answer,
     },
     /// The latest prompt reached its end, was cut, or could not be played.
@@ -55,18 +49,14 @@ pub enum Input {
     },
     /// Routing offers the contact to an agent.
     Offer(Box<Offer>),
-    /// Routing withdraws an offer.
     CancelOffer {
-        /// The offer.
         offer_id: OfferId,
     },
     /// The contact leaves its queue without an agent.
     Leave {
-        /// The queue visit that ends.
         visit: u32,
         /// Why the contact leaves.
         reason: FlowOutReason,
-        /// Where the contact goes.
         to: NextDestination,
     },
     /// The directory no longer has the destination of a queue exit.
@@ -78,27 +68,22 @@ pub enum Input {
     },
     /// An agent's phone rings (180, 183).
     AgentAlerting {
-        /// The offer that it rings for.
         offer_id: OfferId,
     },
     /// An agent's phone answered (200). The answer is not acknowledged yet.
     AgentAnswered {
-        /// The offer that the agent answered.
         offer_id: OfferId,
     },
     /// An agent's phone refused (3xx to 6xx).
     AgentRefused {
-        /// The offer that was refused.
         offer_id: OfferId,
         /// The SIP status of the refusal.
         status: u16,
     },
     /// An agent's phone could not be reached.
     AgentUnreachable {
-        /// The offer that the phone was called for.
         offer_id: OfferId,
     },
-    /// An agent hung up (BYE).
     AgentBye {
         /// The offer that the agent had answered.
         offer_id: OfferId,
@@ -106,9 +91,7 @@ pub enum Input {
     /// An external number answered, refused or hung up. The number is the caller's, for a callback, or one that the caller was
     /// sent to.
     Called {
-        /// The leg of the call.
         leg_id: LegId,
-        /// What happened to the call.
         signal: CallSignal,
     },
     /// The agent that has the caller makes a blind transfer. The agent's call ends.
@@ -127,31 +110,25 @@ pub enum Input {
     CancelConsultation,
     /// The agent holds or retrieves the caller from its desk.
     DeskHold {
-        /// Whether the caller is held.
         held: bool,
     },
     /// A supervisor begins to monitor the conversation, or changes the mode.
     Monitor {
-        /// The agent that the supervisor is.
         supervisor_id: AgentId,
-        /// The id for the supervisor's leg.
         leg_id: LegId,
         /// Silent monitoring, whisper or barge.
         mode: MonitorMode,
     },
     /// A supervisor's phone answered.
     MonitorAnswered {
-        /// The supervisor.
         supervisor_id: AgentId,
     },
     /// A supervisor stopped monitoring, or its phone did not answer.
     MonitorEnded {
-        /// The supervisor.
         supervisor_id: AgentId,
     },
     /// A supervisor takes the caller over from its agent.
     TakeOver {
-        /// The agent that the supervisor is.
         supervisor_id: AgentId,
     },
     /// An agent's leg broke without a hang-up.
@@ -161,9 +138,7 @@ pub enum Input {
         /// Whether the device may still reconnect. `false` when its home node has waited for that already.
         may_return: bool,
     },
-    /// A device of an agent has registered.
     DeviceRegistered {
-        /// The agent.
         agent_id: AgentId,
     },
     /// The agent that has the caller begins, pauses or ends the recording.
@@ -188,19 +163,15 @@ pub enum Input {
     TakenOver(Box<TakenOver>),
     /// The result of [`Output::Resume`](crate::Output::Resume).
     LegResumed {
-        /// The leg.
         leg: LegRef,
-        /// Whether the party answered.
         answered: bool,
     },
     /// Agent-state accepted the reservation: caller and agent may be connected.
     AcceptGranted {
-        /// The offer that the reservation is for.
         offer_id: OfferId,
     },
     /// Agent-state refused the reservation, or did not answer.
     AcceptRefused {
-        /// The offer that the reservation is for.
         offer_id: OfferId,
     },
     /// A party has sent no audio for longer than the configuration allows.
@@ -216,13 +187,10 @@ pub enum Input {
 /// An INVITE, and what the directory says about it now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct IncomingCall {
-    /// The id that media gave the contact.
     pub contact_id: ContactId,
     /// The media node that holds the contact.
     pub node_id: NodeId,
-    /// The caller's leg.
     pub leg_id: LegId,
-    /// The Call-ID of the INVITE.
     pub sip_call_id: String,
     /// The caller's number, when the INVITE has one.
     pub caller: Option<PhoneNumber>,
@@ -230,9 +198,7 @@ pub struct IncomingCall {
     pub dialled: Option<PhoneNumber>,
     /// The number that was called first, when the call was forwarded from there.
     pub forwarded_by: Option<PhoneNumber>,
-    /// The revision of the directory that media read.
     pub directory_revision: u64,
-    /// What to do with the call.
     pub plan: Plan,
 }
 
@@ -243,7 +209,6 @@ pub enum Plan {
     Refuse {
         /// The company of the dialled number, when the number is known.
         company_id: Option<CompanyId>,
-        /// The flow of the dialled number.
         flow_id: Option<FlowId>,
         /// Why the call is refused.
         cause: ContactEndCause,
@@ -257,7 +222,6 @@ pub enum Plan {
 /// A flow, as far as one contact needs it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Service {
-    /// The company whose flow it is.
     pub company_id: CompanyId,
     /// The flow. `None` for a contact that no call began.
     pub flow_id: Option<FlowId>,
@@ -273,7 +237,6 @@ pub struct Service {
     pub closed_to: Option<Box<NextDestination>>,
     /// The music while the caller waits.
     pub music: String,
-    /// The queue where the contact waits.
     pub queue: QueueTerms,
     /// What the caller goes through before the queue.
     pub steps: Vec<FlowStep>,
@@ -303,7 +266,6 @@ impl Service {
 /// The progress of a call to an external number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallSignal {
-    /// The number answered.
     Answered,
     /// The number did not answer.
     Failed(CallFailure),
@@ -311,38 +273,28 @@ pub enum CallSignal {
     HungUp,
 }
 
-/// An external number to which a caller is sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExternalNumber {
-    /// The id for the leg of the call.
     pub leg_id: LegId,
-    /// The number to call.
     pub number: PhoneNumber,
     /// The trunk to call through. `None` for the operator's first trunk.
     pub trunk_id: Option<TrunkId>,
-    /// How long the number may ring.
     pub ring_ms: Millis,
     /// Where the contact goes when the number does not answer.
     pub otherwise: NextDestination,
 }
 
-/// The target of a transfer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Target {
-    /// A queue of the same company.
     Queue(QueueId),
-    /// A colleague.
     Agent(AgentId),
-    /// An external number.
     Number(PhoneNumber),
 }
 
-/// A blind transfer by an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Transfer {
     /// The target, for the log.
     pub target: Target,
-    /// The resolved destination.
     pub to: NextDestination,
     /// The colleague that gets the caller before all others.
     pub owner: Option<Owner>,
@@ -355,13 +307,9 @@ pub struct Transfer {
 pub enum ConsultedParty {
     /// A colleague, whom routing reserves.
     Agent(AgentId),
-    /// Any agent of a queue.
     Queue(Box<QueueTerms>),
-    /// An external number.
     Number {
-        /// The id for the leg of the call.
         leg_id: LegId,
-        /// The number to call.
         number: PhoneNumber,
     },
 }
@@ -369,36 +317,26 @@ pub enum ConsultedParty {
 /// An agent's command for the recording of its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecordingAction {
-    /// One begins.
     Begin,
     /// Nothing is recorded from now on.
     Pause,
-    /// It goes on.
     Resume,
-    /// It ends.
     End,
 }
 
 /// A contact that did not start with an inbound call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OpenedContact {
-    /// The id that media gave the contact.
     pub contact_id: ContactId,
-    /// The media node that holds the contact.
     pub node_id: NodeId,
     /// The queue where the contact waits, and its terms.
     pub service: Box<Service>,
-    /// What the contact is about.
     pub about: About,
-    /// The revision of the directory that media read.
     pub directory_revision: u64,
-    /// The callback that was arranged.
     pub callback: Box<Promise>,
 }
 
-/// A campaign's call to a lead.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/media/v1, DialLeadRequest")]
 pub struct LeadCall {
     pub attempt_id: AttemptId,
     pub campaign_id: CampaignId,
@@ -424,14 +362,12 @@ pub struct LeadCall {
 pub enum LeadSignal {
     /// Ringing or early media: the lead may have noticed the call.
     Ringing,
-    /// The final refusal.
     Refused(TrunkRefusal),
 }
 
 /// A contact whose caller was promised a callback, as the log has it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ResumedCallback {
-    /// The contact.
     pub contact_id: ContactId,
     /// The media node that holds the contact now.
     pub node_id: NodeId,
@@ -441,9 +377,7 @@ pub struct ResumedCallback {
     pub visit: u32,
     /// The time that the contact's wait counts from.
     pub enqueued_at: Timestamp,
-    /// What the caller was promised.
     pub promise: Promise,
-    /// When the caller was promised it.
     pub promised_at: Timestamp,
     /// How often media has called the caller back.
     pub called_count: u32,
@@ -454,7 +388,6 @@ pub struct ResumedCallback {
 /// A call whose media node was lost, as the log has it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TakenOver {
-    /// The contact.
     pub contact_id: ContactId,
     /// The media node that holds the contact now.
     pub node_id: NodeId,
@@ -464,7 +397,6 @@ pub struct TakenOver {
     pub call: LostCall,
     /// The fencing token of the agent's reservation. 0 when there is no agent.
     pub token: u64,
-    /// When the node was lost.
     pub lost_at: Timestamp,
     /// The facts that close what was open then, see [`LiveContact::interrupted`](crate::LiveContact::interrupted).
     pub interrupted: Vec<ContactFact>,
@@ -473,17 +405,13 @@ pub struct TakenOver {
 /// Where a contact goes after its queue, with what the directory says about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NextDestination {
-    /// To another queue.
     Queue(Box<QueueTerms>),
-    /// To another flow.
     Flow(Box<Service>),
-    /// To an external number.
     External(Box<ExternalNumber>),
     /// Back to its place in the queue. The caller hangs up and is called back.
     Callback(Box<Promise>),
     /// To voicemail: the caller leaves a message, and the contact ends.
     Voicemail(Box<VoicemailTerms>),
-    /// To its end.
     End {
         /// The last prompt that the caller hears. Empty for none.
         prompt: String,
@@ -491,7 +419,6 @@ pub enum NextDestination {
 }
 
 impl NextDestination {
-    /// The end without a prompt.
     pub const fn end() -> Self {
         Self::End { prompt: String::new() }
     }
@@ -500,9 +427,7 @@ impl NextDestination {
 /// A message that a caller left, on the disk of its media node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Voicemail {
-    /// The length of the message.
     pub recorded_ms: Millis,
-    /// The size of its file.
     pub byte_count: u64,
     /// The SHA-256 of the file, in hex.
     pub sha256: String,
@@ -511,11 +436,9 @@ pub struct Voicemail {
 /// A queue, as far as one contact needs it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueTerms {
-    /// The queue.
     pub queue_id: QueueId,
     /// The queue's priority. A smaller number is served first.
     pub priority: i32,
-    /// The skills that an agent needs.
     pub required_skills: Vec<Clause>,
     /// The longest wait. Zero for no limit.
     pub wait_ms_max: Millis,
@@ -528,7 +451,6 @@ pub struct QueueTerms {
 }
 
 impl QueueTerms {
-    /// The destination of the exit with this cause.
     pub fn exit(&self, when: ExitCause) -> Option<&Destination> {
         self.exits.iter().find(|exit| exit.when == when).map(|exit| &exit.to)
     }
@@ -537,9 +459,7 @@ impl QueueTerms {
 /// Routing offers a contact to an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Offer {
-    /// The offer's id.
     pub offer_id: OfferId,
-    /// The agent that is called.
     pub agent_id: AgentId,
     /// The reservation's fencing token.
     pub token: u64,
@@ -547,7 +467,6 @@ pub struct Offer {
     pub visit: u32,
     /// When the agent's phone stops ringing.
     pub expires_at: Timestamp,
-    /// The id for the agent's leg.
     pub leg_id: LegId,
     /// The SIP URI of the agent's phone. `None` when the agent has no phone registered.
     pub device_uri: Option<String>,

@@ -15,16 +15,13 @@ const REPORT_EVERY: Millis = Millis(60_000);
 /// How long one report keeps the agents busy. It frees them when the call's media node dies.
 const BUSY_FOR: Millis = Millis(150_000);
 
-/// One of the two agents.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum InternalParty {
     /// The agent that placed the call.
     Caller,
-    /// The colleague.
     Callee,
 }
 
-/// What happens to an internal call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum InternalInput {
     /// The call was placed from a desk: the caller's own phone rings first.
@@ -46,13 +43,11 @@ pub enum InternalOutput {
     Dial(InternalParty),
     /// Play the ringback tone to the caller.
     Ringback,
-    /// Connect the two.
     Connect,
     /// End both legs, and tell agent-state how long the two talked. Comes out once, and last.
     End(Millis),
 }
 
-/// The state machine of an internal call.
 #[derive(Debug, Default)]
 pub struct InternalCall {
     outputs: VecDeque<InternalOutput>,

@@ -84,7 +84,6 @@ fn without_plan(digits: &str, home: Option<&PhoneNumber>) -> Option<PhoneNumber>
     abroad.or(ours).or_else(|| PhoneNumber::as_sent(digits))
 }
 
-/// How a trunk writes a number.
 pub fn for_trunk(plan: Option<&NumberPlan>, number: &PhoneNumber) -> String {
     let number = number.reveal();
     let Some(plan) = plan else { return number.to_owned() };

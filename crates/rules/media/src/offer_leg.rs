@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{OfferId, Timestamp};
 /// rounds of as many phones as may ring at once.
 pub(super) const PAST_OFFER_COUNT_MAX: usize = 256;
 
-/// A live offer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct OfferLeg {
     pub offer: Offer,
@@ -23,8 +22,9 @@ pub(super) struct OfferLeg {
 pub(super) enum LegState {
     /// The INVITE is sent. The phone has not answered anything yet.
     Inviting,
-    /// The phone rings.
-    Alerting { since: Timestamp },
+    Alerting {
+        since: Timestamp,
+    },
     /// The agent answered, and agent-state has not decided yet.
     Accepting,
 }

@@ -14,9 +14,7 @@ pub enum LegRef {
     Caller,
     /// The agent with this offer: the one that has the caller, or a consulted colleague.
     Agent(OfferId),
-    /// An external number.
     External(LegId),
-    /// A supervisor that monitors the conversation.
     Supervisor(AgentId),
 }
 
@@ -25,7 +23,6 @@ pub enum LegRef {
 pub enum Endpoint {
     /// All registered devices of an agent.
     Agent {
-        /// The agent.
         agent_id: AgentId,
         /// The device that routing knows, which the node may not know yet.
         device_uri: Option<String>,
@@ -34,9 +31,7 @@ pub enum Endpoint {
     },
     /// The next connection of the device that an agent lost during the conversation.
     Reconnect(AgentId),
-    /// A number, through a trunk.
     Number {
-        /// The number to call.
         number: PhoneNumber,
         /// `None` for the operator's first trunk.
         trunk_id: Option<TrunkId>,
@@ -52,7 +47,6 @@ pub enum HangUpCause {
     Normal,
     /// Another agent answered, so the phone shows no missed call.
     AnsweredElsewhere,
-    /// The contact ends for this cause.
     Ended(ContactEndCause),
     /// The call is refused with this SIP status, for this cause.
     Refused(u16, ContactEndCause),
@@ -64,18 +58,13 @@ pub enum Output {
     /// Append these facts as one outcome. Later outputs wait until the facts are durable, except those that do not [depend on
     /// them](Output::needs_durable_facts).
     Record {
-        /// When the facts happened.
         at: Timestamp,
         /// The facts, in order. Never empty.
         facts: Vec<ContactFact>,
     },
-    /// Call a party.
     Dial {
-        /// The role of the new leg.
         leg: LegRef,
-        /// Its id in the facts.
         leg_id: LegId,
-        /// The party.
         to: Endpoint,
     },
     /// Tell a party that its call rings (180).
@@ -84,9 +73,7 @@ pub enum Output {
     Answer(LegRef),
     /// End a leg in whatever state it is. Does nothing for a leg that has ended.
     HangUp {
-        /// The leg.
         leg: LegRef,
-        /// What the party is told.
         cause: HangUpCause,
     },
     /// Continue the leg of a failed media node here. The result comes back as
@@ -98,23 +85,18 @@ pub enum Output {
     Ringback(LegRef),
     /// The leg of this offer outlives the offer's `HangUp` and `Release`, and serves the next `Dial` of its agent.
     KeepRinging {
-        /// The offer that is about to end.
         offer_id: OfferId,
-        /// Its agent.
         agent_id: AgentId,
     },
     /// End the leg that was kept ringing for this agent, unless a `Dial` has taken it.
     StopRinging(AgentId),
     /// Play music to a consulted party while the agent talks to the caller.
     HoldMusic {
-        /// The consulted party.
         leg: LegRef,
-        /// The class of the music.
         class: String,
     },
     /// Let a supervisor hear the conversation, and be heard as its mode says.
     Monitor {
-        /// The supervisor.
         leg: LegRef,
         /// Silent monitoring, whisper or barge.
         mode: MonitorMode,
@@ -126,7 +108,6 @@ pub enum Output {
     },
     /// Do a lookup for the contact. Media answers with [`Input::Answered`](crate::Input::Answered).
     Ask {
-        /// The number of the question.
         number: u32,
         /// What the contact has to know.
         question: Question,
@@ -144,9 +125,7 @@ pub enum Output {
     /// Play a tone to the caller, and record what the caller says after it. The recording ends at `length_ms_max`, or
     /// when the caller has been silent for [`SILENCE_MS_MAX`](crate::SILENCE_MS_MAX).
     TakeVoicemail {
-        /// The company that the message is for.
         company_id: CompanyId,
-        /// The longest message.
         length_ms_max: Millis,
     },
     /// End the recording, and write it to disk. Media answers at once with
@@ -154,14 +133,11 @@ pub enum Output {
     KeepVoicemail,
     /// Play music to the caller until the next output about the caller's audio.
     Music {
-        /// The class of the music.
         class: String,
     },
     /// Ask agent-state to accept the reservation. The answer comes back as an input.
     RequestAccept {
-        /// The offer that the reservation is for.
         offer_id: OfferId,
-        /// The agent that is reserved.
         agent_id: AgentId,
         /// The reservation's fencing token.
         token: u64,
@@ -170,9 +146,7 @@ pub enum Output {
     DetachCaller,
     /// Tell agent-state that the agent talks to the consulted party while the caller waits. Media repeats this as a hold.
     Consulting {
-        /// The offer that the reservation is for.
         offer_id: OfferId,
-        /// The agent that is reserved.
         agent_id: AgentId,
         /// The reservation's fencing token.
         token: u64,
@@ -180,9 +154,7 @@ pub enum Output {
     /// Tell agent-state whether the contact is on hold. Media repeats this until agent-state answers, and tells it
     /// nothing later before that.
     Hold {
-        /// The offer that the reservation is for.
         offer_id: OfferId,
-        /// The agent that is reserved.
         agent_id: AgentId,
         /// The reservation's fencing token.
         token: u64,
@@ -192,45 +164,36 @@ pub enum Output {
     /// Tell agent-state that the reservation is over, and end the agent's leg if it is still up. Media repeats this until
     /// agent-state answers.
     Release {
-        /// The offer that the reservation is for.
         offer_id: OfferId,
-        /// The agent that is reserved.
         agent_id: AgentId,
         /// The reservation's fencing token.
         token: u64,
-        /// How the reservation ended.
         outcome: ReleaseOutcome,
     },
     /// The offer came after the contact's end, so no fact can record it.
     OfferRefused {
-        /// The offer.
         offer_id: OfferId,
     },
     /// Resolve the destination of a queue exit. Media answers at once with [`Input::Leave`](crate::Input::Leave), or with
     /// [`Input::ExitMissing`](crate::Input::ExitMissing).
     ResolveExit {
-        /// The queue visit that ends.
         visit: u32,
         /// Why the contact leaves its queue.
         reason: FlowOutReason,
-        /// The exit's destination.
         to: Destination,
     },
     /// Record what caller and agents say to each other from now on.
     BeginRecording {
-        /// The company that the recording is for.
         company_id: CompanyId,
         /// Its number within the contact.
         recording: u32,
         /// Whether it begins paused, as the previous one ended.
         paused: bool,
     },
-    /// Pause or resume the recording.
     PauseRecording {
         /// `true` pauses, `false` resumes.
         paused: bool,
     },
-    /// End the recording.
     EndRecording,
     /// The contact is over: free its legs. Comes out exactly once.
     Closed,

@@ -11,12 +11,9 @@ use trunkline_model::vocabulary::{
 /// How far a node's clock, which dates its own registrations, may be ahead of agent-state's.
 const CLOCK_SKEW_MAX: Millis = Millis::from_secs(5);
 
-/// A live reservation of an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reservation {
-    /// The agent that is reserved.
     pub agent_id: AgentId,
-    /// The contact that the agent is reserved for.
     pub contact_id: ContactId,
     /// The reservation's fencing token.
     pub token: u64,
@@ -75,12 +72,10 @@ impl Phones {
             .collect()
     }
 
-    /// The live reservation of an offer.
     pub fn reservation(&self, offer_id: &OfferId) -> Option<&Reservation> {
         self.reservations.get(offer_id)
     }
 
-    /// A digest of the whole state.
     pub fn state_hash(&self) -> StateHash {
         let mut hasher = StateHasher::new();
         hasher.saved(self);

@@ -3,7 +3,6 @@
 use crate::input::NextDestination;
 use trunkline_model::vocabulary::{CalendarId, Destination, Millis};
 
-/// A question to the media service.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Question {
     /// Resolves a destination in the current directory.
@@ -12,7 +11,6 @@ pub enum Question {
     Hours(CalendarId),
     /// A CRM lookup of the caller.
     Customer {
-        /// The URL of the lookup.
         url: String,
         /// The lookup's timeout.
         wait_ms: Millis,
@@ -27,10 +25,7 @@ pub enum Answer {
     /// The resolved destination. `None` when the directory no longer has it.
     Way(Option<Box<NextDestination>>),
     /// Whether the calendar is open.
-    Hours {
-        /// Whether it is.
-        open: bool,
-    },
+    Hours { open: bool },
     /// The result of the CRM lookup, or why it failed. The reason goes into a fact, so it quotes no personal data.
     Customer(Result<Customer, String>),
 }

@@ -4,7 +4,6 @@ use crate::contact::RecordingRefusal;
 
 /// Why a command of an agent, a supervisor or an API client is refused. The text continues "contact …".
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum CallRefusal {
     #[error("is not offered to this agent, and the agent does not have it")]
     NotTheirs,
@@ -57,7 +56,6 @@ pub enum CallRefusal {
 }
 
 impl CallRefusal {
-    /// The reason code in the API.
     pub const fn code(self) -> &'static str {
         match self {
             Self::NotTheirs => "NOT_THEIRS",

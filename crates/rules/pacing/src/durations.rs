@@ -12,7 +12,6 @@ const BATCH_LEN: usize = 16;
 /// Longer durations count as this long: one hour.
 const TICKS_MAX: usize = 7_200;
 
-/// A duration in whole ticks.
 pub(crate) fn ticks(ms: i64) -> usize {
     usize::try_from(ms / TICK_MS).unwrap_or(0).min(TICKS_MAX)
 }

@@ -15,7 +15,6 @@ const RISK_MAX: f64 = 0.5;
 /// The agents and calls of one campaign on one media node.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Pool<'a> {
-    /// Agents that stand by.
     pub free_count: usize,
     /// Answered calls without an agent yet.
     pub waiting_count: usize,
@@ -104,7 +103,6 @@ impl Pacer {
         self.no_answers.record(after_ms);
     }
 
-    /// A conversation ended.
     pub fn record_talk(&mut self, talk_ms: i64) {
         self.talks.record(talk_ms);
     }

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{
     AgentId, Channel, CompanyId, ContactId, Millis, QueueId, RatingScale, ThreadId, Timestamp,
 };
 
-/// A day of 24 hours.
 pub(crate) const DAY: Millis = Millis(86_400_000);
 /// A contact is resolved unless its customer comes back within this time.
 pub(crate) const RETURN_WINDOW: Millis = Millis(7 * DAY.0);
@@ -23,21 +22,15 @@ const PAGE_LEN: usize = 1_024;
 /// A contact that goes on, or that an agent served.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ContactSummary {
-    /// Its id.
     pub contact_id: ContactId,
     /// `None` for a call to an unknown number.
     pub company_id: Option<CompanyId>,
-    /// When it arrived.
     pub arrived_at: Timestamp,
-    /// When it ended.
     pub ended_at: Option<Timestamp>,
-    /// Its channel.
     pub channel: Channel,
-    /// The thread of a digital contact.
     pub thread_id: Option<ThreadId>,
     /// Its queue visits and agents' parts.
     pub history: ContactHistory,
-    /// How many recordings it has.
     pub recording_count: u32,
     /// The caller's keyed digest, or else the thread; empty for a withheld number.
     pub customer: String,

@@ -12,9 +12,7 @@ use crate::fold::{fold_quality, last_sequence};
 /// What a command reads, and the facts that it has recorded. They become one record of the log. After a rejection the owner
 /// discards both the facts and the changed rows.
 pub struct Decision<'a> {
-    /// The configuration.
     pub directory: &'a Directory,
-    /// The time of the command.
     pub now: Timestamp,
     cell: Cell,
     rows: &'a mut dyn RowsMut,
@@ -22,7 +20,6 @@ pub struct Decision<'a> {
 }
 
 impl<'a> Decision<'a> {
-    /// Begins a command.
     pub fn new(rows: &'a mut dyn RowsMut, directory: &'a Directory, cell: Cell, now: Timestamp) -> Self {
         Self { directory, now, cell, rows, facts: Vec::new() }
     }
@@ -53,7 +50,6 @@ impl<'a> Decision<'a> {
         self.facts.push(recorded);
     }
 
-    /// The facts, in order.
     pub fn into_facts(self) -> Vec<Recorded<QualityFact>> {
         self.facts
     }

@@ -24,13 +24,11 @@ pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
     figures::contests::fold(rows, recorded);
 }
 
-/// Folds a fact of the contacts log.
 pub fn fold_contact(rows: &mut dyn RowsMut, recorded: &Recorded<ContactFact>) {
     contacts::fold(rows, recorded);
     crate::speech::fold_contact(rows, recorded);
 }
 
-/// Folds a fact of the agents log.
 pub fn fold_agent(rows: &mut dyn RowsMut, recorded: &Recorded<AgentFact>) {
     contacts::fold_work(rows, recorded);
 }

@@ -12,12 +12,9 @@ use crate::contacts::{DAY, RETURN_WINDOW};
 /// A month is stated this long after its end: first-contact resolution is final, and the last week's sample is drawn.
 pub(crate) const STATED_AFTER: Millis = Millis(RETURN_WINDOW.0 + DAY.0);
 
-/// A calendar month with its bounds.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LocalMonth {
-    /// The month.
     pub month: Month,
-    /// Its instants.
     pub period: Range<Timestamp>,
     zone: String,
 }
@@ -32,7 +29,6 @@ impl LocalMonth {
         }
     }
 
-    /// The month of an instant.
     pub fn holding(directory: &Directory, now: Timestamp, at: Timestamp) -> Option<Self> {
         let zone = zone(directory, now);
         Self::new(Month::of(at, zone)?, zone)

@@ -2,7 +2,6 @@
 
 /// Why the rules say no. `Display` is the message for the client.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum Rejection {
     #[error("there is no such {0}")]
     Unknown(&'static str),

@@ -14,12 +14,9 @@ pub const PHRASE_TARGET: &str = "phrase";
 /// How many calls of an agent phrases select in a day of UTC. A badly worded phrase would select every call.
 const PICK_COUNT_MAX: u32 = 3;
 
-/// One recording of a contact.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RecordingKey {
-    /// The company.
     pub company_id: CompanyId,
-    /// The contact.
     pub contact_id: ContactId,
     /// Its number within the contact, from 1.
     pub recording: u32,
@@ -28,9 +25,7 @@ pub struct RecordingKey {
 /// What the contacts log says about a recording.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecordingTimeline {
-    /// When it began.
     pub started_at: Timestamp,
-    /// When it ended.
     pub ended_at: Timestamp,
     /// The holds by either party, and consultations, each from and to.
     pub holds: Vec<(Timestamp, Timestamp)>,
@@ -38,19 +33,15 @@ pub struct RecordingTimeline {
     pub pauses: Vec<(Timestamp, Timestamp)>,
 }
 
-/// What a recording waits for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SpeechStage {
-    /// The measurement of its audio.
     Analysis,
-    /// The speech-to-text server.
     Transcription,
 }
 
 /// What the quality log says about a recording.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpeechResult {
-    /// The recording.
     pub key: RecordingKey,
     /// The figures of each agent.
     pub parts: Vec<SpeechPart>,
@@ -60,7 +51,6 @@ pub struct SpeechResult {
     pub phrases: Option<Vec<PhraseResult>>,
 }
 
-/// A recording under way.
 struct LiveRecording {
     key: RecordingKey,
     timeline: RecordingTimeline,

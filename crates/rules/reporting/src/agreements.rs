@@ -14,16 +14,13 @@ const NO_ZONE: &str = "UTC";
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Agreements(Vec<DirectoryFact>);
 
-/// One version of a term.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermVersion {
     /// From 1, in the order in which versions take effect.
     pub number: u32,
-    /// When it takes effect.
     pub since: Timestamp,
     /// When it ceases to apply; `None` for the version in force.
     pub until: Option<Timestamp>,
-    /// What was agreed.
     pub term: Term,
 }
 

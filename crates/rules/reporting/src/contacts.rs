@@ -12,24 +12,19 @@ use trunkline_model::vocabulary::{
     QueueId, Timestamp,
 };
 
-/// The current record of one contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ContactRecord {
-    /// Which.
     pub contact_id: ContactId,
     /// The sequence of the last fact folded; a fact with no higher sequence is a duplicate.
     pub sequence: u64,
     /// The company; `None` when the dialled number belongs to none.
     pub company_id: Option<CompanyId>,
-    /// The caller's number.
     pub caller: Option<PhoneNumber>,
     /// The number of its last callback, if it had one. It may differ from the caller's.
     pub callback_number: Option<PhoneNumber>,
-    /// What was dialled.
     pub dialled: Option<PhoneNumber>,
     /// The SIP Call-ID of the caller's leg.
     pub sip_call_id: String,
-    /// When it arrived.
     pub arrived_at: Timestamp,
     /// Its channel. Unlike `about`, it stays when personal data is erased.
     pub channel: Channel,
@@ -37,54 +32,41 @@ pub struct ContactRecord {
     pub about: Option<About>,
     /// The caller's pending callback.
     pub promised: Option<PromisedCallback>,
-    /// Its origin and segments.
     pub history: ContactHistory,
     /// Its messages. They name no customer, so they stay when personal data is erased.
     pub messages: MessageHistory,
     /// The offers that alerted or were tried.
     pub offers: BTreeSet<OfferId>,
-    /// The message that its caller left.
     pub voicemail: Option<LeftVoicemail>,
     /// How it ended; `None` while live.
     pub end: Option<ContactEnd>,
 }
 
-/// A pending callback.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PromisedCallback {
-    /// From when on.
     pub due_at: Timestamp,
-    /// The agent that was promised, if any.
     pub agent_id: Option<AgentId>,
     /// The queue that it goes through; `None` in rows of store version 6.
     pub queue_id: Option<QueueId>,
-    /// How often it was tried.
     pub attempt_count: u32,
 }
 
 /// A caller's voicemail and its location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeftVoicemail {
-    /// When.
     pub left_at: Timestamp,
     /// The queue that led to the voicemail; `None` if the contact entered no queue.
     pub queue_id: Option<QueueId>,
-    /// The media node that has it.
     pub node_id: NodeId,
-    /// How long it is.
     pub recorded_ms: Millis,
-    /// The length of its file.
     pub byte_count: u64,
     /// SHA-256 of the file, hex.
     pub sha256: String,
 }
 
-/// How a contact ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ContactEnd {
-    /// When.
     pub at: Timestamp,
-    /// Why.
     pub cause: ContactEndCause,
     /// The party that ended it.
     pub by: Party,
@@ -257,17 +239,14 @@ impl Projection for Contacts {
 }
 
 impl Contacts {
-    /// The record of a contact.
     pub fn get(&self, contact_id: &ContactId) -> Option<&ContactRecord> {
         self.records.get(contact_id)
     }
 
-    /// Every record, by contact.
     pub fn records(&self) -> impl Iterator<Item = &ContactRecord> {
         self.records.values()
     }
 
-    /// How many contacts are known.
     pub fn len(&self) -> usize {
         self.records.len()
     }
@@ -291,12 +270,10 @@ impl Contacts {
         callbacks
     }
 
-    /// When the newest fact happened.
     pub fn newest_at(&self) -> Option<Timestamp> {
         self.newest_at
     }
 
-    /// Restores the time of the newest fact.
     pub fn restore_newest_at(&mut self, at: Option<Timestamp>) {
         self.newest_at = self.newest_at.max(at);
     }

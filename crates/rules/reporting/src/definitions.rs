@@ -9,7 +9,6 @@ use trunkline_model::facts::{DirectoryFact, Recorded};
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 
-/// One definition of a threshold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Threshold {
     /// In force from this instant on, until a later definition takes over.

@@ -41,16 +41,13 @@ pub const FIGURE_COUNTS: [(&str, FigureCount); 19] = [
 pub enum DrillTarget {
     /// A count of a report; with a reason, only the contacts that flowed out for it.
     Report(FigureCount, Option<FlowOutReason>),
-    /// A part of an SLA term.
     Term(Box<TermMeter>, TermPart),
 }
 
 /// Selects the contacts that one figure counts.
 #[derive(Debug, Clone)]
 pub struct DrillDown {
-    /// The figure.
     pub target: DrillTarget,
-    /// The thresholds.
     pub definitions: Definitions,
     /// The time that the figure covers.
     pub period: Range<Timestamp>,

@@ -25,7 +25,6 @@ pub struct Figures {
     pub visits: VisitCounts,
     /// The contacts that waited again, as after a transfer.
     pub requeued: VisitCounts,
-    /// The callbacks.
     pub callbacks: VisitCounts,
     /// The calls that agents placed.
     pub outbound: VisitCounts,
@@ -41,7 +40,6 @@ pub struct Figures {
     pub other_wait_ms: Millis,
     /// The longest wait that ended.
     pub wait_ms_max: Millis,
-    /// All work of agents.
     pub work: Work,
     /// The part of it that belongs to callbacks.
     pub called_back: Work,
@@ -58,7 +56,6 @@ pub struct Figures {
 /// A metric that has not been divided yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Metric {
-    /// What is measured.
     pub name: &'static str,
     /// Which of its usual definitions.
     pub variant: &'static str,

@@ -9,7 +9,6 @@ use trunkline_model::vocabulary::{AgentId, ContactId, Millis, OfferId, ScriptId,
 /// The work of an agent under one offer, from its answer on.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Handling {
-    /// When the agent accepted the offer.
     pub accepted_at: Option<Timestamp>,
     /// The total of the finished holds, by either party.
     pub hold_ms: Millis,
@@ -23,9 +22,7 @@ pub struct Handling {
     pub wrap_up_code: String,
     /// The agent's notes, each with its time.
     pub notes: Vec<(Timestamp, String)>,
-    /// The answers that the agent saved last, by script.
     pub answers: BTreeMap<ScriptId, SavedAnswers>,
-    /// The wrap-up.
     pub wrap_up: Option<WrapUp>,
     /// When the reservation and its wrap-up were over.
     pub over_at: Option<Timestamp>,
@@ -34,7 +31,6 @@ pub struct Handling {
 /// What an agent last saved of a script.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SavedAnswers {
-    /// When.
     pub saved_at: Timestamp,
     /// The page at which the script stands; empty once it is completed.
     pub page: String,
@@ -45,17 +41,14 @@ pub struct SavedAnswers {
 /// The work for one contact, by agent and offer.
 pub type ContactHandlings = BTreeMap<(AgentId, OfferId), Handling>;
 
-/// Wrap-up under one offer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WrapUp {
-    /// When it began.
     pub started_at: Timestamp,
     /// When it ended; `None` while in progress.
     pub ended_at: Option<Timestamp>,
 }
 
 impl Handling {
-    /// The duration of the finished wrap-up.
     pub fn wrap_up_ms(&self) -> Millis {
         let ended = self.wrap_up.and_then(|it| it.ended_at.map(|at| at.since(it.started_at)));
         ended.unwrap_or_default()
@@ -185,7 +178,6 @@ impl HandlingIndex {
         self.open.get(agent_id).into_iter().flatten().map(|(contact_id, _)| contact_id)
     }
 
-    /// The contacts for which work is known.
     pub fn contacts(&self) -> impl Iterator<Item = &ContactId> {
         self.known.keys()
     }

@@ -29,14 +29,12 @@ pub struct VisitCounts {
     pub answered: u64,
     /// Ended by the caller.
     pub abandoned: u64,
-    /// Sent away.
     pub flowed_out: u64,
     /// Not ended.
     pub waiting: u64,
 }
 
 impl VisitCounts {
-    /// Adds the visits of another count.
     pub fn merge(&mut self, other: &VisitCounts) {
         self.entered += other.entered;
         self.answered += other.answered;
@@ -51,34 +49,26 @@ impl VisitCounts {
     }
 }
 
-/// One queue in one interval.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct IntervalCell {
     /// The start, a multiple of [`INTERVAL`].
     pub from: Timestamp,
-    /// The company.
     pub company_id: CompanyId,
-    /// Where.
     pub queue_id: QueueId,
     /// The contacts that were offered to the queue.
     pub counts: VisitCounts,
-    /// The callbacks.
     pub callbacks: VisitCounts,
     /// The calls that agents placed.
     pub outbound: VisitCounts,
     /// Of the answered, those that waited no longer than the company's threshold.
     pub answered_within_threshold: u64,
-    /// Of the abandoned, likewise.
     pub abandoned_within_threshold: u64,
-    /// Sum of the waits of the answered.
     pub answered_wait_ms: Millis,
-    /// Sum of the waits of the abandoned.
     pub abandoned_wait_ms: Millis,
     /// The longest wait of any visit that ended.
     pub wait_ms_max: Millis,
     /// All finished work of agents.
     pub work: Work,
-    /// The part of it that belongs to callbacks.
     pub callback_work: Work,
     /// The offered contacts, in the order of [`Channel::ALL`].
     pub channels: [VisitCounts; Channel::ALL.len()],

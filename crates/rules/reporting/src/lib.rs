@@ -67,9 +67,7 @@ use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 /// Everything that is counted in one process.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Reporting {
-    /// A record of the contacts log.
     pub contacts: Contacts,
-    /// A record of the agents log.
     pub agents: Agents,
     /// A record of the directory log.
     pub definitions: Definitions,

@@ -7,7 +7,6 @@ use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 /// Live counts of one company. An agent who can serve several companies counts for each of them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct LiveBoard {
-    /// Contacts not ended.
     pub live_contact_count: u32,
     /// Of these, waiting in a queue.
     pub waiting_count: u32,
@@ -21,7 +20,6 @@ pub struct LiveBoard {
     pub signed_in_agent_count: u32,
 }
 
-/// The live counts of one company.
 pub fn live_board(
     contacts: &Contacts,
     agents: &Agents,

@@ -3,12 +3,9 @@
 use crate::responses::ResponseTime;
 use trunkline_model::vocabulary::{AgentId, Channel, Millis, QueueId, Timestamp};
 
-/// How a visit left its queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum VisitExit {
-    /// The caller is still waiting.
     Waiting,
-    /// An agent answered.
     Answered,
     /// The caller gave up.
     Abandoned,
@@ -18,32 +15,24 @@ pub enum VisitExit {
     FlowedOut,
 }
 
-/// A visit with its handling.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Measured {
-    /// Where it waited.
     pub queue_id: QueueId,
-    /// When it came to the queue.
     pub entered_at: Timestamp,
     /// When it left the queue; while it waits, the time of the report.
     pub left_at: Timestamp,
     /// When its contact ended; while the contact is live, the time of the report.
     pub ended_at: Timestamp,
-    /// How it left.
     pub leaving: VisitExit,
-    /// The agent who answered.
     pub agent_id: Option<AgentId>,
     /// The talk time of all its agents, without hold.
     pub talk_ms: Millis,
-    /// Their hold time.
     pub hold_ms: Millis,
-    /// Their wrap-up time.
     pub wrap_up_ms: Millis,
     /// The threshold in force for its queue when it came.
     pub threshold_ms: Millis,
     /// Whether an agent is still on the line or in wrap-up, so that the handle time is not known yet.
     pub in_progress: bool,
-    /// The contact's channel.
     pub channel: Channel,
     /// The response times that ended during the visit or the work that followed it; of the last visit, also those that go on.
     pub responses: Vec<ResponseTime>,
@@ -69,7 +58,6 @@ impl Measured {
         }
     }
 
-    /// How long it waited.
     pub fn waited_ms(&self) -> Millis {
         self.left_at.since(self.entered_at)
     }

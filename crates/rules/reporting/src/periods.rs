@@ -26,25 +26,17 @@ pub enum PeriodError {
     /// No such zone in the IANA data that this program carries.
     #[error("`{0}` is not a time zone: expected an IANA name, as in Europe/Berlin")]
     TimeZone(String),
-    /// The end comes first.
     #[error("the period `{0}` ends before it begins")]
     Backwards(String),
-    /// An instant outside the calendar's range.
     #[error("{0} ms since 1970 is outside the calendar")]
     Instant(i64),
-    /// Not a step.
     #[error("`{0}` is not a step: expected {expected}", expected = Step::ALL.map(Step::as_str).join(", "))]
     Step(String),
     /// More than [`STEP_COUNT_MAX`].
     #[error(
         "`{period}` has more than {STEP_COUNT_MAX} steps of `{step}`: ask for a longer step or a shorter period"
     )]
-    TooManySteps {
-        /// What was asked for.
-        period: String,
-        /// By what.
-        step: &'static str,
-    },
+    TooManySteps { period: String, step: &'static str },
 }
 
 /// A span of whole local days.
@@ -62,7 +54,6 @@ pub struct Period {
 /// What a period is divided into.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Step {
-    /// 15 minutes.
     QuarterHour,
     /// 30 minutes by the local clock.
     HalfHour,
@@ -74,7 +65,6 @@ pub enum Step {
     Week,
     /// Local months.
     Month,
-    /// The whole period.
     Total,
 }
 
@@ -184,7 +174,6 @@ impl Period {
         Self { to: last.to, name: format!("{}..{}", self.name, last.name), ..self.clone() }
     }
 
-    /// Whether an instant is in it.
     pub fn contains(&self, at: Timestamp) -> bool {
         (self.from..self.to).contains(&at)
     }

@@ -25,7 +25,6 @@ const RULE_CHANGES: [&str; 2] = [
     "A contact that the report store held twice counts once.",
 ];
 
-/// The version of the counting rules.
 pub const RULES_VERSION: u32 = RULE_CHANGES.len() as u32;
 
 /// Upper bound on the length of a month, including clock changes.
@@ -34,7 +33,6 @@ const MONTH_MS_MAX: Millis = Millis::from_secs(32 * 24 * 3600);
 /// A local day or month of a company.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Span {
-    /// The company.
     pub company_id: CompanyId,
     /// As `2026-12-24` or `2026-12`.
     pub period: String,
@@ -46,7 +44,6 @@ pub struct Span {
     pub to: Timestamp,
 }
 
-/// The measurements of a span.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Measurement {
     /// In any order; duplicates count once.
@@ -98,13 +95,11 @@ impl Published {
         }
     }
 
-    /// Restores the last sequence of a stream.
     pub fn restore_sequence(&mut self, cell: Cell, company_id: &CompanyId, sequence: u64) {
         let known = self.sequences.entry((cell, company_id.clone())).or_default();
         *known = sequence.max(*known);
     }
 
-    /// The metadata of a period.
     pub fn outline(&self, company_id: &CompanyId, period: &str) -> Option<&Outline> {
         self.periods.get(company_id)?.get(period)
     }

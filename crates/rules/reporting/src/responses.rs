@@ -11,11 +11,8 @@ use trunkline_model::vocabulary::{AgentId, Channel, ContactEndCause, Millis, Res
 /// The messages of one contact, as far as figures need them.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct MessageHistory {
-    /// Messages of the customer.
     pub customer_count: u32,
-    /// Messages of agents.
     pub agent_count: u32,
-    /// Messages of a bot.
     pub bot_count: u32,
     /// The customer's waits for a reply, in order. Only the last can be open.
     waits: Vec<ReplyWait>,
@@ -32,7 +29,6 @@ struct ReplyWait {
 /// One wait of a customer for a reply, or for the completion of the contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ResponseTime {
-    /// What the customer waited for.
     pub kind: ResponseKind,
     /// When the clock started.
     pub from: Timestamp,

@@ -13,7 +13,6 @@ use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, QueueId};
 
-/// What a figure is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Scope<'a> {
     /// The queues; empty for all queues of the company.
@@ -29,7 +28,6 @@ pub enum WaitKind {
     Offered,
     /// The waits after transfers, and after an agent gave the contact back.
     Requeued,
-    /// The attempts of a callback.
     Callback,
     /// A call that an agent placed.
     Outbound,
@@ -38,7 +36,6 @@ pub enum WaitKind {
 /// A contact's visits of one kind within a scope, joined into one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Counted {
-    /// The kind of the visits.
     pub kind: WaitKind,
     /// Queue, beginning and threshold are those of the first visit; the end is that of the last. The time is in `work`.
     pub wait: Measured,
@@ -51,15 +48,12 @@ pub struct Counted {
 }
 
 impl<'a> Scope<'a> {
-    /// The whole company.
     pub const COMPANY: Scope<'static> = Scope { queues: &[], agent_id: None };
 
-    /// One queue.
     pub fn queue(queue_id: &'a QueueId) -> Self {
         Self { queues: std::slice::from_ref(queue_id), agent_id: None }
     }
 
-    /// One agent in all queues.
     pub fn agent(agent_id: &'a AgentId) -> Self {
         Self { queues: &[], agent_id: Some(agent_id) }
     }

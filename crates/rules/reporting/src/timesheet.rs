@@ -31,13 +31,11 @@ pub const SIGNED_IN: &str = "signed in";
 pub enum Activity {
     /// The agent has accepted a reservation that is neither released nor on hold.
     Talk,
-    /// The same, on hold.
     Hold,
     /// Works on a chat, an e-mail or a task that it accepted.
     Written,
     /// Reserved for an offer that is not answered yet.
     Ring,
-    /// Wrap-up.
     WrapUp,
     /// Waits on an open line for a campaign's next call.
     StandBy,
@@ -78,7 +76,6 @@ impl Activity {
 /// What a span of time is booked on.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Account {
-    /// The activity.
     pub activity: Activity,
     /// Of a pause; else empty.
     pub reason: String,
@@ -97,9 +94,7 @@ impl Account {
 /// Whether an agent takes contacts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Presence {
-    /// It does.
     Ready,
-    /// Not ready, with the reason.
     NotReady(String),
 }
 
@@ -108,11 +103,9 @@ pub enum Presence {
 pub struct Engagement {
     /// Talk, hold, ring, wrap-up or stand-by.
     pub activity: Activity,
-    /// The contact's channel.
     pub channel: Channel,
     /// The sequence of its reservation's fact, which orders concurrent contacts.
     pub place: u64,
-    /// The company.
     pub company_id: CompanyId,
 }
 
@@ -127,15 +120,11 @@ impl Engagement {
 /// A session that has not ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
-    /// Which.
     pub session_id: SessionId,
-    /// When it began.
     pub began_at: Timestamp,
-    /// Up to when its time is booked.
     pub booked_until: Timestamp,
     /// What the agent chose.
     pub presence: Presence,
-    /// What it is engaged in, by offer.
     pub engagements: BTreeMap<OfferId, Engagement>,
 }
 
@@ -151,12 +140,10 @@ impl Session {
     }
 }
 
-/// The timesheet of one agent.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Timesheet {
     /// The sequence of the last fact folded; a fact with no higher sequence is a duplicate.
     pub sequence: u64,
-    /// The session that is open.
     pub session: Option<Session>,
     /// Time booked, of all sessions.
     pub booked: BTreeMap<Account, Millis>,
@@ -164,16 +151,13 @@ pub struct Timesheet {
     pub contact_time: BTreeMap<Account, Millis>,
     /// Wall clock of the sessions that ended.
     pub ended_sessions_ms: Millis,
-    /// The devices it can be called at.
     pub devices: BTreeSet<DeviceId>,
 }
 
 /// A span of one activity. All work on contacts counts as talk, and a stand-by as idle.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ActivitySpan {
-    /// Its start.
     pub from: Timestamp,
-    /// Its end.
     pub to: Timestamp,
     /// Talk, paused or idle.
     pub activity: Activity,
@@ -198,9 +182,7 @@ impl ActivitySpan {
 /// The time that an agent booked within one quarter-hour.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Quarter {
-    /// Time by account.
     pub booked: BTreeMap<Account, Millis>,
-    /// Contact time by account.
     pub contact_time: BTreeMap<Account, Millis>,
     /// When the time was spent, in order. Adherence needs that, and the sums do not tell it.
     pub spans: Vec<ActivitySpan>,
@@ -450,17 +432,14 @@ impl Agents {
         &self.quarters
     }
 
-    /// When the newest fact happened.
     pub fn newest_at(&self) -> Option<Timestamp> {
         self.newest_at
     }
 
-    /// Restores a stored timesheet.
     pub fn restore_sheet(&mut self, agent_id: AgentId, sheet: Timesheet) {
         self.sheets.insert(agent_id, sheet);
     }
 
-    /// Restores the time of the newest fact.
     pub fn restore_newest_at(&mut self, at: Option<Timestamp>) {
         self.newest_at = self.newest_at.max(at);
     }

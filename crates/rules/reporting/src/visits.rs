@@ -13,15 +13,12 @@ use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
 /// A queue segment with the agent segments that followed it. [`Scope`](crate::Scope) decides how it counts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CountedVisit {
-    /// The queue's company.
     pub company_id: CompanyId,
     /// The wait, and the time of all agents together. The threshold is zero until a definition sets it.
     pub measured: Measured,
     /// Why the contact left without an agent.
     pub reason: Option<FlowOutReason>,
-    /// How the contact came to the queue.
     pub entry: QueueEntry,
-    /// The work of each agent segment.
     pub work: Vec<(AgentId, Work)>,
 }
 

@@ -15,15 +15,12 @@ pub struct Work {
     pub consult_ms: Millis,
     /// Waiting for the customer to answer a callback or an outbound call.
     pub dialling_ms: Millis,
-    /// Wrap-up.
     pub wrap_up_ms: Millis,
     /// Contacts that an agent was in charge of.
     pub handled_count: u64,
-    /// Contacts that an agent transferred.
     pub transferred_count: u64,
     /// Contacts in which an agent assisted as a consulted colleague or a conference member.
     pub consulted_count: u64,
-    /// Contacts with hold.
     pub held_count: u64,
     /// Segments whose agent is still on the line or in wrap-up.
     pub unfinished_count: u64,

@@ -11,7 +11,6 @@ pub const REASON_LEN_MAX: usize = 200;
 /// A supervisor's command, with its author and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SupervisorCommand {
-    /// The requested action.
     pub what: SupervisorAction,
     /// The author of the command: 1 to [`AUTHOR_LEN_MAX`] bytes.
     pub author: String,
@@ -19,7 +18,6 @@ pub struct SupervisorCommand {
     pub reason: String,
 }
 
-/// An action that a supervisor can take.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SupervisorAction {
     /// Applies the queue's current definition to its waiting contacts, except those that are leaving it.
@@ -32,9 +30,7 @@ pub enum SupervisorAction {
     Move(ContactId, QueueId),
     /// The contact belongs to this agent: for a time, no other agent gets it.
     Want {
-        /// The contact.
         contact_id: ContactId,
-        /// The agent that the contact belongs to.
         agent_id: AgentId,
         /// For how long: 1 s to [`WANTED_MS_MAX`](trunkline_model::vocabulary::WANTED_MS_MAX).
         for_ms: Millis,
@@ -43,7 +39,6 @@ pub enum SupervisorAction {
     },
     /// Makes the contact this agent's next, ahead of all other waiting contacts and regardless of its requirements.
     Push {
-        /// The contact.
         contact_id: ContactId,
         /// The agent who gets the contact.
         agent_id: AgentId,
@@ -53,7 +48,6 @@ pub enum SupervisorAction {
     },
     /// The agent takes this contact out of turn. The contact's queue must let agents do so.
     Pull {
-        /// The contact.
         contact_id: ContactId,
         /// The agent who takes the contact.
         agent_id: AgentId,
@@ -66,7 +60,6 @@ pub enum OrderRefused {
     /// The partition is being taken over, or another partition decides this.
     #[error("this partition is being taken over, or another partition decides this")]
     NotOwned,
-    /// The contact waits in no queue of this partition.
     #[error("contact {0} waits in no queue")]
     NotWaiting(ContactId),
     /// The queue is not defined, or it belongs to another company.
@@ -75,24 +68,19 @@ pub enum OrderRefused {
     /// The queue does not admit contacts now.
     #[error("queue {0} is full or drained, and would turn the contact away")]
     NoRoom(QueueId),
-    /// The contact waits in that queue already.
     #[error("contact {0} waits in that queue already")]
     SameQueue(ContactId),
-    /// The priority is out of bounds.
     #[error("priority {0} is out of bounds: it must be from -1000 to 1000")]
     BadPriority(i32),
     /// The time to wait for one agent is out of bounds.
     #[error("a contact can wait for one agent for 1 s to 1 h, not for {0}")]
     BadSpan(Millis),
-    /// The contact cannot wait for that agent.
     #[error("the contact cannot wait for {agent_id}: {}", reason.as_str())]
     InVain {
-        /// The agent.
         agent_id: AgentId,
         /// Why the contact cannot wait for it.
         reason: OpenedReason,
     },
-    /// The queue does not let agents choose contacts.
     #[error("agents may not choose contacts from {0}")]
     NotPullable(QueueId),
     /// The agent has taken another contact already. It may take one at a time.

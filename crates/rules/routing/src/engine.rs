@@ -80,11 +80,9 @@ enum Phase {
     Replaying,
     /// Owns the partition and records what contacts did. Makes no offers yet.
     CatchingUp,
-    /// Makes decisions.
     Live,
 }
 
-/// The router's timers.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Timer {
     /// An offer lapses, because the router received no outcome for it.
@@ -165,12 +163,10 @@ impl Router {
         &self.book
     }
 
-    /// The agents of the cell.
     pub fn agents(&self) -> &Agents {
         &self.agents
     }
 
-    /// The configuration.
     pub fn directory(&self) -> &Directory {
         &self.directory
     }

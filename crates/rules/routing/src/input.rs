@@ -22,7 +22,6 @@ pub enum Input {
     Own(Outcome<RoutingFact>),
     /// This process owns the partition, and the fence record of `epoch` is durable.
     Taken {
-        /// The node that owns the partition.
         owner: NodeId,
         /// This owner's fencing token.
         epoch: Epoch,
@@ -31,23 +30,18 @@ pub enum Input {
     Contacts {
         /// The record's position in the log.
         position: Position,
-        /// The record's facts.
         outcome: Outcome<ContactFact>,
     },
     /// A record of the agents log of any cell. Of other cells, only leases count.
     Agents {
-        /// The cell of the log.
         cell: Cell,
         /// The record's position in the log.
         position: Position,
-        /// The record's facts.
         outcome: Outcome<AgentFact>,
     },
-    /// A record of the directory log.
     Directory {
         /// The record's position in the log.
         position: Position,
-        /// The record's facts.
         outcome: Outcome<DirectoryFact>,
     },
     /// The input logs are read up to where they ended when the partition was taken. The router begins to make
@@ -59,13 +53,9 @@ pub enum Input {
         answers: Vec<(OfferId, Result<u64, String>)>,
     },
     /// The media node will call the agent's device.
-    OfferTaken {
-        /// The offer that the node took.
-        offer_id: OfferId,
-    },
+    OfferTaken { offer_id: OfferId },
     /// The media node refused an offer, or could not be reached in time.
     OfferRefused {
-        /// The offer as sent to the node.
         offer: OfferCommand,
         /// Why the node did not take it.
         refusal: OfferRefusal,
@@ -87,7 +77,6 @@ pub enum OfferRefusal {
 /// performed, except for reservations and offers ([`Outgoing`](super::Outgoing)).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Output {
-    /// Append to the routing log.
     Append(Outcome<RoutingFact>),
     /// Ask agent-state for the reservations of one turn. Retry under one command id until it answers.
     Reserve(Vec<ReservationRequest>),
@@ -102,9 +91,7 @@ pub enum Output {
     Release(ReleaseCommand),
 }
 
-/// One reservation that the router wants.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/agent_state/v1, ReservationWish")]
 pub struct ReservationRequest {
     pub offer_id: OfferId,
     pub agent_id: AgentId,
@@ -120,7 +107,6 @@ pub struct ReservationRequest {
 
 /// An offer as sent to its media node.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/media/v1, OfferContactRequest")]
 pub struct OfferCommand {
     pub offer_id: OfferId,
     pub contact_id: ContactId,
@@ -137,7 +123,6 @@ pub struct OfferCommand {
 
 /// The command to a media node to take a contact out of its queue without an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/media/v1, TurnAwayContactRequest")]
 pub struct TurnAwayCommand {
     pub contact_id: ContactId,
     pub visit: u32,
@@ -148,9 +133,7 @@ pub struct TurnAwayCommand {
     pub address: String,
 }
 
-/// The command to release a reservation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/agent_state/v1, ReleaseReservationRequest")]
 pub struct ReleaseCommand {
     pub agent_id: AgentId,
     pub offer_id: OfferId,

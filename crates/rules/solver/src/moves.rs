@@ -24,7 +24,6 @@ impl Random {
     }
 }
 
-/// One changed day.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Change {
     /// An index into [`Move::people`].

@@ -4,7 +4,6 @@ use std::ops::{Range, RangeInclusive};
 
 /// An index into [`Problem::shifts`].
 pub type Choice = u16;
-/// The choice of a day off.
 pub const OFF: Choice = 0;
 /// The most days, with those of [`Person::before`] and [`Person::after`].
 pub const DAY_COUNT_MAX: usize = 240;
@@ -14,15 +13,12 @@ pub const RUN_LENGTH_MAX: u32 = 14;
 /// What is to be planned. Day 0 is a Monday.
 #[derive(Debug, Clone)]
 pub struct Problem {
-    /// The number of days.
     pub day_count: usize,
-    /// The cells of demand.
     pub demand: Vec<Demand>,
     /// The choices of a day. The first is [`ShiftType::off`].
     pub shifts: Vec<ShiftType>,
     /// Tables that say which successions are forbidden, by day, that day's choice and the next day's choice.
     pub rest_tables: Vec<Vec<bool>>,
-    /// The people.
     pub people: Vec<Person>,
     /// The first and the last temperature: a rise in cost of this size is accepted about once in three times.
     pub temperatures: (f64, f64),
@@ -36,7 +32,6 @@ pub struct Problem {
 /// A shift that can be worked on each day.
 #[derive(Debug, Clone)]
 pub struct ShiftType {
-    /// Its working time.
     pub minutes: i32,
     /// The cells that it covers, by day.
     pub cells: Vec<Vec<Range<usize>>>,
@@ -96,7 +91,6 @@ pub struct Person {
     pub work_run_min: u32,
     /// The fewest days off in a row, likewise.
     pub off_run_min: u32,
-    /// The most weekends with a shift.
     pub weekend_count_max: u32,
     /// Whether the person works on the days just before day 0, as far as is known.
     pub before: Vec<bool>,

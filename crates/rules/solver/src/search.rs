@@ -16,14 +16,11 @@ const STUCK_REVIEW_COUNT: u32 = 600;
 /// A weight at which no move that breaks a rule is accepted.
 const WEIGHT_MAX: f32 = 1e9;
 
-/// A legal roster.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Solution {
     /// The choices, by person and day.
     pub rows: Vec<Vec<Choice>>,
-    /// Its cost.
     pub cost: i64,
-    /// The moves that were tried.
     pub move_count: u64,
 }
 
@@ -35,7 +32,6 @@ pub struct Unsolvable {
     pub person: usize,
 }
 
-/// A search in progress.
 pub struct Search<'a> {
     problem: &'a Problem,
     random: Random,
@@ -106,7 +102,6 @@ impl<'a> Search<'a> {
         Ok(search)
     }
 
-    /// The moves tried so far.
     pub fn move_count(&self) -> u64 {
         self.best.move_count
     }

@@ -16,7 +16,6 @@ const GAP_MS_MAX: i64 = 400;
 /// Shorter sounds are clicks.
 const SPEECH_MS_MIN: i64 = 100;
 
-/// A channel of a recording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Speaker {
     /// The left channel.
@@ -48,7 +47,6 @@ impl<'a> Audio<'a> {
         }
     }
 
-    /// Its length.
     pub fn duration_ms(&self) -> i64 {
         (self.0.len() / 2 / SAMPLES_PER_MS) as i64
     }

@@ -8,11 +8,8 @@ const PAUSE_MS_MAX: i64 = 5_000;
 /// How two parties shared a conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TalkFigures {
-    /// The time that was measured.
     pub measured_ms: i64,
-    /// The time in which the agent spoke.
     pub agent_ms: i64,
-    /// The time in which the customer spoke.
     pub customer_ms: i64,
     /// The time in which both spoke.
     pub overtalk_ms: i64,

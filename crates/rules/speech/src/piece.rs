@@ -14,10 +14,8 @@ pub(crate) const PAUSE_MS: i64 = 400;
 /// How wrong the times of a segment may be.
 const TIME_ERROR_MS: i64 = 500;
 
-/// The audio of one request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Piece {
-    /// The channel.
     pub speaker: Speaker,
     /// The spans of the recording that follow each other in it. Never empty.
     pub(crate) parts: Vec<Span>,
@@ -28,14 +26,12 @@ pub struct Piece {
 pub struct Segment {
     /// Its time within the piece.
     pub span: Span,
-    /// Its text.
     pub text: String,
 }
 
 /// What one party said at a stretch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Line {
-    /// The channel.
     pub speaker: Speaker,
     /// Its time within the recording.
     pub span: Span,
@@ -70,7 +66,6 @@ impl Piece {
         pieces
     }
 
-    /// Its length as a file.
     pub fn length_ms(&self) -> i64 {
         self.parts.iter().map(|it| it.length_ms() + PAUSE_MS).sum()
     }

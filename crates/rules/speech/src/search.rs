@@ -22,7 +22,6 @@ const PAIR_BIT_COUNT: u64 = 5;
 /// Length, arrival, recording, whether the hashes are keyed, and the length of the contact's id.
 const HEAD_LEN: usize = 4 + 8 + 4 + 1 + 1;
 
-/// Why a query is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum QueryError {
     /// It has no word.
@@ -98,16 +97,12 @@ impl Query {
 #[derive(Debug, Clone)]
 pub struct Probe([Vec<(u64, u64)>; 2]);
 
-/// An entry of the index.
 #[derive(Debug, Clone, Copy)]
 pub struct Entry<'a> {
     /// Unix time at which the contact arrived.
     pub arrived_at_ms: i64,
-    /// The contact.
     pub contact_id: &'a [u8],
-    /// The number of the recording.
     pub recording: u32,
-    /// The whole entry.
     pub bytes: &'a [u8],
 }
 

@@ -1,9 +1,7 @@
 //! Sets of time, as sorted lists of spans that do not touch.
 
-/// A span of a recording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Span {
-    /// Its start.
     pub from_ms: i64,
     /// Its end, exclusive.
     pub to_ms: i64,
@@ -15,7 +13,6 @@ impl Span {
         Self { from_ms, to_ms }
     }
 
-    /// Its length.
     pub const fn length_ms(self) -> i64 {
         self.to_ms - self.from_ms
     }
@@ -57,7 +54,6 @@ pub fn difference(left: &[Span], right: &[Span]) -> Vec<Span> {
     intersection(left, &starts.zip(ends).map(|(from_ms, to_ms)| Span { from_ms, to_ms }).collect::<Vec<_>>())
 }
 
-/// The length of a set.
 pub fn total_ms(spans: &[Span]) -> i64 {
     spans.iter().map(|it| it.length_ms()).sum()
 }

@@ -15,12 +15,9 @@ pub struct Endpoints {
     changes: BTreeSet<Timestamp>,
 }
 
-/// An endpoint in force.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DefinedEndpoint {
-    /// Its company.
     pub company_id: CompanyId,
-    /// Its definition.
     pub webhook: Webhook,
     /// Whether the operator hides agents from clients.
     pub agents_hidden: bool,
@@ -43,12 +40,10 @@ impl Projection for Endpoints {
 }
 
 impl Endpoints {
-    /// The cell of a company that is defined.
     pub fn cell_of(&self, company_id: &CompanyId, now: Timestamp) -> Option<Cell> {
         self.directory.company(company_id, now).map(|it| it.cell)
     }
 
-    /// The endpoints of all companies.
     pub fn all(&self, now: Timestamp) -> impl Iterator<Item = (Cell, DefinedEndpoint)> {
         let agents_hidden = self.directory.operator(now).is_some_and(|it| it.agents_unnamed);
         self.directory.companies(now).flat_map(move |company| {

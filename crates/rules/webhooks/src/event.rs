@@ -15,7 +15,6 @@ pub struct Event {
     pub id: EventId,
     /// The name of an [`EventType`], or [`TEST_EVENT`].
     pub type_name: String,
-    /// When it happened.
     pub at: Timestamp,
     /// The contact or thread whose events are delivered in order.
     pub subject: String,
@@ -30,7 +29,6 @@ pub trait EventSource: Sized {
 }
 
 impl Event {
-    /// A test event.
     pub fn test(id: EventId, at: Timestamp, company_id: &CompanyId) -> Self {
         let (subject, type_name) = (id.to_string(), TEST_EVENT.to_owned());
         Self { id, type_name, at, subject, data: BTreeMap::new() }.with("companyId", company_id)

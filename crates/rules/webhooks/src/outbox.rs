@@ -18,7 +18,6 @@ const ATTEMPTS_MAX: usize = 10;
 /// How often a full outbox tries its oldest delivery, so that hours of backoff do not hold up an endpoint that is back.
 const PROBE_EVERY: Millis = Millis::from_secs(300);
 
-/// The deliveries of one endpoint.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Outbox {
     /// In the order of their events.
@@ -36,12 +35,9 @@ pub struct Outbox {
     references: BTreeMap<String, String>,
 }
 
-/// The delivery of one event to one endpoint.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delivery {
-    /// The event.
     pub event: Event,
-    /// How far it is.
     pub state: DeliveryState,
     /// The last attempts, oldest first.
     pub attempts: Vec<Attempt>,
@@ -59,18 +55,13 @@ pub struct Delivery {
 pub enum DeliveryState {
     /// It will be attempted.
     Pending,
-    /// The endpoint accepted it.
     Delivered,
-    /// It was given up.
     Failed,
 }
 
-/// One request to an endpoint.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Attempt {
-    /// When it began.
     pub at: Timestamp,
-    /// How long it took.
     pub duration_ms: Millis,
     /// The HTTP status; zero without a response.
     pub status: u16,
@@ -78,17 +69,14 @@ pub struct Attempt {
     pub failure: String,
 }
 
-/// What an attempt came to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AttemptResult {
-    /// A request was made.
     Made(Attempt),
     /// The event is of no use to the endpoint, as a chat is to a telephony connector.
     Skipped,
 }
 
 impl DeliveryState {
-    /// The name in the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Pending => "pending",

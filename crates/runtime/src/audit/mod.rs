@@ -35,7 +35,6 @@ use crate::tls::Identity;
 pub const AUDITED: &str = "trunkline-audited";
 /// The metadata key with which a command names its user, for requests that have no field `author`. UTF-8.
 pub const AUTHOR: &str = "trunkline-author-bin";
-/// Entries per batch.
 const BATCH: usize = 200;
 /// The longest text field of an entry, in characters. Longer ones are client input and are truncated.
 const TEXT_LEN_MAX: usize = 200;

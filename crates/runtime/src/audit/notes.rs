@@ -26,7 +26,6 @@ pub(super) struct Notes {
     /// The file offsets of the first entry after `ahead`, and of the end.
     read_to: u64,
     end: u64,
-    /// The next entries to send.
     ahead: VecDeque<AuditEntry>,
     /// The number of entries in the file after `ahead`.
     behind_count: u64,
@@ -88,7 +87,6 @@ impl Notes {
         self.last_number
     }
 
-    /// Appends an entry.
     pub(super) fn append(&mut self, entry: AuditEntry) {
         self.last_number = entry.note_number;
         let kept = self.write(&entry);

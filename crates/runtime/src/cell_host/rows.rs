@@ -72,7 +72,6 @@ impl RowStore {
         }
     }
 
-    /// Reads the committed rows.
     pub fn read<T>(&self, query: impl FnOnce(&dyn Rows) -> T) -> Result<T> {
         self.access(|| {
             let read = self.file.reading()?;
@@ -212,7 +211,6 @@ fn guarded<T, E: Into<redb::Error>>(work: impl FnOnce() -> std::result::Result<T
     }
 }
 
-/// A table with its first error.
 struct RowTable<T> {
     table: T,
     error: RefCell<Option<StoreError<RowSchema>>>,

@@ -252,7 +252,6 @@ impl<'de> Deserializer<'de> for Reader<'_> {
     }
 }
 
-/// The entries of a table.
 struct Entries<'a> {
     left: std::collections::btree_map::Iter<'a, String, Node>,
     /// The value of the key that was returned last.
@@ -282,7 +281,6 @@ impl<'de> MapAccess<'de> for Entries<'_> {
     }
 }
 
-/// The items of a list.
 struct Items<'a> {
     left: std::iter::Enumerate<std::slice::Iter<'a, Node>>,
     path: &'a str,

@@ -65,7 +65,6 @@ impl Node {
         })
     }
 
-    /// The entry of a table that has one.
     pub(super) fn only_entry(&self) -> Option<(&String, &Node)> {
         match &self.value {
             Value::Table(table) if table.len() == 1 => table.iter().next(),

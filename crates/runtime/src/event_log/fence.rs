@@ -6,7 +6,6 @@ use trunkline_model::vocabulary::Epoch;
 
 use super::Record;
 
-/// The progress of one lane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LaneState {
     /// The newest epoch that was opened by a fence record.
@@ -49,7 +48,6 @@ impl FenceState {
         Self::default()
     }
 
-    /// The state that was saved: one entry a lane.
     pub fn from_lanes(lanes: impl IntoIterator<Item = (String, LaneState)>) -> Self {
         Self { lanes: lanes.into_iter().collect() }
     }

@@ -39,12 +39,10 @@ use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 
 use self::archive::Snapshots;
 
-/// A record to append.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
     /// The resource whose lease fences the writer.
     pub lane: String,
-    /// The epoch of that lease.
     pub epoch: Epoch,
     /// 0 for the fence record that begins the epoch, then 1, 2, … within lane and epoch.
     pub sequence: u64,
@@ -62,21 +60,16 @@ impl Record {
     }
 }
 
-/// A record with its position.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stored {
-    /// Its position in its partition.
     pub position: Position,
-    /// What was appended.
     pub record: Record,
 }
 
-/// Where a reader begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReadFrom {
     /// At the oldest record kept.
     Start,
-    /// After this record.
     After(Position),
 }
 
@@ -102,7 +95,6 @@ impl Pace {
     }
 }
 
-/// The log of a cluster.
 #[async_trait]
 pub trait EventLog: Send + Sync + 'static {
     /// Appends a record to a partition. Records of one caller keep their order; the ticket resolves when the record is durable.
@@ -146,7 +138,6 @@ pub trait EventLog: Send + Sync + 'static {
         Ok(())
     }
 
-    /// How many cells each log has.
     fn cell_count(&self) -> u32;
 
     /// Where snapshots of folded states are kept; `None` for a log without an archive.
@@ -155,7 +146,6 @@ pub trait EventLog: Send + Sync + 'static {
     }
 }
 
-/// A cursor in one partition.
 #[async_trait]
 pub trait RecordStream: Send {
     /// The next durable record, in order; waits for it at the end. Cancel-safe.
@@ -182,21 +172,14 @@ pub async fn whole(log: &SharedLog, name: LogName, cell: Cell) -> Result<(), Log
     }
 }
 
-/// An error of the event log.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LogError {
     /// The partition does not exist.
     #[error("log {log} has no partition {cell}")]
-    UnknownPartition {
-        /// The log.
-        log: LogName,
-        /// The partition asked for.
-        cell: Cell,
-    },
+    UnknownPartition { log: LogName, cell: Cell },
     /// The record exceeds the log's size limit.
     #[error("record of {size} bytes is larger than the {size_max} that log {log} takes")]
     TooLarge {
-        /// The log.
         log: LogName,
         /// The size of the record, in bytes.
         size: usize,
@@ -205,54 +188,21 @@ pub enum LogError {
     },
     /// The partition's buffer is full; nothing was accepted. Retry later.
     #[error("log {log}/{cell} is overloaded: {pending_count} records wait to be durable")]
-    Overloaded {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// Records waiting.
-        pending_count: usize,
-    },
+    Overloaded { log: LogName, cell: Cell, pending_count: usize },
     /// The disk is full. Acknowledged records are safe; appends are refused until there is room.
     #[error("the disk under log {log}/{cell} is full")]
-    DiskFull {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-    },
+    DiskFull { log: LogName, cell: Cell },
     /// Stored data is corrupt. The partition refuses appends until an operator intervenes.
     #[error("log {log}/{cell} is damaged in {file} at byte {offset}: {reason}; quarantined")]
-    Quarantined {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// The damaged file.
-        file: String,
-        /// The offset in the file.
-        offset: u64,
-        /// The mismatch.
-        reason: String,
-    },
+    Quarantined { log: LogName, cell: Cell, file: String, offset: u64, reason: String },
     /// An earlier append of the lane failed; until a fence record begins a new epoch, anything else would leave a gap.
     #[error("log {log}/{cell}: an append of lane {lane} failed; it must begin a new epoch")]
-    Interrupted {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// The lane.
-        lane: String,
-    },
+    Interrupted { log: LogName, cell: Cell, lane: String },
     /// A reader resumes after a record that this log does not have: it is another log, or one that lost its end.
     #[error("log {log}/{cell} has no record at {position}; it ends {}", end.map_or("empty".to_owned(), |p| format!("at {p}")))]
     NoSuchPosition {
-        /// The log.
         log: LogName,
-        /// The partition.
         cell: Cell,
-        /// Asked for.
         position: Position,
         /// The last durable record.
         end: Option<Position>,
@@ -261,64 +211,31 @@ pub enum LogError {
     #[error(
         "log {log}/{cell} begins at position {first}: older records were deleted, and `log.archive` names no place that has them; `trunkline topics check` shows which logs lack records"
     )]
-    Cut {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// The first record kept.
-        first: Position,
-    },
+    Cut { log: LogName, cell: Cell, first: Position },
     /// A piece is missing from the archive, or cannot be read or written.
     #[error("the archive of log {log}/{cell}, {piece}: {reason}")]
     Archive {
-        /// The log.
         log: LogName,
-        /// The partition.
         cell: Cell,
         /// The file or object, or the folder of the partition.
         piece: String,
-        /// What is wrong.
         reason: String,
     },
     /// Records that a reader still needed are no longer kept.
     #[error(
         "log {log}/{cell} no longer has what follows position {after}; `trunkline topics check` shows which logs lack records"
     )]
-    Gone {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// The reader's position.
-        after: Position,
-    },
+    Gone { log: LogName, cell: Cell, after: Position },
     /// A record of the current epoch is missing: the sequence of its lane has a hole.
     #[error(
         "log {log}/{cell} has a gap in lane {lane}: expected sequence {expected}, found {found} at {position}"
     )]
-    Gap {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// The lane.
-        lane: String,
-        /// The expected sequence.
-        expected: u64,
-        /// The sequence found.
-        found: u64,
-        /// Where.
-        position: Position,
-    },
+    Gap { log: LogName, cell: Cell, lane: String, expected: u64, found: u64, position: Position },
     /// The writer's epoch is no longer the newest of its lane; nothing it appends counts.
     #[error("log {log}/{cell}: epoch {epoch} of lane {lane} was superseded by {current}")]
     Fenced {
-        /// The log.
         log: LogName,
-        /// The partition.
         cell: Cell,
-        /// The lane.
         lane: String,
         /// The writer's.
         epoch: Epoch,
@@ -327,36 +244,12 @@ pub enum LogError {
     },
     /// A record could not be understood: a schema newer than this program, or not ours.
     #[error("log {log}/{cell} holds a record at {position} that cannot be read: {reason}")]
-    Undecodable {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// Where.
-        position: Position,
-        /// Why.
-        reason: String,
-    },
-    /// The log is closing or closed.
+    Undecodable { log: LogName, cell: Cell, position: Position, reason: String },
     #[error("log {log}/{cell} is closed")]
-    Closed {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-    },
+    Closed { log: LogName, cell: Cell },
     /// An I/O operation failed.
     #[error("could not {action} of log {log}/{cell}: {reason}")]
-    Io {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// The operation that failed.
-        action: &'static str,
-        /// The underlying error.
-        reason: String,
-    },
+    Io { log: LogName, cell: Cell, action: &'static str, reason: String },
 }
 
 impl LogError {

@@ -103,7 +103,6 @@ struct RetryingStream {
     of: RetryingLog,
     log: LogName,
     cell: Cell,
-    /// Where a new stream goes on.
     from: ReadFrom,
     pace: Pace,
     stream: Box<dyn RecordStream>,

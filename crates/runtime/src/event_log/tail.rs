@@ -17,15 +17,11 @@ const TIMES: u64 = 8;
 /// A lane that a writer has just fenced.
 #[derive(Debug, Clone, Copy)]
 pub struct Fenced<'a> {
-    /// The log.
     pub log: LogName,
-    /// The partition.
     pub cell: Cell,
-    /// The lane.
     pub lane: &'a str,
     /// The epoch that the fence record began.
     pub epoch: Epoch,
-    /// Its position.
     pub at: Position,
 }
 

@@ -31,7 +31,6 @@ type Observer = Box<dyn FnOnce(&Result<Position, LogError>) + Send + Sync>;
 pub struct Completion(oneshot::Sender<Result<Position, LogError>>);
 
 impl AppendTicket {
-    /// A ticket and what resolves it.
     pub fn new(log: LogName, cell: Cell) -> (Completion, Self) {
         let (sender, outcome) = oneshot::channel();
         (Completion(sender), Self { log, cell, outcome, poison: None, observer: None })

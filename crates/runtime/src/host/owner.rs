@@ -95,7 +95,6 @@ pub enum IdleReason {
     NotReady(String),
     /// The process is ready, but another node owns the resource.
     OwnedElsewhere {
-        /// What is owned.
         resource: String,
         /// The current owner, if agent-state named one.
         owner: Option<NodeId>,
@@ -213,7 +212,6 @@ struct Holder<'a, I> {
     idle: &'a I,
 }
 
-/// How a period as standby ended.
 #[allow(clippy::large_enum_variant, reason = "passed on once")]
 enum StandbyResult<S: Standby> {
     Granted(Lease, S),
@@ -222,7 +220,6 @@ enum StandbyResult<S: Standby> {
     ShuttingDown,
 }
 
-/// Why a tenure ended.
 enum TenureEnd {
     ShuttingDown,
     LeaseLost,

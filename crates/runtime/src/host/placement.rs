@@ -28,7 +28,6 @@ use crate::telemetry::{Gauge, names};
 pub(crate) const MEMBERS: &str = "members/";
 /// The interval between two readings of the leases. It adds to the time of a take-over.
 const READ_EVERY: Duration = Duration::from_millis(250);
-/// The timeout of one reading.
 const READ_TIME_MAX: Duration = Duration::from_millis(750);
 /// The least time for which a free cell is left to its assignee.
 const GRACE_MIN: Millis = Millis::from_secs(2);

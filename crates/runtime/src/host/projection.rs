@@ -43,7 +43,6 @@ impl<P> Shared<P> {
     }
 }
 
-/// The fold of the directory log.
 #[derive(Default)]
 pub struct DirectoryFold(pub Directory);
 
@@ -59,15 +58,10 @@ impl Projection for DirectoryFold {
 
 /// The inputs of a projection: its log, source partitions and state.
 pub struct ProjectionHost<P> {
-    /// The log to read.
     pub log: SharedLog,
-    /// Which partitions.
     pub sources: Vec<(LogName, Cell)>,
-    /// The state that queries read.
     pub state: Shared<P>,
-    /// Its readiness.
     pub component: Component,
-    /// When it ends.
     pub shutdown: Shutdown,
 }
 

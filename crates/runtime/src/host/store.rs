@@ -42,9 +42,7 @@ const COPY_LEASE_TTL: Millis = Millis::from_secs(10);
 
 /// The part of hosting that depends on what a service stores.
 pub trait StoreService: Send + Sync + 'static {
-    /// The schema of its store.
     type Schema: Schema;
-    /// Why a rebuild failed.
     type RebuildError: Error + Send;
     /// What the service does while its store cannot be written, for the log: `billing waits`.
     const WHILE_UNWRITABLE: &'static str;
@@ -92,7 +90,6 @@ pub trait StoreService: Send + Sync + 'static {
 
 /// Where a store is, and how often it is written and copied.
 pub struct StoreSpec {
-    /// The store's file.
     pub path: PathBuf,
     /// Names the copies in the archive; the host appends `.v<version>`.
     pub copy_name: String,
@@ -106,7 +103,6 @@ pub struct StoreSpec {
     pub rebuild_health: Component,
 }
 
-/// Hosts the store of one service.
 pub struct StoreHost {
     platform: Platform,
     shutdown: Shutdown,
@@ -168,7 +164,6 @@ impl StoreHost {
     }
 }
 
-/// An open store.
 pub(crate) struct HostedStore<T> {
     service: Arc<T>,
     spec: StoreSpec,

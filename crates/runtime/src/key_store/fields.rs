@@ -32,7 +32,6 @@ fn first_u64(bytes: &[u8]) -> u64 {
     bytes.iter().take(8).fold(0, |sum, byte| sum << 8 | u64::from(*byte))
 }
 
-/// A sealed value, decoded.
 struct SealedValue {
     company: String,
     tree: TreeName,

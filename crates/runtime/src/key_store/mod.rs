@@ -63,7 +63,6 @@ pub enum KeyStoreError {
     /// The cluster has none.
     #[error("no key store is configured: set key_store.place and key_store.master_key_file")]
     NotConfigured,
-    /// A request failed.
     #[error("the key store is unavailable: {0}")]
     Unavailable(String),
     /// The file of master keys cannot be used.

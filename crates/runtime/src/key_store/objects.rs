@@ -25,12 +25,10 @@ use crate::event_log::archive::{ArchiveStore, PlaceError};
 pub(super) const COMPANIES: &str = "companies";
 pub(super) const ERASURES: &str = "erasures";
 const CHANGED: &str = "changed";
-/// The deadline of one request.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
 /// How often a change of a tree is tried while other processes change it.
 const CONFLICT_COUNT_MAX: usize = 20;
 
-/// What a tree's keys are for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum TreeUse {
     /// The digests that recognise repeat callers. The company's oldest such tree is used.
@@ -39,7 +37,6 @@ pub(super) enum TreeUse {
     Contacts,
 }
 
-/// Names a tree within its company.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct TreeName {
     pub usage: TreeUse,

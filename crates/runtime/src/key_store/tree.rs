@@ -26,7 +26,6 @@ fn child(parent: &[u8; KEY_LEN], index: u64) -> [u8; KEY_LEN] {
 }
 
 impl KeyTree {
-    /// A tree with a random root.
     pub fn generate(depth: u8) -> Self {
         Self { depth, nodes: BTreeMap::from([((0, 0), random())]) }
     }

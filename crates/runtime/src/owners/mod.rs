@@ -59,7 +59,6 @@ pub fn not_owned() -> Status {
     status_of(RejectionKind::Unavailable, NOT_OWNED, "this process does not own the cell now")
 }
 
-/// Restricts a request to one cell.
 pub fn select_cell<T>(request: &mut Request<T>, cell: Cell) {
     request.metadata_mut().insert(CELL_KEY, MetadataValue::from(cell.0));
 }
@@ -76,7 +75,6 @@ pub async fn ever_owned(log: &SharedLog, name: LogName, cell: Cell) -> Result<bo
     }
 }
 
-/// The cell that a request is restricted to.
 pub fn selected_cell<T>(request: &Request<T>) -> Option<Cell> {
     number(request.metadata(), CELL_KEY).map(Cell)
 }

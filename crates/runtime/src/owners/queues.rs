@@ -24,7 +24,6 @@ const QUEUE_COUNT_MAX: usize = 1_000;
 /// Asks routing about the queues of all cells.
 #[derive(Clone)]
 pub struct QueueClient {
-    /// The processes of routing.
     pub owners: Owners,
     /// Sent with every request: the client's key, and the trace context.
     pub metadata: MetadataMap,

@@ -31,7 +31,6 @@ pub trait Fold: Saved + Send + 'static {
     /// The partitions that it is folded from, in the order in which a snapshot reads them. The order must not matter to the fold.
     fn sources(log: &SharedLog, cell: Cell) -> Vec<(LogName, Cell)>;
 
-    /// Applies a record.
     fn take(&mut self, input: Input);
 
     /// How far a partition may be read; `None` to its end. For a log of which the state only knows how far an owner has come.
@@ -43,7 +42,6 @@ pub trait Fold: Saved + Send + 'static {
 /// How far a partition is read for a snapshot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReadLimit {
-    /// To its end.
     End,
     /// Up to and including this record.
     Record(Position),

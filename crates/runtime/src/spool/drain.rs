@@ -177,7 +177,6 @@ async fn read(reel: &SpoolSegment) -> Result<Vec<Record>, LogError> {
 
 /// How far the log has come with one epoch of a lane.
 struct LaneProgress {
-    /// The newest epoch of the lane.
     current: Option<Epoch>,
     /// The last sequence that counts of the epoch asked for; `None` when it was never begun.
     counted: Option<u64>,

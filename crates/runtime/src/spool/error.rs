@@ -17,45 +17,22 @@ pub enum SpoolError {
     Log(#[from] LogError),
     /// The spool has reached its size limit.
     #[error("the spool is full: {bytes} of {bytes_max} bytes wait for log {log}/{cell}")]
-    Full {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// The bytes in the spool.
-        bytes: u64,
-        /// The limit of the spool, in bytes.
-        bytes_max: u64,
-    },
+    Full { log: LogName, cell: Cell, bytes: u64, bytes_max: u64 },
     /// A disk operation failed, or the data read back is corrupt.
     #[error("could not {action} the spool in {}", dir.display())]
     Disk {
-        /// The operation that failed.
         action: &'static str,
         /// The spool segment's directory.
         dir: PathBuf,
-        /// The underlying error.
         #[source]
         source: Arc<dyn Error + Send + Sync>,
     },
     /// The spool does not continue the log. An operator must intervene: draining it would stop every reader, or have no effect.
     #[error("the spool in {} cannot be drained: {reason}", dir.display())]
-    Unfit {
-        /// Where.
-        dir: PathBuf,
-        /// The mismatch.
-        reason: String,
-    },
+    Unfit { dir: PathBuf, reason: String },
     /// The writer ended before the record was acknowledged; it may or may not be durable.
     #[error("the writer of lane {lane} in log {log}/{cell} has ended")]
-    Ended {
-        /// The log.
-        log: LogName,
-        /// The partition.
-        cell: Cell,
-        /// The lane.
-        lane: String,
-    },
+    Ended { log: LogName, cell: Cell, lane: String },
 }
 
 impl SpoolError {

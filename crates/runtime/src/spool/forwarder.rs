@@ -51,9 +51,7 @@ struct Unsettled {
 /// The destination of new records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Mode {
-    /// To the log.
     Direct,
-    /// To the spool.
     Spooling,
 }
 

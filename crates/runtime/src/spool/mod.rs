@@ -47,7 +47,6 @@ use crate::telemetry::{Counter, Gauge, Telemetry, names};
 /// A spool counts as short of room from this percentage of its limit.
 const SHORT_OF_ROOM_PERCENT: u64 = 80;
 
-/// How facts are spooled.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpoolOptions {
     /// Where the spool is; made when it is needed.
@@ -98,7 +97,6 @@ pub struct SpoolState {
     pub record_count: u64,
     /// Their size by [`Record::size`].
     pub bytes: u64,
-    /// The limit of the spool, in bytes.
     pub bytes_max: u64,
     /// Why each partition is spooled.
     reasons: BTreeMap<(LogName, Cell), String>,
@@ -129,7 +127,6 @@ impl Spool {
         }))
     }
 
-    /// The present backlog.
     pub fn state(&self) -> SpoolState {
         self.0.state.borrow().clone()
     }

@@ -79,7 +79,6 @@ pub(super) struct SpoolUsage {
 }
 
 impl SpoolUsage {
-    /// Nothing yet.
     pub fn nothing(spool: Spool) -> Self {
         Self { spool, record_count: 0, bytes: 0 }
     }

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 use super::segment::SpoolSegment;
 use crate::event_log::{LogError, Record, RecordStream};
 
-/// A cursor in one segment.
 struct Cursor {
     /// The segment's directory.
     reel: PathBuf,

@@ -19,7 +19,6 @@ const RETIRED: &str = "retired";
 /// A segment belongs to one partition, which its name and folder identify, so it needs no files for the others.
 const CELL: Cell = Cell(0);
 
-/// Where the segments of one partition are.
 pub(super) fn folder(options: &SpoolOptions, lane: &Lane) -> PathBuf {
     options.dir.join(lane.log.as_str()).join(lane.cell.to_string())
 }
@@ -51,7 +50,6 @@ pub(super) fn found(folder: &Path) -> Result<Vec<PathBuf>, SpoolError> {
     Ok(dirs)
 }
 
-/// An open segment.
 pub(super) struct SpoolSegment {
     pub dir: PathBuf,
     log: EmbeddedLog,
@@ -94,7 +92,6 @@ impl SpoolSegment {
         Ok(Self { dir: dir.to_owned(), log, log_name: lane.log, first: None, last: 0, bytes: 0 })
     }
 
-    /// Appends a record.
     pub fn append(&mut self, record: Record) -> Result<AppendTicket, LogError> {
         let (sequence, size) = (record.sequence, record.size() as u64);
         let ticket = self.log.append(self.log_name, CELL, record)?;
@@ -102,7 +99,6 @@ impl SpoolSegment {
         Ok(ticket)
     }
 
-    /// Accounts for a record in this segment.
     pub fn count(&mut self, sequence: u64, size: u64) {
         self.first.get_or_insert(sequence);
         (self.last, self.bytes) = (sequence, self.bytes + size);

@@ -17,7 +17,6 @@ const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(20), Duration::
 /// How long to wait before retrying a log whose buffer is full, unless it acknowledges a record first.
 const LATER_PAUSE: Duration = Duration::from_millis(5);
 
-/// The state of a lane's sender.
 enum SenderState {
     /// It takes the record after the last one sent.
     Open,
@@ -45,11 +44,9 @@ pub(super) struct Report {
     pub outcome: Result<Position, LogError>,
 }
 
-/// The result of trying to send a record.
 pub(super) enum SendResult {
     /// The record is in flight.
     Taken,
-    /// Not now.
     Later,
     /// The record exceeds the log's size limit.
     TooLarge(LogError),

@@ -25,7 +25,6 @@ pub(super) enum Event {
 pub(super) enum Written {
     /// It is under way to the disk.
     Taken,
-    /// Not now.
     Later,
 }
 
@@ -33,7 +32,6 @@ pub(super) enum Written {
 pub(super) struct Store {
     options: SpoolOptions,
     lane: Lane,
-    /// The number of the next segment.
     number: u32,
     reels: VecDeque<SpoolSegment>,
     making: Option<JoinHandle<Result<SpoolSegment, SpoolError>>>,
@@ -83,7 +81,6 @@ impl Store {
         self.reels.iter().find(|reel| reel.first.is_some_and(|_| sequence <= reel.last))
     }
 
-    /// Where its segments are.
     pub fn folder(&self) -> PathBuf {
         segment::folder(&self.options, &self.lane)
     }

@@ -122,12 +122,10 @@ impl<F: WireFact> SpooledWriter<F> {
         self.wishes.closed().await;
     }
 
-    /// The lane written.
     pub fn lane(&self) -> &str {
         &self.lane.name
     }
 
-    /// The epoch written under.
     pub fn epoch(&self) -> Epoch {
         self.lane.epoch
     }

@@ -26,7 +26,6 @@ use crate::event_log::archive::{PlaceError, Snapshots};
 /// The size of a part before compression, in bytes.
 const PART_BYTES: u64 = 4 << 20;
 
-/// The manifest of one copy.
 #[derive(Default)]
 struct Manifest {
     cluster: String,
@@ -40,15 +39,11 @@ saved_records!(Manifest { cluster, number, byte_count, digests });
 /// The size and part counts of a stored file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct UploadedCopy {
-    /// Its size.
     pub byte_count: u64,
-    /// The parts that it has.
     pub part_count: usize,
-    /// The parts that were written.
     pub written_count: usize,
 }
 
-/// Uploads copies of one file.
 pub(crate) struct FileCopies {
     snapshots: Snapshots,
     name: String,
@@ -157,7 +152,6 @@ fn read_part(path: &Path, part: u64, known: Option<&str>) -> std::io::Result<(St
     Ok((digest, Some(packed.finish()?.into())))
 }
 
-/// One copy, as the source of a file.
 struct Copy {
     snapshots: Snapshots,
     name: String,

@@ -11,25 +11,18 @@ use super::Schema;
 /// Why a store cannot be used. The schema names the store in the message.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError<S: Schema> {
-    /// A database operation failed.
     #[error("could not {action} the {}", S::NAME)]
     Database {
-        /// The operation that failed.
         action: &'static str,
-        /// The database's error.
         #[source]
         source: Box<redb::Error>,
     },
-    /// A row cannot be read.
     #[error("could not read {what} in the {}", S::NAME)]
     Row {
-        /// Which row.
         what: String,
-        /// Why.
         #[source]
         source: RowError,
     },
-    /// Another version of this program wrote it.
     #[error("the {} is of another version", S::NAME)]
     Version(PhantomData<S>),
     /// It failed before and could not be opened since.
@@ -44,9 +37,7 @@ pub enum StoreError<S: Schema> {
     /// A file could not be made, moved or copied.
     #[error("could not prepare {}", path.display())]
     File {
-        /// Which file.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },
@@ -80,10 +71,8 @@ impl<S: Schema> StoreError<S> {
 /// Why a row cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum RowError {
-    /// Another version of this program wrote it.
     #[error("row of version {found}, this program reads {current}")]
     Version {
-        /// The row's version.
         found: u8,
         /// The version that this program writes.
         current: u8,
@@ -91,16 +80,13 @@ pub enum RowError {
     /// Too short, or its checksum is wrong.
     #[error("row is damaged")]
     Damaged,
-    /// Not the expected fact.
     #[error("row is no such fact")]
     Fact(#[from] DecodeError),
-    /// Not the expected state.
     #[error("row is no such state")]
     State,
     /// Not the expected protobuf message.
     #[error("row is no such message")]
     Message(#[from] prost::DecodeError),
-    /// It has an invalid id.
     #[error("row holds a bad id")]
     Id(#[from] IdError),
     /// It has another invalid field.

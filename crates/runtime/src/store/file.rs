@@ -24,7 +24,6 @@ const CACHE_BYTES: usize = 6 << 20;
 pub struct RebuildSignal(Arc<Notify>);
 
 impl RebuildSignal {
-    /// Asks for a rebuild.
     pub fn request(&self) {
         self.0.notify_one();
     }
@@ -120,7 +119,6 @@ impl<S: Schema> StoreFile<S> {
         open(path)
     }
 
-    /// Where the file is.
     pub fn path(&self) -> &Path {
         &self.shared.path
     }

@@ -24,10 +24,8 @@ const PAUSE: Duration = Duration::from_secs(1);
 
 /// Where the parts of a file come from. All have the same size but the last.
 pub(crate) trait Source: Send + 'static {
-    /// The size of the file.
     fn byte_count(&self) -> u64;
 
-    /// The size of a part.
     fn part_bytes(&self) -> u64;
 
     /// Downloads a part. Blocks. `None` when it is damaged or permanently missing.
@@ -54,7 +52,6 @@ struct Parts {
     wanted: VecDeque<u64>,
 }
 
-/// The unfinished downloads of this process.
 static DOWNLOADS: Mutex<Vec<Arc<LazyDownload>>> = Mutex::new(Vec::new());
 
 fn marker(path: &Path) -> PathBuf {
@@ -244,7 +241,6 @@ impl LazyDownload {
         }
     }
 
-    /// The file for a database.
     pub(super) fn backend(self: &Arc<Self>) -> Result<impl StorageBackend + use<>, redb::StorageError> {
         let file = File::options().read(true).write(true).open(&self.path)?;
         Ok(Backend { file: FileBackend::new(file), download: Arc::clone(self) })

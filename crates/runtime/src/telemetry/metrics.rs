@@ -52,7 +52,6 @@ struct Buckets {
 }
 
 impl Counter {
-    /// One more.
     pub fn inc(&self) {
         self.add(1);
     }
@@ -62,14 +61,12 @@ impl Counter {
         self.0.fetch_add(count, Ordering::Relaxed);
     }
 
-    /// The count so far.
     pub fn value(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
 }
 
 impl Gauge {
-    /// Sets the value.
     pub fn set(&self, value: i64) {
         self.0.store(value, Ordering::Relaxed);
     }
@@ -79,7 +76,6 @@ impl Gauge {
         self.0.fetch_add(by, Ordering::Relaxed);
     }
 
-    /// The value.
     pub fn value(&self) -> i64 {
         self.0.load(Ordering::Relaxed)
     }
@@ -91,7 +87,6 @@ impl Histogram {
         Self(Arc::new(Buckets { counts, sum_us: AtomicU64::new(0) }))
     }
 
-    /// Records a duration.
     pub fn observe(&self, duration: std::time::Duration) {
         let seconds = duration.as_secs_f64();
         let bucket = SECONDS.iter().position(|bound| seconds <= *bound).unwrap_or(SECONDS.len());
@@ -112,7 +107,6 @@ impl Histogram {
 }
 
 impl Registry {
-    /// A registry without series.
     pub fn new() -> Self {
         Self::default()
     }

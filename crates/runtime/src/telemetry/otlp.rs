@@ -74,7 +74,6 @@ impl Collector {
         Ok(Some(Self { endpoint, time_max, tls }))
     }
 
-    /// Creates an exporter for this collector.
     pub(super) fn exporter(&self) -> Result<SpanExporter, TelemetryError> {
         let mut builder = SpanExporter::builder().with_tonic().with_endpoint(self.endpoint.clone());
         if let Some(time_max) = self.time_max {

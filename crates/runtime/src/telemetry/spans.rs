@@ -70,7 +70,6 @@ impl Span {
         }
     }
 
-    /// Sets an attribute that is a number.
     pub fn set_number(&self, key: &'static str, value: i64) {
         if let Some(mut span) = self.lock() {
             span.set_attribute(KeyValue::new(key, value));

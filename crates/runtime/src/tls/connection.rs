@@ -26,7 +26,6 @@ const PAUSE: Duration = Duration::from_millis(50);
 
 /// A TCP connection, with or without TLS.
 pub enum TlsConnection {
-    /// Plaintext.
     Open(TcpStream),
     /// TLS. On the server side it has the services that the client's certificate names.
     Secured(Box<TlsStream<TcpStream>>, Arc<[Identity]>),
@@ -35,9 +34,7 @@ pub enum TlsConnection {
 /// Connection metadata, attached as an extension to each request on that connection.
 #[derive(Debug, Clone)]
 pub struct ConnectionInfo {
-    /// Its addresses.
     pub tcp: TcpConnectInfo,
-    /// Whether it is encrypted.
     pub secured: bool,
     /// The services that the client's certificate names.
     pub client: Arc<[Identity]>,

@@ -1,6 +1,5 @@
 //! Walks the DER of an X.509 certificate, for the few fields that rustls does not expose.
 
-/// The tag of a SEQUENCE.
 pub const SEQUENCE: u8 = 0x30;
 
 /// The fields of a certificate's TBSCertificate (RFC 5280 §4.1).

@@ -17,12 +17,10 @@ const VALIDITY: usize = 2;
 /// The tag of a time with a year of two digits.
 const UTC_TIME: u8 = 0x17;
 
-/// A PEM file with certificates.
 #[derive(Debug, Clone)]
 pub struct CertificateFile {
     /// The label of its series, such as `sip`.
     pub name: &'static str,
-    /// Where it is.
     pub path: PathBuf,
     /// Whether it lists trusted authorities. During a rotation it has the old and the new one, so the last expiry counts.
     /// Otherwise it is a chain, which fails with its first expiry.

@@ -13,37 +13,23 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
 
 /// The files are checked when a connection is made, and no more often than this.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// The protocol of gRPC.
 const PROTOCOL: &[u8] = b"h2";
 
 /// Why the certificates cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum FilesError {
-    /// A file cannot be read.
     #[error("could not read {}", path.display())]
     Read {
-        /// Which.
         path: PathBuf,
-        /// Why.
         #[source]
         source: std::io::Error,
     },
     /// A file has the wrong content.
     #[error("{} holds no {expected}", path.display())]
-    Pem {
-        /// Which.
-        path: PathBuf,
-        /// What it should hold.
-        expected: &'static str,
-    },
+    Pem { path: PathBuf, expected: &'static str },
     /// The key is not that of the certificate, or an authority is unusable.
     #[error("could not use the certificates in {}: {reason}", dir.display())]
-    Unfit {
-        /// Where they are.
-        dir: PathBuf,
-        /// Why.
-        reason: String,
-    },
+    Unfit { dir: PathBuf, reason: String },
 }
 
 /// The current TLS configurations for clients and servers.

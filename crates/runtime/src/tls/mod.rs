@@ -74,7 +74,6 @@ impl TlsConfig {
 
 /// A service, as its certificate names it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs, reason = "the services, as docs/develop/architecture.md has them")]
 pub enum Identity {
     AgentState,
     Billing,

@@ -274,7 +274,6 @@ struct Folding {
     folded: u64,
 }
 
-/// When a step fails instead.
 const FAILS: u64 = 13;
 
 impl Standby for Folding {

@@ -47,7 +47,6 @@ impl Notes {
         self.next += count;
     }
 
-    /// Appends until the condition holds.
     async fn append_until(&mut self, what: &str, holds: impl Fn(&Spool) -> bool) {
         let began = std::time::Instant::now();
         while !holds(&self.spool) {

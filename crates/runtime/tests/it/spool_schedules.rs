@@ -15,7 +15,6 @@ use tokio::task::JoinHandle;
 use trunkline_runtime::spool::{Spool, SpoolError, SpoolOptions};
 use trunkline_runtime::telemetry::Telemetry;
 
-/// One step of a schedule.
 #[derive(Debug, Clone)]
 enum Step {
     /// Appends this many notes without waiting.

@@ -24,7 +24,6 @@ use trunkline_runtime::telemetry::{Telemetry, TelemetryConfig, Traceparent, extr
 
 use crate::support::certificate;
 
-/// A span as it arrived.
 #[derive(Debug, Clone)]
 struct Arrived {
     service: String,

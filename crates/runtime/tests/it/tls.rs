@@ -19,7 +19,6 @@ fn tls(files: &Path, mode: Mode) -> Tls {
     Tls::open(&TlsConfig { files: files.to_owned(), mode, ..TlsConfig::default() }).unwrap()
 }
 
-/// A service's certificate.
 fn service(authority: &Path, name: &str) -> Tls {
     certificate(authority, name, &[&format!("{name}.trunkline.internal")]);
     tls(&authority.join(name), Mode::Require)

@@ -27,9 +27,7 @@ pub struct Binding {
     pub contact: String,
     /// The values of Path in the REGISTER: the Route of calls to the phone (RFC 3327 §5.4).
     pub path: Vec<String>,
-    /// The node that received the REGISTER.
     pub home: NodeId,
-    /// The phone's agent.
     pub agent_id: AgentId,
     /// A digest of `+sip.instance`, the same for all flows of one phone. Empty when the phone sends none.
     pub instance: String,
@@ -46,7 +44,6 @@ pub struct Binding {
 pub struct Flow {
     /// The phone's end.
     pub address: SocketAddr,
-    /// The transport.
     pub transport: Transport,
     /// The home node's signature.
     pub token: String,
@@ -90,7 +87,6 @@ impl Binding {
         })
     }
 
-    /// The URI to store.
     pub fn to_uri(&self) -> String {
         let mut uri = self.contact.clone();
         // During an upgrade, a node of an older release finds the flow by this parameter.

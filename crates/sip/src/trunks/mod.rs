@@ -62,7 +62,6 @@ impl Trunks {
         self.unreachable.insert(trunk_id.clone(), why.clone()) != Some(why)
     }
 
-    /// Where a trunk was found.
     pub fn peer(&self, trunk_id: &TrunkId) -> Option<&Peer> {
         self.peers.get(trunk_id)?.first()
     }

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{behind, named, none, statements};
 
-/// Source files in one folder.
 const FILE_COUNT_MAX: usize = 20;
 
 /// Media's folders. Each imports only folders before it. The overview in its `lib.rs` has the same order.
@@ -99,7 +98,6 @@ fn imports(files: &[(String, String)]) -> Imports {
     imports
 }
 
-/// The imports that lie on a cycle.
 fn cycles(files: &[(String, String)]) -> Vec<String> {
     let (imports, mut findings) = (imports(files), Vec::new());
     for (folder, imported) in &imports {

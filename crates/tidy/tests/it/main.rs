@@ -16,7 +16,6 @@ use std::path::{Path, PathBuf};
 /// A file longer than this has a noun in it that wants to get out (about 500 is comfortable).
 const LINE_COUNT_MAX: usize = 600;
 
-/// What the core may depend on.
 const CORE_DEPENDENCIES: &[&str] = &["jiff", "phonelib", "sha2", "thiserror"];
 
 /// Crates of the workspace that each crate may name, tests included.

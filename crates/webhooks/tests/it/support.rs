@@ -153,7 +153,6 @@ pub struct World {
     time: ManualClock,
 }
 
-/// A process that owns the cell.
 pub struct Process {
     pub api: Webhooks,
     task: JoinHandle<()>,

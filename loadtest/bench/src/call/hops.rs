@@ -40,16 +40,13 @@ impl OfferTimeline {
     }
 }
 
-/// The outcomes of the calls of a case.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Calls {
-    /// Contacts that arrived.
     pub arrived_count: usize,
     /// Of them, those that an agent spoke with.
     pub answered_count: usize,
     /// Of them, those that were offered more than once.
     pub offered_again_count: usize,
-    /// The timelines of first offers, by contact.
     pub ways: Vec<OfferTimeline>,
     /// From the phone's answer to its ACK, in µs: agent-state accepts, caller and agent hear each other.
     pub bridgings: Vec<i64>,

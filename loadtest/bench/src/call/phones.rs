@@ -41,15 +41,12 @@ pub(super) struct RingRecord {
     pub contact_id: String,
     /// `ofr_…`, likewise.
     pub offer_id: String,
-    /// When the INVITE arrived.
     pub invited_at: i64,
-    /// When it was answered.
     pub answered_at: i64,
     /// When the answer was acknowledged: agent-state has accepted, caller and agent hear each other.
     pub acked_at: i64,
 }
 
-/// The state of a call.
 enum Step {
     Ringing,
     Answered,
@@ -213,12 +210,10 @@ impl Phones {
         }
     }
 
-    /// What is to be sent, and where.
     pub fn poll(&mut self) -> Option<(SocketAddr, String)> {
         self.out.pop_front()
     }
 
-    /// The earliest timeout.
     pub fn next_timeout(&self) -> Option<i64> {
         self.due.first().map(|(at, _)| *at)
     }
@@ -296,7 +291,6 @@ fn answer(
     Ok(phones.rung)
 }
 
-/// The Unix time, in µs.
 fn unix_us() -> i64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     i64::try_from(since.as_micros()).unwrap_or(i64::MAX)

@@ -26,7 +26,6 @@ const RECORD_WITHIN: Duration = Duration::from_secs(10);
 /// A fact and its times: Unix times in ms, the resolution of both facts and the broker.
 #[derive(Debug, Clone)]
 pub(super) struct TimedFact<F> {
-    /// What it says.
     pub fact: F,
     /// When its writer decided it.
     pub decided_at: i64,
@@ -37,11 +36,8 @@ pub(super) struct TimedFact<F> {
 /// The logs that a call passes through.
 #[derive(Debug, Default)]
 pub(super) struct Records {
-    /// Of media.
     pub contacts: Vec<TimedFact<ContactFact>>,
-    /// Of routing.
     pub routing: Vec<TimedFact<RoutingFact>>,
-    /// Of agent-state.
     pub agents: Vec<TimedFact<AgentFact>>,
 }
 

@@ -26,7 +26,6 @@ pub(super) struct ResultLine<'a> {
     rounds: Vec<Round>,
     stolen_percent: f64,
     ours: Ours,
-    /// Calls placed.
     calls: usize,
     /// Of them, those no agent spoke with.
     failed: usize,
@@ -41,7 +40,6 @@ pub(super) struct ResultLine<'a> {
     cpu_ms_per_s_idle: &'a BTreeMap<String, f64>,
 }
 
-/// A round in short.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 struct Round {
     p50_us: u64,
@@ -70,9 +68,7 @@ struct Hop {
 /// The resource usage measured during a case.
 #[derive(Debug)]
 pub(super) struct Around {
-    /// CPU time by service, in ms a call.
     pub cpu_ms_per_call: BTreeMap<String, f64>,
-    /// Appends by service and log.
     pub appends: Vec<Appended>,
     /// The CPU steal time, as a share of all CPU time.
     pub stolen_percent: f64,
@@ -91,7 +87,6 @@ fn quiet(stolen_percent: f64) -> bool {
 }
 
 impl<'a> ResultLine<'a> {
-    /// The result line for the calls of a case.
     pub fn new(
         kind: Kind,
         case: Case,

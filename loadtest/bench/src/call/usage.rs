@@ -68,7 +68,6 @@ fn all_ticks() -> Vec<u64> {
 pub(super) struct Stolen(u64, u64);
 
 impl Stolen {
-    /// So far.
     pub fn now() -> Self {
         let ticks = all_ticks();
         // The later fields are guest times, which user time already includes.
@@ -91,7 +90,6 @@ pub(super) struct Appends(BTreeMap<(String, String), (f64, f64)>);
 pub(super) struct Appended {
     pub service: String,
     pub log: String,
-    /// Records per call.
     pub per_call: f64,
     /// From the append to its acknowledgement, as the service measured it.
     pub mean_us: u64,

@@ -19,7 +19,6 @@ pub(super) enum Pacing {
     Predictive,
 }
 
-/// The result of a shift.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct ShiftTotals {
     /// Agents' time in conversations and wrap-up.

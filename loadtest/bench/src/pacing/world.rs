@@ -29,7 +29,6 @@ pub(super) struct World<'a> {
 }
 
 impl World<'_> {
-    /// The answer rate of each minute.
     pub(super) fn answer_rates(&self, rng: &mut Rng) -> Vec<f64> {
         let new_level = |rng: &mut Rng| 0.15 + 0.35 * uniform(rng);
         let (mut level, mut drift) = (new_level(rng), 0.0);

@@ -17,9 +17,7 @@ use tonic_prost::ProstCodec;
 use trunkline_rig::{Failure, Ports, cpu_ms, until};
 use trunkline_runtime::grpc;
 
-/// Members of the group.
 const MEMBER_COUNT: u16 = 3;
-/// The name of the group.
 const TOKEN: &str = "bench";
 
 /// Puts one value under one key, if the key was last written at this revision; 0 for a key that is not there.

@@ -15,7 +15,6 @@ pub(super) trait Seat: Send + 'static {
     fn release(&mut self) -> impl Future<Output = Result<(), Failure>> + Send;
 }
 
-/// An agent of ours.
 pub(super) struct Agent {
     floor: Floor,
     number: usize,
@@ -63,7 +62,6 @@ pub(super) struct Sizes {
 }
 
 impl Sizes {
-    /// Of ours.
     pub fn of(floor: &Floor) -> Self {
         let offer = Offer { agent: 0, name: "1-100-1000".to_owned() };
         Self {
@@ -73,7 +71,6 @@ impl Sizes {
     }
 }
 
-/// A key of etcd.
 pub(super) struct Key {
     client: Client,
     key: Vec<u8>,

@@ -71,7 +71,6 @@ pub fn contract() -> Contract {
     }
 }
 
-/// An operator with a company.
 pub fn company() -> [DirectoryFact; 3] {
     [
         revision(1, 0),

@@ -15,9 +15,7 @@ const WARM_UP: Duration = Duration::from_secs(1);
 /// The two sides of all calls.
 pub struct Phones([UdpSocket; 2]);
 
-/// The measurements of a run.
 pub struct Talk {
-    /// Packets that the phones sent.
     pub sent: u64,
     /// Packets that arrived at the other side.
     pub heard: u64,

@@ -54,7 +54,6 @@ fn port_in(session: &str) -> Result<SocketAddr, Failure> {
     Ok((Ipv4Addr::LOCALHOST, port).into())
 }
 
-/// The control socket.
 struct ControlSocket {
     socket: UdpSocket,
 }

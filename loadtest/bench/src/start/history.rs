@@ -31,7 +31,6 @@ const SPAN_MS: i64 = 330 * 86_400_000;
 const QUEUES: [(&str, &str); 3] =
     [("cmp_aurora", "que_history-a"), ("cmp_borealis", "que_history-b"), ("cmp_cygnus", "que_history-c")];
 
-/// Writes one log.
 struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
@@ -79,7 +78,6 @@ struct Shifts<'a> {
 }
 
 impl Shifts<'_> {
-    /// The agents of a shift.
     fn members(&self, shift: i64) -> impl Iterator<Item = &AgentId> {
         let offset = usize::try_from(shift.rem_euclid(SHIFTS as i64)).unwrap_or_default();
         self.team.iter().skip(offset).step_by(SHIFTS as usize)

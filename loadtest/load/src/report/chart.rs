@@ -12,7 +12,6 @@ const HEIGHT: f64 = 154.0;
 /// Distances between the ticks of the time axis, in seconds.
 const TIME_STEPS: [u64; 14] = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1_800, 3_600, 14_400, 86_400];
 
-/// One line.
 pub(super) struct Series {
     pub name: &'static str,
     /// The CSS class with its colour.

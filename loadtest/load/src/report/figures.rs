@@ -5,7 +5,6 @@ use std::time::Duration;
 use super::{Interval, Percentiles, Summary};
 use crate::caller::{CallRecord, Outcome};
 
-/// The most intervals in a timeline.
 const INTERVAL_COUNT_MAX: u64 = 120;
 
 impl Percentiles {

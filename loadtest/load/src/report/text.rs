@@ -53,7 +53,6 @@ impl Report {
         }
     }
 
-    /// The tables with their titles.
     pub(super) fn tables(&self) -> Vec<(&'static str, Table)> {
         let summary = &self.summary;
         let mut checks = vec![row(["threshold", "limit", "measured", "result"])];

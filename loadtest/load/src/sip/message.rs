@@ -33,7 +33,6 @@ impl<'a> Message<'a> {
         self.start.strip_prefix("SIP/2.0 ")?.split(' ').next()?.parse().ok()
     }
 
-    /// The user in the URI of a request.
     pub fn called_user(&self) -> Option<&'a str> {
         Some(self.start.split_once("sip:")?.1.split_once('@')?.0)
     }
@@ -49,7 +48,6 @@ impl<'a> Message<'a> {
         Some(SocketAddr::new(connection.rsplit(' ').next()?.parse().ok()?, self.audio_port()?))
     }
 
-    /// The user in the URI of From.
     pub fn calling_user(&self) -> Option<&'a str> {
         Some(self.header("from")?.rsplit_once("sip:")?.1.split_once('@')?.0)
     }
@@ -72,12 +70,10 @@ impl<'a> Message<'a> {
         ))
     }
 
-    /// All headers of a name.
     pub fn headers(&self, name: &'static str) -> impl Iterator<Item = &'a str> {
         self.headers.iter().filter(move |(it, _)| it.eq_ignore_ascii_case(name)).map(|(_, value)| *value)
     }
 
-    /// The first header of a name.
     pub fn header(&self, name: &str) -> Option<&'a str> {
         self.headers.iter().find(|(it, _)| it.eq_ignore_ascii_case(name)).map(|(_, value)| *value)
     }

@@ -66,17 +66,14 @@ pub fn permit_evidence(evidence: &PermitEvidence) -> Option<wire::PermitEvidence
     super::Field::to_wire(evidence)
 }
 
-/// The wire form of a campaign.
 pub fn campaign(it: &Campaign) -> Option<crate::directory::v1::Campaign> {
     super::Field::to_wire(it)
 }
 
-/// The wire form of a rule set.
 pub fn rule_set(it: &RuleSet) -> Option<crate::directory::v1::RuleSet> {
     super::Field::to_wire(it)
 }
 
-/// The wire number of an outcome.
 pub fn outcome_number(it: AttemptOutcome) -> i32 {
     super::Field::to_wire(&it)
 }
@@ -86,7 +83,6 @@ pub fn close_reason_number(it: CloseReason) -> i32 {
     super::Field::to_wire(&it)
 }
 
-/// The wire number of the source of a suppression.
 pub fn suppression_source_number(it: SuppressionSource) -> i32 {
     super::Field::to_wire(&it)
 }

@@ -46,7 +46,6 @@ message!(ApiInbox { url, files, window_ms | text_length_max as character_count_m
 message!(CannedReply { reply_id, company_id, title, shortcut, language, queues, text });
 values!(InboxKind as wire::InboxKind [WebChat, Email, Telegram, WhatsApp, Sms, Api]);
 
-/// The wire number of an inbox kind, for responses.
 pub fn inbox_kind_number(kind: InboxKind) -> i32 {
     kind.to_wire()
 }

@@ -83,7 +83,6 @@ impl Field for Vec<DirectoryFact> {
     }
 }
 
-/// The wire number of an approval scope, for responses.
 pub fn approval_scope_number(scope: ApprovalScope) -> i32 {
     scope.to_wire()
 }

@@ -38,7 +38,6 @@ impl Field for SpeechSettings {
     }
 }
 
-/// A page of a script, for a response.
 pub fn script_page(page: &ScriptPage) -> Option<wire::ScriptPage> {
     page.to_wire()
 }

@@ -67,7 +67,6 @@ pub(in crate::convert) fn defines_quality(fact: &DirectoryFact) -> bool {
     }
 }
 
-/// A form, for a response.
 pub fn evaluation_form(form: &EvaluationForm) -> Option<wire::EvaluationForm> {
     form.to_wire()
 }

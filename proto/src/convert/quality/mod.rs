@@ -81,7 +81,6 @@ message!(Contest {
     contest_id, title, metric, wrap_up_codes, quality_floor_basis_points | from as from_ms, to as to_ms
 });
 
-/// An assessment, for a response.
 pub fn assessment(assessment: &Assessment) -> Option<wire::Assessment> {
     assessment.to_wire()
 }
@@ -94,12 +93,10 @@ pub fn read_assessment(assessment: Option<wire::Assessment>) -> Result<Assessmen
     Field::from_wire(assessment, "assessment")
 }
 
-/// A KPI statement, for a response.
 pub fn kpi_statement(statement: &KpiStatement) -> Option<wire::KpiStatement> {
     statement.to_wire()
 }
 
-/// A contest, for a response.
 pub fn contest(contest: &Contest) -> Option<wire::Contest> {
     contest.to_wire()
 }

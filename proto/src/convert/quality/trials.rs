@@ -39,7 +39,6 @@ enum_fields! {
     verdict, read_verdict: TrialVerdict;
 }
 
-/// Exit criteria, for a response.
 pub fn criteria(criteria: &[TrialCriterion]) -> Vec<wire::TrialCriterion> {
     criteria.iter().filter_map(Field::to_wire).collect()
 }

@@ -40,7 +40,6 @@ message!(ForecastAdjustment {
 repeated!(ForecastAdjustment);
 values!(AdjustmentKind as wire::AdjustmentKind [Factor, Extra, Total, Exclusion]);
 
-/// The wire form of adjustments.
 pub fn adjustments<'a>(
     all: impl IntoIterator<Item = &'a ForecastAdjustment>,
 ) -> Vec<wire::ForecastAdjustment> {
@@ -60,7 +59,6 @@ pub fn adjustment_kind(number: i32) -> Option<AdjustmentKind> {
     WireEnum::from_number(number, "kind").ok()
 }
 
-/// The wire form of shifts.
 pub fn shifts<'a>(shifts: impl IntoIterator<Item = &'a Shift>) -> Vec<wire::Shift> {
     shifts.into_iter().filter_map(Field::to_wire).collect()
 }
@@ -73,7 +71,6 @@ pub fn read_shifts(shifts: Vec<wire::Shift>) -> Result<Vec<Shift>, DecodeError> 
     Field::from_wire(shifts, "shifts")
 }
 
-/// The wire number of a request's status.
 pub fn request_status_number(status: RequestStatus) -> i32 {
     status.to_number()
 }

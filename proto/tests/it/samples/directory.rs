@@ -549,7 +549,6 @@ fn served_by(plan: QueuePlan) -> DirectoryFact {
     })
 }
 
-/// A queue with announcements.
 fn telling() -> DirectoryFact {
     let announcement = |after_ms, every_ms, prompt: &str| Announcement {
         after_ms: Millis(after_ms),

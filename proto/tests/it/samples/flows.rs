@@ -108,7 +108,6 @@ pub fn flows() -> Vec<Sample<ContactFact>> {
     ]
 }
 
-/// A step of each kind.
 pub fn flow_steps() -> Vec<FlowStep> {
     let asking = || Asking { prompt: "menu".to_owned(), wait_ms: Millis(5_000), tries: 3 };
     let acts = [

@@ -40,7 +40,6 @@ pub use tariff::{contract_with_terms, tariff_contract};
 pub use threads::threads;
 pub use workforce::workforce;
 
-/// The facts of the contacts log.
 pub fn contacts() -> Vec<Sample<ContactFact>> {
     [
         contacts::contacts(),
@@ -56,17 +55,14 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
     .concat()
 }
 
-/// The facts of the agents log.
 pub fn agents() -> Vec<Sample<trunkline_model::facts::AgentFact>> {
     [agents::agents(), calls::stand_bys()].concat()
 }
 
-/// The facts of the billing log.
 pub fn billing() -> Vec<Sample<trunkline_model::facts::BillingFact>> {
     [billing::billing(), messages::counted()].concat()
 }
 
-/// The facts of the directory log.
 pub fn directory() -> Vec<Sample<DirectoryFact>> {
     [
         directory::directory(),
@@ -104,7 +100,6 @@ pub fn euros(micros: i64) -> Money {
     Money { currency: Currency::parse("EUR").unwrap(), micros }
 }
 
-/// A plan with everything in it.
 pub fn plan() -> QueuePlan {
     let step = |after_ms| Step { after_ms: Millis(after_ms), ..Step::default() };
     QueuePlan {
@@ -143,7 +138,6 @@ pub fn exits() -> QueuePlan {
     }
 }
 
-/// A plan with an exit key.
 pub fn exit_key() -> QueuePlan {
     let (when, to) = (ExitCause::Key(id("#")), Destination::Queue(id("que_rest")));
     QueuePlan { exits: vec![Exit { when, after_ms: Millis::ZERO, to }], ..QueuePlan::default() }
@@ -179,7 +173,6 @@ pub fn outside() -> QueuePlan {
     QueuePlan { exits, ..QueuePlan::default() }
 }
 
-/// A plan with a callback key.
 pub fn callback() -> QueuePlan {
     let (when, to) = (ExitCause::Key(id("2")), Destination::Callback(Box::new(callback_terms())));
     QueuePlan { exits: vec![Exit { when, after_ms: Millis::ZERO, to }], ..QueuePlan::default() }

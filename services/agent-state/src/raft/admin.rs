@@ -20,7 +20,6 @@ use crate::service::naming;
 pub struct Admin(pub(super) Consensus);
 
 impl Admin {
-    /// As a gRPC service.
     pub fn into_service(self) -> RaftAdminServiceServer<Self> {
         RaftAdminServiceServer::new(self)
     }

@@ -39,7 +39,6 @@ impl LastHeartbeat {
         Self(Arc::new(Mutex::new(Instant::now())))
     }
 
-    /// Records a heartbeat now.
     pub fn beat(&self) {
         *self.0.lock() = Instant::now();
     }
@@ -48,13 +47,11 @@ impl LastHeartbeat {
         *self.0.lock()
     }
 
-    /// The time since the last heartbeat.
     pub fn silent(&self) -> Duration {
         self.last().elapsed()
     }
 }
 
-/// Heartbeat and election timing.
 #[derive(Debug, Clone, Copy)]
 pub struct Timing {
     /// A leader that is silent for this long counts as missing. This is also its lease: until then, no voter votes for another
@@ -67,7 +64,6 @@ pub struct Timing {
 }
 
 impl Timing {
-    /// As configured.
     pub fn of(config: &Config) -> Self {
         Self {
             silent_max: Duration::from_millis(config.election_ms),

@@ -26,18 +26,14 @@ pub const ANSWER_TIME_MAX: Duration = Duration::from_millis(400);
 pub enum Role {
     /// It follows a leader, or waits for one.
     Follower,
-    /// It stands for election.
     Candidate,
-    /// It leads.
     Leader,
     /// It receives the log and has no vote.
     Learner,
 }
 
-/// The identity of the replica that answered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Identity {
-    /// The replica.
     pub node_id: u64,
     /// Whether it belongs to a formed cluster.
     pub formed: bool,
@@ -50,17 +46,13 @@ pub struct Identity {
 pub struct PeerReport {
     /// How far its clock is ahead of the requester's; negative when it is behind.
     pub offset: Millis,
-    /// Its term.
     pub term: u64,
-    /// Its role in that term.
     pub role: Role,
-    /// The leader, as far as it knows.
     pub leader: Option<u64>,
     /// For how long it has heard of no leader; `None` when it is of a version that does not report it.
     pub silent: Option<Duration>,
     /// Term and index of the last entry of its log.
     pub log_end: (u64, u64),
-    /// The last index it has applied.
     pub applied_index: u64,
     /// The digest of its state at that index, in hexadecimal; empty unless it was asked for.
     pub state_hash: String,
@@ -143,7 +135,6 @@ pub struct PeerPoller {
 }
 
 impl PeerPoller {
-    /// A poller on behalf of this replica.
     pub fn new(consensus: &Consensus) -> Self {
         Self {
             cluster: consensus.cluster.clone(),

@@ -17,7 +17,6 @@ use super::network::cause;
 use super::{Consensus, Leader};
 use crate::clocks::ClockError;
 
-/// Maximum number of voters.
 pub const VOTER_COUNT_MAX: usize = 7;
 /// A learner that lacks at most this many entries becomes a voter: it receives the rest in less than a heartbeat.
 const BEHIND_COUNT_MAX: u64 = 256;
@@ -36,38 +35,24 @@ pub enum ChangeError {
         /// The leader's address; empty if there is none.
         leader: String,
     },
-    /// This replica must not lead.
     #[error("this replica does not lead: {0}")]
     Clock(#[from] ClockError),
     /// Another change or a hand-over is under way.
     #[error("another change of the members is under way")]
     UnderWay,
-    /// No replica answers at the address.
     #[error("no replica of this cluster answers at {address}: {cause}")]
-    Silent {
-        /// Where.
-        address: String,
-        /// Why not.
-        cause: String,
-    },
+    Silent { address: String, cause: String },
     /// The replica has belonged to a cluster before.
     #[error(
         "replica {node_id} at {address} belonged to a cluster before; start it with an empty data directory to add it"
     )]
-    Foreign {
-        /// The replica.
-        node_id: u64,
-        /// Where.
-        address: String,
-    },
+    Foreign { node_id: u64, address: String },
     /// The replica runs a version that is too old.
     #[error(
         "replica {node_id} at {address} knows the rules up to level {known}, and those of level {held} hold; run a newer version there"
     )]
     Older {
-        /// The replica.
         node_id: u64,
-        /// Where.
         address: String,
         /// The highest feature level that it supports.
         known: u32,
@@ -77,13 +62,10 @@ pub enum ChangeError {
     /// The replica is already a voter.
     #[error("{0} votes; remove it first, and add it with an empty data directory")]
     Votes(u64),
-    /// No member has this id.
     #[error("no member of the cluster has the node id {0}")]
     Unknown(u64),
-    /// The replica is the last voter.
     #[error("{0} is the only voter; add another one before it is removed")]
     Last(u64),
-    /// The cluster has the maximum number of voters.
     #[error("the cluster has {0} voters already, which is the most there may be")]
     Full(usize),
     /// The resulting voters would have no quorum.
@@ -97,7 +79,6 @@ pub enum ChangeError {
     /// No other voter can lead in place of this replica.
     #[error("no other voter can lead now: {0}")]
     NoSuccessor(String),
-    /// No majority confirmed it in time.
     #[error("no quorum confirmed the change in time")]
     TimedOut,
     /// This replica has stopped permanently, or openraft refused.
@@ -105,27 +86,20 @@ pub enum ChangeError {
     Refused(String),
 }
 
-/// One member.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Member {
-    /// The replica.
     pub node_id: u64,
-    /// The member's address.
     pub address: String,
-    /// Whether it votes.
     pub voting: bool,
 }
 
 /// The progress of a replica that is being added.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Added {
-    /// The replica.
     pub node_id: u64,
-    /// Whether it votes.
     pub voting: bool,
     /// How many entries it lacks.
     pub behind_count: u64,
-    /// How many voters there are.
     pub voter_count: usize,
 }
 
@@ -350,7 +324,6 @@ impl Consensus {
         }
     }
 
-    /// The ids of the voters.
     pub(super) fn voters(&self) -> BTreeSet<u64> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();

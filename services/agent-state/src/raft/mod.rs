@@ -62,7 +62,6 @@ pub enum ConsensusError {
     /// It stopped, or could not start.
     #[error("raft replica failed")]
     Fatal(#[from] openraft::error::Fatal<TypeConfig>),
-    /// The cluster could not be formed.
     #[error("could not form the cluster: {0}")]
     Form(String),
 }
@@ -70,9 +69,7 @@ pub enum ConsensusError {
 /// The leader, as far as this replica knows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Leader {
-    /// This replica, in this term.
     Me {
-        /// The term.
         term: u64,
     },
     /// Another replica, at this address.
@@ -80,7 +77,6 @@ pub enum Leader {
         /// The address, as in the membership.
         address: String,
     },
-    /// No leader is known.
     Unknown,
     /// This replica has stopped permanently and must be started again.
     Stopped(String),
@@ -96,20 +92,15 @@ impl Leader {
     }
 }
 
-/// A replica's Raft status.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReplicaStatus {
-    /// The current leader.
     pub leader: Leader,
     /// The replica that leads, as far as this one knows.
     pub leader_id: Option<u64>,
     /// This replica's role in the current term.
     pub role: Role,
-    /// The current term.
     pub term: u64,
-    /// The last index in its log.
     pub last_index: u64,
-    /// The last index applied.
     pub applied_index: u64,
     /// Whether this replica leads and too few voters have answered it lately.
     pub deserted: bool,
@@ -225,12 +216,10 @@ impl Consensus {
         Ok(consensus)
     }
 
-    /// This replica.
     pub fn node_id(&self) -> u64 {
         self.node_id
     }
 
-    /// The applied state.
     pub fn machine(&self) -> &MachineStore {
         &self.machine
     }
@@ -249,7 +238,6 @@ impl Consensus {
         (index, hash.unwrap_or_default())
     }
 
-    /// The feature level of the applied state.
     pub fn feature_level(&self) -> u32 {
         self.machine.view().machine.state().feature_level
     }
@@ -259,7 +247,6 @@ impl Consensus {
         self.feature_level_max
     }
 
-    /// This replica's clock.
     pub fn clocks(&self) -> &Clocks {
         &self.clocks
     }
@@ -435,7 +422,6 @@ impl Consensus {
         self.raft.initialize(members).await.map_err(|error| ConsensusError::Form(error.to_string()))
     }
 
-    /// Builds a snapshot now.
     pub async fn snapshot(&self) {
         if let Err(error) = self.raft.trigger().snapshot().await {
             tracing::warn!(%error, "could not begin a snapshot");

@@ -51,15 +51,11 @@ type Appended = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 /// Makes a connection to each replica.
 pub struct Peers {
-    /// The cluster, as in the configuration.
     pub cluster: String,
-    /// This replica.
     pub node_id: u64,
-    /// Which peers are reachable.
     pub reach: Reachability,
 }
 
-/// The connection to one replica.
 pub struct Peer {
     cluster: String,
     source: u64,
@@ -301,10 +297,13 @@ struct Voter {
 /// A voter's reachability, to be logged.
 #[derive(Debug, PartialEq, Eq)]
 enum ReachabilityChange {
-    /// It answers again.
-    Answers { silent_ms: u64 },
+    Answers {
+        silent_ms: u64,
+    },
     /// It has stopped answering.
-    Silent { silent_ms: u64 },
+    Silent {
+        silent_ms: u64,
+    },
     /// It has not answered yet: as far as is known here it was not started.
     Awaited,
 }

@@ -43,19 +43,15 @@ pub enum ProposeError {
     /// This replica leads, and no majority answers it.
     #[error("no quorum: too few voters answer the leader")]
     NoQuorum,
-    /// Too many commands wait.
     #[error("too many commands wait")]
     Overloaded {
         /// The estimated time until there is room again.
         again_after: Duration,
     },
-    /// This replica must not lead.
     #[error("this replica does not lead: {0}")]
     Clock(#[from] ClockError),
-    /// No quorum confirmed it in time.
     #[error("no quorum confirmed the command in time")]
     TimedOut,
-    /// This replica has stopped permanently.
     #[error("this replica has stopped: {0}")]
     Stopped(String),
 }

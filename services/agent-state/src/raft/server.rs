@@ -21,7 +21,6 @@ pub struct Server {
 }
 
 impl Server {
-    /// As a gRPC service.
     pub fn into_service(self) -> RaftServiceServer<Self> {
         RaftServiceServer::new(self)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)

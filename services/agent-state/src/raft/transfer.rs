@@ -38,7 +38,6 @@ const TAKE_OVER_TIME_MAX: Duration = Duration::from_millis(500);
 /// The result of a leadership transfer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandedOver {
-    /// The replica.
     pub node_id: u64,
     /// The new leader's address.
     pub address: String,
@@ -51,7 +50,6 @@ pub struct HandedOver {
 /// Why a voter does not take over. Nothing was done.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TakeOverError {
-    /// Its clock.
     #[error(transparent)]
     Clock(#[from] crate::clocks::ClockError),
     /// It follows another leader.
@@ -60,16 +58,13 @@ pub enum TakeOverError {
     /// It lacks entries.
     #[error("its log ends before {0}")]
     Behind(u64),
-    /// It has no vote.
     #[error("it does not vote")]
     Learner,
-    /// It stops.
     #[error("it is about to stop")]
     Leaving,
     /// Its disk is slow, or the term has passed.
     #[error("it could not stand: {0}")]
     Refused(String),
-    /// It has stopped permanently.
     #[error("it has stopped")]
     Stopped,
 }
@@ -244,7 +239,6 @@ impl Consensus {
     }
 }
 
-/// A replica's view of its peers.
 struct PeerView<'a> {
     own: u64,
     metrics: &'a crate::store::raft_types::Metrics,

@@ -48,7 +48,6 @@ impl Checkpointer {
         Ok(Self { bell, thread: Some(thread) })
     }
 
-    /// Marks a checkpoint as due.
     pub fn due(&self) {
         let mut rung = self.bell.rung();
         if !rung.due {

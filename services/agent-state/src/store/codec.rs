@@ -25,7 +25,6 @@ pub const VERSION: u8 = 8;
 /// Why bytes cannot be decoded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CodecError {
-    /// The input ends too early.
     #[error("value ends too early")]
     Short,
     /// There are trailing bytes after the value.
@@ -37,7 +36,6 @@ pub enum CodecError {
     /// The state has a feature level that this version does not support.
     #[error("the rules of feature level {0} are not known")]
     FeatureLevel(u32),
-    /// An invalid value.
     #[error("bad {0}")]
     Bad(&'static str),
 }
@@ -72,7 +70,6 @@ pub fn decode<T: Wire>(bytes: &[u8]) -> Result<T, CodecError> {
 
 /// The bytes that remain to be decoded.
 pub struct Input<'a> {
-    /// The bytes.
     pub bytes: &'a [u8],
     /// The format version that they were written in.
     pub version: u8,
@@ -90,7 +87,6 @@ impl Input<'_> {
 
 /// A type that has an encoding.
 pub trait Wire: Sized {
-    /// Appends the value.
     fn put(&self, out: &mut Vec<u8>);
     /// Takes the value from the front.
     ///

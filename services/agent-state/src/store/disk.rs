@@ -10,7 +10,6 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// A disk, shared by all its writers.
 pub type SharedDisk = Arc<dyn Disk>;
 
 /// Directory operations. None is durable before [`Disk::sync_dir`]; a file's own sync covers only its bytes.
@@ -62,7 +61,6 @@ pub trait Disk: Send + Sync {
     fn remove(&self, path: &Path) -> io::Result<()>;
 }
 
-/// A file open for writing.
 pub trait DiskFile: Send {
     /// Writes all bytes at an offset; the file grows when it must.
     ///

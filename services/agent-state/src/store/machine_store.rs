@@ -58,9 +58,7 @@ struct Shared {
 
 /// The state at one index.
 pub struct View {
-    /// The machine.
     pub machine: Machine,
-    /// The last entry applied.
     pub last_applied: Option<LogId>,
     /// The cluster's membership as of that entry.
     pub membership: StoredMembership,

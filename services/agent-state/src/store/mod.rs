@@ -41,14 +41,10 @@ use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
 /// Why a replica cannot use its disk.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
-    /// An I/O error.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// The operation that failed.
         action: &'static str,
-        /// On what.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },
@@ -57,37 +53,21 @@ pub enum StoreError {
     Wal(#[from] WalError),
     /// The node id is invalid, or is missing although the log exists.
     #[error("{} does not hold a node id", path.display())]
-    NotANodeId {
-        /// Which file.
-        path: PathBuf,
-    },
+    NotANodeId { path: PathBuf },
     /// The node has an identity, and no log.
     #[error("{} is gone, and with it for whom this replica voted; replace this replica", path.display())]
-    WalLost {
-        /// Where the log was.
-        path: PathBuf,
-    },
-    /// The state database is corrupt.
+    WalLost { path: PathBuf },
     #[error("state database {} is damaged: {reason}", path.display())]
-    StateDamaged {
-        /// Where.
-        path: PathBuf,
-        /// The mismatch.
-        reason: String,
-    },
-    /// The state database reported an internal error.
+    StateDamaged { path: PathBuf, reason: String },
     #[error("could not use state database {}", path.display())]
     State {
-        /// Where.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: sled::Error,
     },
     /// A newer version wrote the data: this one must neither run on it nor quarantine it.
     #[error("{} was written by a newer version of this program; start that one", path.display())]
     Newer {
-        /// What.
         path: PathBuf,
         /// What this version cannot decode.
         #[source]
@@ -96,39 +76,25 @@ pub enum StoreError {
     /// An entry cannot be read by this program.
     #[error("could not apply entry {index}")]
     Entry {
-        /// The entry.
         index: u64,
-        /// Why.
         #[source]
         source: crate::convert::DoorError,
     },
     /// A snapshot cannot be decoded.
     #[error("could not read a snapshot")]
     Snapshot(#[from] codec::CodecError),
-    /// A snapshot was corrupted in transit.
     #[error("snapshot {snapshot_id} was changed on its way")]
-    SnapshotChanged {
-        /// Which.
-        snapshot_id: String,
-    },
+    SnapshotChanged { snapshot_id: String },
     /// The log was purged, and neither the state nor a snapshot covers the purged entries.
     #[error(
         "the log begins behind index {purged}, and neither the state nor a snapshot reaches it; replace this replica"
     )]
-    StateLost {
-        /// The last index purged.
-        purged: u64,
-    },
+    StateLost { purged: u64 },
     /// The state is ahead of the log and the snapshots: acknowledged entries are lost.
     #[error(
         "the state was applied up to index {applied}, the log ends at {last}: entries are lost; replace this replica"
     )]
-    LogLost {
-        /// The last index applied.
-        applied: u64,
-        /// The last index in the log.
-        last: u64,
-    },
+    LogLost { applied: u64, last: u64 },
 }
 
 fn io_error<'a>(action: &'static str, path: &'a Path) -> impl Fn(std::io::Error) -> StoreError + 'a {
@@ -137,11 +103,9 @@ fn io_error<'a>(action: &'static str, path: &'a Path) -> impl Fn(std::io::Error)
 
 /// A replica's open storage.
 pub struct Store {
-    /// This replica's node id.
     pub node_id: u64,
     /// Votes and entries.
     pub wal: Wal,
-    /// The applied state.
     pub machine: MachineStore,
     /// The first failure of either.
     pub failure: Failure,

@@ -65,7 +65,6 @@ impl Wire for Head {
     }
 }
 
-/// Every row of a state.
 pub fn rows(state: &State) -> Vec<Row> {
     changes(state, &DirtyKeys::everything(state))
         .into_iter()

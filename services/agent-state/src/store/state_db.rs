@@ -33,13 +33,11 @@ const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
 /// The database's metadata, stored beside the rows.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Meta {
-    /// The last entry applied.
     pub last_applied: Option<LogId>,
     /// The cluster's membership as of that entry.
     pub membership: StoredMembership,
 }
 
-/// The database, open.
 pub struct StateDb {
     db: sled::Db,
     dir: PathBuf,
@@ -301,7 +299,6 @@ mod tests {
 
     use super::*;
 
-    /// With rows in several tables.
     fn state(leases: &[&str]) -> State {
         let lease = Lease { sequence: 9, ..Lease::default() };
         State {

@@ -135,7 +135,6 @@ fn fill(ballast: &Path, left: usize) {
     file.set_len(len.saturating_sub(left as u64)).unwrap();
 }
 
-/// Mounts the small disk.
 const MOUNT: &str =
     "mount -t tmpfs -o size=8m tmpfs \"$TRUNKLINE_TEST_FULL_DISK/replica-$TRUNKLINE_TEST_PLACE\"";
 

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::Currency;
 use super::quantity::Quantity;
 use super::words::{Translations, fill};
 
-/// A line as its reader sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ExplainedLine {
     /// Unique on its document.

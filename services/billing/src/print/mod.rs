@@ -29,7 +29,6 @@ pub(crate) enum PrintError {
     /// The document violates an invoice rule.
     #[error(transparent)]
     Refused(#[from] Refused),
-    /// No such currency.
     #[error(transparent)]
     Currency(#[from] UnknownCurrency),
     /// What is stored cannot be understood.
@@ -40,7 +39,6 @@ pub(crate) enum PrintError {
     Tax {
         /// In the smallest unit of the currency.
         printed: i64,
-        /// Likewise.
         issued: i64,
     },
 }
@@ -79,7 +77,6 @@ fn said(text: &str) -> Option<String> {
 }
 
 impl Print<'_> {
-    /// The document, with its sums.
     pub fn document(self) -> Result<Document, PrintError> {
         let (issued, words) = (self.issued, Translations::of(self.language));
         let Seller { party: seller, account, .. } = &issued.seller;

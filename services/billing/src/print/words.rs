@@ -241,7 +241,6 @@ impl Translations {
         self.activities[activity as usize]
     }
 
-    /// When to pay.
     pub fn within(&self, days: u32) -> String {
         match (self.language, days) {
             (Language::English, 0) => "On receipt, without deduction.".to_owned(),

@@ -22,12 +22,10 @@ use super::workbook::Workbook;
 use super::{BillingApi, rows};
 use crate::print::{Print, explain};
 
-/// The placeholder id of a preview.
 const PREVIEW: &str = "preview";
 /// The size of one part, in bytes.
 const PART_LEN: usize = 64 * 1024;
 
-/// What a file is made of.
 struct FileContent {
     kind: Kind,
     /// The document, or why it cannot be printed: the company has no invoicing settings. Its items are still available.
@@ -215,7 +213,6 @@ async fn item_rows(
     }
 }
 
-/// The same as a workbook.
 async fn workbook(
     bills: &BillingApi,
     company_id: &CompanyId,

@@ -59,7 +59,6 @@ impl BillingApi {
             .ok_or_else(|| refused(&Refused::UnknownInvoice))
     }
 
-    /// Everything that was issued to a company.
     pub(super) async fn company_documents(&self, company_id: &CompanyId) -> Result<CompanyDocuments, Status> {
         let company_id = company_id.clone();
         self.ask(move |store, _| store.company_documents(&company_id).map(Ok)).await

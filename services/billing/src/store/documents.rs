@@ -16,7 +16,6 @@ use super::{Store, StoreError, bad_row, failed};
 pub(crate) struct CompanyDocuments {
     /// Invoices and credit notes. The next number of each seller is known too.
     pub documents: Documents,
-    /// Disputes about them.
     pub disputes: Disputes,
 }
 

@@ -26,10 +26,8 @@ pub(crate) struct ReadPosition {
     pub proof: Option<(Option<Position>, EventId)>,
 }
 
-/// The totals of the whole ledger.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Totals {
-    /// The digest of all entries.
     pub entries: SetHash,
     /// Items with a price.
     pub item_count: u64,
@@ -37,7 +35,6 @@ pub(crate) struct Totals {
     pub unrated_count: u64,
 }
 
-/// The stored state of a company.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct CompanyState {
     pub number: u32,
@@ -55,7 +52,6 @@ impl CompanyState {
     }
 }
 
-/// The companies that a transaction is about.
 pub(super) struct Companies<'t> {
     table: Table<'t, &'static str, (u32, u64, i64, i64)>,
     known: BTreeMap<CompanyId, CompanyState>,
@@ -212,7 +208,6 @@ fn revision_of(row: &[u8]) -> Result<u32, StoreError> {
     Ok(published.revision)
 }
 
-/// The tables of the ledger in one transaction.
 struct LedgerTransaction<'t> {
     write: &'t WriteTransaction,
     items: Table<'t, &'static str, (u8, u32, i64)>,

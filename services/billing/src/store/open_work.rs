@@ -9,12 +9,9 @@ use super::rows::{RowError, state_of, state_row};
 use super::tables::OPEN_WORK;
 use super::{Store, StoreError, bad_row, failed};
 
-/// The open work of a cell.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct OpenWork {
-    /// Conversations.
     pub talks: Talks,
-    /// Engagements and sessions.
     pub engagements: Engagements,
     /// How far contacts, agents and the directory were read. All work that ended up to there is in the ledger, or waits for a price.
     pub marks: Marks,

@@ -14,7 +14,6 @@ use super::rows::{RowError, fact_of, state_of};
 use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, table_of};
 use super::{ReadPosition, Store, StoreError, bad_row, failed};
 
-/// The status of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ItemStatus {
     /// Priced, measured or released; this status is final.

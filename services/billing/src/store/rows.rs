@@ -21,17 +21,14 @@ pub fn fact_row<F: WireFact + Clone>(recorded: &Recorded<F>) -> Vec<u8> {
     LedgerSchema::seal(&F::encode_outcome(&Outcome { epoch: Epoch(1), consumed: Vec::new(), facts }))
 }
 
-/// The fact of a row.
 pub fn fact_of<F: WireFact>(row: &[u8]) -> Result<Recorded<F>, RowError> {
     F::decode_outcome(LedgerSchema::unseal(row)?)?.facts.pop().ok_or(RowError::Damaged)
 }
 
-/// A state as a row.
 pub fn state_row(state: &impl Saved) -> Vec<u8> {
     LedgerSchema::seal(&saved(state))
 }
 
-/// The state of a row.
 pub fn state_of<T: Saved>(row: &[u8]) -> Result<T, RowError> {
     restored(LedgerSchema::unseal(row)?).ok_or(RowError::State)
 }

@@ -43,7 +43,6 @@ pub const SERIES: TableDefinition<&str, u64> = TableDefinition::new("series");
 /// The current cost of invoiced months, by company and month.
 pub const SETTLED: TableDefinition<(u32, &str), &[u8]> = TableDefinition::new("settled");
 
-/// The table of a kind of entry.
 pub const fn table_of(kind: EntryKind) -> BytesTable {
     match kind {
         EntryKind::Priced => PRICED,
@@ -67,7 +66,6 @@ pub const fn number_of(kind: EntryKind) -> u8 {
     }
 }
 
-/// The schema of the ledger's store.
 #[derive(Debug)]
 pub struct LedgerSchema;
 

@@ -16,9 +16,7 @@ use super::{Store, StoreError, bad_row, failed};
 pub(crate) struct Waiting {
     /// The cell whose owner prices it.
     pub cell: Cell,
-    /// The company that would pay.
     pub company_id: CompanyId,
-    /// The work.
     pub work: Work,
     /// Its contribution to the unpriced time; empty once it has a price.
     pub parts: Vec<UnpricedPart>,
@@ -73,7 +71,6 @@ impl<'t> UnpricedTables<'t> {
         self.count(number, &it.parts, Count::merge)
     }
 
-    /// Removes work.
     pub fn remove(&mut self, key: (u32, i64, &str)) -> Result<(), StoreError> {
         let mut parts = Vec::new();
         for entry_table in [&mut self.suspended, &mut self.uncharged] {

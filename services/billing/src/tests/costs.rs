@@ -50,7 +50,6 @@ fn cost(description: &str, currency: &str, rate_billionths: i64) -> CostEntry {
     }
 }
 
-/// The rows of a workbook, as text.
 async fn rows(bills: &BillingApi, company_id: &CompanyId) -> Vec<Vec<String>> {
     let request = DownloadInvoiceRequest {
         company_id: company_id.to_string(),

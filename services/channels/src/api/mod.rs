@@ -34,7 +34,6 @@ use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
 use crate::cells::Cells;
 use crate::port::refused;
 
-/// The largest request with files.
 const REQUEST_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
 
 /// Answers every service of channels.

@@ -17,10 +17,8 @@ const PAGE_LEN: usize = 200;
 /// How many messages are read from the store at once.
 const READ_COUNT: usize = 20;
 const PREVIEW_LEN: usize = 120;
-/// The size of the parts of a download.
 const PART_BYTES: usize = 256 * 1024;
 
-/// Which reader a response is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Audience {
     /// The operator's agents and supervisors.
@@ -264,7 +262,6 @@ pub(super) async fn file(
     Ok((api::FileInfo { byte_count: bytes.len() as u64, ..info }, Bytes::from(bytes)))
 }
 
-/// The parts of a download.
 pub(super) type Download<T> = tokio_stream::Iter<std::vec::IntoIter<Result<T, Status>>>;
 
 /// Cuts a file into responses. The first has the file's description.

@@ -49,7 +49,6 @@ impl Position {
     }
 }
 
-/// The one reader of a mailbox.
 pub(super) struct MailboxReader<'a> {
     task: &'a InboxTask,
     mailbox: &'a EmailInbox,

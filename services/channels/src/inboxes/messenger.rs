@@ -107,7 +107,6 @@ pub(super) fn steps(reply: &OutgoingMessage) -> Vec<Step<'_>> {
         .collect()
 }
 
-/// Makes the provider post again.
 pub(super) fn post_again(error: ProviderError) -> Status {
     Status::unavailable(error.to_string())
 }

@@ -14,7 +14,6 @@ use crate::port::{Port, PortError};
 
 const RECONNECT: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(60));
 
-/// An inbox with its port and its clients.
 #[derive(Clone)]
 pub(super) struct InboxTask {
     pub port: Port,
@@ -67,7 +66,6 @@ pub(super) fn not_stored(error: PortError) -> ProviderError {
     ProviderError::new(FailureKind::Transient, "not_stored", format!("could not store a message: {error}"))
 }
 
-/// The attributes that have a value.
 pub(super) fn attributes<'a>(all: impl IntoIterator<Item = (&'a str, String)>) -> Vec<Attribute> {
     let stated = all.into_iter().filter(|(_, value)| !value.is_empty());
     stated.map(|(key, value)| Attribute { key: key.to_owned(), value }).collect()

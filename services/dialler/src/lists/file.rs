@@ -23,7 +23,6 @@ pub(super) struct ListFile {
     separator: char,
     header_line: usize,
     pub columns: Columns,
-    /// The sheets of a workbook.
     pub sheets: Vec<String>,
 }
 
@@ -109,7 +108,6 @@ impl ListFile {
     }
 }
 
-/// The roles that a request names.
 pub(super) fn chosen_roles(format: &ListFormat) -> Result<Vec<(String, ColumnRole)>, Status> {
     let known = || ColumnRole::ALL.map(ColumnRole::as_str).join(", ");
     let role = |word: &str| {

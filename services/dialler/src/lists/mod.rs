@@ -29,7 +29,6 @@ use crate::api::{DiallerApi, id, invalid};
 use crate::port::Port;
 
 const PAGE_SIZES: PageSizes = PageSizes::new(200, 200);
-/// The rows of one read of the store.
 pub(crate) const READ_COUNT: usize = 1_000;
 const EXPIRE_EVERY: Duration = Duration::from_secs(60);
 
@@ -86,7 +85,6 @@ pub(crate) fn zone_of(port: &Port, campaign: &Campaign) -> TimeZone {
     })
 }
 
-/// A list of this campaign.
 fn list_of(port: &Port, campaign_id: &CampaignId, list_id: &str) -> Result<ListRecord, Status> {
     let list_id: ListId = id(list_id)?;
     let list = port.read(|index| index.list(&list_id))?.filter(|it| it.campaign_id == *campaign_id);

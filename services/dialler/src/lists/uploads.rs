@@ -43,7 +43,6 @@ struct Upload {
     used_at: Timestamp,
 }
 
-/// The uploads of this process, by id.
 pub(super) struct Uploads {
     folder: PathBuf,
     open: Mutex<BTreeMap<String, Upload>>,
@@ -128,7 +127,6 @@ impl Uploads {
         Ok(UploadListPartResponse { upload_id, received_byte_count: upload.received_byte_count })
     }
 
-    /// The file of a complete upload.
     pub fn file(
         &self,
         company_id: &CompanyId,

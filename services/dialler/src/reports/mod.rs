@@ -72,7 +72,6 @@ impl CampaignReportService for ReportApi {
     }
 }
 
-/// Counts by name.
 #[derive(Default)]
 struct Counts(BTreeMap<String, u64>);
 

@@ -21,7 +21,6 @@ pub(crate) struct LastUse {
 pub(crate) struct Chunk {
     /// The record before the first one, and the reader's fencing state there; `None` for the beginning of the log.
     pub before: Option<(Position, FenceState)>,
-    /// The last record.
     pub last: Position,
     /// The number of the first entry.
     pub first_number: u64,
@@ -94,12 +93,10 @@ impl Register {
         self.notes.get(&entry.source).is_none_or(|last| entry.note_number > *last)
     }
 
-    /// When a key was used last.
     pub(crate) fn key(&self, name: &str) -> Option<&LastUse> {
         self.keys.get(name)
     }
 
-    /// When a person signed in last.
     pub(crate) fn person(&self, login: &str) -> Option<&LastUse> {
         self.people.get(login)
     }

@@ -17,7 +17,6 @@ const PAGE_SIZES: PageSizes = PageSizes::new(100, 1_000);
 /// Chunks that one request reads. A search for something rare goes on with the next page.
 const CHUNKS_MAX: usize = 60;
 
-/// The filter of an audit log search.
 struct AuditFilter {
     from: Timestamp,
     to: Timestamp,

@@ -42,7 +42,6 @@ struct Editor<'a> {
     conflicts: Vec<(Subject, String, Value)>,
 }
 
-/// Every definition of a configuration.
 pub(super) fn definitions(wanted: &DesiredState) -> BTreeMap<Subject, DirectoryFact> {
     let contracts =
         wanted.contracts.iter().map(|it| DirectoryFact::ContractDefined(it.wanted.contract.clone()));

@@ -98,7 +98,6 @@ fn secret(fact: &DirectoryFact) -> &str {
     }
 }
 
-/// One applied revision.
 pub(crate) struct RevisionRecord {
     pub number: u64,
     pub author: String,

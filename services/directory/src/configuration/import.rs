@@ -97,7 +97,6 @@ struct Import<'a> {
     /// Agents by the value of an identifier, and by `name`.
     agents: BTreeMap<(&'static str, String), Vec<&'a Agent>>,
     logins: BTreeSet<&'a str>,
-    /// The person that each agent signs in as.
     people: BTreeMap<&'a AgentId, &'a Person>,
     /// The ids and extensions that a new agent cannot get.
     ids: BTreeSet<String>,
@@ -108,7 +107,6 @@ struct Import<'a> {
     edits: Vec<pb::Edit>,
 }
 
-/// One row while it is read.
 struct RowReader<'a> {
     columns: &'a [&'static str],
     cells: &'a [String],

@@ -34,7 +34,6 @@ fn ines() -> pb::AddPersonRequest {
     }
 }
 
-/// What gateways know of it.
 async fn keys(process: &Process) -> Keys {
     let mut keys = Keys::default();
     let mut reader =

@@ -9,7 +9,6 @@ use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::keys::Keys;
 
-/// The prefix of agent ids.
 const AGENT: &str = "agt_";
 /// The fact whose text names the agent who serves the contact.
 const SERVED: &str = "ContactConnected";

@@ -21,7 +21,6 @@ pub(crate) struct Actor {
     pub(crate) kind: &'static str,
     /// The login, or the name of the key.
     pub(crate) name: String,
-    /// Of a person.
     pub(crate) role: &'static str,
     pub(crate) address: String,
 }

@@ -40,7 +40,6 @@ struct LoginFailures {
     last_at: Timestamp,
 }
 
-/// One failure from an address.
 struct AddressFailure {
     login: LoginHash,
     /// Whether a person has the login. If not, the login itself was mistyped, or the guess was worthless.
@@ -52,7 +51,6 @@ struct AddressFailure {
 /// What was typed as a login may be long, or a password, so only its hash is kept.
 type LoginHash = u64;
 
-/// Recent failures.
 #[derive(Default)]
 pub(crate) struct Attempts {
     hasher: RandomState,

@@ -18,7 +18,6 @@ use crate::auth::{agent_masking, number_masking, roles};
 use crate::problem::Problem;
 use crate::surface::Route;
 
-/// The cookie with the session token of a person.
 pub(crate) const COOKIE_NAME: &str = "trunkline_session";
 /// The header that pages of the portal send and pages from elsewhere cannot.
 const PORTAL: &str = "x-trunkline-portal";
@@ -31,7 +30,6 @@ const CONFIGURATION: &str = "ConfigurationService";
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Peer(pub(crate) SocketAddr);
 
-/// The client of a request.
 pub(crate) struct Principal {
     pub(crate) caller: Caller,
     /// For the audit log.
@@ -185,7 +183,6 @@ pub(crate) fn cookie(headers: &HeaderMap) -> Option<&str> {
     cookie_named(headers, COOKIE_NAME)
 }
 
-/// A cookie of a request.
 pub(crate) fn cookie_named<'a>(headers: &'a HeaderMap, wanted: &str) -> Option<&'a str> {
     let cookies = headers.get_all(COOKIE).iter().filter_map(|it| it.to_str().ok());
     let mut pairs = cookies.flat_map(|it| it.split(';')).filter_map(|it| it.trim().split_once('='));

@@ -16,7 +16,6 @@ pub(crate) enum Reach {
     Companies,
     /// Its own agent.
     Itself,
-    /// Nothing.
     Nothing,
 }
 
@@ -37,7 +36,6 @@ pub(crate) fn reach(caller: &Caller, route: &Route) -> Reach {
 /// Whether a client may use a route, as far as its path says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Access {
-    /// It may.
     Granted,
     /// The client sees that it is there, and its role does not allow it.
     Forbidden,

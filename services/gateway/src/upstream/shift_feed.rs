@@ -12,7 +12,6 @@ use super::Upstreams;
 use crate::surface::Service;
 
 impl Upstreams {
-    /// The feed that a token names.
     pub(crate) async fn shift_feed(&self, token: &str) -> Result<String, Status> {
         let ask = |channel: Channel, _: Duration| {
             let request = GetCalendarFeedRequest { token: token.to_owned() };

@@ -51,7 +51,6 @@ pub(crate) struct VisitorLimits {
     memory: Arc<Semaphore>,
 }
 
-/// An open stream.
 pub(super) struct StreamSlot {
     _permit: OwnedSemaphorePermit,
     counts: Arc<Mutex<HashMap<String, u32>>>,

@@ -28,7 +28,6 @@ pub fn cookie(answer: &Answer) -> String {
     format!("cookie: other=1; {}\r\n", set.split(';').next().unwrap())
 }
 
-/// As a page of the portal sends it.
 pub fn portal(cookie: &str) -> String {
     format!("{cookie}x-trunkline-portal: 1\r\n")
 }

@@ -38,7 +38,6 @@ impl CallApi {
     }
 }
 
-/// The one target that a request names.
 fn target(queue_id: &str, agent_id: &str, number: &str) -> Result<Target, Status> {
     match (queue_id, agent_id, number) {
         (queue_id, "", "") if !queue_id.is_empty() => id(queue_id).map(Target::Queue),

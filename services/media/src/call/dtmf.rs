@@ -17,7 +17,6 @@ use crate::plane::LegHandle;
 /// How far apart the two reports of one digit or feature code may be.
 const DUPLICATE_WINDOW: Millis = Millis(500);
 
-/// How a digit came.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum DtmfSource {
     Audio,
@@ -26,7 +25,6 @@ pub(super) enum DtmfSource {
 
 #[derive(Default)]
 pub(super) struct DtmfInput {
-    /// The caller's last digit.
     last_digit: Option<(Key, DtmfSource, Timestamp)>,
     /// Legs that send digits in the audio. Their INFO digits are not forwarded.
     in_audio: BTreeSet<LegHandle>,

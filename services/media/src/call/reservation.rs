@@ -35,16 +35,13 @@ pub(crate) struct InheritedReservation {
     pub on_hold: bool,
 }
 
-/// The state of a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ReservationState {
     /// The agent talks to the caller.
     Connected,
-    /// One party holds the other.
     OnHold,
     /// The agent talks to the consulted party while the caller waits.
     Consulting,
-    /// The reservation has ended.
     Over(ReleaseOutcome),
 }
 

@@ -17,9 +17,7 @@ use crate::node::Node;
 pub(crate) struct Lost<'a> {
     pub contact_id: &'a ContactId,
     pub live: &'a LiveContact,
-    /// The node that had the contact.
     pub from: &'a NodeId,
-    /// When that node was lost.
     pub at: Timestamp,
 }
 

@@ -98,7 +98,6 @@ pub(crate) async fn open_added_cells(
 /// The contacts recovered from an earlier tenure.
 #[derive(Default)]
 struct RecoveredState {
-    /// Contacts that go on.
     kept: Vec<CallStart>,
     /// Callbacks that go on once the key store is back.
     deferred: Vec<DeferredCallback>,

@@ -37,7 +37,6 @@ const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 const ASKED_AGAIN: Duration = Duration::from_millis(500);
 /// The pause before agent-state is asked again, when it could not answer.
 const BACKOFF: Backoff = Backoff::fixed(Duration::from_millis(100));
-/// How often it is asked.
 const TRIES: u32 = 50;
 /// How often the sites of new nodes are asked for.
 const SITES_EVERY: Duration = Duration::from_secs(2);

@@ -22,7 +22,6 @@ use crate::node::inbox::{CallMessage, ContactAction, ask};
 /// of them than callers.
 pub(crate) const DETACHED_COUNT_MAX: usize = 50_000;
 
-/// A contact to open.
 pub(crate) struct OpenRequest {
     pub company_id: CompanyId,
     pub queue_id: QueueId,
@@ -44,11 +43,9 @@ pub(crate) struct ScheduledCallback {
 pub(crate) enum CallPlacement {
     /// From a desktop: the agent's phone has to be called.
     AtDesk,
-    /// From the phone, with this call.
     ByPhone(Box<Leg>),
 }
 
-/// Why a contact is not opened.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NotOpened {
     #[error("this media node takes no new contacts now")]

@@ -22,7 +22,6 @@ pub(crate) enum NotPlaced {
 }
 
 impl NotPlaced {
-    /// The SIP status for the phone that dialled.
     pub fn sip_status(&self) -> u16 {
         match self {
             Self::Refused(refusal) => refusal.sip_status(),
@@ -31,10 +30,8 @@ impl NotPlaced {
     }
 }
 
-/// A call that an agent places.
 pub(crate) struct OutboundCall<'a> {
     pub target: Target,
-    /// The queue for which a customer is called.
     pub queue: &'a CallFor,
     pub about: About,
     /// The agent's leg, when its phone has dialled.

@@ -57,7 +57,6 @@ pub(crate) enum AutoAnswer {
     Reconnect,
 }
 
-/// A call to a number.
 pub(crate) struct NumberCall<'a> {
     pub number: &'a PhoneNumber,
     pub trunk_id: Option<&'a TrunkId>,

@@ -6,7 +6,6 @@ use trunkline_model::vocabulary::{AgentId, LegId, TrunkId};
 use super::Leg;
 use crate::node::numbers::trunk_at;
 
-/// The measurement of a leg that ends.
 pub(crate) struct LegMeasurement {
     pub leg_id: LegId,
     pub agent_id: Option<AgentId>,

@@ -46,7 +46,6 @@ const HOPS_MAX: u32 = 70;
 
 /// One party's connection. Dropping it frees its ports, and tells the party nothing.
 pub(crate) struct Leg {
-    /// The leg's id in the facts.
     pub leg_id: LegId,
     /// The agent or supervisor whose device the party is.
     pub agent_id: Option<AgentId>,
@@ -98,7 +97,6 @@ struct Dialling {
     answerable: Option<Box<Dialog>>,
 }
 
-/// What happens on a leg.
 pub(crate) enum LegEvent {
     /// The dialled party's phone rings.
     Alerting,
@@ -169,7 +167,6 @@ impl Leg {
         }
     }
 
-    /// The leg in the media plane.
     pub fn handle(&self) -> Option<LegHandle> {
         self.session.as_ref().map(|session| session.media.handle)
     }

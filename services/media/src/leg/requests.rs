@@ -34,7 +34,6 @@ pub(crate) struct Referral {
     to: String,
 }
 
-/// What a REFER names.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum ReferTarget {
     /// A name or a number, for a blind transfer.

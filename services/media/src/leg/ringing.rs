@@ -64,7 +64,6 @@ pub(crate) struct Callee {
 }
 
 impl Callee {
-    /// An agent's phone.
     pub fn phone(uri: String) -> Self {
         Self { uri, peer: None, account: None }
     }

@@ -23,7 +23,6 @@ pub(crate) const CODECS: [Codec; 2] = [Codec::Pcmu, Codec::Pcma];
 
 /// The audio session of one leg: our description, and what both sides agreed on.
 pub(crate) struct Session {
-    /// The leg's ports.
     pub media: LegMedia,
     /// The address in our descriptions.
     address: SocketAddr,
@@ -231,7 +230,6 @@ impl Cancel {
         self.token.cancelled().await;
     }
 
-    /// The reason that the phone is told.
     pub fn reason(&self) -> Option<&'static str> {
         self.reason.get().copied()
     }

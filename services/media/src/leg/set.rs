@@ -24,7 +24,6 @@ pub(crate) struct Legs<R> {
     measurements: Vec<(R, LegMeasurement)>,
 }
 
-/// An event of a leg.
 pub(crate) struct LegUpdate<R> {
     pub role: R,
     pub leg_id: LegId,
@@ -41,7 +40,6 @@ pub(crate) struct Pending {
 }
 
 impl<R: Clone + PartialEq> Legs<R> {
-    /// The legs of the call with this inbox.
     pub fn new(node: &Arc<Node>, inbox: &Inbox) -> Self {
         Self { node: Arc::clone(node), inbox: inbox.clone(), legs: Vec::new(), measurements: Vec::new() }
     }
@@ -245,7 +243,6 @@ impl<R: Clone + PartialEq> Legs<R> {
         }
     }
 
-    /// What a REFER names.
     pub fn refer_target(&self, referral: &Referral) -> ReferTarget {
         referral.target(self.iter().filter_map(|(_, leg)| leg.dialog.as_ref()))
     }

@@ -30,7 +30,6 @@ pub(crate) struct Route {
     pub uri: String,
     /// The value of From there, with our tag.
     pub from: String,
-    /// The value of Contact there.
     pub contact: String,
     /// Headers that say for whom the call is made.
     pub identity: Vec<(&'static str, String)>,
@@ -46,7 +45,6 @@ enum Attempt {
     Next,
 }
 
-/// A call to an external number.
 pub(crate) struct TrunkCall {
     pub node: Arc<Node>,
     pub called: CalledPhone,

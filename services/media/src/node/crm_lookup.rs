@@ -18,12 +18,10 @@ use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::network::{Network, is_public};
 
-/// The largest answer.
 const ANSWER_BYTES_MAX: usize = 16 << 10;
 /// The longest answer that can select a branch.
 const WORD_LEN_MAX: usize = 40;
 
-/// The request of a CRM lookup.
 #[derive(Debug, Serialize)]
 pub(crate) struct LookupRequest {
     pub contact_id: String,

@@ -54,7 +54,6 @@ pub struct KnownContacts(BTreeMap<String, LiveContacts>);
 saved_records!(KnownContacts { 0 });
 
 impl KnownContacts {
-    /// Those of one lane.
     pub(crate) fn of(&self, lane: &str) -> LiveContacts {
         self.0.get(lane).cloned().unwrap_or_default()
     }

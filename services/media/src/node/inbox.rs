@@ -25,40 +25,79 @@ pub(crate) type Inbox = mpsc::Sender<CallMessage>;
 /// Takes the result of a command, once its facts are durable.
 pub(crate) type Reply = oneshot::Sender<Result<(), CallRefusal>>;
 
-/// A message to a call's task.
 pub(crate) enum CallMessage {
-    /// Signalling for one of the call's legs.
     Leg(LegSignal),
     /// A dialled leg rang, answered or failed.
-    Phone { called: CalledPhone, signal: PhoneSignal, at: Timestamp },
+    Phone {
+        called: CalledPhone,
+        signal: PhoneSignal,
+        at: Timestamp,
+    },
     /// The media plane has played a prompt, or stopped it.
-    Played { leg: LegHandle, played_ms: Millis },
+    Played {
+        leg: LegHandle,
+        played_ms: Millis,
+    },
     /// A DTMF digit came in a leg's audio.
-    Dtmf { leg: LegHandle, key: Key },
+    Dtmf {
+        leg: LegHandle,
+        key: Key,
+    },
     /// An agent's feature code came in its audio.
-    FeatureCode { leg: LegHandle, command: KeyCommand },
+    FeatureCode {
+        leg: LegHandle,
+        command: KeyCommand,
+    },
     /// The voicemail is over: the caller is silent, it is as long as allowed, or the disk fails.
     VoicemailOver,
     /// The recording with this number has ended by itself.
     RecordingCut(u32),
     /// Routing offers the contact to an agent. The reply says whether the contact is still live.
-    Offer { offer: Box<Offer>, traceparent: String, reply: oneshot::Sender<bool> },
-    /// Routing withdraws an offer.
-    CancelOffer { offer_id: OfferId, reply: oneshot::Sender<()> },
+    Offer {
+        offer: Box<Offer>,
+        traceparent: String,
+        reply: oneshot::Sender<bool>,
+    },
+    CancelOffer {
+        offer_id: OfferId,
+        reply: oneshot::Sender<()>,
+    },
     /// Routing sends the contact out of its queue.
-    Leave { visit: u32, reason: FlowOutReason, to: NextDestination, reply: oneshot::Sender<()> },
+    Leave {
+        visit: u32,
+        reason: FlowOutReason,
+        to: NextDestination,
+        reply: oneshot::Sender<()>,
+    },
     /// An agent or an API client acts on a contact.
-    Action { action: ContactAction, reply: Reply },
+    Action {
+        action: ContactAction,
+        reply: Reply,
+    },
     /// A command of an agent or a supervisor about the call.
-    Control { agent_id: AgentId, command: CallControl, reply: Reply },
-    /// A command of an agent about its own leg.
-    LegControl { agent_id: AgentId, command: LegControl, reply: Reply },
+    Control {
+        agent_id: AgentId,
+        command: CallControl,
+        reply: Reply,
+    },
+    LegControl {
+        agent_id: AgentId,
+        command: LegControl,
+        reply: Reply,
+    },
     /// The phone of an agent on this call dials another party.
-    SecondCall { invite: Box<ServerTransaction>, agent_id: AgentId, target: Target },
+    SecondCall {
+        invite: Box<ServerTransaction>,
+        agent_id: AgentId,
+        target: Target,
+    },
     /// A device of an agent on this call has registered or unregistered.
     DevicesChanged(AgentId),
     /// Agent-state granted or refused an agent's answer.
-    Accept { offer_id: OfferId, granted: bool },
+    Accept {
+        offer_id: OfferId,
+        granted: bool,
+    },
     /// The trunk's response to a campaign's call.
     Lead(LeadSignal),
     /// An agent of a campaign may be free, or may have to leave.
@@ -66,7 +105,10 @@ pub(crate) enum CallMessage {
     /// Another node has taken the contact over.
     TakenOver,
     /// The result of the IVR lookup with this number.
-    Answered { number: u32, answer: Answer },
+    Answered {
+        number: u32,
+        answer: Answer,
+    },
     /// The caller has sent no audio for longer than `media_timeout_ms`.
     MediaTimeout,
     /// The node begins to stop. A contact whose caller waits for a callback is left to the node's next start.
@@ -95,7 +137,6 @@ pub(crate) enum LegSignal {
     Request(Box<ServerTransaction>),
     /// The leg's INVITE was cancelled, or our answer to it was acknowledged, or never was.
     Invite(LegKey, ServerSignal),
-    /// The progress of a dialled leg.
     Progress(LegKey, PhoneSignal, Timestamp),
     /// The ACK of a re-INVITE without an offer: the answer to ours is in it.
     LateAnswer(LegKey, Box<Message>),
@@ -109,7 +150,6 @@ pub(crate) enum LegSignal {
 /// The leg that media dials.
 #[derive(Clone)]
 pub(crate) enum CalledPhone {
-    /// An agent's devices.
     Agent(LegKey),
     /// A number, through a trunk.
     External(LegKey),
@@ -158,7 +198,6 @@ pub(crate) enum PhoneSignal {
 pub(crate) enum ContactAction {
     /// This agent asks for the contact. A call is answered on a phone, so this succeeds only for the agent that has it.
     Take(AgentId),
-    /// This agent has finished the contact.
     Complete(AgentId),
     /// The company closes a callback that is no longer wanted.
     Close(CompanyId),

@@ -65,24 +65,20 @@ pub(crate) struct AudioAddress {
     pub advertised: IpAddr,
 }
 
-/// One media node.
 pub(crate) struct Node {
     pub config: MediaConfig,
     pub platform: Platform,
     pub started_at: Timestamp,
     /// Keeps facts on this node's disk while the log cannot be written.
     pub spool: Spool,
-    /// The main address for audio.
     pub audio: AudioAddress,
     pub stack: Stack,
     pub plane: MediaPlane,
     pub agent_state: AgentStateClient,
     pub directory: RwLock<Directory>,
     pub phones: RwLock<Phones>,
-    /// The devices whose home node this is.
     pub home_devices: Mutex<HomeDevices>,
     pub agent_calls: AgentCalls,
-    /// The permits, calls and agents of campaigns.
     pub campaigns: Mutex<CampaignCalls>,
     /// The inbox of the task that holds agents' open lines.
     pub open_lines: OnceLock<mpsc::Sender<CallMessage>>,
@@ -96,13 +92,9 @@ pub(crate) struct Node {
     pub trunks: Mutex<Trunks>,
     pub draining: AtomicBool,
     pub browsers: browsers::Browsers,
-    /// What this node knows of the other sites.
     pub sites: Mutex<Sites>,
-    /// The recordings of conversations.
     pub recordings: RecordingStore,
-    /// The companies' CRM lookups.
     pub customers: CrmLookup,
-    /// The processes of routing.
     pub routing: Owners,
     /// A call holds a permit from its INVITE until its first facts are durable.
     pub arrivals: Arc<Semaphore>,
@@ -264,7 +256,6 @@ impl Node {
         self.dialogs.lock().remove(&(call_id.to_owned(), local_tag.to_owned()));
     }
 
-    /// A contact begins.
     pub fn insert_contact(
         &self,
         contact_id: ContactId,
@@ -281,7 +272,6 @@ impl Node {
         self.contacts.lock().detach(contact_id);
     }
 
-    /// A contact is over.
     pub fn remove_contact(&self, contact_id: &ContactId) {
         self.references.lock().forget(contact_id);
         if self.contacts.lock().remove(contact_id) {

@@ -7,7 +7,6 @@ use trunkline_model::vocabulary::{CompanyId, ContactId};
 
 use crate::node::inbox::Inbox;
 
-/// The live contacts of a node.
 #[derive(Default)]
 pub(crate) struct ContactRegistry {
     contacts: BTreeMap<ContactId, (Inbox, Option<CompanyId>)>,

@@ -26,7 +26,6 @@ const RESPONSE_TIME_MAX: Duration = Duration::from_secs(4);
 const UNREGISTER_TIME_MAX: Duration = Duration::from_secs(2);
 /// The length of a registration, when the carrier does not say another one.
 const EXPIRES_S_DEFAULT: i64 = 600;
-/// The pause after a refused registration.
 const REFUSED_PAUSE: Millis = Millis(60_000);
 
 /// A trunk, with the times of its next OPTIONS ping and registration.

@@ -82,7 +82,6 @@ impl LeasedWriter {
         leased
     }
 
-    /// Adds the lane of the next cell.
     pub fn add_lane(&self, writer: SpooledWriter<ContactFact>) {
         let lane = Lane { writer: Arc::new(tokio::sync::RwLock::new(writer)), held: Mutex::default() };
         self.lanes.write().push(Arc::new(lane));

@@ -71,7 +71,6 @@ impl MasterKey {
         }
     }
 
-    /// The key of one recording.
     pub fn of(&self, name: &RecordingName) -> RecordingKey {
         let company = Salt::new(HKDF_SHA256, name.company_id.as_str().as_bytes()).extract(&self.0);
         RecordingKey { company, name: name.to_string() }
@@ -104,7 +103,6 @@ pub(super) struct EncryptingWriter {
 }
 
 impl EncryptingWriter {
-    /// Makes the file.
     pub fn create(path: &Path, key: &RecordingKey) -> io::Result<Self> {
         let mut salt = [0; SALT_LEN];
         getrandom::fill(&mut salt).map_err(io::Error::other)?;
@@ -152,7 +150,6 @@ pub(super) fn decrypt(file: &[u8], key: &RecordingKey) -> io::Result<Vec<u8>> {
     Ok(content)
 }
 
-/// A part with its head.
 fn seal_part(key: &LessSafeKey, number: u64, audio: &[u8], last: bool) -> io::Result<Vec<u8>> {
     let mut part = Vec::with_capacity(audio.len() + MAX_TAG_LEN);
     part.extend_from_slice(audio);
@@ -166,11 +163,9 @@ fn head(last: bool, length: usize) -> [u8; HEAD_LEN] {
     [u8::from(last), a, b, c, d]
 }
 
-/// A recording that is read.
 pub(super) struct DecryptingReader<'a> {
     key: LessSafeKey,
     parts: std::vec::IntoIter<(u64, [u8; HEAD_LEN], &'a [u8])>,
-    /// The length of its audio.
     pub byte_count: usize,
 }
 

@@ -32,12 +32,10 @@ const WRITE_INTERVAL: Duration = Duration::from_secs(2);
 const LATE_MAX: Duration = Duration::from_secs(1);
 /// How many packets of a side may wait: 20 s of audio. Further packets are lost, and the recording has silence there.
 const PACKET_COUNT_MAX: usize = 1_000;
-/// The longest recording.
 const LENGTH_MAX: Duration = Duration::from_secs(4 * 3_600);
 
 /// A call recording that is under way. Dropping this ends the recording.
 pub(crate) struct Recording {
-    /// Takes the caller's audio.
     pub caller: mpsc::Sender<ReceivedAudio>,
     /// Takes the audio of the parties that the caller hears.
     pub others: mpsc::Sender<ReceivedAudio>,

@@ -49,7 +49,6 @@ impl Timeline {
     }
 }
 
-/// How many samples a time has.
 pub(super) fn samples(span: Duration) -> i64 {
     i64::try_from(span.as_micros() * u128::from(CLOCK_HZ) / 1_000_000).unwrap_or(i64::MAX)
 }

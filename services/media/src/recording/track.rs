@@ -15,7 +15,6 @@ const SOURCE_COUNT_MAX: usize = 16;
 /// part of a card number.
 pub(super) const MUTE_MARGIN: u64 = 480;
 
-/// A side of a conversation, and its channel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Side {
     Caller,

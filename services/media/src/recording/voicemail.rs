@@ -153,7 +153,6 @@ struct VoicemailRecorder {
     name: RecordingName,
     writer: RecordingWriter,
     track: Track,
-    /// The audio on disk.
     written: Vec<u8>,
     /// The longest message, in samples.
     end_max: u64,

@@ -25,7 +25,6 @@ const PROBE_TIME_MAX: Duration = Duration::from_secs(2);
 /// How many devices are probed or changed at the same time.
 const CONCURRENCY_MAX: usize = 128;
 
-/// A registered device.
 struct Device {
     agent_id: AgentId,
     device_id: DeviceId,

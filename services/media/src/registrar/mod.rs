@@ -34,7 +34,6 @@ const URI_LEN_MAX: usize = 1_024;
 /// The reason in `DeviceUnregistered` when the phone asked for it, or made room for another one.
 const UNREGISTERED: &str = "unregistered";
 
-/// The operation that a REGISTER requests.
 enum RegisterRequest {
     /// To remove all phones (`Contact: *`).
     Clear,
@@ -42,11 +41,9 @@ enum RegisterRequest {
     Bind(Vec<ContactUpdate>),
 }
 
-/// One Contact of a REGISTER.
 struct ContactUpdate {
     /// Derived from what stays the same after a restart: instance id and reg-id (RFC 5626 §6), or else the URI.
     device_id: DeviceId,
-    /// The URI to store.
     uri: String,
     /// For how many seconds; 0 removes the binding.
     expires: u32,
@@ -54,7 +51,6 @@ struct ContactUpdate {
     outbound: bool,
 }
 
-/// Answers a REGISTER.
 pub(crate) async fn register(node: &Node, transaction: ServerTransaction) {
     let ServerTransaction { request, source, arrived_at, responder, .. } = transaction;
     let user = request.to().and_then(|to| Uri::parse(&to.uri)).map(|uri| uri.user).unwrap_or_default();

@@ -15,7 +15,6 @@ const OPUS_EXPECTED_LOSS_PERCENT: i32 = 10;
 /// The samples of the longest Opus packet, 120 ms.
 const OPUS_SAMPLE_COUNT_MAX: usize = 960;
 
-/// One packet of PCMU.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Frame {
     /// Changes when sequence and timestamp start anew.

@@ -107,7 +107,6 @@ fn answer(
     Ok((Negotiated { rtc, credentials, candidate, payload_type, opus, random: mint.random() }, answer))
 }
 
-/// What a connection reports.
 pub(super) enum ConnectionEvent {
     /// The data channel is open, and so DTLS is up.
     Open,
@@ -124,7 +123,6 @@ pub(super) struct PacketCounts {
     pub lost: u64,
 }
 
-/// A connection at the port.
 pub(super) struct Connection {
     /// `None` once the connection has ended.
     rtc: Option<Box<Rtc>>,

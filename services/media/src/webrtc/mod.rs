@@ -78,10 +78,8 @@ struct PhoneRegistry {
     visitors: VisitorLimiter,
 }
 
-/// The browser phones of one node.
 pub(crate) struct BrowserPhones {
     context: Arc<Context>,
-    /// The runtime of the phones' thread.
     thread: Handle,
     /// The address that browsers are told.
     candidate: SocketAddr,

@@ -108,7 +108,6 @@ pub(super) struct Drops {
     pub over_limit: Counter,
 }
 
-/// The port, and the connections that use it.
 pub(super) struct IcePort {
     udp: UdpSocket,
     table: Mutex<Table>,

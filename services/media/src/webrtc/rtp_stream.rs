@@ -22,7 +22,6 @@ const EVENT_FRAMES: u16 = TONE_FRAMES + 3;
 const DIGIT_FRAMES: u16 = EVENT_FRAMES + 3;
 const DIGIT_COUNT_MAX: usize = 64;
 
-/// The RTP socket of a call.
 pub(super) struct RtpStream {
     socket: UdpSocket,
     pub local: SocketAddr,

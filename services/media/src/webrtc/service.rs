@@ -27,7 +27,6 @@ const INSTANCE_ID_LEN_MAX: usize = 64;
 pub(crate) struct PhoneApi(pub Arc<BrowserPhones>);
 
 impl PhoneApi {
-    /// Counts a refusal.
     fn refuse(&self, kind: RejectionKind, reason: &'static str, message: impl Into<String>) -> Status {
         self.0
             .context

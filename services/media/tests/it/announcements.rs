@@ -11,7 +11,6 @@ use trunkline_model::facts::*;
 use trunkline_model::samples::revision;
 use trunkline_model::vocabulary::*;
 
-/// A world with this queue.
 async fn world(queue: Queue) -> World {
     let world = World::new().await;
     world.define(vec![revision(2, 0), DirectoryFact::QueueDefined(queue)]).await;

@@ -198,7 +198,6 @@ async fn a_node_that_starts_without_its_key_store_takes_calls_and_keeps_its_call
     assert!(ringing.value("from").unwrap().contains(&format!("<sip:+{CALLER}@")));
 }
 
-/// The caller hears a tone, and waits on.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_without_a_number_hears_that_it_cannot_be_called_back() {
     let world = World::new().await;

@@ -19,7 +19,6 @@ pub const CALLER: u8 = 0x21;
 pub const ANNA: u8 = 0x35;
 const SECRET: u8 = 0x47;
 
-/// A caller that talks to Anna.
 pub struct Talk {
     pub world: World,
     pub node: Node,
@@ -59,14 +58,12 @@ impl Talk {
         Self { world, node, contact_id, caller, invite, ok, sound, phone, ringing, anna }
     }
 
-    /// Anna hangs up.
     pub async fn anna_leaves(&mut self) {
         let bye = self.phone.inside_called(Method::Bye, &self.ringing, 1);
         self.phone.send(&bye).await;
         assert_eq!(self.phone.answer(Method::Bye).await.status(), Some(200));
     }
 
-    /// Both speak for a second.
     fn speak(&mut self, caller: u8, anna: u8) {
         for _ in 0..50 {
             self.sound.say(caller);

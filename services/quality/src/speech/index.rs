@@ -19,13 +19,10 @@ use super::DAY_MS;
 pub struct Candidate {
     /// Unix time at which the contact arrived.
     pub arrived_at_ms: i64,
-    /// The contact.
     pub contact_id: String,
-    /// The number of the recording.
     pub recording: u32,
 }
 
-/// The index of a process.
 pub struct TranscriptIndex {
     dir: PathBuf,
     /// Held by each writer. It has the files that are known to end with a whole entry.

@@ -55,7 +55,6 @@ pub(crate) async fn start(
     Ok((ExportServiceServer::new(ExportApi::new(desk.clone(), source, targets)), ExportFiles(desk)))
 }
 
-/// The export files of this process.
 #[derive(Clone)]
 pub(crate) struct ExportFiles(Arc<ExportQueue>);
 

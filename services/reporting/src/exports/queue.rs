@@ -29,7 +29,6 @@ const SCHEDULE_COUNT_MAX: usize = 50;
 /// The most concurrent deliveries.
 const DELIVERING_COUNT_MAX: usize = 4;
 
-/// What the settings allow.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Limits {
     pub(super) running_count: usize,
@@ -161,7 +160,6 @@ impl ExportQueue {
         ours.map(|it| (it.clone(), state.running.get(&it.export_id).cloned())).collect()
     }
 
-    /// The finished file of an export.
     pub(super) fn file(&self, company_id: &str, export_id: &str) -> Result<(ExportRecord, PathBuf), Refusal> {
         let state = self.state();
         let record = state.exports.get(export_id).filter(|it| it.order.company_id == company_id);
@@ -266,7 +264,6 @@ impl ExportQueue {
         ours.map(|it| (it.clone(), last(it))).collect()
     }
 
-    /// Ends a schedule.
     pub(super) fn unschedule(&self, company_id: &str, schedule_id: &str) -> Result<(), Refusal> {
         let mut state = self.state();
         let known = state.schedules.get(schedule_id).is_some_and(|it| it.company_id == company_id);

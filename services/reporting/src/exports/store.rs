@@ -15,18 +15,14 @@ pub enum ExportStoreError {
     /// A disk operation failed.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// The operation that failed.
         action: &'static str,
-        /// On what.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: io::Error,
     },
     /// The settings changed after they were checked.
     #[error("{0}")]
     Settings(String),
-    /// A blocking task panicked.
     #[error("could not finish a blocking task")]
     Task(#[from] tokio::task::JoinError),
 }
@@ -38,9 +34,7 @@ pub(super) struct ExportStore {
 
 /// An item that is stored in a file of its own.
 pub(super) trait StoredItem: Serialize + DeserializeOwned {
-    /// The folder.
     const FOLDER: &'static str;
-    /// The name of the file.
     fn id(&self) -> &str;
 }
 
@@ -104,7 +98,6 @@ impl ExportStore {
         remove(&self.dir.join(T::FOLDER).join(format!("{id}.json")))
     }
 
-    /// Where the file of an export is.
     pub(super) fn file(&self, export_id: &str) -> PathBuf {
         self.dir.join("files").join(export_id)
     }
@@ -114,7 +107,6 @@ impl ExportStore {
         self.dir.join("files").join(format!("{export_id}.partial"))
     }
 
-    /// Deletes the file of an export.
     pub(super) fn remove_file(&self, export_id: &str) -> Result<(), ExportStoreError> {
         remove(&self.partial(export_id))?;
         remove(&self.file(export_id))

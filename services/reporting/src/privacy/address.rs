@@ -7,7 +7,6 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 /// The longest e-mail address (RFC 5321 §4.5.3.1): 64 bytes, `@` and 255.
 const LEN_MAX: usize = 320;
 
-/// How a person is known.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Address {
     /// A telephone number. Digits without `+` may also be a messenger's id.

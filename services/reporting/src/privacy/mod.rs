@@ -49,7 +49,6 @@ pub(crate) struct PrivacyApi {
     mint: IdGenerator,
 }
 
-/// What is held about a person.
 struct Person {
     /// Newest first.
     contacts: Vec<api::ContactRecord>,

@@ -66,7 +66,6 @@ const SPAN_COUNT_MAX: usize = 31;
 /// Why nothing more is published or read.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Stopped {
-    /// A log failed.
     #[error("could not go on with a log")]
     Log(#[from] LogError),
     /// The figures cannot be stored or read.
@@ -318,9 +317,7 @@ struct Owner<'a> {
 struct Search {
     /// The event time reached, in steps of [`SEARCH_EVERY`].
     at: Timestamp,
-    /// What it has found.
     found: BTreeSet<Span>,
-    /// Whether the search is complete.
     over: bool,
 }
 

@@ -166,7 +166,6 @@ impl Revisions {
         Self::read(&path)
     }
 
-    /// The index of published periods.
     pub(crate) fn published(&self) -> MutexGuard<'_, Published> {
         self.0.published.lock()
     }

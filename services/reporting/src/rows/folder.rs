@@ -14,12 +14,10 @@ pub type RecordRef = (LogName, Cell, Position);
 /// The records of a contact, each with the preceding non-void record of its partition.
 pub type Story = BTreeMap<RecordRef, Option<Position>>;
 
-/// Everything that is stored about one contact.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct StoredContact {
     /// Absent while only other logs have facts about the contact.
     pub record: Option<ContactRecord>,
-    /// What agents did for it.
     pub work: ContactHandlings,
     /// The log positions of its facts.
     pub story: Story,

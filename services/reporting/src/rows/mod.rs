@@ -41,7 +41,6 @@ pub struct WatermarkRow {
     /// When the newest fact happened; absent before the first.
     #[prost(int64, optional, tag = "2")]
     pub newest_at: Option<i64>,
-    /// Facts folded.
     #[prost(uint64, tag = "3")]
     pub fact_count: u64,
     #[prost(message, repeated, tag = "4")]
@@ -59,7 +58,6 @@ struct LaneRow {
 }
 
 impl WatermarkRow {
-    /// A row with the lanes of a reader.
     pub fn new(position: u64, newest_at: Option<Timestamp>, fact_count: u64, fence: &FenceState) -> Self {
         let lanes = fence.lanes().map(|(lane, it)| LaneRow {
             lane: lane.to_owned(),
@@ -69,7 +67,6 @@ impl WatermarkRow {
         Self { position, newest_at: newest_at.map(|at| at.0), fact_count, lanes: lanes.collect() }
     }
 
-    /// The lanes it holds.
     pub fn fence(&self) -> FenceState {
         FenceState::from_lanes(
             self.lanes

@@ -14,7 +14,6 @@ use crate::rows::party_word;
 /// The percentiles of waits in every report.
 const PERCENTS: [u32; 5] = [50, 80, 90, 95, 99];
 
-/// The figures of a period.
 pub(super) fn figures_answer(it: &Figures) -> api::Figures {
     let percentiles = PERCENTS.into_iter().zip(it.percentiles(PERCENTS));
     let percentiles =

@@ -184,7 +184,6 @@ impl ReportingApi {
         })
     }
 
-    /// The operator's time zone.
     pub(super) fn time_zone(&self) -> String {
         let now = self.clock.now();
         self.book.lock().directory.operator(now).map_or_else(|| "UTC".to_owned(), |it| it.time_zone.clone())

@@ -11,7 +11,6 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::{ReportingApi, unreadable};
 
-/// The longest period of a request.
 const PERIOD_MAX: Millis = Millis::from_secs(3 * 86_400);
 
 #[tonic::async_trait]

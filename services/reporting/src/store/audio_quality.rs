@@ -86,7 +86,6 @@ fn peer_of(key: &str) -> AudioPeer {
     AgentId::parse(key).map_or_else(|_| AudioPeer::Trunk(TrunkId::parse(key).ok()), AudioPeer::Agent)
 }
 
-/// Adds totals to the stored ones.
 pub(super) fn add(write: &WriteTransaction, quarters: &AudioQuarters) -> Result<(), StoreError> {
     let mut table = write.open_table(AUDIO_QUALITY).map_err(failed("write"))?;
     for ((at, peer), added) in quarters {

@@ -17,10 +17,8 @@ use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS, STAYS};
 use super::{StoreError, bad_row, failed};
 use crate::rows::{PlaceRow, RowError, StoredContact, seal, unseal};
 
-/// A day in milliseconds.
 pub(super) const DAY_MS: i64 = 86_400_000;
 
-/// What a chunk holds.
 #[derive(Clone, PartialEq, Message)]
 pub(super) struct HeadRow {
     /// The number of lines, including deleted ones.
@@ -38,7 +36,6 @@ pub(super) struct HeadRow {
     /// Whether retention has erased the contacts, leaving only their visits.
     #[prost(bool, tag = "5")]
     pub forgotten: bool,
-    /// The last day on which one of them ended.
     #[prost(sint32, tag = "6")]
     pub ended_day_max: i32,
     /// CRC-32C of each column; absent in a chunk of version 5.
@@ -113,7 +110,6 @@ fn column(table: &Column<'_>, key: ChunkKey, sum: Option<u32>) -> Result<Vec<u8>
     }
 }
 
-/// What a chunk holds.
 pub(super) fn read_head(
     heads: &impl ReadableTable<ChunkKey, &'static [u8]>,
     key: ChunkKey,
@@ -124,7 +120,6 @@ pub(super) fn read_head(
     }
 }
 
-/// The chunks that a checkpoint fills.
 pub(super) struct Chunks<'a> {
     heads: Column<'a>,
     lines: Column<'a>,

@@ -55,15 +55,12 @@ pub struct StayLine {
     pub reason: u32,
     /// When it began: milliseconds since the beginning of the contact's day.
     pub entered: u32,
-    /// How long it waited.
     pub waited: u32,
     /// From its end to the end of the contact.
     pub rest: u32,
     /// Conversation without hold.
     pub talk: u32,
-    /// Hold.
     pub hold: u32,
-    /// Wrap-up.
     pub wrap_up: u32,
     /// How it came and how it left; or [`GONE`].
     pub leaving: u8,
@@ -74,17 +71,14 @@ pub struct StayLine {
 pub struct WorkLine {
     /// The line of its contact.
     pub line: u32,
-    /// The agent.
     pub agent: u32,
     /// Talk without hold.
     pub talk: u32,
-    /// Hold.
     pub hold: u32,
     /// The part of the hold that was a consultation.
     pub consult: u32,
     /// Waiting for the customer to answer.
     pub dialling: u32,
-    /// Wrap-up.
     pub wrap_up: u32,
     /// Whether the agent handled, transferred, assisted and held, each 0 or 1.
     pub counts: [u8; 4],
@@ -105,7 +99,6 @@ pub struct ResponseLine {
     pub channel: u32,
     /// When the wait began: milliseconds since the beginning of the contact's day.
     pub from: u32,
-    /// How long it took.
     pub duration: u32,
     /// Whether it ended with an answer.
     pub answered: bool,
@@ -116,16 +109,13 @@ pub fn result_key(code: &str) -> u32 {
     crc32c::crc32c(code.as_bytes())
 }
 
-/// A row of fixed width.
 pub trait Row: Sized {
     /// Its bytes.
     const WIDTH: usize;
-    /// Appends the row.
     fn put(&self, rows: &mut Vec<u8>);
     /// Reads it from exactly [`Row::WIDTH`] bytes.
     fn get(row: &[u8]) -> Self;
 
-    /// All rows of a column.
     fn all(rows: &[u8]) -> impl Iterator<Item = Self> {
         rows.chunks_exact(Self::WIDTH).map(Self::get)
     }
@@ -255,7 +245,6 @@ pub fn contains(number: u64, digits: u64) -> bool {
     (0..16).map(|place| number >> (place * 4)).take_while(|rest| *rest != 0).any(|rest| rest & mask == digits)
 }
 
-/// Appends an id.
 pub fn put_id(ids: &mut Vec<u8>, id: &str) {
     // An id has at most 64 bytes.
     ids.push(u8::try_from(id.len()).unwrap_or(u8::MAX));

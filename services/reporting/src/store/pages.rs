@@ -40,13 +40,9 @@ pub struct ContactFilter {
     pub or_callback_number: bool,
     /// Opens sealed numbers for `caller`. It must hold the keys of the period in memory.
     pub keys: KeyStore,
-    /// The minimum wait.
     pub waited_min: Millis,
-    /// The maximum wait.
     pub waited_max: Option<Millis>,
-    /// Of this channel.
     pub channel: Option<Channel>,
-    /// Of this origin.
     pub origin: Option<Origin>,
     /// With this final result; empty for any.
     pub result: String,
@@ -71,7 +67,6 @@ fn outcome_code(word: &str) -> Option<u8> {
 }
 
 impl ContactFilter {
-    /// Whether a contact in memory matches the filter.
     pub fn matches(&self, record: &ContactRecord, work: &ContactHandlings, now: Timestamp) -> bool {
         let outcome = || match (self.outcome.as_str(), record.end) {
             ("", _) => true,

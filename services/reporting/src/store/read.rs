@@ -28,7 +28,6 @@ pub struct StoreSnapshot {
     pub(super) numbers: Arc<NumberCache>,
     checkpoint_number: u64,
     recalled: BTreeSet<ContactId>,
-    /// Their lines.
     pub(super) hidden: BTreeMap<ChunkKey, BTreeSet<u32>>,
     rebuild: RebuildSignal,
 }
@@ -61,7 +60,6 @@ impl Store {
         self.file.rebuild().watch(closed(&read, contact_id))
     }
 
-    /// Loads the in-memory state.
     pub(super) fn load(&self) -> Result<ReportState, StoreError> {
         let past = self.past()?;
         let mut book = ReportState::new(Some(self.clone()));
@@ -117,7 +115,6 @@ fn closed(read: &ReadTransaction, contact_id: &ContactId) -> Result<Option<Recal
 }
 
 impl StoreSnapshot {
-    /// The last checkpoint it has.
     pub fn checkpoint_number(&self) -> u64 {
         self.checkpoint_number
     }

@@ -85,7 +85,6 @@ fn sole_work(it: &Measured) -> Option<(AgentId, Work)> {
     Some((it.agent_id.clone()?, Work::of_sole_handler(it.talk_ms, it.hold_ms, it.wrap_up_ms)))
 }
 
-/// The rows of one contact.
 #[derive(Clone, Copy)]
 pub(super) struct ContactRows<'a> {
     /// The contact's line in its chunk.
@@ -106,7 +105,6 @@ pub(super) fn contacts(mut rest: &[u8]) -> impl Iterator<Item = ContactRows<'_>>
 }
 
 impl ContactRows<'_> {
-    /// The rows of its visits.
     pub fn visits(self) -> impl Iterator<Item = StayLine> {
         StayLine::all(self.rows).filter(|it| ![WORK, RESPONSE].contains(&it.leaving))
     }

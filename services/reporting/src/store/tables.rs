@@ -6,7 +6,6 @@ use trunkline_runtime::store::Schema;
 
 pub use crate::rows::ReportSchema;
 
-/// The number of the last checkpoint.
 pub const NUMBER_KEY: &str = "checkpoint";
 /// When the store was built beside another one, in milliseconds.
 pub const REBUILT_KEY: &str = "rebuilt_at";
@@ -30,13 +29,11 @@ pub const VOICEMAILS: TableDefinition<(u32, i64, &str), ()> = TableDefinition::n
 
 /// Names a chunk: company, day, number.
 pub type ChunkKey = (u32, i32, u32);
-/// Chunk headers.
 pub const HEADS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("heads");
 /// [`super::columns::IndexRow`]
 pub const LINES: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("lines");
 /// Packed numbers of callers.
 pub const NUMBERS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("numbers");
-/// Ids of contacts.
 pub const IDS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("ids");
 /// [`super::columns::StayLine`]
 pub const STAYS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("stays");

@@ -23,7 +23,6 @@ use crate::rows::{
 /// What changed since the last checkpoint.
 #[derive(Default)]
 pub struct Checkpoint {
-    /// Checkpoints are numbered.
     pub number: u64,
     /// Contacts that stay in memory.
     pub open: Vec<(ContactId, StoredContact)>,
@@ -35,11 +34,8 @@ pub struct Checkpoint {
     pub orphans: Vec<(ContactId, StoredContact)>,
     /// Records from other logs about contacts that were already evicted.
     pub late: Vec<(ContactId, Story)>,
-    /// Timesheets.
     pub sheets: Vec<(AgentId, SheetRow)>,
-    /// Booked time.
     pub quarters: BTreeMap<(Timestamp, AgentId), Quarter>,
-    /// The audio quality of legs.
     pub audio: AudioQuarters,
     /// How far each log was read.
     pub marks: Vec<(Partition, WatermarkRow)>,
@@ -48,18 +44,13 @@ pub struct Checkpoint {
 /// The stored form of a contact that was evicted and reloaded.
 #[derive(Debug, Clone)]
 pub struct Recalled {
-    /// Its stored data.
     pub folder: StoredContact,
-    /// Where its line is.
     pub place: PlaceRow,
 }
 
-/// The digests of one contact.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Digest {
-    /// The digest of its record.
     pub record: SetHash,
-    /// The digest of the work for it.
     pub work: SetHash,
 }
 

@@ -22,14 +22,12 @@ const ROUND_COUNT_ALL: usize = 10;
 /// The pause between two rounds: while commands come in, voters are rarely at one index at one instant.
 const PAUSE: Duration = Duration::from_millis(25);
 
-/// One voter's status.
 struct Voter {
     address: String,
     /// The voter's report, or why there is none.
     told: Result<(u64, PeerReport), String>,
 }
 
-/// The status of all voters.
 pub(super) struct Status {
     voters: Vec<Voter>,
     /// The members, as the best-informed voter reports them; empty when none answered.

@@ -16,7 +16,6 @@ const UNDER_WAY_MAX: usize = 512;
 /// How many of a partition's last records are read for their times and inputs.
 const LAST_COUNT: u64 = 4_096;
 
-/// Every partition of a log.
 pub(super) fn partitions(log: &SharedLog) -> Vec<(LogName, Cell)> {
     LogName::ALL
         .into_iter()
@@ -149,7 +148,6 @@ pub(super) async fn restore(
 /// What the last records of all partitions say.
 #[derive(Debug, Default)]
 pub(super) struct LastRecords {
-    /// When the last fact was recorded.
     pub recorded_at: Timestamp,
     /// The highest epoch.
     pub epoch: u64,

@@ -35,7 +35,6 @@ struct Store {
     local: Option<PathBuf>,
 }
 
-/// The stores that the settings name.
 pub(super) struct Stores {
     objects: Vec<Store>,
     keys: Option<Store>,

@@ -83,7 +83,6 @@ fn reference(
         .collect()
 }
 
-/// The same of a report.
 fn reported(cluster: &Cluster, by: &str) -> BTreeMap<String, [i64; 6]> {
     let args = ["report", "cmp_bank", "--period", "1999-01", "--by", by, "--json", "--data", &cluster.data()];
     let output = trunkline(&args);

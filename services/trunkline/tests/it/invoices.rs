@@ -48,7 +48,6 @@ fn done(cluster: &Cluster, args: &[&str]) -> Vec<u8> {
     output.stdout
 }
 
-/// The only file of a folder, and its name.
 fn only_file(folder: &Path) -> (String, Vec<u8>) {
     let [file] = <[_; 1]>::try_from(std::fs::read_dir(folder).unwrap().collect::<Vec<_>>()).unwrap();
     let path = file.unwrap().path();

@@ -52,7 +52,6 @@ fn reach(data: &Path, stage: Stage, wanted: usize) {
     });
 }
 
-/// Identity of a fact.
 fn identity(fact: &Value) -> (String, i64, i64, String) {
     let (log, event) = (text(fact, "log"), text(fact, "event_id"));
     (log.to_owned(), int(fact, "cell"), int(fact, "position"), event.to_owned())

@@ -29,7 +29,6 @@ pub(super) struct Workload {
     rules: StaffingRules,
 }
 
-/// The computed days of each company.
 pub(super) type CompanyDays = BTreeMap<CompanyId, Vec<ForecastDay>>;
 
 pub(super) fn is_backlog(queue: &Queue) -> bool {

@@ -31,7 +31,6 @@ const PART: Millis = Millis(2 * DAY.0);
 const BATCH_AGENT_COUNT: usize = 100;
 /// How far beyond a part the spans are read.
 const MARGIN: Millis = Millis::from_secs(2 * 3_600);
-/// The most agents of one excuse.
 const EXCUSE_COUNT_MAX: usize = 2_000;
 
 type Period = (Timestamp, Timestamp);

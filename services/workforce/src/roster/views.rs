@@ -8,7 +8,6 @@ use trunkline_workforce_rules::roster::{
     Absence, Planner, Rule, Shortfall, Swap, SwapTerms, Violation, Week,
 };
 
-/// The most violations in an answer.
 const VIOLATION_COUNT_MAX: usize = 200;
 
 fn rule(rule: Rule) -> i32 {

@@ -15,7 +15,6 @@ use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
 use super::{RosterApi, instant, views};
 use crate::api::{id, invalid};
 
-/// The most shortfalls in an answer.
 const SHORTFALL_COUNT_MAX: usize = 10;
 /// The most agents who are offered one shift.
 const OFFER_COUNT_MAX: usize = 200;

@@ -253,7 +253,6 @@ fn translated(reply: core::Reply) -> Reply {
 /// The bug to simulate in a group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Flaw {
-    /// Nothing.
     None,
     /// A read may be answered by a voter that is behind.
     StaleRead,

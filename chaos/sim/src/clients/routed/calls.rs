@@ -25,7 +25,6 @@ pub(super) struct Call {
     pub(super) waits_for: u64,
     /// The number of its last fact.
     fact_count: u64,
-    /// The caller's phone number.
     pub(super) number: PhoneNumber,
     /// The token of each offer that was made.
     pub(super) tokens: BTreeMap<OfferId, u64>,
@@ -188,7 +187,6 @@ impl Call {
         }
     }
 
-    /// The facts as recorded in the log.
     pub(super) fn recorded(
         &mut self,
         at: Timestamp,

@@ -26,7 +26,6 @@ use crate::turn::{Effect, Phase, Turn};
 /// Callers on one node at once.
 const CALL_COUNT_MAX: usize = 3;
 
-/// One incarnation of a media node.
 #[derive(Debug)]
 pub(crate) struct Node {
     pub(crate) node_id: NodeId,

@@ -26,7 +26,6 @@ use crate::world::CELLS;
 /// The retry interval for an offer that a media node does not answer.
 const TELL_AGAIN: Millis = Millis(300);
 
-/// One process.
 #[derive(Debug)]
 pub(crate) struct Partition {
     pub(crate) node_id: NodeId,

@@ -34,7 +34,6 @@ pub(in crate::plane) struct EventDetector(Option<KeyPress>);
 struct KeyPress {
     ssrc: u32,
     event: u8,
-    /// The timestamp of the latest packet.
     timestamp: u32,
     /// The timestamp from which `duration` counts.
     began: u32,

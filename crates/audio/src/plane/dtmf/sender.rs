@@ -66,7 +66,6 @@ impl DtmfFrame {
         (count < TONE_FRAME_COUNT + END_COUNT).then_some([self.key.event(), end | VOLUME, high, low])
     }
 
-    /// The frame as audio.
     pub fn audio(self, codec: Codec) -> [u8; FRAME_LEN] {
         let sounds = self.index < TONE_FRAME_COUNT;
         std::array::from_fn(|n| {

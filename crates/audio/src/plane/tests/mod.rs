@@ -113,7 +113,6 @@ impl Peer {
         }
     }
 
-    /// The next RTP packet.
     fn packet(&self) -> (Header, Vec<u8>) {
         let datagram = std::iter::repeat_with(|| self.datagram()).find(|it| !is_rtcp(it)).unwrap();
         let packet = Packet::parse(&datagram).unwrap();
@@ -129,7 +128,6 @@ impl Peer {
         std::iter::repeat_with(|| self.packet()).take(20).find(|it| !keepalive(it)).expect("audio")
     }
 
-    /// The next digit that arrives as tones.
     fn next_tones(&self) -> &'static str {
         let mut detector = ToneDetector::default();
         let mut packets = std::iter::repeat_with(|| self.hear()).take(500);

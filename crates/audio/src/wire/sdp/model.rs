@@ -15,7 +15,6 @@ const CRYPTO_COUNT_MAX: usize = 16;
 pub struct SdpError {
     /// The line number, from 1. 0 when the whole description is meant.
     pub line: usize,
-    /// What is wrong, in one sentence.
     pub reason: String,
 }
 
@@ -39,14 +38,10 @@ impl std::error::Error for SdpError {}
 /// Whether the side that wrote the description sends and receives (RFC 8866 §6.7).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Direction {
-    /// It sends and receives.
     #[default]
     SendRecv,
-    /// It only sends.
     SendOnly,
-    /// It only receives.
     RecvOnly,
-    /// It does neither.
     Inactive,
 }
 
@@ -100,13 +95,11 @@ impl Direction {
 /// Where the other side receives audio.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Host {
-    /// An address.
     Ip(IpAddr),
     /// A host name. Not looked up here.
     Name(String),
 }
 
-/// A session description.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Session {
     /// `sess-id` and `sess-version` of `o=`, as text.
@@ -134,7 +127,6 @@ pub struct Media {
     pub formats: Vec<String>,
     /// The `c=` line of this stream.
     pub connection: Option<Host>,
-    /// The direction of this stream.
     pub direction: Option<Direction>,
     /// The encoding name and clock of each payload type, from `a=rtpmap`.
     pub encodings: BTreeMap<u8, (String, u32)>,

@@ -12,7 +12,6 @@ use trunkline_model::vocabulary::{CampaignId, ContactId, Timestamp};
 use crate::checks::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "abandons_within_budget",
     promise: "abandoned calls stay within the campaign's limit",

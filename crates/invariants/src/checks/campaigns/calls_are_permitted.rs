@@ -13,7 +13,6 @@ use trunkline_model::vocabulary::{
 use crate::checks::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "calls_are_permitted",
     promise: "every campaign call has a permit that the rules allowed",

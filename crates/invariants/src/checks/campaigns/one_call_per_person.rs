@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{AttemptId, CompanyId, ContactId, Timestamp};
 use crate::checks::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant =
     Invariant { name: "one_call_per_person", promise: "no person gets two campaign calls at once", check };
 

@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{LeadId, ListId};
 use crate::checks::{Invariant, Violation};
 use crate::history::History;
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "rows_add_up",
     promise: "the rows of a list are its taken, merged and refused ones",

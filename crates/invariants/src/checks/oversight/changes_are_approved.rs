@@ -15,7 +15,6 @@ use trunkline_model::vocabulary::{CalendarId, CompanyId, Millis, Timestamp};
 use crate::checks::{Invariant, Violation};
 use crate::history::{History, RecordLocation};
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "changes_are_approved",
     promise: "no change that a company has to approve is in force without its approval or an override",

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::LogName;
 use crate::checks::{Invariant, Violation};
 use crate::history::{History, RecordLocation};
 
-/// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "offers_are_certified",
     promise: "no offer goes to an agent without the certification that its company requires",

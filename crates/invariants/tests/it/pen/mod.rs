@@ -42,7 +42,6 @@ pub fn call(c: u32, o: u32, a: u32) -> Call {
     }
 }
 
-/// Writes histories.
 #[derive(Default)]
 pub struct HistoryBuilder {
     pub history: History,

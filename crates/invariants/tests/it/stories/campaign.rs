@@ -40,7 +40,6 @@ pub enum CampaignEvent {
     Tick,
     Fault,
     DiallerStarts,
-    /// A permit reaches the node.
     Permit(Box<Permit>),
     LineAnswered(AgentId),
 }
@@ -62,7 +61,6 @@ pub struct Campaigning {
     invited: BTreeSet<ContactId>,
     /// What the leads' phones have noticed.
     pub complaints: Vec<String>,
-    /// The faults that occurred.
     pub faults: BTreeSet<&'static str>,
 }
 

@@ -69,7 +69,6 @@ impl Cluster {
         Self::run_with(seed, latency_max, None)
     }
 
-    /// The same with a campaign.
     pub fn run_with(seed: u64, latency_max: Millis, campaign: Option<Campaigning>) -> Self {
         let mut cluster = Self {
             now: OPENS_AT,

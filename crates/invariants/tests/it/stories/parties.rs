@@ -156,7 +156,6 @@ impl Cluster {
         }
     }
 
-    /// One of the agents on the call hangs up.
     fn agent_hangs_up(&mut self, contact_id: &ContactId) -> Option<Input> {
         let held = self.machine.state().agents.values().flat_map(|agent| agent.held());
         let on_call = held.filter(|it| it.accepted() && it.wish.contact_id == *contact_id);

@@ -27,7 +27,6 @@ pub enum AttemptCause {
     NewLead,
 }
 
-/// How an attempt ended on the line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AttemptOutcome {
     /// A person talked to an agent.
@@ -40,7 +39,6 @@ pub enum AttemptOutcome {
     Machine,
     /// The call was answered, and no agent took it in time.
     Abandoned,
-    /// The line was busy.
     Busy,
     /// The call rang out.
     Unanswered,
@@ -76,7 +74,6 @@ words! {
 
 /// What was true when an attempt was permitted.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/campaigns/v1")]
 pub struct PermitEvidence {
     pub cause: AttemptCause,
     pub attempt_number: u32,
@@ -109,7 +106,6 @@ impl AttemptId {
         ContactId::from_name(&self.as_str().replacen('_', "-", 1)).expect("the name of an attempt is short")
     }
 
-    /// The attempt whose contact this is.
     pub fn of_contact(contact_id: &ContactId) -> Option<Self> {
         Self::from_name(contact_id.as_str().strip_prefix("ctc_att-")?).ok()
     }

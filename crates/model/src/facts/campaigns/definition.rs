@@ -1,7 +1,5 @@
 //! What the directory defines for outbound work: a company's campaigns, and the operator's rule sets.
 
-#![allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/campaigns.proto")]
-
 use super::{AttemptOutcome, DialMode};
 use crate::facts::OpeningSpan;
 use crate::vocabulary::{CampaignId, FlowId, InboxId, Millis, PhoneNumber, QueueId, RuleSetId, TrunkId};
@@ -106,7 +104,6 @@ impl RetryDelays {
         failed_ms: Millis(5 * MINUTE_MS),
     };
 
-    /// Each delay with its key in a document.
     pub const fn by_key(&self) -> [(&'static str, Millis); 7] {
         [
             ("busy", self.busy_ms),
@@ -219,7 +216,6 @@ pub enum CampaignPurpose {
     Debt,
 }
 
-/// What a limit counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LimitedEvent {
     Attempts,

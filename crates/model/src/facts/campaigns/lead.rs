@@ -3,9 +3,7 @@
 use crate::saved_records;
 use crate::vocabulary::{ContactId, LeadId, Timestamp};
 
-/// One row of a list.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/campaigns/v1")]
 pub struct ListRow {
     pub line_number: u64,
     pub fate: RowFate,
@@ -32,7 +30,6 @@ saved_records! {
     LeadNumber { digest, sealed }
 }
 
-/// What became of a row of a list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RowFate {
     /// It is a new lead.

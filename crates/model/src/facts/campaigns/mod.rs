@@ -14,7 +14,6 @@ macro_rules! words {
                 }
             }
 
-            /// The value of a word.
             pub fn parse(word: &str) -> Option<Self> {
                 Self::ALL.iter().copied().find(|it| it.as_str() == word)
             }
@@ -41,12 +40,10 @@ use crate::vocabulary::{
 facts! {
     /// A fact about a campaign, its leads, or a company's do-not-call lists.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/campaigns/v1")]
     #[allow(clippy::large_enum_variant, reason = "most facts are permits")]
     pub enum CampaignFact {
         /// A campaign was started or paused.
         CampaignSwitched { campaign_id: CampaignId, company_id: CompanyId, running: bool, alarm: String },
-        /// Rows were added to a list.
         LeadsAdded { list_id: ListId, campaign_id: CampaignId, company_id: CompanyId, rows: Vec<ListRow> },
         /// A list is complete, and its leads may be called.
         ListImported {
@@ -149,11 +146,8 @@ facts! {
         },
     }
 
-    /// The company that it belongs to.
     each company_id: CompanyId;
-    /// The campaign that it belongs to.
     some campaign_id: CampaignId;
-    /// The contact that it is about.
     some contact_id: ContactId;
 }
 

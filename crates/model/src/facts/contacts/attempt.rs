@@ -36,7 +36,6 @@ impl AttemptMode {
 /// Why a lead's number was not reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AttemptOutcome {
-    /// The number was busy.
     Busy,
     /// It did not answer in time, or is out of reach.
     Unanswered,
@@ -90,13 +89,11 @@ impl AttemptOutcome {
 /// Why a lead that answered got no agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AbandonCause {
-    /// No agent stood by in time.
     NoAgent,
     /// The lead hung up while waiting for an agent.
     HungUp,
     /// An agent stood by, but its phone or agent-state failed, or the lead hung up before they were connected.
     AgentLost,
-    /// The media node stopped.
     NodeStopped,
 }
 

@@ -13,7 +13,6 @@ pub enum OfferFailure {
     ContactGone,
     /// The media path to the agent could not be set up.
     MediaFailed,
-    /// The media node that carried the offer was lost.
     NodeLost,
 }
 
@@ -31,7 +30,6 @@ impl OfferFailure {
 /// Why an outbound call failed: a callback, or a transfer to an external number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CallFailure {
-    /// It was busy.
     Busy,
     /// The called party did not answer in time.
     Unanswered,
@@ -74,9 +72,7 @@ pub enum FlowOutReason {
     NobodySignedIn,
     /// The longest wait of the plan was reached.
     WaitedTooLong,
-    /// The media node was lost.
     MediaLost,
-    /// The cluster drained.
     Drained,
     /// A step of the plan or an operator moved the contact on.
     Overflowed,
@@ -86,15 +82,12 @@ pub enum FlowOutReason {
     NobodyCan,
     /// No qualified agent is ready or handling a contact, and the plan says to leave.
     NobodyReady,
-    /// The caller pressed an exit key.
     ExitKey,
-    /// The caller was promised a callback.
     CallbackPromised,
     /// The callback reached its turn, and the customer's phone is called first.
     CallbackBegun,
     /// The customer did not answer; the reserved agent is free again.
     CallbackFailed,
-    /// The callback was cancelled.
     CalledOff,
     /// The call went to the client's own contact centre.
     ClientCentre,
@@ -155,8 +148,6 @@ impl From<Unserved> for FlowOutReason {
 /// Why a contact leaves its queue without an agent, and where it goes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WayOut {
-    /// Why.
     pub reason: FlowOutReason,
-    /// Where.
     pub to: Destination,
 }

@@ -7,15 +7,11 @@ use crate::vocabulary::{
 /// A person who serves contacts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Agent {
-    /// Its id.
     pub agent_id: AgentId,
-    /// Shown name.
     pub name: String,
     /// The partition it serves.
     pub cell: Cell,
-    /// Where it works.
     pub site_id: Option<SiteId>,
-    /// What it can do.
     pub skills: Vec<SkillLevel>,
     /// User part of its phone's address and digest user name.
     pub sip_user: String,
@@ -23,7 +19,6 @@ pub struct Agent {
     pub sip_ha1_md5: String,
     /// SHA-256 of `user:realm:password`, hex (RFC 7616).
     pub sip_ha1_sha256: String,
-    /// The team that it is in.
     pub team_id: Option<TeamId>,
     /// Its number in the personnel records; may be empty.
     pub staff_number: String,

@@ -6,7 +6,6 @@ use crate::vocabulary::CalendarId;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Calendar {
-    /// Its id.
     pub calendar_id: CalendarId,
     /// Its name; may be empty.
     pub name: String,

@@ -8,13 +8,9 @@ const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
 /// A company's web chat, mailbox, messenger account or SMS number. Its secrets are files of the channels service.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Inbox {
-    /// Its id.
     pub inbox_id: InboxId,
-    /// The company that owns its threads.
     pub company_id: CompanyId,
-    /// The name that agents see.
     pub name: String,
-    /// Where its contacts wait.
     pub queue_id: QueueId,
     /// Business hours; always open when absent.
     pub calendar_id: Option<CalendarId>,
@@ -30,7 +26,6 @@ pub struct Inbox {
     pub customer_idle_ms: Millis,
     /// A contact whose agent is silent for this long returns to the queue; zero for never.
     pub agent_idle_ms: Millis,
-    /// How its messages travel.
     pub transport: InboxTransport,
 }
 
@@ -60,12 +55,10 @@ impl Inbox {
         }
     }
 
-    /// Its kind.
     pub fn kind(&self) -> InboxKind {
         self.transport.kind()
     }
 
-    /// The limits of a reply.
     pub fn capabilities(&self) -> InboxCapabilities {
         let (text_length_max, file_megabytes_max, window_ms) = match &self.transport {
             InboxTransport::WebChat(_) => (4_000, 10, Millis::ZERO),
@@ -106,9 +99,7 @@ impl InboxBot {
     pub const SILENCE_DEFAULT: Millis = Millis::from_secs(15);
 }
 
-/// The kinds of inboxes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[allow(missing_docs, reason = "each is the transport of that name")]
 pub enum InboxKind {
     WebChat,
     Email,
@@ -145,9 +136,7 @@ impl InboxKind {
     }
 }
 
-/// How the messages of an inbox travel.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "each holds the settings of that name")]
 pub enum InboxTransport {
     WebChat(WebChatInbox),
     Email(Box<EmailInbox>),
@@ -158,7 +147,6 @@ pub enum InboxTransport {
 }
 
 impl InboxTransport {
-    /// Its kind.
     pub const fn kind(&self) -> InboxKind {
         match self {
             Self::WebChat(_) => InboxKind::WebChat,
@@ -191,7 +179,6 @@ pub struct WebChatInbox {
 /// A mailbox that is read by IMAP and answered by SMTP submission.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct EmailInbox {
-    /// The address to which customers write.
     pub address: String,
     /// The display name of replies; may be empty.
     pub sender_name: String,
@@ -216,15 +203,12 @@ pub struct EmailInbox {
 /// Where a mailbox gets its access tokens (RFC 6749).
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct MailOauth {
-    /// The token endpoint.
     pub token_url: String,
-    /// The application's id.
     pub client_id: String,
     /// The scope that is asked for; may be empty.
     pub scope: String,
 }
 
-/// A Telegram bot.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct TelegramInbox {
     /// The Bot API server; Telegram's when empty.
@@ -294,11 +278,9 @@ impl Default for ApiInbox {
 /// A prepared text that agents insert into replies.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CannedReply {
-    /// Its id.
     pub reply_id: CannedReplyId,
     /// The company whose customers get it.
     pub company_id: CompanyId,
-    /// The title in the agents' list.
     pub title: String,
     /// The word that inserts it after a slash; may be empty.
     pub shortcut: String,

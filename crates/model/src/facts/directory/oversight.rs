@@ -6,13 +6,10 @@ use crate::vocabulary::{AgentId, CompanyId, ExamId, Millis, ProposalId, Timestam
 /// A part of a company's configuration that can need its approval.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ApprovalScope {
-    /// Its agent scripts.
     Scripts,
     /// The opening hours of its numbers, flows and inboxes.
     Hours,
-    /// Its wrap-up codes.
     WrapUpCodes,
-    /// Its evaluation forms.
     Forms,
     /// The list of scopes itself, which every other scope implies.
     Approvals,
@@ -36,7 +33,6 @@ impl ApprovalScope {
 
 /// The changes of one revision to one company, which wait for its approval.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
 pub struct Proposal {
     pub proposal_id: ProposalId,
     pub company_id: CompanyId,
@@ -51,7 +47,6 @@ pub struct Proposal {
 
 /// The opening hours of a number, flow or inbox, before and after a change. Without a calendar it is always open.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
 pub struct HoursChange {
     pub kind: DefinitionKind,
     pub key: String,
@@ -59,12 +54,9 @@ pub struct HoursChange {
     pub after: Vec<Calendar>,
 }
 
-/// How a proposal ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ProposalOutcome {
-    /// A manager of the company approved it.
     Approved,
-    /// A manager of the company rejected it.
     Rejected,
     /// An administrator put it in force without approval.
     Overridden,
@@ -94,7 +86,6 @@ impl ProposalOutcome {
 
 /// The exam that certifies agents for a company.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
 pub struct Exam {
     pub exam_id: ExamId,
     pub title: String,
@@ -112,7 +103,6 @@ pub struct Exam {
 
 /// A multiple-choice question. It is answered by choosing all right options and no other.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
 pub struct ExamQuestion {
     pub text: String,
     pub right: Vec<String>,
@@ -121,7 +111,6 @@ pub struct ExamQuestion {
 
 /// An agent's permission to serve a company's contacts.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
 pub struct Certification {
     pub company_id: CompanyId,
     pub agent_id: AgentId,
@@ -135,7 +124,6 @@ pub struct Certification {
 
 /// A company's trial period, with its exit criteria.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
 pub struct Trial {
     pub trial_id: TrialId,
     /// A day in the operator's time zone, `YYYY-MM-DD`.

@@ -24,7 +24,6 @@ impl AudioSamples {
     /// The longest part, in bytes: 30 s, which fits a record of the log and a request of the gateway.
     pub const BYTES_MAX: usize = 480_000;
 
-    /// How long it plays.
     pub fn length(&self) -> Millis {
         Millis(i64::try_from(self.0.len() / 16).unwrap_or(i64::MAX))
     }

@@ -12,7 +12,6 @@ pub struct Rostering {
     pub work_rules: Vec<WorkRules>,
     /// The shifts from which the solver chooses.
     pub shift_templates: Vec<ShiftTemplate>,
-    /// How adherence is counted.
     pub adherence: AdherenceRules,
 }
 
@@ -25,7 +24,6 @@ impl Rostering {
 
 /// Limits of labour law or of an agreement. Zero is no limit. Breaks are no working time.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/rostering.proto")]
 pub struct WorkRules {
     pub work_rule_id: WorkRuleId,
     pub day_ms_max: Millis,
@@ -92,7 +90,6 @@ pub struct BreakRule {
 
 /// Shifts of one length that start within a part of the day.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/rostering.proto")]
 pub struct ShiftTemplate {
     pub first_start_minute: u16,
     pub last_start_minute: u16,
@@ -120,13 +117,10 @@ impl ShiftTemplate {
 /// A break of a shift template. The solver chooses its start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TemplateBreak {
-    /// Its length.
     pub length_ms: Millis,
 }
 
-/// How adherence is counted.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/rostering.proto")]
 pub struct AdherenceRules {
     pub tolerance_ms: Millis,
     pub target_basis_points: u32,

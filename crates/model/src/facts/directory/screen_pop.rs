@@ -18,13 +18,9 @@ pub enum ScreenPopVariable<'a> {
     Caller,
     /// The customer's number without its `+`.
     CallerDigits,
-    /// The dialled number.
     Dialled,
-    /// The contact's id.
     ContactId,
-    /// The queue's id.
     QueueId,
-    /// The agent's id.
     AgentId,
     /// The contact's id in the system that opened it.
     Reference,
@@ -45,7 +41,6 @@ const NAMES: [(&str, ScreenPopVariable<'static>); 7] = [
 /// Why a text is no [`ScreenPop`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ScreenPopError {
-    /// It is too long.
     #[error("a screen pop has at most {LEN_MAX} bytes")]
     TooLong,
     /// The scheme or the host is missing, or not fixed.
@@ -87,7 +82,6 @@ impl<'a> ScreenPop<'a> {
         if rest.contains('}') { Err(ScreenPopError::Brace) } else { Ok(Self { parts, tail: rest }) }
     }
 
-    /// Its variables, in order.
     pub fn variables(&self) -> impl Iterator<Item = ScreenPopVariable<'a>> {
         self.parts.iter().map(|(_, variable)| *variable)
     }

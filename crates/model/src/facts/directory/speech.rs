@@ -16,7 +16,6 @@ pub struct SpeechSettings {
 /// A required or forbidden phrase.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PhraseRule {
-    /// Its name in reports.
     pub name: String,
     /// Whether agents must not say it. Otherwise they must.
     pub forbidden: bool,

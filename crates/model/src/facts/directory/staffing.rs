@@ -9,9 +9,7 @@ use crate::vocabulary::{
 /// Queues that share agents, and are therefore staffed together.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StaffGroup {
-    /// Its id.
     pub staff_group_id: StaffGroupId,
-    /// Its name.
     pub name: String,
     /// Its queues, of any companies of one cell. A queue is in one group at most.
     pub queues: Vec<QueueId>,
@@ -28,7 +26,6 @@ pub struct StaffGroup {
 }
 
 impl StaffGroup {
-    /// A group with defaults.
     pub fn new(staff_group_id: StaffGroupId, queues: Vec<QueueId>) -> Self {
         Self {
             name: staff_group_id.to_string(),
@@ -83,7 +80,6 @@ pub struct Lending {
 /// Overflow between a queue and the client's own contact centre.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientCentre {
-    /// Which way calls overflow.
     pub direction: OverflowDirection,
     /// The centre's number. Without one, a call that the queue does not take ends.
     pub number: Option<PhoneNumber>,
@@ -112,7 +108,6 @@ pub enum OverflowDirection {
 }
 
 impl OverflowDirection {
-    /// Both directions.
     pub const ALL: [Self; 2] = [Self::ToClient, Self::FromClient];
 
     /// The word used in documents.

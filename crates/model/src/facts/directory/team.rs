@@ -5,9 +5,7 @@ use crate::vocabulary::{Millis, TeamId};
 /// A group of agents. An agent is in at most one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Team {
-    /// Its id.
     pub team_id: TeamId,
-    /// Its name.
     pub name: String,
 }
 

@@ -5,7 +5,6 @@ use crate::vocabulary::{AgentId, WebhookId};
 /// An endpoint for a company's events. Its secret is a file, never part of the definition.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Webhook {
-    /// Its id.
     pub webhook_id: WebhookId,
     /// Its name; may be empty.
     pub name: String,
@@ -19,12 +18,10 @@ pub struct Webhook {
     pub bitrix24: Option<Bitrix24>,
 }
 
-/// The settings of the Bitrix24 connector.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Bitrix24 {
     /// The portal's user for missed calls, and for agents that are not in `users`.
     pub default_user_number: u32,
-    /// The agents' users in the portal.
     pub users: Vec<Bitrix24User>,
     /// Whether the portal creates a lead for an unknown number.
     pub creates_leads: bool,
@@ -33,7 +30,6 @@ pub struct Bitrix24 {
 /// An agent's user in a Bitrix24 portal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Bitrix24User {
-    /// The agent.
     pub agent_id: AgentId,
     /// The user's id in the portal.
     pub user_number: u32,
@@ -61,35 +57,26 @@ impl Webhook {
     }
 }
 
-/// The type of a public event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum EventType {
     /// A call arrived, or a digital contact was opened.
     ContactCreated,
-    /// A contact entered a queue.
     ContactQueued,
-    /// An agent answered.
     ContactConnected,
-    /// An agent transferred the contact.
     ContactTransferred,
     /// The customer left while waiting.
     ContactAbandoned,
-    /// A contact is over.
     ContactEnded,
-    /// A caller left a voicemail.
     VoicemailReceived,
-    /// A customer wrote a message.
     MessageReceived,
     /// An agent or a bot replied.
     MessageSent,
-    /// A case was opened or changed.
     CaseChanged,
     /// An agent reached the end of a script with forms.
     ScriptCompleted,
 }
 
 impl EventType {
-    /// Every type.
     pub const ALL: &[Self] = &[
         Self::ContactCreated,
         Self::ContactQueued,
@@ -121,7 +108,6 @@ impl EventType {
         }
     }
 
-    /// The type of that name.
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|it| it.as_str() == name)
     }

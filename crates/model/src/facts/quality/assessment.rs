@@ -1,5 +1,4 @@
 //! What an evaluator says about a contact.
-#![allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 
 use crate::vocabulary::Millis;
 
@@ -18,7 +17,6 @@ impl Assessment {
     }
 }
 
-/// The answer to one question.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QuestionAnswer {
     pub key: String,

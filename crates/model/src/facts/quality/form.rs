@@ -1,5 +1,4 @@
 //! A company's evaluation forms and reasons for contact, which the directory defines.
-#![allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/quality.proto")]
 
 use crate::vocabulary::{CompanyId, FormId, QueueId};
 
@@ -42,7 +41,6 @@ pub struct EvaluationGroup {
     pub questions: Vec<EvaluationQuestion>,
 }
 
-/// One question of an evaluation form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EvaluationQuestion {
     pub key: String,
@@ -73,7 +71,6 @@ impl EvaluationQuestion {
     }
 }
 
-/// How a question is answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AnswerKind {
     /// Yes or no; yes earns the points.

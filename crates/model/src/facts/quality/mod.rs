@@ -21,7 +21,6 @@ use crate::vocabulary::{
 facts! {
     /// A fact about the quality of a company's contacts, or of an agent's work.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
     pub enum QualityFact {
         // Exams and trials.
         /// An agent began an attempt at a company's exam.
@@ -122,7 +121,6 @@ facts! {
             keys: Vec<String>,
             comment: String,
         },
-        /// A second evaluator decided an appeal.
         AppealDecided {
             company_id: CompanyId,
             evaluation_id: EvaluationId,
@@ -149,7 +147,6 @@ facts! {
             form_version: u32,
             author: String,
         },
-        /// A participant scored the contact of a calibration.
         CalibrationScored {
             company_id: CompanyId,
             calibration_id: CalibrationId,
@@ -161,15 +158,12 @@ facts! {
         CalibrationClosed { company_id: CompanyId, calibration_id: CalibrationId, author: String },
 
         // Figures.
-        /// An agent named the reason for a contact.
         ContactReasonChosen { company_id: CompanyId, contact_id: ContactId, agent_id: AgentId, reason: String },
         /// A month's results of a company's contract terms about quality.
         QualityTermsPublished { company_id: CompanyId, month: String, revision: u32, figures: Vec<TermFigure> },
         /// An agent's KPI and bonus for a complete month.
         KpiStated { agent_id: AgentId, statement: KpiStatement },
-        /// A contest was announced.
         ContestOpened { company_id: CompanyId, contest: Contest, author: String },
-        /// An agent entered or left a contest.
         ContestEntryChanged { company_id: CompanyId, contest_id: ContestId, agent_id: AgentId, entered: bool },
 
         // Speech.
@@ -188,11 +182,8 @@ facts! {
         TranscriptionFailed { company_id: CompanyId, contact_id: ContactId, recording: u32, reason: String },
     }
 
-    /// The company that it belongs to.
     some company_id: CompanyId;
-    /// The agent that it names.
     some agent_id: AgentId;
-    /// The contact that it names.
     some contact_id: ContactId;
 }
 

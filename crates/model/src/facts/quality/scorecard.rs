@@ -1,5 +1,4 @@
 //! Scorecards, the KPIs that are computed from them, and contests.
-#![allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/{directory,quality}/v1")]
 
 use crate::vocabulary::{CompanyId, ContestId, Millis, Money, ScorecardId, TeamId, Timestamp};
 
@@ -24,7 +23,6 @@ pub struct ScorecardPart {
     pub wrap_up_codes: Vec<String>,
 }
 
-/// What a part of a KPI measures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum KpiMetric {
     Quality,
@@ -97,7 +95,6 @@ pub struct CompanyWork {
     pub connected_ms: Millis,
 }
 
-/// A voluntary contest on one figure.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Contest {
     pub contest_id: ContestId,

@@ -5,13 +5,10 @@ use crate::vocabulary::{AgentId, Millis};
 /// How an agent and the customer shared the time of their conversation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpeechPart {
-    /// The agent.
     pub agent_id: AgentId,
     /// The time for which the two were connected, without holds and recording pauses.
     pub measured_ms: Millis,
-    /// The time in which the agent spoke.
     pub agent_ms: Millis,
-    /// The time in which the customer spoke.
     pub customer_ms: Millis,
     /// The time in which both spoke.
     pub overtalk_ms: Millis,
@@ -22,9 +19,7 @@ pub struct SpeechPart {
 /// Whether an agent said a phrase.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PhraseResult {
-    /// The agent.
     pub agent_id: AgentId,
-    /// The name of the phrase.
     pub phrase: String,
     /// Whether agents must not say it. Otherwise they must.
     pub forbidden: bool,

@@ -1,9 +1,7 @@
 //! Defects, exit criteria and decisions of a trial.
-#![allow(missing_docs, reason = "meanings stand once, in proto/trunkline/quality/v1/trial_events.proto")]
 
 use crate::vocabulary::ContactId;
 
-/// How grave a defect is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DefectSeverity {
     Blocking,
@@ -11,7 +9,6 @@ pub enum DefectSeverity {
     Minor,
 }
 
-/// The status of a defect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DefectStatus {
     Open,
@@ -19,7 +16,6 @@ pub enum DefectStatus {
     Closed,
 }
 
-/// A contact that shows a defect.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DefectExample {
     pub contact_id: ContactId,
@@ -34,7 +30,6 @@ pub enum TrialVerdict {
     Stop,
 }
 
-/// The kind of an exit criterion.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CriterionKind {
     Term,
@@ -42,7 +37,6 @@ pub enum CriterionKind {
     BlockingDefects,
 }
 
-/// An exit criterion with its figure.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrialCriterion {
     pub kind: CriterionKind,

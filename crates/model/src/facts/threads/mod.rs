@@ -8,7 +8,6 @@ use crate::vocabulary::{
 facts! {
     /// A fact about a thread, a customer or an inbox.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/threads/v1")]
     pub enum ThreadFact {
         /// A thread begins: the messages with one customer at one inbox.
         ThreadOpened { thread_id: ThreadId, company_id: CompanyId, inbox_id: InboxId, customer_id: CustomerId },
@@ -29,7 +28,6 @@ facts! {
             canned_reply: String,
             other_customer_ids: Vec<CustomerId>,
         },
-        /// The delivery status of an outgoing message changed.
         MessageStatusChanged {
             thread_id: ThreadId,
             company_id: CompanyId,
@@ -60,28 +58,22 @@ facts! {
         },
         /// A customer sent STOP or START.
         OptOutChanged { customer_id: CustomerId, company_id: CompanyId, inbox_id: InboxId, opted_out: bool },
-        /// An inbox was read up to a position.
         InboxAdvanced { inbox_id: InboxId, company_id: CompanyId, position: String },
         /// A thread's messages, files and cases were erased.
         ThreadErased { thread_id: ThreadId, company_id: CompanyId },
     }
 
-    /// The company that it belongs to.
     each company_id: CompanyId;
 }
 
-/// The kind of an entry of a thread.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MessageKind {
-    /// A message that the customer wrote.
     Customer,
     /// An incoming automatic reply or bounce. It is filed, and opens no contact.
     Automatic,
     /// An incoming automatic message that needs an agent, such as a web form. It gets no receipt and is not billed.
     Bulk,
-    /// An agent's reply.
     Agent,
-    /// A bot's reply.
     Bot,
     /// The inbox's automatic receipt, or a campaign's notice.
     Receipt,
@@ -123,13 +115,11 @@ pub enum DeliveryStatus {
     Sending,
     /// The provider did not answer, so the message may or may not have been sent.
     Unconfirmed,
-    /// The provider accepted it.
     Sent,
     /// It was refused or bounced.
     Failed,
     /// It reached the customer's device.
     Delivered,
-    /// The customer has read it.
     Read,
 }
 
@@ -148,7 +138,6 @@ impl DeliveryStatus {
     }
 }
 
-/// The status of a case.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CaseStatus {
     /// The company has to act.

@@ -5,17 +5,13 @@ use crate::vocabulary::{AdjustmentId, CompanyId, Millis, QueueId, Timestamp};
 /// A change to the forecast of a span, or its exclusion from the history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ForecastAdjustment {
-    /// Its id.
     pub adjustment_id: AdjustmentId,
-    /// The company.
     pub company_id: CompanyId,
     /// The queues; all of the company when empty.
     pub queue_ids: Vec<QueueId>,
-    /// The start of the span.
     pub from: Timestamp,
     /// Its end, exclusive.
     pub to: Timestamp,
-    /// What changes.
     pub kind: AdjustmentKind,
     /// The volume's factor, for [`AdjustmentKind::Factor`]: 12,000 is 20 % more.
     pub factor_basis_points: u32,
@@ -25,13 +21,11 @@ pub struct ForecastAdjustment {
     pub handle_ms: Millis,
     /// Whether the client announced it. Other adjustments are the operator's own, and clients do not see their reasons.
     pub promotion: bool,
-    /// Why.
     pub reason: String,
     /// The person or key that made it.
     pub author: String,
 }
 
-/// What an adjustment changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AdjustmentKind {
     /// The volume is multiplied.

@@ -15,7 +15,6 @@ use crate::vocabulary::{
 facts! {
     /// A fact about a forecast, a roster or an agent's request.
     #[derive(Debug, Clone, PartialEq, Eq)]
-    #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/workforce/v1")]
     pub enum WorkforceFact {
         /// The draft of a week was replaced as a whole.
         RosterDrafted {
@@ -35,9 +34,7 @@ facts! {
             added: Vec<Shift>,
             author: String,
         },
-        /// The draft of a week became its published roster.
         RosterPublished { staff_group_id: StaffGroupId, week: String, author: String },
-        /// The draft of a week was discarded.
         DraftDiscarded { staff_group_id: StaffGroupId, week: String, author: String },
         /// Leave was requested, or an absence was reported.
         AbsenceRequested { absence_id: AbsenceId, agent_id: AgentId, from: Timestamp, to: Timestamp, author: String },

@@ -5,11 +5,8 @@ use crate::vocabulary::{AgentId, Millis, Timestamp};
 /// One agent's planned work on one day. The agent is on queue except during the activities.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Shift {
-    /// The agent.
     pub agent_id: AgentId,
-    /// Its start.
     pub from: Timestamp,
-    /// Its end.
     pub to: Timestamp,
     /// Breaks and training, in order, within the shift and without overlap.
     pub activities: Vec<PlannedActivity>,
@@ -35,11 +32,8 @@ impl Shift {
 /// A part of a shift that is not on queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PlannedActivity {
-    /// Its start.
     pub from: Timestamp,
-    /// Its end.
     pub to: Timestamp,
-    /// What is planned.
     pub kind: PlannedKind,
 }
 
@@ -59,11 +53,8 @@ pub enum RequestStatus {
     Requested,
     /// The colleague agreed to a swap, which now waits for a planner.
     Accepted,
-    /// It took effect.
     Approved,
-    /// It was refused.
     Declined,
-    /// It was taken back.
     Withdrawn,
 }
 
@@ -85,8 +76,6 @@ impl RequestStatus {
 pub enum ExcuseReason {
     /// A fault of the agent's equipment or connection.
     Technical,
-    /// A supervisor asked for other work.
     OtherWork,
-    /// A personal reason.
     Personal,
 }

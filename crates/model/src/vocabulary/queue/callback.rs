@@ -10,9 +10,7 @@ use crate::vocabulary::{Millis, Owner, PhoneNumber, Timestamp, TrunkId};
 pub struct CallbackTerms {
     /// Played before hanging up; none when empty.
     pub prompt: String,
-    /// Which party is called first.
     pub first: CalledFirst,
-    /// The maximum number of attempts.
     pub attempts_max: u32,
     /// From one attempt to the next.
     pub retry_ms: Millis,
@@ -33,7 +31,6 @@ impl CallbackTerms {
     }
 }
 
-/// Which party of a callback is called first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum CalledFirst {
     /// The agent answers first and hears the caller's phone ring, so a caller who picks up never waits.
@@ -67,7 +64,6 @@ pub struct CallingHours {
 }
 
 impl CallingHours {
-    /// The whole day.
     pub const ALWAYS: CallingHours = CallingHours { from_minute: 0, until_minute: 1_440 };
 
     /// The first instant at or after `from` within these hours in `zone`. An unknown zone is treated as UTC.
@@ -114,11 +110,8 @@ fn instant(day: Date, minute: u16, zone: TimeZone) -> Option<Timestamp> {
 /// The callback that a caller was promised.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Promise {
-    /// The number to call.
     pub number: PhoneNumber,
-    /// The time zone there.
     pub time_zone: String,
-    /// How.
     pub terms: CallbackTerms,
     /// The earliest time of the callback; at once when absent.
     pub due_at: Option<Timestamp>,

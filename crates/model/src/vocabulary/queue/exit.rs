@@ -10,22 +10,17 @@ pub const EXITS_MAX: usize = 20;
 /// A rule that takes a contact out of a queue without an agent.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Exit {
-    /// The trigger.
     pub when: ExitCause,
     /// How long the trigger must hold before a contact leaves. With zero it leaves at once, and new contacts do not join.
     pub after_ms: Millis,
-    /// Where it goes.
     pub to: Destination,
 }
 
-/// The trigger of a queue exit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ExitCause {
     /// No agent serves the contact.
     Unserved(Unserved),
-    /// The caller presses this key.
     Key(Key),
-    /// The queue is full when the contact arrives.
     QueueFull,
     /// The contact has reached the maximum wait.
     WaitedTooLong,
@@ -50,7 +45,6 @@ pub enum Destination {
     Queue(QueueId),
     /// The start of another flow (hours, greeting, queue); the waiting time carries over.
     Flow(FlowId),
-    /// An external number.
     Number(Box<OutsideNumber>),
     /// The caller hangs up, keeps its place and is called back when its turn has come.
     Callback(Box<CallbackTerms>),
@@ -66,13 +60,10 @@ pub enum Destination {
 /// An external number that is dialled for a contact, and where the contact goes if the call is not answered.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OutsideNumber {
-    /// The number to dial.
     pub number: PhoneNumber,
     /// Through which trunk; the operator's first when absent.
     pub trunk_id: Option<TrunkId>,
-    /// How long it may ring.
     pub ring_ms: Millis,
-    /// Where else.
     pub otherwise: Destination,
 }
 

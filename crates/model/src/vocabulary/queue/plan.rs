@@ -41,7 +41,6 @@ pub struct QueuePlan {
 /// A priority that changes with time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ageing {
-    /// How often.
     pub every_ms: Millis,
     /// The decrease in the priority value at each interval.
     pub by: u32,
@@ -76,7 +75,6 @@ pub struct Selection {
 /// How an agent is chosen among equally preferred ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum SelectionStrategy {
-    /// The longest-idle agent.
     #[default]
     LongestIdle,
     /// The agent that answered the fewest contacts since signing in, then the longest idle.
@@ -157,7 +155,6 @@ impl IdleBasis {
 pub struct PlanState {
     /// How many steps have begun.
     pub step: u32,
-    /// What it needs.
     pub required_skills: Vec<Clause>,
     /// Its priority, ageing included.
     pub priority: i32,
@@ -195,7 +192,6 @@ impl QueuePlan {
         self
     }
 
-    /// The destination of the exit with this trigger.
     pub fn exit(&self, when: ExitCause) -> Option<&Destination> {
         self.exits.iter().find(|exit| exit.when == when).map(|exit| &exit.to)
     }

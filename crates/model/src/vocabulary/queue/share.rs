@@ -31,7 +31,6 @@ pub enum Claim {
 /// The capacity limit that caused a contact to be turned away.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum CapacityLimit {
-    /// Its queue.
     #[default]
     Queue,
     /// Its company, in all its queues together.

@@ -22,10 +22,8 @@ pub const LEVEL_MAX: u8 = 10;
 /// Conditions of one clause, at most.
 pub const CONDITIONS_MAX: usize = 20;
 
-/// A skill an agent has.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SkillLevel {
-    /// Which.
     pub skill_id: SkillId,
     /// How well: 1 to [`LEVEL_MAX`].
     pub level: u8,
@@ -34,13 +32,9 @@ pub struct SkillLevel {
 /// A test of whether a skill's level is within a range.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Condition {
-    /// Whether the test is negated.
     pub negated: bool,
-    /// Which.
     pub skill_id: SkillId,
-    /// The lowest level.
     pub level_min: u8,
-    /// The highest.
     pub level_max: u8,
 }
 
@@ -58,39 +52,19 @@ pub enum SkillError {
     #[error(
         "`{text}` is no condition: expected as skl_german, skl_german >= 5, skl_german 3-7 or not skl_german"
     )]
-    Condition {
-        /// What stood there.
-        text: String,
-    },
+    Condition { text: String },
     /// It does not read as one.
     #[error("`{text}` is no skill: expected as skl_german, or skl_german 7")]
-    Skill {
-        /// What stood there.
-        text: String,
-    },
-    /// The skill id is invalid.
+    Skill { text: String },
     #[error(transparent)]
     Id(#[from] crate::vocabulary::IdError),
-    /// The level is invalid.
     #[error("`{text}` is no level: a level is from 1 to {LEVEL_MAX}")]
-    Level {
-        /// What stood there.
-        text: String,
-    },
+    Level { text: String },
     /// The range is empty: its minimum exceeds its maximum.
     #[error("no level is from {from} to {to}")]
-    NoLevel {
-        /// The lowest.
-        from: u8,
-        /// The highest.
-        to: u8,
-    },
-    /// The clause has too many conditions.
+    NoLevel { from: u8, to: u8 },
     #[error("{count} conditions stand in one clause, at most {CONDITIONS_MAX} can")]
-    TooMany {
-        /// How many.
-        count: usize,
-    },
+    TooMany { count: usize },
 }
 
 impl SkillLevel {

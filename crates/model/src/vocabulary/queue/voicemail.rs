@@ -2,7 +2,6 @@
 
 use crate::vocabulary::Millis;
 
-/// The settings for recording a voicemail.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct VoicemailTerms {
     /// Heard before the tone; none when empty.

@@ -28,18 +28,14 @@ pub struct LastAgent {
 /// The agent that a contact belongs to: its caller was promised this agent, or the agent had it before.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Owner {
-    /// The agent.
     pub agent_id: AgentId,
     /// From then on any agent with the skills may get it.
     pub until: Timestamp,
 }
 
-/// The one agent that a contact wants.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WantedAgent {
-    /// The agent.
     pub agent_id: AgentId,
-    /// Why this one.
     pub because: WantedBecause,
     /// From then on any agent with the skills may get it.
     pub until: Timestamp,
@@ -72,7 +68,6 @@ pub enum WantedBecause {
     LastAgent,
     /// The contact was assigned to this agent as its owner.
     Owner,
-    /// The contact was pushed to this agent.
     Pushed,
     /// This agent took it out of turn.
     Pulled,
@@ -96,7 +91,6 @@ impl WantedBecause {
         Self::Transferred,
     ];
 
-    /// The name in the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::LastAgent => "last_agent",

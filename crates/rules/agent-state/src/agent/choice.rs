@@ -9,7 +9,6 @@ use trunkline_model::vocabulary::Millis;
 const OFFSET: u64 = 0xcbf2_9ce4_8422_2325;
 const PRIME: u64 = 0x0000_0100_0000_01b3;
 
-/// Ready.
 pub(super) fn ready() -> u64 {
     digest(&[1])
 }

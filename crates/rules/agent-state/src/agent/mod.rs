@@ -32,11 +32,9 @@ pub use wrap_up::WrapUp;
 /// under one offer, and no two reservations for one contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Agent {
-    /// The agent.
     pub agent_id: AgentId,
     /// The cell that the agent's facts go to; it changes only between sessions.
     pub cell: Cell,
-    /// The current session.
     pub session: Option<Session>,
     /// Whether it takes contacts.
     pub presence: Presence,
@@ -44,7 +42,6 @@ pub struct Agent {
     pub next: Option<NextPresence>,
     /// Reservations and wrap-ups, in reservation order.
     pub slots: Vec<Slot>,
-    /// Registered devices.
     pub devices: BTreeMap<DeviceId, Device>,
     /// Offers missed in a row.
     pub missed_count: u32,
@@ -58,7 +55,6 @@ pub struct Agent {
 
 /// An agent's current activity, derived from its state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[allow(missing_docs, reason = "the words of the lexicon")]
 pub enum Activity {
     SignedOut,
     NotReady,
@@ -119,7 +115,6 @@ impl Agent {
         self.devices.values().max_by_key(|device| device.expires_at)
     }
 
-    /// The agent's earliest deadline.
     pub fn next_deadline(&self) -> Option<Timestamp> {
         let slot = self.slots.iter().filter_map(Slot::deadline).min();
         let session = self.session.as_ref().and_then(Session::deadline);
@@ -189,11 +184,8 @@ impl Agent {
 
 /// The context of one decision about an agent: the time, the rules in force, and the facts that it produces.
 pub(super) struct DecisionContext<'a> {
-    /// When.
     pub at: Timestamp,
-    /// The roster from the directory.
     pub roster: &'a Roster,
-    /// The feature level in force.
     pub feature_level: u32,
     /// The facts produced, in order.
     pub facts: Vec<AgentFact>,

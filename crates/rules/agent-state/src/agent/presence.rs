@@ -10,11 +10,8 @@ use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 /// Whether an agent takes contacts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Presence {
-    /// It does.
     Ready,
-    /// It does not.
     NotReady {
-        /// Why.
         reason: String,
         /// When the agent becomes ready again automatically.
         until: Option<Timestamp>,
@@ -28,7 +25,6 @@ pub enum Presence {
 pub struct PauseLimit {
     /// The limit in the directory when the pause began.
     pub length: Millis,
-    /// When the limit is exceeded.
     pub passes_at: Timestamp,
 }
 
@@ -38,7 +34,6 @@ impl Presence {
         Self::NotReady { reason, until: None, limit: None }
     }
 
-    /// The next deadline of this presence.
     pub fn deadline(&self) -> Option<Timestamp> {
         match self {
             Self::Ready => None,
@@ -54,16 +49,12 @@ impl Presence {
 pub enum NextPresence {
     /// It takes no contacts.
     NotReady {
-        /// Why.
         reason: String,
         /// Duration, counted from when it takes effect; zero for indefinite.
         duration: Millis,
     },
     /// Its session ends without wrap-up: a supervisor signed the agent out, and a signed-out agent enters no wrap-up data.
-    SignedOut {
-        /// Why.
-        reason: String,
-    },
+    SignedOut { reason: String },
 }
 
 impl Agent {

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
 /// An exclusive hold on an agent for one offer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reservation {
-    /// The reservation request.
     pub wish: Wish,
     /// The fence.
     pub token: u64,
@@ -19,7 +18,6 @@ pub struct Reservation {
     pub cell: Cell,
     /// That partition's epoch at the time.
     pub routing_epoch: Epoch,
-    /// The current stage.
     pub stage: Stage,
     /// Set when the media node lost or renewed its lease: when the reservation ends unless a node first reports its outcome or
     /// takes it over.
@@ -42,7 +40,6 @@ pub enum Stage {
     Offered,
     /// The agent answered and is with the contact; there is no deadline any more.
     Connected,
-    /// Connected, and on hold.
     OnHold,
     /// Connected, and the agent consults another person while the caller is on hold.
     Consulting,
@@ -245,7 +242,6 @@ impl Reservation {
         self.taken_over_by.as_ref().unwrap_or(&self.wish.node_id)
     }
 
-    /// When the reservation expires.
     pub fn deadline(&self) -> Option<Timestamp> {
         let offered = (self.stage == Stage::Offered).then_some(self.wish.expires_at);
         [offered, self.unconfirmed_until].into_iter().flatten().min()

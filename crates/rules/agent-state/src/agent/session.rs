@@ -7,12 +7,9 @@ use crate::{FEATURE_LEVEL_GIVE_BACK, LOST_SESSION_LEN_MAX, REASON_LOST, REASON_S
 use trunkline_model::facts::{AgentFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{Channel, Millis, SessionId, SiteId, Timestamp};
 
-/// One sign-in.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Session {
-    /// Its id.
     pub session_id: SessionId,
-    /// Where.
     pub site_id: Option<SiteId>,
     /// The client's highest command sequence number; zero if the client does not number its commands.
     pub client_sequence: u64,

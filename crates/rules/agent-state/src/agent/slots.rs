@@ -13,7 +13,6 @@ use trunkline_model::vocabulary::{Channel, Channels, ContactId, OfferId, Timesta
 pub enum Slot {
     /// An offer, answered or not.
     Held(Reservation),
-    /// Wrap-up.
     WrapUp(WrapUp),
 }
 
@@ -26,7 +25,6 @@ impl Slot {
         }
     }
 
-    /// The wrap-up, if the slot is in wrap-up.
     pub fn wrap_up(&self) -> Option<&WrapUp> {
         match self {
             Self::WrapUp(wrap_up) => Some(wrap_up),
@@ -34,7 +32,6 @@ impl Slot {
         }
     }
 
-    /// The contact's channel.
     pub fn channel(&self) -> Channel {
         match self {
             Self::Held(held) => held.wish.channel,
@@ -42,7 +39,6 @@ impl Slot {
         }
     }
 
-    /// The offer that the slot belongs to.
     pub fn offer_id(&self) -> &OfferId {
         match self {
             Self::Held(held) => &held.wish.offer_id,
@@ -50,7 +46,6 @@ impl Slot {
         }
     }
 
-    /// The contact that the slot belongs to.
     pub fn contact_id(&self) -> &ContactId {
         match self {
             Self::Held(held) => &held.wish.contact_id,
@@ -73,7 +68,6 @@ impl Slot {
         self.held().is_some_and(Reservation::accepted)
     }
 
-    /// The slot's next deadline.
     pub fn deadline(&self) -> Option<Timestamp> {
         match self {
             Self::Held(held) => held.deadline(),
@@ -108,7 +102,6 @@ impl Agent {
         self.slots.iter().filter_map(Slot::wrap_up)
     }
 
-    /// The reservation under an offer.
     pub fn held_under(&self, offer_id: &OfferId) -> Option<&Reservation> {
         self.held().find(|it| it.wish.offer_id == *offer_id)
     }

@@ -8,12 +8,9 @@ use crate::reply::Rejection;
 use trunkline_model::facts::{AgentFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{CampaignId, ContactId, OfferId, Timestamp};
 
-/// What makes a reservation a stand-by.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StandBy {
-    /// The campaign.
     pub campaign_id: CampaignId,
-    /// When the stand-by began.
     pub since: Timestamp,
     /// Whether the media node was told to let the agent go.
     pub recalled: bool,

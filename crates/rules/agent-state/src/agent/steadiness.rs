@@ -9,7 +9,6 @@ use trunkline_model::vocabulary::Timestamp;
 /// Invariant: at most [`CHANGE_COUNT_MAX`] + 1 instants, in order, all within [`STEADY_AFTER`] of the last.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Steadiness {
-    /// When.
     pub changed_at: Vec<Timestamp>,
     /// Whether the flapping has been reported.
     pub told: bool,

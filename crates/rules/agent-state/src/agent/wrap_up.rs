@@ -12,15 +12,10 @@ use trunkline_model::vocabulary::{
 /// An agent's wrap-up. It follows the queue's current policy.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WrapUp {
-    /// The offer it follows.
     pub offer_id: OfferId,
-    /// The contact.
     pub contact_id: ContactId,
-    /// The company.
     pub company_id: CompanyId,
-    /// From where.
     pub queue_id: QueueId,
-    /// How it came.
     pub channel: Channel,
     /// When it ends automatically; `None` if only the agent ends it.
     pub ends_at: Option<Timestamp>,
@@ -33,7 +28,6 @@ pub struct WrapUp {
 }
 
 impl Agent {
-    /// Requests wrap-up after this contact.
     pub(crate) fn request_wrap_up(&mut self, offer_id: Option<OfferId>) -> Result<(), Rejection> {
         if self.session.is_none() {
             return Err(Rejection::NotSignedIn);

@@ -48,7 +48,6 @@ struct ApplyContext {
 }
 
 impl Machine {
-    /// Restores a machine from a state.
     pub fn from_state(state: State) -> Self {
         let mut timers = Timers::default();
         let mut held: BTreeMap<ContactId, BTreeSet<AgentId>> = BTreeMap::new();
@@ -69,12 +68,10 @@ impl Machine {
         Self { state, held, timers, answered, touched: DirtyKeys::default() }
     }
 
-    /// The replicated state.
     pub fn state(&self) -> &State {
         &self.state
     }
 
-    /// The hash of the replicated state.
     pub fn state_hash(&self) -> StateHash {
         self.state.hash()
     }

@@ -51,7 +51,6 @@ impl World {
         world
     }
 
-    /// The world after these steps.
     #[track_caller]
     fn after(steps: &[Step]) -> Self {
         let mut world = Self::new();
@@ -188,7 +187,6 @@ fn change_modes(revision: u64, by: usize) -> Action {
     Action::DefineRoster(roster)
 }
 
-/// One queue per policy.
 fn policies() -> Vec<(&'static str, QueuePolicy)> {
     let main = QueuePolicy {
         wrap_up: Millis(5_000),
@@ -232,7 +230,6 @@ fn sign_in(name: &str) -> Action {
     sign_in_for(name, 0)
 }
 
-/// With a lease.
 fn sign_in_for(name: &str, lease: i64) -> Action {
     sign_in_as(name, name, lease)
 }

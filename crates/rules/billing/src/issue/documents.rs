@@ -10,26 +10,20 @@ use trunkline_model::vocabulary::{CompanyId, Currency, InvoiceId, SellerId, Time
 /// An issued invoice or credit note. Its content never changes; an invoice's credited amounts do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Document {
-    /// Its id.
     pub invoice_id: InvoiceId,
-    /// The company that pays.
     pub company_id: CompanyId,
     /// The invoice that it corrects; `None` for an invoice.
     pub corrects: Option<InvoiceId>,
     /// Its number in the series of its seller.
     pub number: u64,
-    /// When it was issued.
     pub issued_at: Timestamp,
-    /// In what.
     pub currency: Currency,
     /// Whether this credit note cancels its invoice on request. Other credit notes are irrevocable refunds, even if they cover
     /// the whole invoice.
     pub cancellation: bool,
     /// The sum of its lines, in micro-units; on a credit note, the credited amount.
     pub net_micros: i64,
-    /// The number of items that it covers.
     pub item_count: u64,
-    /// The content as issued.
     pub says: Box<IssuedDocument>,
     /// The credit notes that correct it, in the order of their numbers.
     pub credit_notes: Vec<InvoiceId>,
@@ -51,7 +45,6 @@ impl Document {
         self.net_micros.saturating_add(self.says.tax_micros)
     }
 
-    /// One of its lines.
     pub fn line(&self, line_id: &str) -> Option<&InvoiceLine> {
         self.says.lines.iter().find(|it| it.line_id == line_id)
     }

@@ -32,7 +32,6 @@ const IDLE_MONTH_WAIT: Millis = Millis::from_secs(3_600);
 /// The current lines of earlier months, or the error that prevents computing them.
 pub type Settled = BTreeMap<String, Result<Vec<InvoiceLine>, InvoiceError>>;
 
-/// The inputs of an invoice.
 #[derive(Clone, Copy)]
 pub struct InvoiceInputs<'a> {
     /// Contracts, calendars, parties.
@@ -41,7 +40,6 @@ pub struct InvoiceInputs<'a> {
     pub ledger: &'a Ledger,
     /// The current cost of earlier months, from [`month_again`](super::month_again()). They are not recomputed.
     pub settled: &'a Settled,
-    /// What was issued so far.
     pub documents: &'a Documents,
     /// The work that no contract covers, or that its contract does not charge.
     pub unpriced: &'a Unpriced,
@@ -54,22 +52,10 @@ pub struct InvoiceInputs<'a> {
 /// What keeps an invoice from being issued.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Problem {
-    /// The month has not ended.
     #[error("{month} is not over: it ends at {end}")]
-    NotOver {
-        /// The month.
-        month: Month,
-        /// Its end.
-        end: Timestamp,
-    },
-    /// It was.
+    NotOver { month: Month, end: Timestamp },
     #[error("{month} is invoiced with {number}")]
-    Issued {
-        /// The month.
-        month: Month,
-        /// The number of its invoice.
-        number: String,
-    },
+    Issued { month: Month, number: String },
     /// The company has no `invoicing` settings.
     #[error("the company has no `invoicing` in the operator's document: address, seller and VAT are missing")]
     NoInvoicing,
@@ -78,30 +64,19 @@ pub enum Problem {
     UnknownSeller(SellerId),
     /// Some work has no price, because no contract was in force for it.
     #[error("{unit} of {work_count} pieces of work has no price: no contract was in force for it")]
-    Unpriced {
-        /// What kind of time.
-        unit: &'static str,
-        /// How many.
-        work_count: u64,
-    },
+    Unpriced { unit: &'static str, work_count: u64 },
     /// Its credits and bonuses are not known yet.
     #[error(
         "the figures of {month} on which a credit or bonus depends ({}) are not published yet: wait for them, or issue without \
          figures, and the next invoice corrects it",
         .terms.join(", ")
     )]
-    NoFigures {
-        /// The month.
-        month: Month,
-        /// The SLA terms.
-        terms: Vec<String>,
-    },
+    NoFigures { month: Month, terms: Vec<String> },
     /// The month cannot be added up.
     #[error("{month}: {error}")]
     Unbillable {
         /// The month, or an earlier one that has to be corrected.
         month: Month,
-        /// Why.
         error: InvoiceError,
     },
     /// A correction is in another currency than this invoice.
@@ -109,7 +84,6 @@ pub enum Problem {
         "{month} has to be corrected in {theirs}, and this invoice is in {ours}: cancel the invoice of {month}"
     )]
     OtherCurrency {
-        /// The earlier month.
         month: Month,
         /// Its currency.
         theirs: Currency,
@@ -132,11 +106,9 @@ pub enum Problem {
 /// An invoice that is not issued.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Draft {
-    /// The company.
     pub company_id: CompanyId,
     /// The operator's name for the company.
     pub company_name: String,
-    /// For which month.
     pub month: Month,
     /// Start and end (exclusive).
     pub period: (Timestamp, Timestamp),
@@ -144,7 +116,6 @@ pub struct Draft {
     pub currency: Option<Currency>,
     /// The legal entity that issues it.
     pub seller: Option<Seller>,
-    /// How the company is invoiced.
     pub invoicing: Option<Invoicing>,
     /// The month's lines, then corrections of earlier months.
     pub lines: Vec<InvoiceLine>,
@@ -154,7 +125,6 @@ pub struct Draft {
     pub net_micros: i64,
     /// The sum of the VAT, in micro-units.
     pub tax_micros: i64,
-    /// Charges by day.
     pub days: Vec<ChargedDay>,
     /// The digest of the month's items, hex.
     pub items_hash: String,
@@ -164,7 +134,6 @@ pub struct Draft {
     pub balance: Vec<WorkPart>,
     /// The definitions that determine the amounts.
     pub pinned: Vec<String>,
-    /// The zone of the month.
     pub time_zone: String,
     /// The day on which it would be issued.
     pub issued_on: String,
@@ -361,7 +330,6 @@ pub(super) fn due_lines(
     Ok(lines)
 }
 
-/// A month with what tariffs charge for it.
 struct BilledMonth<'a> {
     charged: Vec<Charged<'a>>,
     invoice: Invoice,

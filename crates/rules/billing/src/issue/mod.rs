@@ -33,7 +33,6 @@ pub const TEXT_LEN_MAX: usize = 2_000;
 /// The longest request key, in characters.
 const KEY_LEN_MAX: usize = 100;
 
-/// The result of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decision<Id> {
     /// The request was already decided, with this result.
@@ -43,7 +42,6 @@ pub enum Decision<Id> {
 }
 
 impl<Id> Decision<Id> {
-    /// Maps the id.
     pub fn map<Other>(self, of: impl FnOnce(Id) -> Other) -> Decision<Other> {
         match self {
             Self::Stands(id) => Decision::Stands(of(id)),
@@ -52,7 +50,6 @@ impl<Id> Decision<Id> {
     }
 }
 
-/// Why a request is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
     /// There is no such company, or its zone is unknown.
@@ -61,30 +58,23 @@ pub enum Refused {
     /// The month cannot be invoiced yet.
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))]
     Problems(Vec<Problem>),
-    /// The company has no such invoice.
     #[error("no such invoice")]
     UnknownInvoice,
     /// Only invoices can be corrected or disputed.
     #[error("{0} is a credit note")]
     CreditNote(String),
-    /// The invoice is cancelled.
     #[error("{0} is cancelled")]
     Cancelled(String),
-    /// The invoice has no such line.
     #[error("the invoice has no line `{0}`")]
     UnknownLine(String),
-    /// A line is named twice.
     #[error("line `{0}` is named twice")]
     LineTwice(String),
-    /// The request credits nothing.
     #[error("credits must name at least one line")]
     NoCredits,
     /// An amount that cannot be paid.
     #[error("line `{line_id}`: {amount} is not a whole number of {smallest}, or not more than nothing")]
     Amount {
-        /// Of which line.
         line_id: String,
-        /// What was asked for.
         amount: Money,
         /// The smallest amount of the currency.
         smallest: Money,
@@ -92,9 +82,7 @@ pub enum Refused {
     /// The credit exceeds the uncredited amount of the line.
     #[error("line `{line_id}`: {asked} is more than {most}, which is left")]
     TooMuch {
-        /// Of which line.
         line_id: String,
-        /// What was asked for.
         asked: Money,
         /// What can be given back.
         most: Money,
@@ -110,15 +98,12 @@ pub enum Refused {
     /// A text is absent or too long.
     #[error("{what} needs 1 to {most} characters")]
     Text {
-        /// The field.
         what: &'static str,
         /// The limit, in characters.
         most: usize,
     },
-    /// The request key was used for another invoice.
     #[error("request_key `{0}` was used for another invoice")]
     KeyUsed(String),
-    /// The company has no such dispute.
     #[error("no such dispute")]
     UnknownDispute,
     /// The same subject already has an open dispute.
@@ -127,7 +112,6 @@ pub enum Refused {
     /// The dispute is already answered or withdrawn.
     #[error("the dispute is closed")]
     Closed,
-    /// The line has no item of this contact.
     #[error("the line has no item of this contact")]
     UnknownContact,
     /// A month is disputed before its first day.
@@ -136,7 +120,6 @@ pub enum Refused {
     /// The payment date is invalid or in the future.
     #[error("paid_on: expected a day up to today, as 2026-12-24, not `{0}`")]
     PaidOn(String),
-    /// The company has too many open disputes.
     #[error("the company has {0} open disputes, which is the most")]
     TooManyDisputes(usize),
     /// The archive does not take the note that keeps the document's number from being used twice.
@@ -150,7 +133,6 @@ pub enum Refused {
     Cost {
         /// The cost's index, from 0.
         place: usize,
-        /// Why.
         error: CostError,
     },
 }
@@ -174,10 +156,8 @@ pub fn issue(
     Ok(Decision::Decided(invoice_id.clone(), vec![fact]))
 }
 
-/// A requested credit on one line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineCredit {
-    /// The line.
     pub line_id: String,
     /// How much, before VAT, in micro-units.
     pub amount_micros: i64,

@@ -8,7 +8,6 @@ use super::{Decision, KEY_LEN_MAX, Refused, correctable, cut};
 use trunkline_model::facts::BillingFact;
 use trunkline_model::vocabulary::{CompanyId, InvoiceId, Timestamp};
 
-/// The payment of an invoice.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Payment {
     /// The day, `YYYY-MM-DD`. In a request it may be empty for today.

@@ -13,7 +13,6 @@ use trunkline_model::vocabulary::{Exact, Timestamp};
 /// The month's result for an SLA term.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermResult {
-    /// The name of the term.
     pub term: String,
     /// What was agreed, in hundredths of a percent.
     pub target_basis_points: i64,

@@ -9,7 +9,6 @@ use trunkline_model::vocabulary::Money;
 pub struct Step {
     /// The quantity above which the band begins, in milliseconds or pieces.
     pub above: i64,
-    /// What one unit costs in it.
     pub price: Money,
     /// The flat amount due once the band is reached.
     pub flat: Money,

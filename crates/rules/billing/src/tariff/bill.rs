@@ -17,15 +17,11 @@ use trunkline_model::vocabulary::{CalendarId, Currency, Exact, Money, MoneyError
 /// What the bill of one tariff is made of.
 #[derive(Debug, Clone)]
 pub struct Billable<'a> {
-    /// The prices.
     pub tariff: &'a Tariff,
-    /// In what.
     pub currency: Currency,
     /// The zone of the month when the tariff names none.
     pub time_zone: &'a str,
-    /// The calendars that surcharges name.
     pub calendars: &'a BTreeMap<CalendarId, Calendar>,
-    /// The month.
     pub month: Month,
     /// Start and end (exclusive) of these prices' validity; the part within the month is charged.
     pub counts: (Timestamp, Timestamp),
@@ -35,13 +31,11 @@ pub struct Billable<'a> {
     pub closing: bool,
     /// The work, in any order. Each entry is priced as a contact of its own.
     pub usage: &'a [Usage],
-    /// The results of the SLA terms.
     pub kept: &'a [TermResult],
     /// What was charged before in the period of the minimum, as in earlier months of a quarter.
     pub spent_micros: i64,
 }
 
-/// A month of one contract, with all its versions.
 pub(crate) struct ContractMonth<'a> {
     pub month: Month,
     /// The zone of the month when a tariff names none.
@@ -87,12 +81,10 @@ pub struct Bill {
     pub unpriced: Vec<String>,
 }
 
-/// One line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BillLine {
     /// The price or fee.
     pub name: String,
-    /// What it sums.
     pub kind: LineKind,
     /// The number of pieces of work that contribute to it.
     pub item_count: u64,
@@ -114,7 +106,6 @@ pub struct BillLine {
     pub service: Option<ServiceBasis>,
 }
 
-/// What a line sums.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LineKind {
     /// Time, at the price of a band from 0.
@@ -125,9 +116,7 @@ pub enum LineKind {
     Passed,
     /// The flat amount due once a band is reached.
     Flat(usize),
-    /// A fixed fee.
     Fee,
-    /// The top-up to the minimum.
     Minimum,
     /// A deduction for missing an SLA term.
     Credit,
@@ -138,13 +127,11 @@ pub enum LineKind {
 /// Why a bill cannot be made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RatingError {
-    /// Not an IANA zone.
     #[error("`{0}` is not a time zone")]
     UnknownZone(String),
     /// A surcharge names an undefined calendar.
     #[error("no calendar {0} is defined")]
     UnknownCalendar(CalendarId),
-    /// Not a day.
     #[error("`{0}` is not a day: expected YYYY-MM-DD")]
     Date(String),
     /// Amounts are in different currencies.
@@ -325,12 +312,9 @@ impl Bill {
 /// The split of the measured quantity.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Balance {
-    /// What was measured.
     pub measured: i64,
     /// What rounding added.
     pub added: i64,
-    /// What is charged.
     pub charged: i64,
-    /// What is free, and why.
     pub free: BTreeMap<Free, i64>,
 }

@@ -9,7 +9,6 @@ use trunkline_model::vocabulary::{Exact, Timestamp};
 /// The part of a month for which a fee is charged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Days {
-    /// The days that are charged.
     pub count: i64,
     /// The days that make the whole fee: those of the month for a prorated fee, else those on which the contract is in force.
     pub of: i64,

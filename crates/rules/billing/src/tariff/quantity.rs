@@ -13,11 +13,9 @@ use trunkline_model::vocabulary::{Exact, Millis, Timestamp};
 /// Nothing is lost: `measured + added = charged + free`, in milliseconds or pieces.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Charge {
-    /// The piece of work.
     pub usage: String,
     /// When its contact began, as far as the price is concerned.
     pub at: Timestamp,
-    /// What was measured.
     pub measured: i64,
     /// What rounding added; negative when it took off.
     pub added: i64,
@@ -27,7 +25,6 @@ pub struct Charge {
     pub portions: Vec<Portion>,
 }
 
-/// Why something is free.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Free {
     /// The price does not count this activity.
@@ -38,9 +35,7 @@ pub enum Free {
     Before,
     /// The price ends earlier in a contact.
     Beyond,
-    /// The contact was short.
     Short,
-    /// The monthly allowance covers it.
     Allowance,
 }
 
@@ -57,7 +52,6 @@ impl Free {
         }
     }
 
-    /// The rule in words.
     pub const fn reason(self) -> &'static str {
         match self {
             Self::NotCounted => "the price does not count this activity",
@@ -73,7 +67,6 @@ impl Free {
 /// A charged part of a piece of work that has one price.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Portion {
-    /// How much.
     pub quantity: i64,
     /// The price multiplier, in hundredths of a percent.
     pub factor: i64,
@@ -83,7 +76,6 @@ pub struct Portion {
 
 /// A part of a counted span within which nothing changes.
 struct Piece {
-    /// The index of its segment.
     segment: usize,
     to: Timestamp,
     within: bool,
@@ -103,7 +95,6 @@ impl Portion {
 }
 
 impl Charge {
-    /// How much is charged.
     pub fn charged(&self) -> i64 {
         self.portions.iter().map(|it| it.quantity).sum()
     }

@@ -9,11 +9,9 @@ use trunkline_model::vocabulary::{Currency, Exact, QueueId, Timestamp};
 pub struct Usage {
     /// A deterministic name for the work. Together with a price's name it identifies the item.
     pub name: String,
-    /// What it is.
     pub kind: UsageKind,
     /// When it began. Decides the order in which free time and bands are used up.
     pub at: Timestamp,
-    /// The queue of a contact.
     pub queue_id: Option<QueueId>,
     /// The result of a contact; empty when there is none.
     pub wrap_up_code: String,
@@ -21,14 +19,10 @@ pub struct Usage {
     pub spans: Vec<WorkSpan>,
 }
 
-/// What kinds of work there are.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum UsageKind {
     /// A contact that an agent served, or that spent time in the IVR.
-    Contact {
-        /// Whether an agent served it.
-        served: bool,
-    },
+    Contact { served: bool },
     /// A chat, e-mail or task that an agent served.
     Written,
     /// One message of a thread, or one attempt of a campaign.
@@ -38,21 +32,9 @@ pub enum UsageKind {
     /// A session of an agent in the company's team.
     Session,
     /// A number of messages, charged by the named price.
-    Messages {
-        /// The price.
-        price: String,
-        /// How many.
-        count: u32,
-    },
+    Messages { price: String, count: u32 },
     /// A cost or value, charged by the named price.
-    Passed {
-        /// The price.
-        price: String,
-        /// How much.
-        value: Exact,
-        /// In what.
-        currency: Currency,
-    },
+    Passed { price: String, value: Exact, currency: Currency },
 }
 
 /// When an agent first served the contact with these segments; `None` when no agent did.

@@ -35,7 +35,6 @@ fn work(stories: &[Story]) -> Vec<Work> {
     work
 }
 
-/// The balances of January and February.
 fn balances(terms: &Terms, work: &[Work]) -> [WorkBalance; 2] {
     let ledger = charge(terms, work.iter().cloned());
     let mut unpriced = Unpriced::default();

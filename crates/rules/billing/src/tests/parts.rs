@@ -17,7 +17,6 @@ fn hours(price: &str) -> Contract {
     contract(UsageUnit::SignedInTime, price, 3600, MINUTE, "0")
 }
 
-/// The shift of an agent.
 fn shift(from: i64, to: i64) -> Vec<Work> {
     let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
     engagements.fold(&pen.outcome(from, [signed_in(&call(1).agent_id)]));

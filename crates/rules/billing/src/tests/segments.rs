@@ -77,7 +77,6 @@ fn sales() -> Price {
     Price { wrap_up_codes: vec!["sale".to_owned()], ..Price::new("sales", Measure::Results, euros("18")) }
 }
 
-/// The same steps with one price.
 fn one_price() -> Contract {
     contract(UsageUnit::WorkTime, "0.60", 60, (60_000, 6_000), "0")
 }

@@ -8,7 +8,6 @@ use trunkline_model::vocabulary::{Channel, CompanyId, ItemId, Millis, QueueId};
 /// What a price needs to know of an attempt. The dialler decides the flags, because it has the lead's history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CountedAttempt {
-    /// Whether it is the first attempt of its lead.
     pub first_attempt: bool,
     /// Whether it is the first that reached the lead's person.
     pub first_reached: bool,
@@ -17,7 +16,6 @@ pub struct CountedAttempt {
 }
 
 impl CountedAttempt {
-    /// Whether a measure counts it.
     pub(crate) fn counts_for(self, measure: Measure) -> bool {
         match measure {
             Measure::Attempts => true,

@@ -7,14 +7,12 @@ use trunkline_model::vocabulary::Millis;
 /// What a price needs to know of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CountedMessage {
-    /// Its writer.
     pub author: MessageAuthor,
     /// Whether it is the first message of an agent in its thread.
     pub first_reply: bool,
 }
 
 impl CountedMessage {
-    /// Whether a measure counts it.
     pub(crate) fn counts_for(self, measure: Measure) -> bool {
         match (measure, self.author) {
             (Measure::AgentMessages, MessageAuthor::Agent)

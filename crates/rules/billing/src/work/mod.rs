@@ -23,7 +23,6 @@ use trunkline_model::vocabulary::{
     AgentId, Channel, CompanyId, ContactId, EventId, ItemId, Millis, OfferId, QueueId, SessionId, Timestamp,
 };
 
-/// A piece of work that ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Work {
     /// The id of its item. It is deterministic, so the same work gives the same item.
@@ -52,9 +51,7 @@ pub struct Work {
     pub channel: Channel,
     /// Set only for a message or an attempt, which take no time.
     pub piece: Option<Piece>,
-    /// When it began.
     pub began_at: Timestamp,
-    /// When it ended.
     pub ended_at: Timestamp,
     /// The facts that bound it, as pairs of begin and end; for a contradiction, the contradictory fact.
     pub causes: Vec<EventId>,
@@ -65,14 +62,11 @@ pub struct Work {
 /// Work that is counted and not timed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Piece {
-    /// A message of a thread.
     Message(CountedMessage),
-    /// An attempt of a campaign.
     Attempt(CountedAttempt),
 }
 
 impl Piece {
-    /// Whether a measure counts it.
     pub(crate) fn counts_for(self, measure: Measure) -> bool {
         match self {
             Self::Message(message) => message.counts_for(measure),
@@ -84,16 +78,12 @@ impl Piece {
 /// Why work cannot be measured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
 pub enum Contradiction {
-    /// A conversation ended that never began.
     #[error("the conversation ended without having begun")]
     DisconnectedWithoutConnect,
-    /// A session ended that never began.
     #[error("the session ended without having begun")]
     SignedOutWithoutSignIn,
-    /// A session began while another was open.
     #[error("another session of the agent began before this one ended")]
     NeverSignedOut,
-    /// The end is before the beginning.
     #[error("the work ended before it began")]
     EndsBeforeItBegins,
 }
@@ -396,7 +386,6 @@ impl AgentWork {
         }
     }
 
-    /// Ends an engagement and yields its work.
     fn end(
         &mut self,
         agent_id: &AgentId,

@@ -16,9 +16,7 @@ const DUE_AHEAD_MAX: Millis = Millis(120 * 86_400_000);
 pub struct CaseChange {
     /// The content of the case from which the new content was made; `None` for a new case.
     pub based_on: Option<MessageId>,
-    /// The new content.
     pub content_id: MessageId,
-    /// The digest of the token in it.
     pub token_digest: String,
     /// `None` keeps the status.
     pub status: Option<CaseStatus>,

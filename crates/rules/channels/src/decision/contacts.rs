@@ -17,7 +17,6 @@ const LIVE_COUNT_MAX: usize = 200_000;
 /// How long a transferred contact waits for the colleague before any agent of the queue may get it.
 const TRANSFER_WAIT: Millis = Millis::from_secs(60);
 
-/// Where a contact is transferred.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum TransferTarget {
     /// A queue of the same company and channel.
@@ -199,7 +198,6 @@ impl<'a> Decision<'a> {
         Ok(())
     }
 
-    /// A visitor ends the chat.
     pub fn end_chat(&mut self, thread_id: &ThreadId) {
         if let Some(contact) = self.index().live_of(thread_id) {
             self.leave(&contact, Party::Caller);

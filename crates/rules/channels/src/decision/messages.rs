@@ -21,7 +21,6 @@ pub struct NewMessage {
     pub message_id: MessageId,
     /// The size of its text and files.
     pub byte_count: u64,
-    /// The number of its files.
     pub file_count: u32,
     /// The digest of the sender's id for it; empty if it has none.
     pub dedup_digest: String,
@@ -36,7 +35,6 @@ pub struct NewMessage {
 /// A message from the customer's side.
 #[derive(Debug, Clone)]
 pub struct Incoming {
-    /// The message.
     pub message: NewMessage,
     /// `Customer`, `Bulk` or `Automatic`.
     pub kind: MessageKind,
@@ -53,7 +51,6 @@ pub struct Incoming {
 /// What decides the thread of an incoming message.
 #[derive(Debug, Clone)]
 pub struct ThreadSigns {
-    /// The sender.
     pub customer_id: CustomerId,
     /// The digests of the ids that an e-mail refers to, best first.
     pub reference_digests: Vec<String>,
@@ -63,12 +60,9 @@ pub struct ThreadSigns {
     pub automatic: bool,
 }
 
-/// Where a message is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Added {
-    /// Its thread.
     pub thread_id: ThreadId,
-    /// Its number.
     pub number: u64,
     /// Whether it was there already.
     pub duplicate: bool,

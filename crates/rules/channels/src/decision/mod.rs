@@ -80,7 +80,6 @@ impl OwnerState {
         self.timers.next_timeout()
     }
 
-    /// The number of live contacts.
     pub fn live_count(&self) -> usize {
         self.contacts.len()
     }
@@ -89,13 +88,11 @@ impl OwnerState {
 /// A request to agent-state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Effect {
-    /// Ends a reservation.
     Release(Reservation, ReleaseOutcome),
     /// Keeps a reservation of an earlier tenure. If that is refused, the service calls [`Decision::reservation_lost`] with this time.
     Confirm(Reservation, Timestamp),
 }
 
-/// The results of a decision.
 #[derive(Debug, Default)]
 pub struct Outputs {
     /// One record of the threads log.
@@ -106,25 +103,19 @@ pub struct Outputs {
     pub effects: Vec<Effect>,
     /// The threads that changed, or whose contacts did.
     pub changed_threads: BTreeSet<ThreadId>,
-    /// The agents whose desks changed.
     pub changed_desks: BTreeSet<AgentId>,
 }
 
 /// The context and the results of one command.
 pub struct Decision<'a> {
-    /// The owner's state.
     pub state: &'a mut OwnerState,
     /// The rows, into which each fact is folded at once.
     pub rows: &'a mut dyn RowsMut,
-    /// The configuration.
     pub directory: &'a Directory,
-    /// The time.
     pub now: Timestamp,
     /// Seals the personal fields of a contact's fact. It runs before the fold, so the rows hold what the log does.
     pub seal: &'a dyn Fn(&CompanyId, &mut Recorded<ContactFact>),
-    /// The trace of the request.
     pub traceparent: &'a str,
-    /// What was decided so far.
     pub outputs: Outputs,
 }
 

@@ -19,7 +19,6 @@ const DECLINE_STATUS: u16 = 603;
 /// Routing offers a contact to an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Offer {
-    /// The agent's reservation.
     pub reservation: Reservation,
     /// The queue visit that the offer is for.
     pub visit: u32,

@@ -8,7 +8,6 @@ use crate::index::Index;
 use crate::records::{ContactRecord, LiveContact, OpenOffer, Phase, Reservation, ThreadWork, Visit};
 use crate::rows::{RowsMut, key, write};
 
-/// Folds one fact of the agents log.
 pub fn fold_agents(rows: &mut dyn RowsMut, fact: &AgentFact) {
     match fact {
         AgentFact::AgentReserved { agent_id, offer_id, contact_id, token, node_id, .. }

@@ -8,7 +8,6 @@ use crate::index::Index;
 use crate::records::{CaseRecord, MessageRecord, ThreadRecord};
 use crate::rows::{RowsMut, key, write};
 
-/// Folds one fact of the threads log.
 pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ThreadFact>) {
     if !advance(rows, meta) {
         return;

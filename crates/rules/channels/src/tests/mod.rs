@@ -231,7 +231,6 @@ impl World {
         self.decide(|it| it.receive(&inbox, &thread_id, incoming)).unwrap()
     }
 
-    /// A customer writes.
     fn write(&mut self, inbox_id: &str, customer: &str) -> Added {
         let incoming = self.incoming("", MessageKind::Customer);
         self.deliver(inbox_id, &signs(customer), incoming)

@@ -22,15 +22,12 @@ const LOST_CALL_RETRY_MIN: Millis = Millis::from_secs(180);
 /// Everything that a media node or an inbox needs for one attempt.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Permit {
-    /// The attempt.
     pub attempt: AttemptRecord,
-    /// Its campaign.
     pub campaign: Campaign,
     /// The number or e-mail address, sealed.
     pub sealed_number: String,
     /// The lead's row, sealed.
     pub sealed_cells: String,
-    /// The headings of its cells.
     pub columns: Vec<String>,
     /// The node refuses the permit unless so many agents stand by.
     pub stand_by_count_min: u32,

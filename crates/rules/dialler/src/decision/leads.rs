@@ -28,7 +28,6 @@ pub struct NewRow {
     pub line_number: u64,
     /// Its cells as they were sent.
     pub cells: Vec<String>,
-    /// What they say.
     pub lead: Result<ListedLead, RowRefusal>,
 }
 

@@ -93,7 +93,6 @@ pub enum Effect {
     StandBys(Vec<StandByDemand>),
 }
 
-/// The results of a decision.
 #[derive(Debug, Default)]
 pub struct Outputs {
     /// The records of the campaigns log, in order. The facts of one record are written together or not at all.
@@ -104,9 +103,7 @@ pub struct Outputs {
 
 /// The context and the results of one command.
 pub struct Decision<'a> {
-    /// The owner's state.
     pub state: &'a mut DiallerState,
-    /// The configuration.
     pub directory: &'a Directory,
     /// The time. It is never before the latest fact, which a verdict would otherwise overlook.
     pub now: Timestamp,
@@ -118,7 +115,6 @@ pub struct Decision<'a> {
 }
 
 impl<'a> Decision<'a> {
-    /// Begins a command.
     pub fn new(
         state: &'a mut DiallerState,
         rows: &'a mut dyn RowsMut,
@@ -143,13 +139,11 @@ impl<'a> Decision<'a> {
         Index(&*self.rows)
     }
 
-    /// What was decided.
     pub fn finish(mut self) -> Outputs {
         self.end_record();
         self.outputs
     }
 
-    /// A campaign as it is defined now.
     fn campaign(
         &self,
         company_id: &CompanyId,

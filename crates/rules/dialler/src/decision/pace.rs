@@ -29,19 +29,15 @@ const ALARMS: [(AttemptOutcome, usize, &str); 2] =
 /// What a media node that takes calls says about itself.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeReport {
-    /// The node.
     pub node_id: NodeId,
-    /// The epoch of its lease.
     pub epoch: Epoch,
     /// How many more calls of campaigns its trunks allow.
     pub free_line_count: u32,
-    /// Its pools.
     pub pools: Vec<(CampaignId, PoolReport)>,
 }
 
 /// The agents and calls of one campaign on one node.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in trunkline_pacing::Pool")]
 pub struct PoolReport {
     pub free_count: usize,
     pub waiting_count: usize,
@@ -52,7 +48,6 @@ pub struct PoolReport {
 
 /// How many agents a campaign wants to stand by.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/routing/v1/stand_by.proto")]
 pub struct StandByDemand {
     pub campaign_id: CampaignId,
     pub queue_id: QueueId,
@@ -64,10 +59,8 @@ pub struct StandByDemand {
 /// The one reason why a campaign does not dial faster.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Constraint {
-    /// It is paused.
     #[default]
     Paused,
-    /// The dialler paused it.
     Alarm,
     /// No lead's turn has come.
     Leads,
@@ -113,7 +106,6 @@ impl Constraint {
 
 /// A campaign at the last tick.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/dialler/v1/campaigns.proto")]
 pub struct CampaignStatus {
     pub constraint: Constraint,
     pub detail: String,
@@ -133,14 +125,12 @@ pub struct CampaignStatus {
 }
 
 impl CampaignStatus {
-    /// Its abandon budget.
     pub fn budget(&self) -> Budget {
         let Self { limit_basis_points, connected_count, abandoned_count, .. } = *self;
         Budget { limit_basis_points, connected_count, abandoned_count }
     }
 }
 
-/// The estimates and timers of one campaign.
 #[derive(Debug, Default)]
 pub(super) struct CampaignPace {
     pub status: CampaignStatus,

@@ -23,7 +23,6 @@ pub(super) struct OpenGroups {
     groups: Vec<(String, Timestamp)>,
     /// Why other leads wait, and the first finding.
     pub obstacle: Option<(Constraint, String)>,
-    /// When the next closed group opens.
     pub opens_at: Option<Timestamp>,
     /// Groups without a waiting lead.
     empty: Vec<String>,

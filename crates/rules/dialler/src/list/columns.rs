@@ -17,12 +17,10 @@ pub enum ColumnRole {
     Consent,
     /// An e-mail address.
     Email,
-    /// Anything else.
     Other,
 }
 
 impl ColumnRole {
-    /// Every role.
     pub const ALL: [Self; 8] = [
         Self::Number,
         Self::Key,
@@ -48,7 +46,6 @@ impl ColumnRole {
         }
     }
 
-    /// The role with this word.
     pub fn parse(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.as_str() == word)
     }
@@ -87,10 +84,8 @@ impl ColumnRole {
     }
 }
 
-/// The most columns of a list.
 pub const COLUMN_COUNT_MAX: usize = 100;
 
-/// The columns of a list.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Columns {
     /// As in the header. An empty or repeated name is followed by the column's number.
@@ -130,7 +125,6 @@ impl Columns {
         Self::new(&names, &[chosen, found.as_slice()].concat())
     }
 
-    /// Whether a column has this role.
     pub fn has(&self, role: ColumnRole) -> bool {
         self.roles.contains(&role)
     }

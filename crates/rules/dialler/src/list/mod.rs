@@ -10,13 +10,10 @@ pub use columns::{COLUMN_COUNT_MAX, ColumnRole, Columns};
 pub use numbers::{country_of, has_number_plan};
 pub use row::{ListedLead, RowNotice, RowRefusal, RowRules, remark_text};
 
-/// The most rows of one list.
 pub const ROW_COUNT_MAX: u64 = 2_000_000;
 
-/// Where the table of a file begins.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TableStart {
-    /// The columns.
     pub columns: Columns,
     /// The line of the header; without one, the line before the first row. Titles stand above it.
     pub header_line: usize,

@@ -12,7 +12,6 @@ const NATIONAL_DIGIT_COUNT_MAX: usize = 11;
 /// Digits that begin with the country code are taken as international if at least this many follow it.
 const AFTER_CODE_DIGIT_COUNT_MIN: usize = 9;
 
-/// The numbers of a row, collected cell by cell.
 #[derive(Debug, Default)]
 pub(super) struct RowNumbers {
     /// In the order of the row, each once.

@@ -7,9 +7,7 @@ use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
 use super::columns::{ColumnRole, Columns};
 use super::numbers::{RowNumbers, country_of};
 
-/// The most numbers of one lead.
 const NUMBER_COUNT_MAX: usize = 10;
-/// The most text in one row, in bytes.
 const ROW_BYTES_MAX: usize = 8_000;
 
 /// A person as a row describes them.
@@ -85,10 +83,8 @@ remarks! {
     }
 }
 
-/// How the rows of one list are read.
 #[derive(Debug, Clone)]
 pub struct RowRules {
-    /// What the columns mean.
     pub columns: Columns,
     /// The ISO 3166 code for numbers without a country code.
     pub country: String,

@@ -73,7 +73,6 @@ fn lead(number: &str) -> ListedLead {
     }
 }
 
-/// How a call goes.
 #[derive(Clone, Copy)]
 enum Call {
     Fails(facts::AttemptOutcome),

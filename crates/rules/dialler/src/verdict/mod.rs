@@ -17,7 +17,6 @@ pub(crate) use self::place::PlaceRules;
 use crate::index::Index;
 use crate::records::{LeadRecord, LeadState, PastCall};
 
-/// How long a permit is valid.
 pub(crate) const PERMIT_MS: Millis = Millis::from_secs(2);
 /// A lead closes after so many failures of our side, which use up no attempt.
 const FAILURE_COUNT_MAX: u32 = 50;
@@ -26,7 +25,6 @@ const DAY_MS: i64 = 86_400_000;
 /// Whether a lead may be called. A later variant is the stronger one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Answer {
-    /// It may.
     Yes,
     /// From this instant on, unless something else happens first.
     NotBefore(Timestamp),
@@ -38,7 +36,6 @@ pub enum Answer {
 
 macro_rules! rules {
     ($($rule:ident $word:literal $doc:literal,)*) => {
-        /// What a check is about.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub enum Rule {
             $(#[doc = $doc] $rule,)*
@@ -79,11 +76,8 @@ rules! {
 /// One reason for or against a call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RuleCheck {
-    /// What it is about.
     pub rule: Rule,
-    /// What it alone would answer.
     pub answer: Answer,
-    /// The rule set that asks for it.
     pub rule_set_id: Option<RuleSetId>,
     /// The finding in English, with the lead's local times.
     pub text: String,

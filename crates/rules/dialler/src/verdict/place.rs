@@ -11,16 +11,11 @@ use super::{Answer, PERMIT_MS, Rule, RuleCheck};
 use crate::index::Index;
 use crate::records::Place;
 
-/// A campaign with the configuration of one instant.
 #[derive(Clone, Copy)]
 pub struct CampaignAt<'a> {
-    /// The configuration.
     pub directory: &'a Directory,
-    /// The campaign's company.
     pub company: &'a Company,
-    /// The campaign.
     pub campaign: &'a Campaign,
-    /// The instant.
     pub at: Timestamp,
 }
 
@@ -97,7 +92,6 @@ impl<'a> CampaignAt<'a> {
     }
 }
 
-/// The rule sets and the zones of a place.
 pub(crate) struct PlaceRules<'a> {
     pub subject: CampaignAt<'a>,
     pub rule_sets: Vec<&'a RuleSet>,

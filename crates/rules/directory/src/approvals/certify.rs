@@ -12,19 +12,14 @@ pub const CERTIFICATION_WARNING: Millis = Millis(14 * 86_400_000);
 
 /// A change of an agent's certification for a company.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/approvals.proto")]
 pub enum CertificationChange {
-    /// A trainer grants one.
     Grant { author: String },
-    /// The agent passed the exam.
     Pass { exam_version: u32, attempt_number: u32, passed_at: Timestamp },
-    /// A trainer ends it.
     Revoke { author: String },
 }
 
 /// Why a certification is not changed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum CertificationRejection {
     #[error("{0} has no exam: define one, with or without questions")]
     NoExam(CompanyId),

@@ -7,16 +7,12 @@ use super::hold::UNDATED;
 use super::scopes::{ConfigurationAt, CoveredChanges, same_hours};
 use crate::{Directory, ProposalRecord};
 
-/// End a proposal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DecideProposal {
-    /// Its company.
     pub company_id: CompanyId,
-    /// The proposal.
     pub proposal_id: ProposalId,
     /// The digest of the content that the author has read.
     pub digest: String,
-    /// The decision.
     pub outcome: ProposalOutcome,
     /// A manager's login for an approval or a rejection.
     pub author: String,
@@ -28,7 +24,6 @@ pub struct DecideProposal {
 
 /// Why a proposal is not decided.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum ProposalRejection {
     #[error("the company has no such proposal")]
     Unknown,

@@ -22,7 +22,6 @@ pub(crate) struct HeldChanges {
     pub notices: Vec<Problem>,
 }
 
-/// The changes to one company that wait.
 struct WaitingChanges {
     covered: CoveredChanges,
     facts: Vec<DirectoryFact>,

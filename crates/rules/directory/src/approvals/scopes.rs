@@ -26,7 +26,6 @@ pub fn company_of(fact: &DirectoryFact) -> Option<&CompanyId> {
     }
 }
 
-/// A configuration at an instant.
 #[derive(Clone, Copy)]
 pub(super) struct ConfigurationAt<'a>(pub &'a Directory, pub Timestamp);
 

@@ -14,17 +14,14 @@ use crate::{Directory, parse_date, percent_text, span_text};
 const DAY_MS: i64 = 86_400_000;
 
 impl Directory {
-    /// A company's campaign.
     pub fn campaign(&self, company_id: &CompanyId, id: &CampaignId, at: Timestamp) -> Option<&Campaign> {
         self.company(company_id, at)?.campaigns.iter().find(|it| it.campaign_id == *id)
     }
 
-    /// The campaigns of all companies.
     pub fn campaigns(&self, at: Timestamp) -> impl Iterator<Item = (&Company, &Campaign)> {
         self.companies(at).flat_map(|company| company.campaigns.iter().map(move |it| (company, it)))
     }
 
-    /// The rule sets for outbound calls.
     pub fn rule_sets(&self, at: Timestamp) -> &[RuleSet] {
         self.operator(at).map_or(&[], |it| &it.rule_sets)
     }

@@ -11,7 +11,6 @@ use trunkline_model::facts::campaigns::LimitedEvent::{Attempts, Conversations, M
 use trunkline_model::facts::campaigns::{CallLimit, DialMode, LimitScope, LimitedEvent, RuleSet};
 use trunkline_model::vocabulary::{Millis, RuleSetId};
 
-/// The names of the presets.
 pub const PRESETS: [&str; 9] =
     ["us-sales", "us-fl-sales", "us-debt", "uk", "uk-sales", "de-sales", "fr-sales", "ru-sales", "ru-debt"];
 

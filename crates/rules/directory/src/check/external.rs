@@ -67,7 +67,6 @@ impl Check<'_> {
         self.trunk(path, terms.trunk_id.as_ref());
     }
 
-    /// Checks that the trunk for a number is defined.
     pub(super) fn trunk(&mut self, path: &str, trunk_id: Option<&TrunkId>) {
         let trunks = &self.wanted.operator.wanted.trunks;
         match trunk_id {

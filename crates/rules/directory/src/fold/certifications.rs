@@ -11,9 +11,7 @@ use super::Directory;
 /// A certification, and its end if it was revoked.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CertificationRecord {
-    /// As it was granted.
     pub certification: Certification,
-    /// When it was revoked.
     pub revoked_at: Option<Timestamp>,
 }
 
@@ -45,7 +43,6 @@ impl Certifications {
 }
 
 impl Directory {
-    /// A company's exam.
     pub fn exam(&self, company_id: &CompanyId, at: Timestamp) -> Option<&Exam> {
         self.last_company(company_id, at)?.exam.as_deref()
     }

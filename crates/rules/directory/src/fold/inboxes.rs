@@ -6,12 +6,10 @@ use trunkline_model::vocabulary::{CannedReplyId, InboxId, Timestamp};
 use super::Directory;
 
 impl Directory {
-    /// An inbox.
     pub fn inbox(&self, inbox_id: &InboxId, at: Timestamp) -> Option<&Inbox> {
         self.inboxes.get(inbox_id.as_str(), at)
     }
 
-    /// The inboxes, by id.
     pub fn inboxes(&self, at: Timestamp) -> impl Iterator<Item = &Inbox> {
         self.inboxes.all(at)
     }
@@ -21,12 +19,10 @@ impl Directory {
         self.inboxes.last(inbox_id.as_str(), at)
     }
 
-    /// A canned reply.
     pub fn canned_reply(&self, reply_id: &CannedReplyId, at: Timestamp) -> Option<&CannedReply> {
         self.canned_replies.get(reply_id.as_str(), at)
     }
 
-    /// The canned replies, by id.
     pub fn canned_replies(&self, at: Timestamp) -> impl Iterator<Item = &CannedReply> {
         self.canned_replies.all(at)
     }

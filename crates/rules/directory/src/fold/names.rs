@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{AgentId, Channel, Clause, CompanyId, SkillId, 
 
 /// The name of a company, queue, skill or agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/names.proto")]
 pub struct DisplayName {
     pub id: String,
     pub name: String,
@@ -22,7 +21,6 @@ pub struct DisplayName {
 
 /// The meaning of a wrap-up code.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/names.proto")]
 pub struct WrapUpCodeName {
     pub company_id: CompanyId,
     pub code: String,

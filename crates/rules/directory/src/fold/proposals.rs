@@ -10,10 +10,8 @@ use trunkline_model::vocabulary::{CalendarId, CompanyId, ProposalId, Timestamp};
 use super::Directory;
 use crate::versions::VersionKey;
 
-/// A proposal, its origin and its outcome.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProposalRecord {
-    /// As it was made.
     pub proposal: Proposal,
     /// For each of its facts, the definition that the fact would replace.
     pub replaced: Vec<Option<DirectoryFact>>,
@@ -27,16 +25,12 @@ pub struct ProposalRecord {
     pub decision: Option<ProposalDecision>,
 }
 
-/// The end of a proposal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProposalDecision {
-    /// How it ended.
     pub outcome: ProposalOutcome,
     /// The person or key that decided.
     pub author: String,
-    /// The author's reason.
     pub reason: String,
-    /// When it was decided.
     pub decided_at: Timestamp,
     /// The effective date of the revision that has the decision.
     pub effective_at: Timestamp,
@@ -79,7 +73,6 @@ impl Directory {
         self.proposals.records.iter().rev().map(|it| &**it)
     }
 
-    /// A proposal.
     pub fn proposal(&self, proposal_id: &ProposalId) -> Option<&ProposalRecord> {
         self.proposals().find(|it| it.proposal.proposal_id == *proposal_id)
     }

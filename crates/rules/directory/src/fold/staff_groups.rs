@@ -11,12 +11,10 @@ impl Directory {
         self.operator(at).map_or(&[], |it| it.staff_groups.as_slice())
     }
 
-    /// A staff group.
     pub fn staff_group(&self, staff_group_id: &StaffGroupId, at: Timestamp) -> Option<&StaffGroup> {
         self.staff_groups(at).iter().find(|it| it.staff_group_id == *staff_group_id)
     }
 
-    /// The cell of a group's queues.
     pub fn staff_group_cell(&self, group: &StaffGroup, at: Timestamp) -> Option<Cell> {
         let queue = self.queue(group.queues.first()?, at)?;
         self.company(&queue.company_id, at).map(|it| it.cell)
@@ -35,7 +33,6 @@ impl Directory {
         })
     }
 
-    /// The agents of a group, by id.
     pub fn staff_group_agents(&self, staff_group_id: &StaffGroupId, at: Timestamp) -> Vec<&Agent> {
         let belongs = |agent: &&Agent| {
             self.staff_group_of(agent, at).is_some_and(|it| it.staff_group_id == *staff_group_id)

@@ -17,12 +17,10 @@ pub struct Supervision {
 }
 
 impl Directory {
-    /// A team.
     pub fn team(&self, team_id: &TeamId, at: Timestamp) -> Option<&Team> {
         self.teams.get(team_id.as_str(), at)
     }
 
-    /// The teams, by id.
     pub fn teams(&self, at: Timestamp) -> impl Iterator<Item = &Team> {
         self.teams.all(at)
     }

@@ -11,7 +11,6 @@ pub(super) const ONE: i128 = 1_000_000;
 /// Why an answer is not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AnswerError {
-    /// A required field is empty.
     #[error("an answer is required")]
     Missing,
     /// It is not of the field's kind.
@@ -29,7 +28,6 @@ pub enum AnswerError {
 }
 
 impl AnswerError {
-    /// The word in the API.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Missing => "missing",

@@ -15,7 +15,6 @@ pub(crate) use self::check::page_problems;
 /// The most bytes in all answers to a script, with their names. They travel in one Raft command.
 const ANSWERS_LEN_MAX: usize = 16_000;
 
-/// Where a script stands.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ScriptProgress {
     /// The answers in their stored form, by field, in the order of the pages.
@@ -29,24 +28,19 @@ pub struct ScriptProgress {
 /// An answer that is missing or invalid.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnswerProblem {
-    /// The field's page.
     pub page: String,
-    /// The field.
     pub field: String,
-    /// What is wrong.
     pub error: AnswerError,
 }
 
 /// Why answers are not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AnswersRejection {
-    /// The script has no such field.
     #[error("the script has no field `{0}`")]
     UnknownField(String),
     /// The script has no such page, or the answers lead past it.
     #[error("these answers do not lead to a page `{0}`")]
     PageNotReached(String),
-    /// They are too long as a whole.
     #[error("the answers to a script have at most {ANSWERS_LEN_MAX} bytes")]
     TooLong,
     /// The problems of the first page that has any.

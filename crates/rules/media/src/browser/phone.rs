@@ -22,16 +22,13 @@ pub enum PhoneUser {
     Visitor,
 }
 
-/// The state of the phone's line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LineState {
-    /// No call.
     Idle,
     /// A call waits for the agent's answer.
     Ringing,
     /// The visitor's call is not answered yet.
     Dialing,
-    /// A call is established.
     Talking,
     /// The agent holds the call.
     Held,
@@ -73,11 +70,9 @@ impl CloseReason {
 pub enum RingRefusal {
     /// The browser is away, so the agent has not missed the call.
     Unavailable,
-    /// The agent declined.
     Declined,
 }
 
-/// What happens to a phone.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PhoneEvent {
     /// Time has passed.
@@ -102,7 +97,6 @@ pub enum PhoneEvent {
     RemoteAnswered,
     /// The other side ended or refused the call.
     RemoteEnded,
-    /// The agent answers.
     Answer,
     /// The person hangs up or declines.
     HangUp,
@@ -110,7 +104,6 @@ pub enum PhoneEvent {
     Hold(bool),
     /// The person mutes or unmutes the microphone.
     Mute(bool),
-    /// The phone is to end.
     Close(CloseReason),
 }
 
@@ -125,11 +118,9 @@ pub enum PhoneAction {
     Ring,
     /// Answer the incoming call.
     Accept,
-    /// Refuse the incoming call.
     Refuse(RingRefusal),
     /// Put the call on hold, or take it off hold.
     Hold(bool),
-    /// End the call.
     HangUp,
     /// End the call, and say that the agent's device was lost, so that the caller returns to the queue.
     HangUpLost,
@@ -137,7 +128,6 @@ pub enum PhoneAction {
     Close(CloseReason),
 }
 
-/// The state of one browser phone.
 #[derive(Debug)]
 pub struct BrowserPhone {
     user: PhoneUser,
@@ -178,7 +168,6 @@ impl BrowserPhone {
         }
     }
 
-    /// The state of the line.
     pub fn line(&self) -> LineState {
         self.line
     }

@@ -18,7 +18,6 @@ const SECOND: Millis = Millis(1_000);
 
 /// Why a permit becomes no call.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum PermitRefusal {
     #[error("the permit's deadline has passed")]
     Late,
@@ -34,10 +33,8 @@ pub enum PermitRefusal {
     Invalid(String),
 }
 
-/// What a permit needs of the node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PermitTerms {
-    /// The campaign.
     pub campaign_id: CampaignId,
     /// What happens when the lead answers.
     pub mode: AttemptMode,
@@ -50,7 +47,6 @@ pub struct PermitTerms {
 /// What one node's campaigns may use of a trunk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrunkShare {
-    /// The trunk.
     pub trunk_id: TrunkId,
     line_count: u32,
     per_second_count: u32,

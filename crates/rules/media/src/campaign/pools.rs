@@ -19,7 +19,6 @@ const IDLE_MAX: Millis = Millis(5_000);
 
 /// An agent's stand-by on this node.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in AgentStoodBy")]
 pub struct StandBy {
     pub agent_id: AgentId,
     pub offer_id: OfferId,
@@ -43,7 +42,6 @@ pub enum PoolAction {
 
 /// One campaign's agents and calls on a node.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/media/v1, CampaignPool")]
 pub struct PoolState {
     pub free_count: u32,
     pub leaving_count: u32,
@@ -262,7 +260,6 @@ impl CampaignCalls {
         true
     }
 
-    /// The pools, by campaign.
     pub fn pools(&self, now: Timestamp) -> BTreeMap<CampaignId, PoolState> {
         let mut pools: BTreeMap<CampaignId, PoolState> = BTreeMap::new();
         for line in self.lines.values() {

@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{AgentId, MonitorMode, Party, PhoneNumber, Queu
 
 /// An agent's part in a live call.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/media/v1/calls.proto")]
 pub struct AgentCall {
     pub role: CallRole,
     pub phase: CallPhase,
@@ -25,16 +24,13 @@ pub struct AgentCall {
     pub recording_actions: Vec<RecordingAction>,
 }
 
-/// Why an agent is on a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallRole {
     /// It has the contact, or is offered it.
     Agent,
     /// The contact's agent consults it.
     Consulted,
-    /// It monitors the conversation.
     Supervisor(MonitorMode),
-    /// It calls a colleague, or is called by one.
     Colleague,
 }
 
@@ -45,7 +41,6 @@ pub enum CallPhase {
     Ringing,
     /// The agent waits for the answer of the party that it calls.
     Dialling,
-    /// The agent is connected.
     Talking,
     /// The agent's device is lost. The caller waits for it until this time.
     Reconnecting(Timestamp),
@@ -53,7 +48,6 @@ pub enum CallPhase {
 
 /// A consultation, as the consulting agent sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/media/v1/calls.proto")]
 pub struct ConsultationView {
     pub phase: ConsultationPhase,
     pub agent_id: Option<AgentId>,

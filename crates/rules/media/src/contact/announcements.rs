@@ -7,7 +7,6 @@ use crate::output::Output;
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{Announcement, Millis, Timestamp};
 
-/// The announcements of one queue visit.
 #[derive(Debug, Default)]
 pub(super) struct AnnouncementSchedule {
     /// The announcements to come, by time and then in the queue's order.
@@ -15,7 +14,6 @@ pub(super) struct AnnouncementSchedule {
     said: Option<PlayingAnnouncement>,
 }
 
-/// The announcement that is playing.
 #[derive(Debug)]
 struct PlayingAnnouncement {
     announcement: Announcement,

@@ -24,12 +24,10 @@ pub const AGENT_WAIT_MAX: Millis = Millis(2_000);
 /// How long a preview call waits for its agent. The permit's rules were checked before that.
 const PREVIEW_WAIT_MAX: Millis = Millis(30_000);
 
-/// A contact's attempt.
 #[derive(Debug)]
 pub(super) struct Attempt {
     call: LeadCall,
     stage: AttemptStage,
-    /// When the INVITE was sent.
     dialled_at: Option<Timestamp>,
     rang: bool,
     refusal: Option<TrunkRefusal>,

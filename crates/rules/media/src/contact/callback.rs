@@ -12,7 +12,6 @@ use trunkline_model::vocabulary::{
     AgentId, CalledFirst, CallerDigest, ContactEndCause, ContactId, LegId, OfferId, Party, Promise, Timestamp,
 };
 
-/// A callback that the caller was promised.
 #[derive(Debug, Clone)]
 pub(super) struct Callback {
     promise: Promise,

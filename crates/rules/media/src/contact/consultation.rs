@@ -43,9 +43,7 @@ pub(super) enum ConsultationTarget {
         /// Set when the agent consults a queue.
         queue: Option<Box<QueueTerms>>,
         visit: u32,
-        /// The phone that rings.
         round: RingGroup,
-        /// The offer by which the colleague answered.
         offer: Option<Offer>,
     },
     Number {
@@ -110,7 +108,6 @@ impl Consultation {
         }
     }
 
-    /// The consulted queue.
     pub fn queue(&self) -> Option<&QueueTerms> {
         match &self.target {
             ConsultationTarget::Colleague { queue, .. } => queue.as_deref(),
@@ -163,7 +160,6 @@ fn talks(offer: &Offer, on_hold: bool) -> Output {
 }
 
 impl Contact {
-    /// The agent that the caller talks to.
     pub fn talks_with(&self) -> Option<&AgentId> {
         match &self.phase {
             Phase::Talking { offer, .. } => Some(&offer.agent_id),

@@ -23,7 +23,6 @@ const DECLINED: u16 = 603;
 /// A command of an agent or a supervisor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CallControl {
-    /// Declines the offered call.
     Decline,
     /// Does what hanging up the phone does.
     HangUp,
@@ -31,7 +30,6 @@ pub enum CallControl {
     Hold(bool),
     /// A blind transfer.
     Transfer {
-        /// Where the caller goes.
         target: Target,
         /// For the next agent.
         note: String,
@@ -50,7 +48,6 @@ pub enum CallControl {
     Record(RecordingAction),
     /// Begins to monitor, or changes the mode.
     Monitor(MonitorMode),
-    /// Stops monitoring.
     StopMonitoring,
     /// Takes the caller from its agent.
     TakeOver,
@@ -69,9 +66,7 @@ impl CallControl {
 
 /// What a decision needs from outside the contact.
 pub struct ControlContext<'a> {
-    /// The directory.
     pub directory: &'a Directory,
-    /// The time.
     pub now: Timestamp,
     /// An unused id, in case the command dials.
     pub leg_id: LegId,

@@ -55,7 +55,6 @@ enum IvrActivity {
 /// The data that IVR steps have collected for a contact.
 #[derive(Debug, Default)]
 pub(super) struct IvrResult {
-    /// Steps taken.
     count: u32,
     /// What is added to the priority of queues.
     priority: i32,
@@ -283,7 +282,6 @@ impl Contact {
         }
     }
 
-    /// The prompt of a step is over.
     pub(super) fn step_prompt_ended(&mut self, now: Timestamp, played_ms: Millis) {
         // The end of a prompt that a key interrupted arrives later, and is ignored.
         if !matches!(&self.phase, Phase::Ivr(session) if matches!(session.doing, IvrActivity::Saying { .. }))
@@ -533,7 +531,6 @@ impl Contact {
         }
     }
 
-    /// Goes on to the queue of the flow.
     fn own_queue(&mut self, now: Timestamp, session: IvrSession, facts: Vec<ContactFact>) {
         let queue = Box::new(session.service.queue.clone());
         self.exit_flow(now, session, NextDestination::Queue(queue), facts);

@@ -76,7 +76,6 @@ struct Call {
     leg_id: LegId,
     company_id: Option<CompanyId>,
     caller_digest: Option<CallerDigest>,
-    /// The callback that the caller was promised.
     callback: Option<Callback>,
     /// The agent that the contact waits for first.
     owner: Option<Owner>,
@@ -91,21 +90,22 @@ enum Phase {
     /// Nothing has happened yet.
     #[default]
     New,
-    /// The caller hears ringing.
     Ringing(Box<Service>),
-    /// The caller hears a prompt.
-    Prompting { service: Box<Service>, prompt: String, since: Timestamp, then: AfterPrompt },
+    Prompting {
+        service: Box<Service>,
+        prompt: String,
+        since: Timestamp,
+        then: AfterPrompt,
+    },
     /// The caller takes the steps of a flow.
     Ivr(Box<IvrSession>),
     /// The contact waits in a queue. A caller on the line hears music.
     Queued {
         service: Box<Service>,
         visit: u32,
-        /// When the visit began.
         since: Timestamp,
         /// The time that the wait counts from: the beginning of the contact's first visit.
         enqueued_at: Timestamp,
-        /// The agents' phones that ring.
         round: RingGroup,
         /// The announcements that the caller hears over the music.
         announcing: AnnouncementSchedule,
@@ -113,16 +113,32 @@ enum Phase {
     /// The caller has hung up and waits for a callback, but may not be called yet.
     Promised(QueuePlace),
     /// Media calls the caller back. `waits` is the agent that already waits on the line.
-    CallingBack { place: QueuePlace, leg_id: LegId, since: Timestamp, waits: Option<WaitingAgent> },
+    CallingBack {
+        place: QueuePlace,
+        leg_id: LegId,
+        since: Timestamp,
+        waits: Option<WaitingAgent>,
+    },
     /// A campaign calls a lead, without an agent on the line.
     CallingLead(Box<Service>),
     /// The lead has answered. `offer` is the stand-by that agent-state is asked to connect.
-    AwaitingAgent { service: Box<Service>, since: Timestamp, offer: Option<Offer> },
+    AwaitingAgent {
+        service: Box<Service>,
+        since: Timestamp,
+        offer: Option<Offer>,
+    },
     /// An external number rings, or talks to the caller.
-    External { place: QueuePlace, external: Box<ExternalNumber>, stage: Stage },
+    External {
+        place: QueuePlace,
+        external: Box<ExternalNumber>,
+        stage: Stage,
+    },
     /// The caller leaves a message. `end` is set once the message is being written to disk; the contact ends when
     /// that is done.
-    Voicemail { place: QueuePlace, end: Option<End> },
+    Voicemail {
+        place: QueuePlace,
+        end: Option<End>,
+    },
     /// Caller and agent talk. `consultation` is the third party that the agent has called.
     Talking {
         place: QueuePlace,
@@ -136,19 +152,30 @@ enum Phase {
     Over,
 }
 
-/// The action that follows a prompt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum AfterPrompt {
     /// The flow's queue, as this visit. `enqueued_at` is set when the contact has already waited in another queue.
-    Queue { visit: u32, enqueued_at: Option<Timestamp> },
-    /// The end, for this cause.
+    Queue {
+        visit: u32,
+        enqueued_at: Option<Timestamp>,
+    },
     End(ContactEndCause),
     /// The place where a closed flow leads. If that is a queue, it gets this visit number.
-    Elsewhere { visit: u32, enqueued_at: Option<Timestamp> },
+    Elsewhere {
+        visit: u32,
+        enqueued_at: Option<Timestamp>,
+    },
     /// A tone, and then the caller's message.
-    Voicemail { visit: u32, enqueued_at: Timestamp, length_ms_max: Millis },
+    Voicemail {
+        visit: u32,
+        enqueued_at: Timestamp,
+        length_ms_max: Millis,
+    },
     /// The caller hangs up and keeps its place in this visit's queue.
-    Back { visit: u32, enqueued_at: Timestamp },
+    Back {
+        visit: u32,
+        enqueued_at: Timestamp,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -167,7 +194,6 @@ enum Timer {
     AgentWait,
 }
 
-/// How a contact ends.
 #[derive(Debug)]
 struct End {
     cause: ContactEndCause,

@@ -9,7 +9,6 @@ use crate::output::Output;
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{Party, RecordingEnd, RecordingRule, Timestamp};
 
-/// The recordings of one contact.
 #[derive(Debug, Default)]
 pub(super) struct Recordings {
     /// How many there have been. The last one has this number.
@@ -33,7 +32,6 @@ impl Recordings {
     }
 }
 
-/// The recording in progress.
 #[derive(Debug, Clone, Copy)]
 struct LiveRecording {
     since: Timestamp,
@@ -41,7 +39,6 @@ struct LiveRecording {
 
 /// Why an agent's command for the recording is refused. The text continues "contact …".
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum RecordingRefusal {
     #[error("is of a queue that is not recorded")]
     NeverRecorded,
@@ -152,7 +149,6 @@ impl Contact {
         }
     }
 
-    /// The recording is over, and the conversation goes on.
     pub(super) fn recording_over(&mut self, now: Timestamp, reason: RecordingEnd) {
         let ended = self.end_recording(now, reason);
         self.record(now, ended.into_iter().collect());

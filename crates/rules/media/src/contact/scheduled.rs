@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{
 };
 
 impl Contact {
-    /// The company that the contact is for.
     pub fn company_id(&self) -> Option<&CompanyId> {
         self.call.as_ref()?.company_id.as_ref()
     }
@@ -101,7 +100,6 @@ impl Contact {
         self.close(now, facts);
     }
 
-    /// Takes the contact from its agent.
     pub(super) fn disconnect_agent(&mut self, now: Timestamp) -> Option<(QueuePlace, super::Offer)> {
         let (place, offer, since) = match std::mem::take(&mut self.phase) {
             Phase::Talking { place, offer, since, .. } => (place, offer, since),

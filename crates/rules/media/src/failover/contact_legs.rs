@@ -9,7 +9,6 @@ use trunkline_model::vocabulary::{LegId, OfferId, Party, PhoneNumber, RecordingE
 /// The legs of one contact, folded from its facts.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct ContactLegs {
-    /// The caller's number.
     pub caller: Option<PhoneNumber>,
     /// The caller's leg, once it was answered.
     pub caller_leg: Option<LegId>,
@@ -23,7 +22,6 @@ pub(super) struct ContactLegs {
     pub held_by: Vec<Party>,
     /// The number of the last queue visit or request for a colleague.
     pub visit_count: u32,
-    /// How many recordings there were.
     pub recording_count: u32,
     /// Whether the recording that goes on is paused.
     pub paused: bool,
@@ -31,7 +29,6 @@ pub(super) struct ContactLegs {
     pub priority: i32,
     /// The language in which the caller hears prompts. Empty for the default, which has no folder of its own.
     pub language: String,
-    /// Whether the caller leaves a message.
     pub leaves_message: bool,
 }
 
@@ -51,7 +48,6 @@ impl ContactLegs {
         self.answered.values().map(|(dialog, at)| dialog.for_next_node(*at, now)).collect()
     }
 
-    /// The leg of an agent that hears the caller.
     pub fn agent_leg(&self, offer_id: &OfferId) -> Option<&LegId> {
         self.agents.get(offer_id)
     }

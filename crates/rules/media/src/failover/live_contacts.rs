@@ -23,19 +23,15 @@ pub struct LiveContacts(pub(super) BTreeMap<ContactId, LiveContact>);
 pub struct LiveContact {
     /// The cell of the contact: its partition in the log.
     pub cell: Cell,
-    /// The company that the contact is for.
     pub company_id: Option<CompanyId>,
     /// The sequence number of the contact's last fact.
     pub last_sequence: u64,
-    /// The id of the contact's last fact.
     pub last_event_id: EventId,
     /// When the contact's last fact happened.
     pub last_at: Timestamp,
-    /// The media node that held the contact.
     pub node_id: NodeId,
     /// The trace that the contact's last fact belongs to.
     pub traceparent: String,
-    /// The number that the caller dialled.
     pub dialled: Option<PhoneNumber>,
     pub(super) flow_id: Option<FlowId>,
     /// The prompt that is playing, and when it began.
@@ -73,13 +69,10 @@ pub struct PendingCallback {
     pub flow_id: Option<FlowId>,
     /// The queue where the contact waited last.
     pub queue_id: QueueId,
-    /// The number of that visit.
     pub visit: u32,
     /// The time that the contact's wait counts from.
     pub enqueued_at: Timestamp,
-    /// What the caller was promised.
     pub promise: Promise,
-    /// When the caller was promised it.
     pub promised_at: Timestamp,
     /// How often media has called the caller back.
     pub called_count: u32,
@@ -119,7 +112,6 @@ impl LiveContacts {
         std::mem::take(&mut self.0).into_iter()
     }
 
-    /// How many contacts there are.
     pub fn len(&self) -> usize {
         self.0.len()
     }

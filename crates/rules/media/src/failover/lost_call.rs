@@ -36,19 +36,14 @@ pub struct LostCall {
     pub priority: i32,
     /// The language in which the caller hears prompts. Empty for the default, which has no folder of its own.
     pub language: String,
-    /// The caller's number.
     pub caller: Option<PhoneNumber>,
-    /// The caller's leg.
     pub leg_id: LegId,
-    /// The caller's dialog.
     pub dialog: SipDialog,
-    /// How many recordings there were.
     pub recording_count: u32,
     /// Whether a recording was in progress.
     pub recorded: bool,
     /// Whether the last recording is paused, or ended paused.
     pub paused: bool,
-    /// The other side of the call.
     pub other: OtherSide,
 }
 
@@ -57,30 +52,20 @@ pub struct LostCall {
 pub enum OtherSide {
     /// None: the caller waits in the queue.
     Queue,
-    /// An agent.
     Agent {
         /// The offer by which the agent has the caller.
         offer_id: OfferId,
-        /// The agent.
         agent_id: AgentId,
-        /// The agent's leg.
         leg_id: LegId,
-        /// Since when the two talk.
         since: Timestamp,
         /// The parties that hold the other one.
         held_by: Vec<Party>,
-        /// The agent's dialog.
         dialog: SipDialog,
     },
-    /// An external number.
     External {
-        /// The number's leg.
         leg_id: LegId,
-        /// The number.
         number: PhoneNumber,
-        /// Since when the two talk.
         since: Timestamp,
-        /// The number's dialog.
         dialog: SipDialog,
     },
 }
@@ -168,7 +153,6 @@ impl LiveContacts {
         self.0.contains_key(contact_id)
     }
 
-    /// The ids of all contacts, in order.
     pub fn ids(&self) -> impl Iterator<Item = &ContactId> {
         self.0.keys()
     }

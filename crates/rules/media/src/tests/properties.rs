@@ -13,11 +13,9 @@ fn leave(visit: u32, to: NextDestination) -> Input {
     Input::Leave { visit, reason: FlowOutReason::QueueFull, to }
 }
 
-/// How a contact begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum ContactStart {
     Called,
-    /// As an arranged callback.
     Arranged,
     /// As an agent's call to a customer.
     Placed,

@@ -16,7 +16,6 @@ const PARTICIPANT_COUNT_MAX: usize = 50;
 
 /// One contact that several people score. Its texts are sealed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct Calibration {
     pub calibration_id: CalibrationId,
     pub company_id: CompanyId,
@@ -52,7 +51,6 @@ impl Calibration {
     }
 }
 
-/// A calibration in any state.
 pub fn calibration(rows: &dyn Rows, calibration_id: &CalibrationId) -> Option<Calibration> {
     read(rows, &format!("calibration/{calibration_id}"))
 }

@@ -109,7 +109,6 @@ fn id_of(contact_id: &ContactId, agent_id: &AgentId) -> EvaluationId {
         .expect("hex digits are of the alphabet of ids")
 }
 
-/// The evaluations of the parts of a contact.
 pub fn of_contact(rows: &dyn Rows, contact_id: &ContactId) -> Vec<Evaluation> {
     let Some(contact) = contact(rows, contact_id) else { return Vec::new() };
     contact

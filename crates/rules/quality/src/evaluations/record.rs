@@ -12,7 +12,6 @@ use crate::contacts::{dated, during, following};
 
 /// The evaluation of one agent's part in a contact. Its texts are sealed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct Evaluation {
     pub evaluation_id: EvaluationId,
     pub company_id: CompanyId,
@@ -34,10 +33,8 @@ pub struct Evaluation {
     pub notes: Vec<(String, Timestamp, String)>,
 }
 
-/// The state of an evaluation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum EvaluationState {
-    /// It waits for an evaluator.
     Assigned,
     /// It is scored, and only evaluators see it.
     Submitted,
@@ -51,7 +48,6 @@ pub enum EvaluationState {
 
 /// An agent's objection to answers, and its decision.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct Appeal {
     pub keys: Vec<String>,
     pub grounds: String,
@@ -93,7 +89,6 @@ impl Evaluation {
     }
 }
 
-/// An evaluation in any state.
 pub fn evaluation(rows: &dyn Rows, evaluation_id: &EvaluationId) -> Option<Evaluation> {
     read(rows, &format!("evaluation/{evaluation_id}"))
 }

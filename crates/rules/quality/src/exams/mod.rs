@@ -22,7 +22,6 @@ const TRANSIT_MAX: Millis = Millis(10_000);
 pub struct ExamAttempt {
     /// From 1.
     pub attempt_number: u32,
-    /// The time limit.
     pub deadline_at: Timestamp,
     /// `None` until it is submitted.
     pub result: Option<ExamResult>,
@@ -31,9 +30,7 @@ pub struct ExamAttempt {
     begun_at: Timestamp,
 }
 
-/// The marks of an attempt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct ExamResult {
     pub right_count: u32,
     pub question_count: u32,
@@ -43,7 +40,6 @@ pub struct ExamResult {
 
 /// A passed attempt, for which the directory grants a certification.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
 pub struct ExamPass {
     pub company_id: CompanyId,
     pub agent_id: AgentId,
@@ -61,7 +57,6 @@ trunkline_model::saved_records! {
 /// A question of an attempt. Which options are right cannot be read outside this module.
 #[derive(Clone, PartialEq, Eq)]
 pub struct DrawnQuestion {
-    /// The question.
     pub text: String,
     /// Its options, shuffled.
     pub options: Vec<String>,
@@ -77,7 +72,6 @@ impl DrawnQuestion {
 
 /// Why an attempt is not begun or not marked.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum ExamRejection {
     #[error("the agent has no such exam")]
     UnknownExam,
@@ -163,7 +157,6 @@ pub fn exams_of<'a>(
     exams.filter(|(company, _)| directory.exam_concerns(agent, company, now)).collect()
 }
 
-/// How many questions an attempt has.
 pub fn question_count(exam: &Exam) -> usize {
     if exam.drawn_count == 0 { exam.questions.len() } else { exam.drawn_count as usize }
 }

@@ -33,7 +33,6 @@ pub struct KpiResult {
 }
 
 impl KpiResult {
-    /// Explains a statement.
     pub fn of(statement: &KpiStatement) -> Self {
         let card = &statement.scorecard;
         let part = |(part, measure): (&ScorecardPart, &KpiMeasure)| {

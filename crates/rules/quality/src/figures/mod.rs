@@ -31,9 +31,7 @@ pub struct QualityFigures {
     pub open_count: u64,
     /// The sampled evaluations that were cancelled.
     pub cancelled_count: u64,
-    /// The served contacts.
     pub served_count: u64,
-    /// The calls among them.
     pub call_count: u64,
     /// The callers that reached the survey.
     pub surveyed_count: u64,
@@ -46,10 +44,8 @@ pub struct QualityFigures {
     tallies: BTreeMap<TermMetric, (u64, u64)>,
 }
 
-/// Some contacts of a company.
 #[derive(Debug, Clone)]
 pub struct ContactSelection {
-    /// The company.
     pub company_id: CompanyId,
     /// The queues; all when empty.
     pub queues: Vec<QueueId>,
@@ -123,7 +119,6 @@ impl QualityFigures {
         }
     }
 
-    /// Counts a served contact.
     pub fn add_contact(&mut self, contact: &ContactSummary) {
         let rated = contact.csat.is_some() || contact.nps.is_some();
         self.served_count += 1;

@@ -14,7 +14,6 @@ const ENTRY_COUNT_MAX: usize = 50;
 
 /// A fault that was found during a trial.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct Defect {
     pub defect_id: DefectId,
     pub trial_id: TrialId,
@@ -28,7 +27,6 @@ pub struct Defect {
 
 /// A step in a defect's history.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct DefectEntry {
     pub status: DefectStatus,
     pub author: String,
@@ -57,7 +55,6 @@ fn key(company_id: &CompanyId, defect_id: &DefectId) -> String {
     format!("defect/{company_id}/{defect_id}")
 }
 
-/// A defect of a company.
 pub fn defect(rows: &dyn Rows, company_id: &CompanyId, defect_id: &DefectId) -> Option<Defect> {
     read(rows, &key(company_id, defect_id))
 }
@@ -122,7 +119,6 @@ pub(super) fn fold(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
 
 /// A defect to record. The comments of its examples are sealed.
 #[derive(Debug, Clone)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct NewDefect {
     pub defect_id: DefectId,
     pub severity: DefectSeverity,
@@ -173,7 +169,6 @@ pub fn raise_defect(
 pub enum DefectChange {
     /// By the operator.
     Update {
-        /// Marks it fixed.
         fixed: bool,
         /// Unchanged when empty.
         owner: String,

@@ -19,7 +19,6 @@ use crate::decision::Decision;
 
 /// Why a command about a trial is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "the messages say it")]
 pub enum TrialRejection {
     #[error("the company has no such trial in progress")]
     NoTrial,
@@ -37,7 +36,6 @@ pub enum TrialRejection {
 
 /// A decision about a trial, with the figures on which it rested.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct TrialDecision {
     pub verdict: TrialVerdict,
     pub first_date: String,
@@ -61,11 +59,9 @@ trunkline_model::saved_records!(TrialDecision {
 /// A trial with everything that has happened in it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TrialState {
-    /// Its id.
     pub trial_id: TrialId,
     /// Its definition while it is in progress; `None` after its final decision, or when the configuration no longer has it.
     pub running: Option<Trial>,
-    /// Its first day.
     pub first_date: String,
     /// Its last day, with extensions.
     pub last_date: String,
@@ -236,7 +232,6 @@ fn check_manager(decision: &Decision<'_>, company_id: &CompanyId, login: &str) -
 
 /// End or extend a company's trial.
 #[derive(Debug, Clone)]
-#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/quality/v1")]
 pub struct DecideTrial {
     pub company_id: CompanyId,
     pub trial_id: TrialId,

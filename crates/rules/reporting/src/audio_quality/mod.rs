@@ -10,7 +10,6 @@ pub use self::mos::{AudioRating, Mos};
 /// The far end of a leg, by which the report groups legs.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum AudioPeer {
-    /// An agent's phone.
     Agent(AgentId),
     /// A carrier; `None` for peers that are no configured trunk.
     Trunk(Option<TrunkId>),
@@ -19,11 +18,8 @@ pub enum AudioPeer {
 /// The leg with the lowest MOS. Equal scores are ordered by contact, so the order of merging does not matter.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct WorstLeg {
-    /// Its score.
     pub mos: Mos,
-    /// Its contact.
     pub contact_id: ContactId,
-    /// The contact's company.
     pub company_id: Option<CompanyId>,
 }
 
@@ -57,9 +53,7 @@ impl Quotient {
 /// The sums over some legs, from which their figures follow.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct AudioTotals {
-    /// The legs.
     pub leg_count: u64,
-    /// The legs that are rated poor.
     pub poor_leg_count: u64,
     /// How long the legs had audio.
     pub duration_ms: Millis,
@@ -75,7 +69,6 @@ pub struct AudioTotals {
     pub jitter: Quotient,
     /// Round-trip times in ms, of the legs that have one.
     pub round_trip: Quotient,
-    /// The leg with the lowest score.
     pub worst: Option<WorstLeg>,
 }
 
@@ -139,7 +132,6 @@ impl AudioTotals {
         [self.inbound_loss, self.outbound_loss].map(|it| it.scaled(10_000))
     }
 
-    /// The mean jitter.
     pub fn mean_jitter(&self) -> Millis {
         Millis(self.jitter.scaled(1).unwrap_or(0).into())
     }

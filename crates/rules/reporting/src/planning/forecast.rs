@@ -40,13 +40,11 @@ pub struct ForecastInput<'a> {
 pub struct Forecast {
     /// The lower end of the interval.
     pub low: f64,
-    /// The expected ratio.
     pub middle: f64,
     /// The upper end of the interval.
     pub high: f64,
 }
 
-/// The means of one weekday.
 #[derive(Debug, Clone, Copy, Default)]
 struct Weekday {
     day_count: f64,

@@ -8,19 +8,14 @@
 /// The visits of one cohort, split at the threshold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Tally {
-    /// Answered within the threshold.
     pub answered_within: u64,
-    /// Answered after it.
     pub answered_after: u64,
     /// Abandoned within it, short ones included.
     pub abandoned_within: u64,
     /// Abandoned sooner than the short-abandon limit.
     pub abandoned_short: u64,
-    /// Abandoned after it.
     pub abandoned_after: u64,
-    /// Flowed out within it.
     pub flowed_out_within: u64,
-    /// Flowed out after it.
     pub flowed_out_after: u64,
     /// Taken out by a callback request within it.
     pub callback_within: u64,
@@ -100,7 +95,6 @@ impl Formula {
         Self::OfEntered,
     ];
 
-    /// The share of a cohort.
     pub fn share(self, tally: &Tally) -> Share {
         let answered = tally.answered_within + tally.answered_after;
         let abandoned = tally.abandoned_within + tally.abandoned_after;

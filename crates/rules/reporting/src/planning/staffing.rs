@@ -15,7 +15,6 @@ const WHOLE: u32 = 10_000;
 /// The work that is expected. All numbers are positive.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Demand {
-    /// Contacts a second.
     pub arrivals_per_sec: f64,
     /// The handle time of one contact, wrap-up included.
     pub handle_secs: f64,
@@ -29,7 +28,6 @@ pub struct Demand {
 pub struct Goal {
     /// How many of all contacts are answered within the threshold.
     pub service_level: u32,
-    /// The threshold.
     pub threshold_secs: f64,
     /// The maximum occupancy; 100 % for no limit.
     pub occupancy_max: u32,
@@ -40,7 +38,6 @@ pub struct Goal {
 /// The service that a number of agents achieves.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Service {
-    /// The number of agents on duty.
     pub agents: u32,
     /// Answered within the threshold, of all contacts.
     pub service_level: f64,
@@ -48,7 +45,6 @@ pub struct Service {
     pub of_answered: f64,
     /// The service level of a caller who never abandons.
     pub of_patient: f64,
-    /// The chance of having to wait.
     pub wait_probability: f64,
     /// The average speed of answer (ASA): the mean wait of all contacts; `None` when the queue grows without end.
     pub mean_wait_secs: Option<f64>,
@@ -58,7 +54,6 @@ pub struct Service {
     pub occupancy: f64,
 }
 
-/// How many agents are needed.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Staffing {
     /// The service with the fewest agents that reach the goal.

@@ -23,7 +23,6 @@ pub struct ServiceTarget {
 }
 
 impl ServiceTarget {
-    /// The target of a term about service level.
     pub fn of_term(term: &Term) -> Option<Self> {
         let basis_points = match term.metric {
             TermMetric::ServiceLevel => term.target_basis_points,
@@ -46,7 +45,6 @@ impl ServiceTarget {
 /// Counts and sums of contacts. Ratios are formed when they are shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ServiceCounts {
-    /// Contacts that were offered.
     pub offered_count: u64,
     /// Of these, those that were answered.
     pub answered_count: u64,
@@ -93,10 +91,8 @@ impl ServiceCounts {
     }
 }
 
-/// One queue today.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueToday {
-    /// The agreed service level.
     pub target: ServiceTarget,
     /// Since midnight.
     pub counts: ServiceCounts,
@@ -108,7 +104,6 @@ pub struct QueueToday {
 }
 
 impl QueueToday {
-    /// A queue without contacts.
     pub fn new(target: ServiceTarget) -> Self {
         Self { target, counts: ServiceCounts::default(), recent: (0, 0), trend: Default::default() }
     }

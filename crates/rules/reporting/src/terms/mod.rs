@@ -48,7 +48,6 @@ pub struct TermMeter {
 pub struct TermTally {
     /// Numerator (visits or milliseconds) and denominator (visits).
     pub sum: (u64, u64),
-    /// The longest wait.
     pub wait_ms_max: Option<Millis>,
     /// By quarter-hour: visits that were served in time, and all that count.
     pub quarters: BTreeMap<Timestamp, (u64, u64)>,
@@ -70,7 +69,6 @@ pub struct TermValue {
 /// A term's forecast for the end of its period, in the unit of [`TermValue::value`]. The actual value lies from `low` to `high`
 /// in about four of five periods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[allow(missing_docs, reason = "said above")]
 pub struct TermExpected {
     pub low: u64,
     pub middle: u64,
@@ -99,14 +97,11 @@ impl Verdict {
     }
 }
 
-/// A term with its measured results.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermState {
-    /// The version in force.
     pub version: TermVersion,
     /// The longest wait that is in time; zero where the metric has no threshold.
     pub threshold_ms: Millis,
-    /// The running period.
     pub period: Period,
     /// Today until now.
     pub today: Option<TermValue>,
@@ -116,7 +111,6 @@ pub struct TermState {
     pub expected: Option<TermExpected>,
     /// The period before.
     pub previous: Option<TermValue>,
-    /// The verdict on the period before.
     pub previous_verdict: Verdict,
     /// The whole judged time.
     pub overall: Option<TermValue>,
@@ -135,9 +129,7 @@ pub struct TermState {
 /// One day, week, month or quarter of a term, judged by the version in force at its end.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JudgedPeriod {
-    /// The period.
     pub period: Period,
-    /// Its value so far.
     pub value: TermValue,
     /// Kept or missed.
     pub verdict: Verdict,
@@ -146,9 +138,7 @@ pub struct JudgedPeriod {
 /// One day, measured by a term's own definition.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermDay {
-    /// The day.
     pub span: Range<Timestamp>,
-    /// Its value.
     pub value: TermValue,
     /// The value of the term's period up to the end of the day.
     pub so_far: TermValue,
@@ -157,7 +147,6 @@ pub struct TermDay {
 /// Selects a subset of a term's contacts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TermPart {
-    /// The contacts in the numerator.
     Numerator,
     /// All that count.
     Denominator,
@@ -168,7 +157,6 @@ pub enum TermPart {
 }
 
 impl TermPart {
-    /// Every part, with its name in requests.
     pub const NAMES: [(&str, Self); 4] = [
         ("numerator", Self::Numerator),
         ("denominator", Self::Denominator),
@@ -197,7 +185,6 @@ impl TermTally {
         *sum = plus(*sum, contribution);
     }
 
-    /// Adds another tally.
     pub fn merge(&mut self, other: &TermTally) {
         self.sum = plus(self.sum, other.sum);
         self.short_abandon_count += other.short_abandon_count;
@@ -269,7 +256,6 @@ impl TermMeter {
         Ok(Self { at, versions, threshold_ms, running, previous, judged, periods, days, tallies, hours })
     }
 
-    /// The version in force.
     pub fn version(&self) -> &TermVersion {
         last(&self.versions)
     }
@@ -397,7 +383,6 @@ impl TermMeter {
         (it.denominator > 0).then(|| value(self.version().term.metric, it))
     }
 
-    /// The term with its measured results.
     pub fn state(&self) -> TermState {
         let (today, tomorrow) = self.today();
         let periods: Vec<JudgedPeriod> = self.periods.iter().filter_map(|it| self.judge(it)).collect();

@@ -39,9 +39,7 @@ const FRESH_MAX: usize = 16;
 pub(crate) struct MatchCandidates {
     /// Look at every contact and every agent.
     pub all: bool,
-    /// Contacts that seek an agent.
     pub contacts: Vec<SeekOrder>,
-    /// Agents who are available.
     pub agents: Vec<AgentNo>,
     /// Companies that are below their hard limit again.
     pub groups: Vec<GroupNo>,

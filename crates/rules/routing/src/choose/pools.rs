@@ -22,7 +22,6 @@ use trunkline_model::vocabulary::{
 
 /// The number of an agent: its position in the directory, ordered by id.
 pub(crate) type AgentNo = u32;
-/// The number of a pool.
 pub(crate) type PoolNo = u32;
 /// The sort key of contacts that seek an agent. A contact for which fewer phones ring comes first; then the order of service
 /// decides.

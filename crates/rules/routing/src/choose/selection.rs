@@ -68,7 +68,6 @@ impl Key {
         Self { group: fixed.group * LOADS, places: [fixed.weight, 0] }
     }
 
-    /// The lowest key of a group.
     pub(crate) fn first_of(group: i32) -> Self {
         Self::of(group, i64::MIN)
     }

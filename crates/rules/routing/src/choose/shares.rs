@@ -107,7 +107,6 @@ impl Shares {
         self.groups.is_empty()
     }
 
-    /// A company's share.
     pub(crate) fn of_company(&self, company_id: &CompanyId) -> Share {
         self.get(self.group(company_id)).map(|it| it.share).unwrap_or_default()
     }

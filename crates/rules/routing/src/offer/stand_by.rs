@@ -28,7 +28,6 @@ const REQUEST_COUNT_MAX: usize = 256;
 
 /// How many agents one campaign wants on one media node.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[allow(missing_docs, reason = "as in proto/trunkline/routing/v1, StandByDemand")]
 pub struct StandByDemand {
     pub campaign_id: CampaignId,
     pub queue_id: QueueId,
@@ -40,7 +39,6 @@ pub struct StandByDemand {
 /// What the shell asks of agent-state. It needs no answer: the agents log shows what was granted.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StandByPlan {
-    /// The stand-bys to reserve, by campaign.
     pub requests: BTreeMap<CampaignId, Vec<ReservationRequest>>,
     /// The stand-bys to recall. Agent-state takes a release by routing as a recall.
     pub recalls: Vec<ReleaseCommand>,

@@ -22,7 +22,6 @@ pub struct Agents {
     by_id: Index<AgentId, Box<AgentView>>,
 }
 
-/// One agent.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct AgentView {
     /// Whether the agent has a session.
@@ -31,17 +30,14 @@ pub struct AgentView {
     pub ready: bool,
     /// The offers that the agent does wrap-up for, each with its channel.
     pub wrap_ups: BTreeMap<OfferId, Channel>,
-    /// The agent's reservations.
     pub held: Vec<HeldFor>,
     /// The company of each contact that the agent has or does wrap-up for, the latest last.
     pub work: Vec<(OfferId, CompanyId)>,
-    /// The last reservation that ended, and how it ended.
     pub last_release: Option<(OfferId, ReleaseOutcome)>,
     /// The phones at which the agent can be called.
     pub devices: AgentPhones,
     /// Since when the agent has been idle. A missed offer resets this; an offer that failed for another reason does not.
     pub idle_since: Timestamp,
-    /// When the agent signed in.
     pub signed_in_at: Timestamp,
     /// When the agent's last contact ended, wrap-up included; its sign-in when it had none.
     pub last_contact_at: Timestamp,
@@ -54,9 +50,7 @@ pub struct AgentView {
 /// A reservation, according to the agents log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeldFor {
-    /// The offer that the agent is reserved for.
     pub offer_id: OfferId,
-    /// The contact of that offer.
     pub contact_id: ContactId,
     /// The reservation's fencing token.
     pub token: u64,
@@ -64,7 +58,6 @@ pub struct HeldFor {
     pub routing_epoch: Epoch,
     /// When the agent answered; `None` while its phone rings.
     pub accepted_at: Option<Timestamp>,
-    /// The contact's channel.
     pub channel: Channel,
 }
 

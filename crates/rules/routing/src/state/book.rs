@@ -64,19 +64,14 @@ pub struct TurnedAway {
     pub queue_id: QueueId,
     /// The number of the visit within the contact.
     pub visit: u32,
-    /// The media node that holds it.
     pub node_id: NodeId,
-    /// Why it was turned away, and where it goes.
     pub way_out: WayOut,
     sequence: u64,
 }
 
-/// A live offer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Offer {
-    /// The agent that it is made to.
     pub agent_id: AgentId,
-    /// The contact that it proposes.
     pub contact_id: ContactId,
     /// The number of the contact's queue visit.
     pub visit: u32,
@@ -88,9 +83,7 @@ pub struct Offer {
     pub expires_at: Timestamp,
     /// Whether other phones may ring beside this one.
     pub ring_many: bool,
-    /// The contact's channel.
     pub channel: Channel,
-    /// The fact that made the offer.
     pub made_by: EventId,
 }
 
@@ -148,12 +141,10 @@ impl RoutingState {
         self.turned_away.iter()
     }
 
-    /// A live offer.
     pub fn offer(&self, offer_id: &OfferId) -> Option<&Offer> {
         self.offers.get(offer_id)
     }
 
-    /// The live offers, by id.
     pub fn offers(&self) -> impl Iterator<Item = (&OfferId, &Offer)> {
         self.offers.iter()
     }
@@ -195,7 +186,6 @@ impl RoutingState {
         &self.promises
     }
 
-    /// The contacts that want one agent.
     pub(crate) fn wants(&self) -> &PreferredAgentIndex {
         &self.wants
     }

@@ -38,7 +38,6 @@ impl LastAgents {
     }
 }
 
-/// The contacts that have a preferred agent, by agent.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct PreferredAgentIndex(BTreeMap<AgentId, BTreeSet<ContactId>>);
 
@@ -47,12 +46,10 @@ impl PreferredAgentIndex {
         self.0.is_empty()
     }
 
-    /// The contacts that want this agent.
     pub(crate) fn of(&self, agent_id: &AgentId) -> impl Iterator<Item = &ContactId> {
         self.0.get(agent_id).into_iter().flatten()
     }
 
-    /// All contacts that want one agent.
     pub(crate) fn all(&self) -> impl Iterator<Item = &ContactId> {
         self.0.values().flatten()
     }

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use trunkline_model::vocabulary::{QueueId, Timestamp};
 
-/// The queues in which contacts wait.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct QueueLines(BTreeMap<QueueId, QueueLine>);
 
@@ -53,7 +52,6 @@ impl QueueLines {
         self.0.get(queue_id)?.since.first_key_value().map(|(since, _)| *since)
     }
 
-    /// The queues in which contacts wait.
     pub(crate) fn queue_ids(&self) -> impl Iterator<Item = &QueueId> {
         self.0.keys()
     }

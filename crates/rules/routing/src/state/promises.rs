@@ -8,10 +8,8 @@ use trunkline_model::vocabulary::{CallerDigest, ContactId, QueueId};
 /// How many callers and how many settled contacts are remembered. Beyond that, the oldest are forgotten.
 const REMEMBERED_MAX: usize = 100_000;
 
-/// The promises of one cell.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Promises {
-    /// The callback contact of each caller.
     by_caller: BTreeMap<(QueueId, CallerDigest), ContactId>,
     /// The same callers, the latest last. Some have been served since.
     callers: VecDeque<(QueueId, CallerDigest)>,

@@ -11,9 +11,7 @@ pub struct Switch {
     pub mode: QueueMode,
     /// The person who decided.
     pub author: String,
-    /// The reason that the person gave.
     pub reason: String,
-    /// When the decision was made.
     pub since: Timestamp,
 }
 

@@ -21,9 +21,7 @@ pub type Rank = (i32, Timestamp, ContactId);
 /// A contact that waits in a queue. It keeps its place however its offers end.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Waiting {
-    /// The company that the contact belongs to.
     pub company_id: CompanyId,
-    /// The queue that it waits in.
     pub queue_id: QueueId,
     /// The number of this visit within the contact.
     pub visit: u32,
@@ -37,7 +35,6 @@ pub struct Waiting {
     pub plan: QueuePlan,
     /// Its requirements and priority on entry, before any step of its plan.
     pub came_with: (Vec<Clause>, i32),
-    /// When it came to this queue.
     pub queued_at: Timestamp,
     /// The start time of its plan: when it entered this queue or, for a callback that keeps its place, when its wait began.
     pub plan_from: Timestamp,
@@ -47,7 +44,6 @@ pub struct Waiting {
     pub step: u32,
     /// How long it had waited, by its plan, when the last change took effect.
     pub step_at_ms: Millis,
-    /// The media node that holds it.
     pub node_id: NodeId,
     /// How many rounds of offers it has had in this visit.
     pub round: u32,
@@ -86,7 +82,6 @@ impl Waiting {
     }
 }
 
-/// The rank of a contact with this plan.
 pub(crate) fn rank_of(
     plan: &QueuePlan,
     priority: i32,

@@ -9,7 +9,6 @@ pub struct Want {
     pub required: Vec<Clause>,
     /// How one of the agents who fulfil them is selected.
     pub selection: Selection,
-    /// The contact's channel.
     pub channel: Channel,
 }
 

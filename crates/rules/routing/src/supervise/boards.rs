@@ -14,7 +14,6 @@ use trunkline_model::vocabulary::{CompanyId, QueueId, Timestamp};
 /// A queue that is defined, or in which contacts wait.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueBoard<'a> {
-    /// The company that the queue belongs to.
     pub company_id: &'a CompanyId,
     /// Its name; empty when the queue is no longer defined.
     pub name: &'a str,

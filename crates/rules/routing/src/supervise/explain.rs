@@ -16,7 +16,6 @@ use trunkline_model::vocabulary::{
 /// The router's explanation of why a contact waits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Explanation<'a> {
-    /// The contact.
     pub waiting: &'a Waiting,
     /// Its place in its queue, from 1.
     pub place: u32,
@@ -30,7 +29,6 @@ pub struct Explanation<'a> {
     pub nobody_has: Vec<SkillId>,
     /// How many agents lack only the company's certification.
     pub uncertified_count: u32,
-    /// The next change of its plan.
     pub next_step: Option<NextStep>,
     /// When the contact leaves if no agent serves it until then, and where it goes.
     pub unserved_exit: Option<(Timestamp, Destination)>,
@@ -51,11 +49,7 @@ pub enum WaitReason {
     /// A reservation request for the contact is pending.
     Asked,
     /// The contact's plan sends it away, and its media node has not done so yet.
-    Leaves {
-        /// Where the contact goes.
-        to: Destination,
-    },
-    /// The contact's queue is paused.
+    Leaves { to: Destination },
     QueuePaused {
         /// The decision, with its author, time and reason.
         switch: Switch,
@@ -110,7 +104,6 @@ pub struct Staffing {
     pub not_ready: u32,
 }
 
-/// The next change of a plan.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NextStep {
     /// When the change takes effect.
@@ -269,7 +262,6 @@ impl WaitReason {
         }
     }
 
-    /// The name of the reason, for programs.
     pub const fn as_str(&self) -> &'static str {
         match self {
             Self::Offered { .. } => "offered",

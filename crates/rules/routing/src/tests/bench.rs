@@ -59,7 +59,6 @@ pub(crate) fn queue_for(name: &str, waiting_count_max: u32) -> DirectoryFact {
     DirectoryFact::QueueDefined(Queue { waiting_count_max, ..samples::queue(name) })
 }
 
-/// The same queue with a plan.
 pub(crate) fn queue_with(name: &str, plan: QueuePlan) -> DirectoryFact {
     DirectoryFact::QueueDefined(Queue { plan, ..samples::queue(name) })
 }
@@ -68,7 +67,6 @@ pub(crate) fn agent(name: &str, skills: &[&str]) -> DirectoryFact {
     DirectoryFact::AgentDefined(Agent { skills: skill_levels(skills), ..samples::agent(name) })
 }
 
-/// A call of that name in the queue.
 pub(crate) fn call(name: &str) -> Call {
     Call { queue_id: id("que_aurora"), ..samples::call(name) }
 }
@@ -294,7 +292,6 @@ impl RouterFixture {
         self.tell_agents(vec![signed_in(name), registered(name), ready(name)]);
     }
 
-    /// A contact comes to the queue.
     pub(crate) fn queues(&mut self, name: &str, skills: &[&str]) {
         let fact = requested(name, 0, self.now, skills);
         self.tell_contacts(vec![fact]);
@@ -323,7 +320,6 @@ impl RouterFixture {
         std::mem::take(&mut self.lines).iter().map(|line| format!("{line}\n")).collect()
     }
 
-    /// The last offer that the router made.
     pub(crate) fn last_offer(&self) -> OfferCommand {
         let offer = self.outputs.iter().rev().find_map(|output| match output {
             Output::Offer(command) => Some(command.clone()),

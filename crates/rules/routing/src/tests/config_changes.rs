@@ -22,7 +22,6 @@ fn retired(kind: DefinitionKind, key: &str) -> DirectoryFact {
 }
 
 impl RouterFixture {
-    /// Applies the next revision.
     fn applies(&mut self, changes: Vec<DirectoryFact>) {
         let begin = samples::revision(self.directory.len() as u64 + 1, self.now.0);
         self.now = self.now + Millis(1);

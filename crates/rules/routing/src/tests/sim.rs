@@ -39,7 +39,6 @@ struct Phone {
 
 #[derive(Clone)]
 enum Call {
-    /// The phones that ring for the caller.
     Waiting(Vec<Phone>),
     Talking(Phone),
 }
@@ -48,7 +47,6 @@ pub(crate) struct World {
     bench: Option<RouterFixture>,
     /// The queues that contacts come to: one, or one of each company.
     queues: &'static [&'static str],
-    /// The channels that each agent serves.
     serves: Channels,
     holds: Vec<Hold>,
     ready: BTreeSet<String>,

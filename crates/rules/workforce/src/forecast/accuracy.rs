@@ -24,7 +24,6 @@ pub struct ErrorSums {
 }
 
 impl ErrorSums {
-    /// Scores one value.
     pub fn add(&mut self, forecast: f64, actual: f64) {
         self.absolute += (forecast - actual).abs();
         self.forecast += forecast;
@@ -47,13 +46,10 @@ impl ErrorSums {
 pub struct Accuracy {
     /// How many days ahead they were.
     pub lead: i32,
-    /// The days that were scored.
     pub day_count: u32,
     /// Of these, those whose total was within its range.
     pub in_range_count: u32,
-    /// Of half-hours.
     pub half_hours: ErrorSums,
-    /// Of day totals.
     pub days: ErrorSums,
     /// Of day totals without adjustments.
     pub unadjusted_days: ErrorSums,

@@ -18,11 +18,8 @@ pub struct Adjustments<'a>(pub &'a dyn Rows);
 /// An adjustment and the time in which it was in force.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AdjustmentRecord {
-    /// The adjustment.
     pub adjustment: ForecastAdjustment,
-    /// When it was made.
     pub made_at: Timestamp,
-    /// When it was withdrawn.
     pub withdrawn_at: Option<Timestamp>,
 }
 
@@ -31,13 +28,11 @@ trunkline_model::saved_records!(AdjustmentRecord { adjustment, made_at, withdraw
 /// Why an adjustment is not made or withdrawn.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AdjustmentRejection {
-    /// The company has no such queue.
     #[error("the company has no queue {0}")]
     UnknownQueue(QueueId),
     /// The company has no such adjustment, or a client named one of the operator's.
     #[error("the company has no adjustment {0}")]
     UnknownAdjustment(AdjustmentId),
-    /// Another adjustment has the id.
     #[error("{0} names another adjustment")]
     IdTaken(AdjustmentId),
     /// A field is out of range; the text names it.

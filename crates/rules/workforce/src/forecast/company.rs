@@ -21,18 +21,14 @@ const DEVIATION_WITHOUT_HISTORY: f64 = 0.25;
 /// Everything that a company's forecasts are computed from.
 #[derive(Debug, Clone)]
 pub struct CompanyForecaster {
-    /// The zone of its days.
     pub zone: TimeZone,
-    /// Its queues.
     pub queues: BTreeMap<QueueId, QueueSeries>,
     /// Its adjustments, in the order in which they apply.
     pub adjustments: Vec<AdjustmentRecord>,
 }
 
-/// The history and the calendar of one queue.
 #[derive(Debug, Clone, Default)]
 pub struct QueueSeries {
-    /// Its past days.
     pub history: QueueHistory,
     /// The weekday that each special day behaves like: 1 is Monday.
     pub special_days: BTreeMap<Date, u8>,
@@ -77,7 +73,6 @@ impl QueueSeries {
         self.hours = calendars.first().map(|it| Calendar::clone(it));
     }
 
-    /// Whether it is open at an instant.
     pub fn open_at(&self, at: Timestamp) -> bool {
         self.hours.as_ref().is_none_or(|it| it.open_at(at).unwrap_or(true))
     }
@@ -155,7 +150,6 @@ impl CompanyForecaster {
         self.run(origin, midnight(add_days(origin, 1), &self.zone))
     }
 
-    /// The present forecasts.
     pub fn run_now(&self, now: Timestamp) -> ForecastRun<'_> {
         self.run(add_days(local_slot(now, &self.zone).0, -1), Timestamp(i64::MAX))
     }
@@ -232,7 +226,6 @@ enum Shape {
     Borrowed,
     /// Evenly over the opening hours.
     Open,
-    /// Evenly.
     Flat,
 }
 
@@ -263,7 +256,6 @@ impl ForecastRun<'_> {
         day
     }
 
-    /// The days of history that a queue has.
     pub fn history_day_count(&self, queue_id: &QueueId) -> i32 {
         self.company.queues.get(queue_id).map_or(0, |it| history_day_count(&it.history, self.origin))
     }

@@ -13,14 +13,11 @@ const DEVIATIONS: f64 = 1.281_551_565_544_6;
 /// The share of the day's relative miss so far that is expected to last.
 const LASTING_MISS: f64 = 0.5;
 
-/// One day of some queues.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ForecastDay {
-    /// The day.
     pub date: Date,
     /// The start of each quarter-hour, with its place on the clock.
     pub quarters: Vec<(Timestamp, usize)>,
-    /// The queues that have a forecast.
     pub queues: BTreeMap<QueueId, QueueDay>,
 }
 
@@ -31,7 +28,6 @@ pub struct QueueDay {
     pub volume: Vec<f64>,
     /// The same, with the rest of today corrected by today's contacts so far.
     pub updated: Vec<f64>,
-    /// The average handle time.
     pub handle_ms: Vec<f64>,
     /// The day's contacts without adjustments.
     pub unadjusted: f64,
@@ -50,7 +46,6 @@ pub struct Estimate {
     pub high: f64,
     /// The expected number after the intraday update.
     pub updated: f64,
-    /// Their average handle time.
     pub handle_ms: f64,
 }
 
@@ -83,7 +78,6 @@ impl ForecastDay {
         Estimate { low: f64::max(mean - reach, 0.0), mean, high: mean + reach, updated, handle_ms }
     }
 
-    /// How many quarter-hours are over.
     pub fn over_count(&self, now: Timestamp) -> usize {
         self.quarters.partition_point(|(at, _)| *at + QUARTER_HOUR <= now)
     }

@@ -8,7 +8,6 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 
 /// The quarter-hours on the face of a clock.
 pub const SLOT_COUNT: usize = 96;
-/// The length of one.
 pub const QUARTER_HOUR: Millis = Millis::from_secs(900);
 
 /// The days on which a queue had contacts.
@@ -17,13 +16,11 @@ pub type QueueHistory = BTreeMap<Date, DayDemand>;
 /// One day of one queue, by the local clock. The hour that comes twice is added up.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DayDemand {
-    /// The contacts that were offered.
     pub offered: [u32; SLOT_COUNT],
     /// Of these, those that agents have finished.
     pub handled: [u32; SLOT_COUNT],
     /// Their talk, hold and wrap-up.
     pub handle_ms: [i64; SLOT_COUNT],
-    /// The wrap-up of the whole day.
     pub wrap_up_ms: i64,
     /// The waits of the whole day, however they ended.
     pub wait_ms: i64,
@@ -32,7 +29,6 @@ pub struct DayDemand {
 }
 
 impl DayDemand {
-    /// A day without contacts.
     pub const EMPTY: Self = Self {
         offered: [0; SLOT_COUNT],
         handled: [0; SLOT_COUNT],
@@ -49,7 +45,6 @@ impl DayDemand {
         self.handle_ms[slot] += handle.map_or(0, |it| it.0);
     }
 
-    /// The contacts of the whole day.
     pub fn total(&self) -> f64 {
         self.offered.iter().copied().map(f64::from).sum()
     }

@@ -32,7 +32,6 @@ const OUTAGE_COUNT_MIN: f64 = 20.0;
 
 static NO_CONTACTS: DayDemand = DayDemand::EMPTY;
 
-/// How a past day is used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum DayUse {
     Ordinary,
@@ -44,9 +43,7 @@ pub(super) enum DayUse {
 /// A day far from what is usual for its weekday.
 #[derive(Debug, Clone, PartialEq)]
 pub struct UnusualDay {
-    /// The day.
     pub date: Date,
-    /// Its contacts.
     pub offered: f64,
     /// The median of its weekday.
     pub usual: f64,

@@ -23,11 +23,9 @@ const BACKLOG_LOAD_MAX: f64 = 10_000.0;
 /// One queue's work in successive quarter-hours.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StaffedQueue {
-    /// Its contacts.
     pub volume: Vec<f64>,
     /// The agent's time that one contact takes: its handle time, divided by the contacts that an agent has at once.
     pub work_ms: Vec<f64>,
-    /// Whether it is open.
     pub open: Vec<bool>,
     /// Its service level, for calls and chats.
     pub goal: ServiceGoal,
@@ -40,13 +38,11 @@ pub struct StaffedQueue {
 pub struct StaffingRules {
     /// Replaces the targets of the queues.
     pub service_level_basis_points: u32,
-    /// The highest occupancy.
     pub occupancy_max_basis_points: u32,
     /// The share of on-queue time that is lost.
     pub shrinkage_basis_points: u32,
 }
 
-/// The agents of one quarter-hour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct QuarterNeed {
     /// For calls and chats.

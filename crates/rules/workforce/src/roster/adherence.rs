@@ -12,9 +12,7 @@ pub const NEAR_SHIFT: Millis = Millis::from_secs(12 * 3_600);
 /// What a signed-in agent does.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Actual {
-    /// Works on a contact.
     Engaged,
-    /// Waits for one.
     Idle,
     /// Is not ready, for a reason.
     Paused(String),
@@ -23,33 +21,26 @@ pub enum Actual {
 /// A span of a timesheet. Time outside all spans is signed out.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ActualSpan {
-    /// Its start.
     pub from: Timestamp,
-    /// Its end.
     pub to: Timestamp,
-    /// What the agent does.
     pub actual: Actual,
 }
 
 /// What the roster says of an instant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Planned {
-    /// Work on queue.
     OnQueue,
     /// A break or training.
     Activity(PlannedKind),
     /// A contact runs past the end of the shift.
     Overrun,
-    /// No shift.
     Off,
 }
 
 /// A span in which an agent did not do what was planned.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Exception {
-    /// Its start.
     pub from: Timestamp,
-    /// Its end.
     pub to: Timestamp,
     /// What was planned at its end.
     pub planned: Planned,
@@ -64,9 +55,7 @@ pub struct Exception {
 pub struct Adherence {
     /// The time in shifts, and time on queue outside them if that counts.
     pub planned: Millis,
-    /// The time on queue.
     pub on_queue: Millis,
-    /// The time that was planned on queue.
     pub planned_on_queue: Millis,
     /// The exceptions above the tolerance.
     pub exceptions: Vec<Exception>,
@@ -74,12 +63,9 @@ pub struct Adherence {
     pub last: Option<(Planned, Option<Actual>)>,
 }
 
-/// What one agent is judged by.
 #[derive(Debug, Clone, Default)]
 pub struct AgentPlan {
-    /// The versions of its shifts.
     pub versions: Vec<ShiftVersion>,
-    /// Its excuses.
     pub excuses: Vec<Excuse>,
 }
 

@@ -8,9 +8,7 @@ use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use super::breaks;
 use super::week::{Week, hours};
 
-/// A hard rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs, reason = "meanings stand once, in proto/trunkline/workforce/v1/rosters.proto")]
 pub enum Rule {
     Overlap,
     Rest,
@@ -30,19 +28,15 @@ pub enum Rule {
 /// A rule that a shift breaks. A rule about several shifts names the last of them in the week.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Violation {
-    /// The agent.
     pub agent_id: AgentId,
     /// The shift's start.
     pub from: Timestamp,
-    /// Its day.
     pub date: Date,
-    /// The rule.
     pub rule: Rule,
     /// The measured value and the limit.
     pub detail: String,
 }
 
-/// What limits one agent in one week.
 #[derive(Debug, Clone)]
 pub(super) struct AgentLimits {
     pub rules: WorkRules,

@@ -12,9 +12,7 @@ use super::{Planner, Rejection, Rule, breaks};
 /// Quarter-hours in a row with fewer agents than needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shortfall {
-    /// Its start.
     pub from: Timestamp,
-    /// Its end.
     pub to: Timestamp,
     /// The most agents that are missing.
     pub agent_count: u32,

@@ -23,11 +23,8 @@ const ACTIVITY_COUNT_MAX: usize = 16;
 
 /// The rosters and the configuration at one instant.
 pub struct Planner<'a> {
-    /// The rosters.
     pub rosters: Rosters<'a>,
-    /// The configuration.
     pub directory: &'a Directory,
-    /// The instant.
     pub now: Timestamp,
     /// The operator's time zone.
     pub zone: TimeZone,
@@ -41,12 +38,10 @@ impl<'a> Planner<'a> {
         Self { rosters: Rosters::new(rows), directory, now, zone }
     }
 
-    /// The name of the time zone.
     pub fn zone_name(&self) -> String {
         self.zone.iana_name().unwrap_or("UTC").to_owned()
     }
 
-    /// The starts of today and of this month.
     pub fn today_and_month(&self) -> (Timestamp, Timestamp) {
         let today = local(&self.zone, self.now).date();
         (instant(&self.zone, today, 0), instant(&self.zone, today.first_of_month(), 0))
@@ -73,7 +68,6 @@ impl<'a> Planner<'a> {
         self.week(staff_group_id, &local(&self.zone, at).date().to_string())
     }
 
-    /// The roster of a week.
     pub fn roster(&self, week: &Week) -> &WeekRoster {
         self.rosters.week(&week.staff_group_id, &week.monday.to_string())
     }

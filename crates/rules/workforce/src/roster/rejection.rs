@@ -6,7 +6,6 @@ use super::Violation;
 
 /// Why a change of a roster is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[allow(missing_docs, reason = "each message says it")]
 pub enum Rejection {
     #[error("there is no staff group {0}")]
     UnknownStaffGroup(StaffGroupId),

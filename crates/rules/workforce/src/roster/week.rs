@@ -9,7 +9,6 @@ use super::Rejection;
 
 /// The width of an interval of demand.
 pub const QUARTER: Millis = Millis::from_secs(900);
-/// 24 hours.
 pub const DAY: Millis = Millis::from_secs(86_400);
 /// The days before and after a week on which its rules depend.
 pub(super) const MARGIN_DAY_COUNT: i32 = 21;
@@ -17,7 +16,6 @@ pub(super) const MARGIN_DAY_COUNT: i32 = 21;
 /// One week of one staff group. Its Monday is day 0.
 #[derive(Debug, Clone)]
 pub struct Week {
-    /// The staff group.
     pub staff_group_id: StaffGroupId,
     /// The first day.
     pub monday: Date,
@@ -45,17 +43,14 @@ impl Week {
         self.midnights[(day + MARGIN_DAY_COUNT) as usize]
     }
 
-    /// The date of a day.
     pub fn date(&self, day: i32) -> Date {
         self.monday.saturating_add(day.days())
     }
 
-    /// The day of an instant.
     pub fn day_of(&self, at: Timestamp) -> i32 {
         self.midnights.partition_point(|midnight| *midnight <= at) as i32 - 1 - MARGIN_DAY_COUNT
     }
 
-    /// Whether an instant is in the week.
     pub fn contains(&self, at: Timestamp) -> bool {
         self.midnight(0) <= at && at < self.midnight(7)
     }

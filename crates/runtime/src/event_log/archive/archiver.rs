@@ -51,7 +51,6 @@ struct ArchiveProgress {
 struct Cursor {
     /// The first and the last position of the last piece.
     piece: Option<(u64, Position)>,
-    /// The digest and the time of that piece.
     digest: Bytes,
     written_at: Timestamp,
     /// The last record in a piece or among the recent records, with its digest. The log was seen to have the same.
@@ -99,7 +98,6 @@ impl Archiver {
         }
     }
 
-    /// The last recovery point that this archiver wrote.
     pub fn recovery_point(&self) -> Option<RecoveryPoint> {
         self.known.lock().point.clone()
     }

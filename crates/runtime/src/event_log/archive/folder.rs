@@ -17,7 +17,6 @@ use super::{ArchiveStore, PlaceError};
 pub struct Folder(PathBuf);
 
 impl Folder {
-    /// The folder at a path.
     pub fn new(root: impl Into<PathBuf>) -> Self {
         Self(root.into())
     }

@@ -111,10 +111,8 @@ pub enum PlaceError {
     /// There is no such file.
     #[error("it is missing")]
     Missing,
-    /// Anything else.
     #[error("could not {action} it: {reason}")]
     Failed {
-        /// The operation that failed.
         action: &'static str,
         /// The error of the system or the storage service.
         reason: String,
@@ -134,7 +132,6 @@ impl Archive {
         Self { place, cluster: cluster.into() }
     }
 
-    /// The snapshots stored with the archive.
     pub fn snapshots(&self) -> Snapshots {
         Snapshots(self.clone())
     }
@@ -145,7 +142,6 @@ impl Archive {
         self.cluster.chars().map(plain).collect()
     }
 
-    /// The folder of a partition.
     fn folder(&self, log: LogName, cell: Cell) -> String {
         format!("{}/{log}/{cell}", self.root())
     }

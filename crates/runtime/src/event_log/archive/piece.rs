@@ -37,7 +37,6 @@ impl Draft {
         Self { records, frame: BytesMut::new(), head }
     }
 
-    /// Adds the next record.
     pub fn add(&mut self, stored: &Stored) {
         let Stored { position, record } = stored;
         let headers =
@@ -66,7 +65,6 @@ impl Draft {
         self.head.byte_count >= BYTES_MIN
     }
 
-    /// The finished piece.
     pub fn finish(self, cluster: &str, log: LogName, cell: Cell, now: Timestamp) -> Finished {
         let records = self.records.finish().expect("memory takes everything");
         let head = PieceHead {
@@ -93,7 +91,6 @@ pub struct Finished {
     pub first: u64,
     /// The digest of its head, which the next piece names.
     pub digest: Bytes,
-    /// Its content.
     pub file: Bytes,
 }
 
@@ -101,10 +98,8 @@ fn digest(bytes: &[u8]) -> Bytes {
     Bytes::copy_from_slice(&Sha256::digest(bytes))
 }
 
-/// A piece that was checked.
 #[derive(Debug)]
 pub struct Piece {
-    /// What its head says.
     pub head: PieceHead,
     /// The digest of the head, which the next piece names.
     pub digest: Bytes,
@@ -154,7 +149,6 @@ impl Piece {
     }
 }
 
-/// The records, in order.
 impl Iterator for Piece {
     type Item = Stored;
 

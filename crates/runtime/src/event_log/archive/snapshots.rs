@@ -11,7 +11,6 @@ use super::{Archive, PlaceError, patiently};
 pub struct Snapshots(pub(super) Archive);
 
 impl Snapshots {
-    /// The archive that they are in.
     pub fn archive(&self) -> &Archive {
         &self.0
     }

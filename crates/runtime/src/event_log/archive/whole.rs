@@ -84,7 +84,6 @@ impl EventLog for WholeLog {
     }
 }
 
-/// Where one partition is read.
 #[derive(Clone)]
 struct Source {
     log: SharedLog,

@@ -14,7 +14,6 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// Creates a new file.
     pub fn create(&self, path: &Path) -> io::Result<File> {
         OpenOptions::new().read(true).write(true).create_new(true).open(path)
     }

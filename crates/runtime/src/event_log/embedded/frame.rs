@@ -29,7 +29,6 @@ const SECTOR_LEN: u64 = 512;
 /// Frames start at multiples of this, in bytes.
 const ALIGNMENT: usize = 8;
 
-/// The decoded header of a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Header {
     /// The length of lane, headers and payload, in bytes.

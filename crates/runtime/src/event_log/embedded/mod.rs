@@ -100,7 +100,6 @@ impl EmbeddedOptions {
     }
 }
 
-/// The log in a directory of this machine.
 pub struct EmbeddedLog {
     options: EmbeddedOptions,
     /// By cell, then log. Cells are only added.

@@ -20,55 +20,26 @@ pub enum OpenError {
     /// Another process, or another part of this one, writes it.
     #[error("the log in {} is in use by process {holder}", dir.display())]
     Locked {
-        /// The directory.
         dir: PathBuf,
         /// The process that holds it, if known.
         holder: String,
     },
-    /// It belongs to another cluster.
     #[error("the log in {} belongs to cluster {found}, not to {expected}", dir.display())]
-    OtherCluster {
-        /// The directory.
-        dir: PathBuf,
-        /// As written there.
-        found: String,
-        /// As configured.
-        expected: String,
-    },
+    OtherCluster { dir: PathBuf, found: String, expected: String },
     /// It has more cells than are configured; their records would be out of reach.
     #[error("the log in {} has {found} cells, which cannot become {expected}", dir.display())]
-    FewerCells {
-        /// The directory.
-        dir: PathBuf,
-        /// As written there.
-        found: u32,
-        /// As configured.
-        expected: u32,
-    },
+    FewerCells { dir: PathBuf, found: u32, expected: u32 },
     /// The directory holds no log, or its `CLUSTER` file is invalid.
     #[error("there is no log in {}: {reason}", dir.display())]
-    NoLog {
-        /// The directory.
-        dir: PathBuf,
-        /// The mismatch.
-        reason: String,
-    },
+    NoLog { dir: PathBuf, reason: String },
     /// The options contradict each other or the limits of the format.
     #[error("bad options for the log in {}: {reason}", dir.display())]
-    BadOptions {
-        /// The directory.
-        dir: PathBuf,
-        /// Which, and why.
-        reason: &'static str,
-    },
+    BadOptions { dir: PathBuf, reason: &'static str },
     /// An I/O operation failed.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// The operation that failed.
         action: &'static str,
-        /// On what.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: io::Error,
     },
@@ -77,24 +48,18 @@ pub enum OpenError {
 /// The result of opening a data directory.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct OpenReport {
-    /// Every partition.
     pub partitions: Vec<PartitionReport>,
 }
 
-/// The result of opening one partition.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartitionReport {
-    /// The log.
     pub log: LogName,
-    /// The cell.
     pub cell: Cell,
-    /// Records that are there.
     pub record_count: u64,
     /// Their size on disk, in bytes.
     pub bytes: u64,
     /// The unfinished end that was cut off.
     pub torn: Option<TornTail>,
-    /// Why the partition is quarantined, if it is.
     pub quarantined: Option<LogError>,
 }
 

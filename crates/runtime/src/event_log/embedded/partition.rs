@@ -32,7 +32,6 @@ pub struct Pending {
 
 /// Whether a partition still accepts appends.
 enum Phase {
-    /// Appends.
     Open,
     /// Queued records are still written; new ones are refused.
     Closing,
@@ -104,7 +103,6 @@ impl Partition {
         }
     }
 
-    /// Queues a record.
     pub fn append(&self, record: Record) -> Result<AppendTicket, LogError> {
         let (log, cell) = (self.log, self.cell);
         let (size, size_max) = (record.size(), self.options.record_bytes_max);
@@ -280,7 +278,6 @@ impl Partition {
         }
     }
 
-    /// An I/O error as an error of this partition.
     pub fn io_error(&self, action: &'static str, error: &std::io::Error) -> LogError {
         LogError::Io { log: self.log, cell: self.cell, action, reason: error.to_string() }
     }

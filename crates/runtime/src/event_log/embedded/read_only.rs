@@ -36,7 +36,6 @@ impl ReadOnlyLog {
         }
     }
 
-    /// The cluster the log belongs to.
     pub fn cluster(&self) -> &str {
         &self.cluster
     }

@@ -8,7 +8,6 @@ use std::path::Path;
 
 use super::segment::{self, Damage, SurveyError};
 
-/// The file, in the directory of a partition.
 const FILE: &str = "BEGIN";
 /// The version of the file's format.
 const VERSION: &str = "1";

@@ -28,7 +28,6 @@ pub struct Segment {
 }
 
 impl Segment {
-    /// A segment without records.
     pub fn new(base: u64) -> Self {
         Self { base, end: SEGMENT_HEADER_LEN, index: Vec::new() }
     }
@@ -82,20 +81,17 @@ pub struct Damage {
     pub file: String,
     /// The offset in the file.
     pub offset: u64,
-    /// The mismatch.
     pub reason: String,
 }
 
 /// The unfinished end of the last segment, as a crash leaves it. Nothing in it was ever acknowledged.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TornTail {
-    /// Which file.
     pub file: String,
     /// Where it begins.
     pub offset: u64,
     /// How much there is of it, in bytes.
     pub len: u64,
-    /// How it was recognised.
     pub reason: &'static str,
 }
 
@@ -113,7 +109,6 @@ pub struct Survey {
 }
 
 impl Survey {
-    /// How many records there are.
     pub fn record_count(&self) -> u64 {
         self.next - self.segments.first().map_or(self.next, |segment| segment.base)
     }
@@ -122,7 +117,6 @@ impl Survey {
 /// Why a directory could not be surveyed.
 #[derive(Debug)]
 pub enum SurveyError {
-    /// It holds damage.
     Damaged(Damage),
     /// It could not be read.
     Io(io::Error),

@@ -45,7 +45,6 @@ pub enum Step {
     Record(Stored),
     /// Less than a frame; it needs this many bytes.
     Short(usize),
-    /// The data is corrupt.
     Bad(String),
 }
 
@@ -128,7 +127,6 @@ impl Cursor {
         self.window.clear();
     }
 
-    /// Damage at the cursor.
     pub fn damage(&self, reason: String) -> Damage {
         Damage { file: format!("{:020}.seg", self.base), offset: self.offset, reason }
     }

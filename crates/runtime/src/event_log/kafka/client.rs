@@ -22,7 +22,6 @@ const PROPAGATION: Duration = Duration::from_secs(2);
 
 const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(50), Duration::from_millis(400));
 
-/// The timeout of a probe of the brokers.
 const PROBE_TIME_MAX: Duration = Duration::from_secs(2);
 
 /// The most events polled from the metadata client at a time. Each poll takes a microsecond.
@@ -61,7 +60,6 @@ impl ErrorRecorder {
         said.as_ref().map_or_else(String::new, |complaint| format!(": {}", complaint.words))
     }
 
-    /// All is well.
     fn forget(&self) {
         *self.said.lock() = None;
     }
@@ -229,7 +227,6 @@ impl MetadataClient {
     }
 }
 
-/// The partition of a cell.
 pub fn partition_of(cell: Cell) -> i32 {
     i32::try_from(cell.0).unwrap_or(i32::MAX)
 }

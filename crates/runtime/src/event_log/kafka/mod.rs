@@ -41,21 +41,10 @@ use super::{AppendTicket, EventLog, LogError, Pace, ReadFrom, Record, RecordStre
 /// Why the log could not be opened, or its topics not be made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum KafkaOpenError {
-    /// The options are invalid.
     #[error("options of the log on kafka: {reason}")]
-    BadOptions {
-        /// Which, and why.
-        reason: String,
-    },
-    /// No broker answered in time.
+    BadOptions { reason: String },
     #[error("no kafka broker of {brokers} answered: {reason}")]
-    Unreachable {
-        /// The bootstrap brokers.
-        brokers: String,
-        /// The client's error.
-        reason: String,
-    },
-    /// Topics are missing or not as they must be.
+    Unreachable { brokers: String, reason: String },
     #[error("the topics of the log are not as they must be: {}", topics::sentence(findings))]
     WrongTopics {
         /// What is wrong, gravest first.
@@ -66,7 +55,6 @@ pub enum KafkaOpenError {
         "the topics {prefix}… belong to cluster {found}, this is cluster {expected}; give one of them another prefix"
     )]
     OtherCluster {
-        /// The prefix of their names.
         prefix: String,
         /// The cluster that made them.
         found: String,
@@ -76,17 +64,12 @@ pub enum KafkaOpenError {
     /// The record of which cluster owns the topics was never written, or was deleted.
     #[error("topic {topic} does not say which cluster the topics belong to: {reason}")]
     Unclaimed {
-        /// That says it.
         topic: String,
         /// Why the record is missing.
         reason: String,
     },
-    /// The client or a broker refused.
     #[error("kafka refused: {reason}")]
-    Client {
-        /// The client's error.
-        reason: String,
-    },
+    Client { reason: String },
 }
 
 /// The event log on the operator's Kafka brokers.

@@ -38,7 +38,6 @@ const CROWD: usize = 32;
 /// How long a record may wait for its acknowledgement before the broker counts as slow.
 const SLOW_AFTER: Duration = Duration::from_millis(10);
 
-/// The name of an append in errors.
 const APPEND: &str = "append to the end";
 
 /// How long a stopping process waits for acknowledgements: long enough for a reachable broker, not for one that is down. A
@@ -75,7 +74,6 @@ struct State {
     /// All whose acknowledgement is awaited, in order; the first `handed_count` of them are with the producer.
     in_flight: VecDeque<InFlight>,
     handed_count: usize,
-    /// The rest.
     waiting: VecDeque<Waiting>,
     pending_bytes: usize,
     next_number: usize,
@@ -85,7 +83,6 @@ struct State {
     held: bool,
 }
 
-/// One partition as its appenders see it.
 pub struct Partition {
     log: LogName,
     cell: Cell,
@@ -296,7 +293,6 @@ impl Partition {
         }
     }
 
-    /// Which partition it is.
     pub fn name(&self) -> (LogName, Cell) {
         (self.log, self.cell)
     }

@@ -31,7 +31,6 @@ const YOUNG_FOR: Duration = Duration::from_secs(10);
 pub struct Reports {
     /// Set once, when the producer gets its partition.
     partition: OnceLock<Weak<Partition>>,
-    /// The producer's errors.
     pub voice: ErrorRecorder,
 }
 

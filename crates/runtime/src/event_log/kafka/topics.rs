@@ -39,7 +39,6 @@ impl Default for TopicShape {
 pub struct Finding {
     /// `true` when the log must not be opened; otherwise it works, with weaker guarantees.
     pub grave: bool,
-    /// The topic.
     pub topic: String,
     /// The problem and, if known, its remedy.
     pub words: String,
@@ -58,7 +57,6 @@ pub fn sentence(findings: &[Finding]) -> String {
     sorted.into_iter().map(Finding::to_string).collect::<Vec<_>>().join("; ")
 }
 
-/// A topic as the brokers describe it.
 #[derive(Debug, Clone, Default)]
 struct TopicDescription {
     partitions: usize,

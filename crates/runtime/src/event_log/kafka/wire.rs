@@ -22,7 +22,6 @@ const LANE: &str = "trunkline-lane";
 const EPOCH: &str = "trunkline-epoch";
 const SEQUENCE: &str = "trunkline-sequence";
 
-/// The headers of a record.
 pub fn headers(record: &Record) -> OwnedHeaders {
     let own = OwnedHeaders::new_with_capacity(3 + record.headers.len())
         .insert(Header { key: LANE, value: Some(&record.lane) })

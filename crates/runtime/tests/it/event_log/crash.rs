@@ -126,7 +126,6 @@ async fn a_tail_of_sectors_that_were_never_written_is_cut() {
     assert_eq!(len_of(&path), durable);
 }
 
-/// One step of a history.
 #[derive(Debug, Clone)]
 enum Step {
     /// Appends this many records and waits for them.

@@ -23,7 +23,6 @@ fn text(n: u64) -> String {
     format!("{n} {}", "x".repeat(3000 + n as usize * 53 % 900))
 }
 
-/// The notes that count.
 async fn notes(log: &SharedLog) -> Vec<String> {
     let mut reader = FactReader::<Note>::open(log, CELL, ReadFrom::Start).await.unwrap();
     let mut found = Vec::new();

@@ -19,7 +19,6 @@ pub fn open(dir: &Path, segment_bytes: u64) -> (EmbeddedLog, OpenReport) {
     EmbeddedLog::open(options(dir, segment_bytes)).unwrap()
 }
 
-/// The directory of the usual partition.
 pub fn partition_dir(dir: &Path) -> PathBuf {
     dir.join(LOG.as_str()).join(CELL.to_string())
 }

@@ -12,7 +12,6 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom};
 
 const SEGMENT_BYTES: u64 = 600;
-/// The logs of the first release.
 const OLDER: [LogName; 5] =
     [LogName::Directory, LogName::Contacts, LogName::Routing, LogName::Agents, LogName::Billing];
 

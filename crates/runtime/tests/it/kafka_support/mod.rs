@@ -20,7 +20,6 @@ use trunkline_runtime::event_log::{KafkaLog, KafkaOptions};
 /// One replica each, for a single broker.
 pub const ALONE: TopicShape = TopicShape { replication_factor: 1, min_insync_replicas: 1, retention: None };
 
-/// The broker of the environment.
 pub fn broker() -> String {
     std::env::var("TRUNKLINE_KAFKA").expect("`./dev kafka up` prints TRUNKLINE_KAFKA")
 }
@@ -101,7 +100,6 @@ impl Brokers {
         dev(&["up"], self.dir.path());
     }
 
-    /// The broker with this address.
     fn node(&self, port: i32) -> PathBuf {
         let nth = self.addresses.split(',').position(|address| address.ends_with(&format!(":{port}")));
         self.dir.path().join((nth.unwrap() + 1).to_string())
@@ -116,7 +114,6 @@ impl Brokers {
         }
     }
 
-    /// The port of the only broker.
     pub fn port(&self) -> i32 {
         self.addresses.rsplit_once(':').unwrap().1.parse().unwrap()
     }

@@ -137,12 +137,10 @@ impl FlakyLog {
         }
     }
 
-    /// How many appends wait.
     pub fn held_count(&self) -> usize {
         self.state.lock().held.len()
     }
 
-    /// Waits until so many appends wait.
     pub async fn until_held(&self, count: usize) {
         within(async {
             while self.held_count() < count {
@@ -215,7 +213,6 @@ impl EventLog for FlakyLog {
 /// A log, a spool and a writer in front of both.
 pub struct SpoolFixture {
     pub dir: TempDir,
-    /// The real log.
     pub truth: SharedLog,
     /// The process's faulty view of it.
     pub log: Arc<FlakyLog>,

@@ -1,10 +1,5 @@
 //! A fake agent-state with one voter that knows leases only, for tests of its clients.
-#![allow(
-    clippy::unwrap_used,
-    missing_docs,
-    dead_code,
-    reason = "tests may unwrap, and every test file uses its part"
-)]
+#![allow(clippy::unwrap_used, dead_code, reason = "tests may unwrap, and every test file uses its part")]
 
 use std::collections::{BTreeMap, VecDeque};
 use std::net::TcpListener;
@@ -66,13 +61,10 @@ pub struct State {
     pub traceparent: String,
 }
 
-/// A fault injected into a request.
 pub enum InjectedFault {
     /// It is refused before anything happens.
     Refused(Status),
-    /// It takes effect and its answer is lost.
     AnswerLost,
-    /// The leader is elsewhere.
     LeaderAt(String),
 }
 

@@ -15,7 +15,6 @@ use trunkline_model::vocabulary::{
 };
 use trunkline_routing_rules::{Input, Router};
 
-/// How large a cell is.
 #[derive(Debug, Clone, Copy)]
 pub struct Size {
     pub agents: usize,
@@ -26,7 +25,6 @@ pub struct Size {
     pub room: u32,
 }
 
-/// Skills of an agent.
 const SKILLS_OF_AGENT: usize = 5;
 const CELL: Cell = Cell(0);
 const EPOCH: Epoch = Epoch(7);

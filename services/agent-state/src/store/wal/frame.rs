@@ -21,7 +21,6 @@ pub const PAYLOAD_LEN_MAX: usize = 64 << 20;
 /// A record of the write-ahead log.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Record {
-    /// This replica's vote.
     Vote(Vote),
     /// An entry, at the index after the last one.
     Entry(Entry),
@@ -38,13 +37,10 @@ pub enum Record {
 /// The state of the write-ahead log, without its entries.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Checkpoint {
-    /// This replica's vote.
     pub vote: Option<Vote>,
-    /// The last purged entry.
     pub purged: Option<LogId>,
     /// The last entry known to be committed.
     pub committed: Option<LogId>,
-    /// The index of the next entry.
     pub next_index: u64,
 }
 
@@ -98,7 +94,6 @@ impl Wire for Record {
     }
 }
 
-/// The location of a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Place {
     /// The segment's number.
@@ -129,7 +124,6 @@ fn checksum(length: [u8; 4], synced: [u8; 8], payload: &[u8], place: Place) -> u
 pub struct Frame<'a> {
     /// How much of the segment was durable when it was written.
     pub synced: u64,
-    /// What it holds.
     pub payload: &'a [u8],
     /// The length of the whole frame, in bytes.
     pub len: usize,

@@ -10,7 +10,6 @@ use crate::store::raft_types::{Entry, LogId};
 pub struct Memory {
     /// Everything but the entries.
     pub head: Checkpoint,
-    /// The entries kept.
     pub entries: BTreeMap<u64, Entry>,
 }
 

@@ -42,35 +42,18 @@ const QUARANTINE_MARK: &str = "QUARANTINED";
 /// Why the log cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum WalError {
-    /// An I/O error.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// The operation that failed.
         action: &'static str,
-        /// On what.
         path: PathBuf,
-        /// The system's error.
         #[source]
         source: std::io::Error,
     },
-    /// The stored bytes are corrupt.
     #[error("write-ahead log is damaged in {} at byte {offset}: {reason}; quarantined", path.display())]
-    Damaged {
-        /// The file.
-        path: PathBuf,
-        /// Where in it.
-        offset: u64,
-        /// The mismatch.
-        reason: String,
-    },
+    Damaged { path: PathBuf, offset: u64, reason: String },
     /// The log was found damaged earlier, and the quarantine marker has not been removed.
     #[error("write-ahead log is quarantined, see {}: {reason}", path.display())]
-    Quarantined {
-        /// The mark.
-        path: PathBuf,
-        /// What it says.
-        reason: String,
-    },
+    Quarantined { path: PathBuf, reason: String },
 }
 
 fn io_error<'a>(action: &'static str, path: &'a Path) -> impl Fn(std::io::Error) -> WalError + 'a {

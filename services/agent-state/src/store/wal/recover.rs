@@ -10,7 +10,6 @@ use crate::store::disk::Disk;
 /// The result of recovering the write-ahead log.
 #[derive(Debug)]
 pub struct Recovered {
-    /// The log.
     pub memory: Memory,
     /// The segments, oldest first, each with the index after its last entry.
     pub segments: Vec<(u64, u64)>,

@@ -24,18 +24,14 @@ const ROOM_MIN: u64 = 4 << 10;
 /// Called once, when the records are durable or have failed.
 pub type WriteCallback = Box<dyn FnOnce(io::Result<()>) + Send>;
 
-/// A request to the writer.
 pub enum Job {
-    /// Write these records.
     Write {
         /// In this order.
         records: Vec<Record>,
         /// Whether `done` waits for them to be durable, or only for them to be written.
         sync: bool,
-        /// The callback that receives the result.
         done: WriteCallback,
     },
-    /// End.
     Stop,
 }
 
@@ -58,7 +54,6 @@ pub struct Writer {
     segments: Vec<(u64, u64)>,
     /// The first failure, as callers get it. After it nothing is written: a failed sync leaves the disk in an unknown state.
     failed: Option<String>,
-    /// Holds the first failure.
     failure: Failure,
 }
 

@@ -185,7 +185,6 @@ impl Group {
         self.begin(place, listener, at);
     }
 
-    /// The data directory of a replica.
     pub fn data(&self, place: usize) -> PathBuf {
         self.dir.join(format!("replica-{place}"))
     }
@@ -198,7 +197,6 @@ impl Group {
         self.replicas[place].take().unwrap().stop().await;
     }
 
-    /// Stops all running replicas.
     pub async fn stop_all(&mut self) {
         for replica in self.replicas.iter_mut().filter_map(Option::take) {
             replica.stop().await;

@@ -57,18 +57,14 @@ pub enum Mark {
     Issued(usize),
     /// This many records were acknowledged.
     Acknowledged(usize),
-    /// A snapshot at this log id was saved.
     Saved(LogId),
-    /// The state is applied up to this log id.
     Applied(LogId),
 }
 
-/// An injected disk fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
     /// The process is killed: none of its later operations take effect.
     Kill,
-    /// The next sync of a file fails.
     SyncFails,
     /// The disk is full: this many bytes of the next write fit, and nothing after that.
     Full(usize),
@@ -82,7 +78,6 @@ struct Now {
     journal: Vec<Op>,
     /// A pending fault, and how many steps succeed before it.
     armed: Option<(u64, Fault)>,
-    /// The fault that has occurred.
     struck: Option<Fault>,
     held: bool,
     blocked: usize,
@@ -167,7 +162,6 @@ impl SimDisk {
         self.now().held = true;
     }
 
-    /// Waits until a write is blocked.
     pub fn wait_blocked(&self) {
         let mut now = self.now();
         while now.blocked == 0 {

@@ -59,7 +59,6 @@ pub struct History {
     twin: Machine,
     rng: Rng,
     runtime: Runtime,
-    /// The last entry applied.
     applied: Option<LogId>,
     /// The log id of the newest reliable snapshot.
     snapshot: Option<LogId>,
@@ -71,7 +70,6 @@ pub struct History {
 }
 
 impl History {
-    /// An empty replica.
     pub fn new(seed: u64) -> Self {
         Self::lied_to(seed, SyncHonesty::Kept, LyingSince::Birth)
     }

@@ -22,7 +22,6 @@ pub const STRANGER: u64 = 99;
 /// The path at which images are opened; it is not on a real disk.
 const ROOT: &str = "/image";
 
-/// The directory of a replica.
 pub fn place(root: &Path) -> PathBuf {
     root.join("agent-state")
 }
@@ -41,7 +40,6 @@ pub struct Oracle {
     pub node_id: Option<u64>,
     /// The log id of the newest acknowledged snapshot.
     pub snapshot: Option<LogId>,
-    /// The last entry applied.
     pub applied: Option<LogId>,
     /// Every state a snapshot may hold, as bytes.
     pub states: BTreeMap<LogId, Arc<Vec<u8>>>,

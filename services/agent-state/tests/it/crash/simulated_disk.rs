@@ -93,7 +93,6 @@ pub struct SimulatedDisk {
 }
 
 impl SimulatedDisk {
-    /// A simulated disk with the contents of an image.
     pub fn of(root: &Path, image: &Image, disk: &SimDisk) -> Self {
         let mut dirs = BTreeMap::from([(root.to_owned(), Directory::default())]);
         let mut files = BTreeMap::new();

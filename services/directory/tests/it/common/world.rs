@@ -41,11 +41,9 @@ pub struct World {
     pub hand: ManualClock,
 }
 
-/// One run of the process.
 pub struct Process {
     pub platform: Platform,
     pub client: DirectoryServiceClient<Channel>,
-    /// Where it answers.
     pub address: String,
     pub shutdown: Shutdown,
     pub log: Arc<EmbeddedLog>,

@@ -1,5 +1,5 @@
 //! A gateway over a real log, with a reporting service and a fake agent-state behind it. Billing is absent.
-#![allow(missing_docs, dead_code, clippy::unwrap_used, reason = "tests may unwrap")]
+#![allow(dead_code, clippy::unwrap_used, reason = "tests may unwrap")]
 
 pub mod directory;
 

@@ -104,7 +104,6 @@ async fn ring(world: &World, node: &mut Node, browser: &Browser) {
     panic!("the browser never rang");
 }
 
-/// A caller with SIP.
 struct Caller {
     ua: Ua,
     rtp: Rtp,

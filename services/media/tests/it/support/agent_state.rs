@@ -17,17 +17,14 @@ use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-/// A fake agent-state that records its requests.
 pub struct FakeAgentState {
     writer: Mutex<(FactWriter<AgentFact>, u64)>,
     epoch: AtomicU64,
-    /// The leases that it lists.
     pub leases: Mutex<Vec<LeaseView>>,
     /// The offer by which it lists any agent as talking. Without one, it does not list agents.
     pub talks_by: Mutex<Option<OfferId>>,
     /// Whether it accepts reservations.
     pub grants: AtomicBool,
-    /// Whether it renews leases.
     pub renews: AtomicBool,
     /// How many holds and releases it refuses for lack of room before it takes one.
     pub busy: AtomicU64,

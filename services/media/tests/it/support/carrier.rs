@@ -7,7 +7,6 @@ use trunkline_model::vocabulary::*;
 use super::ua::Ua;
 use super::{World, flow, id, number, sales};
 
-/// The number of the queue.
 pub const OUTSIDE: &str = "4930555555";
 
 /// An operator whose trunk leads to this carrier.

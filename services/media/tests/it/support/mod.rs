@@ -66,10 +66,8 @@ pub struct World {
     sealed: bool,
 }
 
-/// A running media node.
 pub struct Node {
     pub sip: SocketAddr,
-    /// Where it listens for SIP over TLS.
     pub sip_tls: Option<SocketAddr>,
     /// Where it answers gRPC.
     pub grpc: String,
@@ -226,7 +224,6 @@ impl World {
         facts
     }
 
-    /// The first fact with this name.
     pub async fn fact(&self, name: &str) -> Recorded<ContactFact> {
         let facts = self.facts_until(name, |facts| facts.iter().any(|f| f.fact.name() == name)).await;
         facts.into_iter().find(|f| f.fact.name() == name).unwrap()

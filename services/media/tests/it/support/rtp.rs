@@ -16,7 +16,6 @@ use super::PATIENCE;
 
 const TELEPHONE_EVENT: u8 = 101;
 
-/// The audio of one side.
 pub struct Rtp {
     socket: UdpSocket,
     header: Header,
@@ -24,7 +23,6 @@ pub struct Rtp {
     secret: Option<Secret>,
 }
 
-/// The encryption of one side.
 struct Secret {
     crypto: Crypto,
     sealer: Sealer,
@@ -44,7 +42,6 @@ impl Rtp {
         Self { secret: Some(secret), ..Self::new() }
     }
 
-    /// Audio at this address.
     pub fn at(ip: &str) -> Self {
         let socket = UdpSocket::bind((ip, 0)).unwrap();
         socket.set_read_timeout(Some(PATIENCE)).unwrap();
@@ -144,7 +141,6 @@ impl Rtp {
         })
     }
 
-    /// The next key that arrives.
     pub fn next_key(&self) -> Key {
         let event = std::iter::repeat_with(|| self.hear()).take(1_000).find(|payload| payload.len() == 4);
         Key::of_event(event.expect("a key in time")[0]).unwrap()
@@ -173,7 +169,6 @@ impl Rtp {
         }
     }
 
-    /// The next packet.
     pub fn hear(&self) -> Vec<u8> {
         let mut buffer = [0; 2_000];
         let length = self.receive(&mut buffer).expect("audio in time");

@@ -17,9 +17,7 @@ use super::PATIENCE;
 /// One phone with its own socket or connection.
 pub struct Ua {
     line: TestTransport,
-    /// The address it sends to.
     pub peer: SocketAddr,
-    /// Its own address.
     pub address: SocketAddr,
     transport: Transport,
     branch: u32,
@@ -97,7 +95,6 @@ impl Ua {
         let _ = tokio::time::timeout(PATIENCE, read).await.expect("the node closes the connection");
     }
 
-    /// The URI of this phone.
     pub fn uri(&self, user: &str) -> String {
         format!("sip:{user}@{}{}", self.address, self.transport.suffix())
     }
@@ -155,7 +152,6 @@ impl Ua {
         self.line.send(bytes, self.peer).await;
     }
 
-    /// The next message.
     pub async fn next(&self) -> Message {
         self.until(|_| true).await
     }
@@ -227,7 +223,6 @@ impl Ua {
         }
     }
 
-    /// The next request with this method.
     pub async fn request(&self, method: Method) -> Message {
         self.until(|m| m.method() == Some(&method)).await
     }

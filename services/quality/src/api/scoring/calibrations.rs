@@ -17,7 +17,6 @@ use crate::port::Port;
 
 const PAGE_SIZES: PageSizes = PageSizes::new(200, 200);
 
-/// The ids in a path.
 #[derive(Clone)]
 struct CalibrationPath(CompanyId, ContactId, CalibrationId);
 

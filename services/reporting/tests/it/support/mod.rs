@@ -126,7 +126,6 @@ pub fn open_log(dir: &Path) -> SharedLog {
     Arc::new(log)
 }
 
-/// A running service.
 pub struct Running {
     pub client: ReportingServiceClient<Channel>,
     pub address: String,

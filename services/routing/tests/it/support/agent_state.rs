@@ -29,7 +29,6 @@ pub struct State {
     pub index: u64,
     /// The owner of `routing/0`, and since which index.
     pub owner: Option<(String, u64)>,
-    /// When that lapses.
     expires_at: Timestamp,
     /// Lease requests are rejected as overloaded.
     pub busy: bool,
@@ -46,7 +45,6 @@ pub struct State {
     pub refused: Vec<u64>,
     /// The owner gets an agent only after a turn of another epoch was refused.
     pub refuses_first: bool,
-    /// Offers rescinded.
     pub rescinded: Vec<String>,
     answers: BTreeMap<String, api::ReserveAgentsResponse>,
     /// Errors returned for the next reservation commands, independently of their effect.

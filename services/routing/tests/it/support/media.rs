@@ -27,7 +27,6 @@ pub struct MediaState {
     pub sent_on: Vec<(String, u32, String)>,
     /// Contacts turned away, with visit and reason, each time it was asked.
     pub turned_away: Vec<(String, u32, i32)>,
-    /// Offers cancelled.
     pub cancelled: Vec<String>,
     /// The routing epoch of every offer, answered or not.
     pub epochs: Vec<u64>,

@@ -40,7 +40,6 @@ pub use media::FakeMedia;
 /// Long enough for any machine; reached only when a test fails.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 pub const NOW: Timestamp = Timestamp(1_793_577_600_000);
-/// How many the queue holds.
 pub const WAITING_COUNT_MAX: u32 = 3;
 /// The context a contact's facts carry.
 pub const TRACE: &str = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
@@ -280,17 +279,14 @@ pub fn node(name: &str) -> NodeId {
 pub fn queue() -> QueueId {
     QueueId::from_name("aurora").unwrap()
 }
-/// The queue for three.
 pub fn aurora(plan: QueuePlan) -> Queue {
     Queue { waiting_count_max: WAITING_COUNT_MAX, plan, ..samples::queue("aurora") }
 }
 
-/// A call of that name in that queue.
 pub fn call(name: &str) -> Call {
     Call { queue_id: queue(), ..samples::call(name) }
 }
 
-/// The call that is offered.
 pub fn offered(offer: &OfferContactRequest) -> Call {
     Call {
         contact_id: offer.contact_id.parse().unwrap(),

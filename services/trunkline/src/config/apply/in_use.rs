@@ -89,7 +89,6 @@ fn connect(server: Option<&String>, service: Identity) -> impl Fn(&str) -> Chann
     }
 }
 
-/// The first answer.
 async fn first<T>(
     addresses: &[String],
     connect: impl Fn(&str) -> Channel,

@@ -8,7 +8,6 @@ use trunkline_replay::intervals::Counts;
 use trunkline_replay::log::Log;
 use trunkline_replay::{Call, Day, End, Shift, play_and_tell};
 
-/// One way.
 pub(super) struct Run {
     pub name: &'static str,
     /// By date and half-hour.
@@ -20,7 +19,6 @@ pub(super) struct Run {
     pub told: Option<Calibration>,
 }
 
-/// Agents' time.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Busy {
     present_ms: i64,

@@ -9,7 +9,6 @@ use serde_json::Value;
 
 use crate::support::until;
 
-/// A request that the stand-in got.
 #[derive(Debug, Clone)]
 pub struct Request {
     pub path: String,

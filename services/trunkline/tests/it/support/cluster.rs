@@ -183,7 +183,6 @@ impl Cluster {
         ask(self.ops(), "GET", "/readyz", "", None)
     }
 
-    /// What it logged so far.
     pub fn logged(&self) -> String {
         logged(&self.process)
     }
@@ -269,7 +268,6 @@ impl Starting {
         Self { process: Killed(process) }
     }
 
-    /// Waits until it is ready.
     #[track_caller]
     pub fn ready(self) -> Cluster {
         if let Err(failure) = now(async || self.process.ready().await) {
@@ -284,12 +282,10 @@ impl Starting {
         self.process.exit_code().map(Some)
     }
 
-    /// What it logged so far.
     pub fn logged(&self) -> String {
         logged(&self.process)
     }
 
-    /// Kills the process.
     pub fn kill(self) {
         drop(self);
     }

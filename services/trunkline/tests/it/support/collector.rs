@@ -16,7 +16,6 @@ use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::shutdown::Shutdown;
 
-/// A span as it arrived.
 #[derive(Debug, Clone)]
 pub struct Span {
     pub name: String,

@@ -8,16 +8,13 @@ use super::cluster::Cluster;
 use super::sipp::Phone;
 use super::{hold, until};
 
-/// The document.
 pub const DOCUMENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/operator.yaml");
 
-/// The companies.
 pub const COMPANIES: [&str; 2] = ["cmp_alpha", "cmp_beta"];
 
 /// The agents; the phone user of `agt_N` is `200N`, its password `test-200N`.
 pub const AGENTS: [&str; 8] = ["agt_1", "agt_2", "agt_3", "agt_4", "agt_5", "agt_6", "agt_7", "agt_8"];
 
-/// Keys.
 pub const OPERATOR_KEY: &str = "test-operator-key";
 pub const ALPHA_KEY: &str = "test-alpha-key";
 pub const BETA_KEY: &str = "test-beta-key";
@@ -50,14 +47,12 @@ pub fn phone(cluster: &Cluster, dir: &Path, agent_id: &str, plan: Plan) -> Phone
     Phone::start(dir, cluster.sip(), &user, &format!("test-{user}"), plan)
 }
 
-/// Signs an agent in.
 #[track_caller]
 pub fn sign_in(cluster: &Cluster, agent_id: &str) {
     let signed_in = cluster.post(&format!("/v1/agents/{agent_id}:signIn"), &json!({}));
     assert!(signed_in.is_ok(), "{signed_in:?}");
 }
 
-/// Makes an agent ready.
 #[track_caller]
 pub fn go_ready(cluster: &Cluster, agent_id: &str) {
     let ready = cluster.post(&format!("/v1/agents/{agent_id}:goReady"), &json!({}));

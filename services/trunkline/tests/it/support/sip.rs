@@ -3,7 +3,6 @@
 use std::net::{SocketAddr, UdpSocket};
 use std::time::Duration;
 
-/// One socket.
 pub struct Peer {
     socket: UdpSocket,
     to: SocketAddr,
@@ -17,7 +16,6 @@ impl Peer {
         Self { socket, to, count: 0 }
     }
 
-    /// Sends bytes as they are.
     pub fn send(&self, bytes: &[u8]) {
         // The system may refuse what is too long for a datagram.
         let _ = self.socket.send_to(bytes, self.to);

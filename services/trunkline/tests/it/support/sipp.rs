@@ -27,7 +27,6 @@ impl Sipp {
     }
 }
 
-/// An agent's phone.
 pub struct Phone {
     pub sipp: Sipp,
 }

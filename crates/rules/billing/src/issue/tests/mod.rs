@@ -212,7 +212,6 @@ fn talk(name: &str, at: i64, minutes: i64) -> BillingFact {
     }
 }
 
-/// The same for a tariff.
 fn measured(name: &str, at: i64, minutes: i64) -> BillingFact {
     let (from, to) = (Timestamp(at), Timestamp(at + minutes * 60_000));
     BillingFact::WorkMeasured {

@@ -20,7 +20,6 @@ fn at(text: &str) -> Timestamp {
     Timestamp(text.parse::<jiff::Timestamp>().unwrap().as_millisecond())
 }
 
-/// Noon of a weekday in March.
 const NOON: &str = "2026-03-02T12:00:00Z";
 
 /// Consecutive contacts with these talk times in milliseconds.

@@ -28,7 +28,6 @@ use trunkline_runtime::event_log::{ReadFrom, Record, RecordStream, SharedLog, St
 pub trait LogUnderTest: Send + Sync + Sized + 'static {
     /// An empty log with these limits.
     async fn fresh(limits: Limits) -> Self;
-    /// The log.
     fn log(&self) -> SharedLog;
     /// Closes it in order and opens it again.
     async fn restart(self) -> Self;
@@ -36,7 +35,6 @@ pub trait LogUnderTest: Send + Sync + Sized + 'static {
     async fn crash(self) -> Self;
     /// From now on nothing of the partition becomes durable, and nothing fails, until [`LogUnderTest::resume`].
     async fn stall(&self, log: LogName, cell: Cell);
-    /// Ends a stall.
     async fn resume(&self, log: LogName, cell: Cell);
 }
 
@@ -109,7 +107,6 @@ pub async fn append_many(log: &SharedLog, count: u64) -> Vec<Position> {
     positions
 }
 
-/// A reader of the usual partition.
 pub async fn reader(log: &SharedLog, from: ReadFrom) -> Box<dyn RecordStream> {
     log.read(LOG, CELL, from).await.unwrap()
 }
@@ -128,7 +125,6 @@ pub async fn everything(log: &SharedLog) -> Vec<Stored> {
     everything_in(log, LOG, CELL).await
 }
 
-/// Everything durable in a partition.
 pub async fn everything_in(log: &SharedLog, name: LogName, cell: Cell) -> Vec<Stored> {
     let Some(end) = log.end(name, cell).await.unwrap() else { return Vec::new() };
     let mut stream = log.read(name, cell, ReadFrom::Start).await.unwrap();
@@ -139,7 +135,6 @@ pub async fn everything_in(log: &SharedLog, name: LogName, cell: Cell) -> Vec<St
     read
 }
 
-/// The payloads as text.
 pub fn payloads(stored: &[Stored]) -> Vec<String> {
     stored.iter().map(|stored| String::from_utf8(stored.record.payload.to_vec()).unwrap()).collect()
 }

@@ -7,7 +7,6 @@ use trunkline_model::vocabulary::{
 };
 use trunkline_proto::convert::{DecodeError, WireFact};
 
-/// Something that was noted.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Note(pub String);
 
@@ -84,12 +83,10 @@ fn recorded(text: &str) -> Recorded<Note> {
     Recorded { meta, fact: Note(text.to_owned()) }
 }
 
-/// One note as an outcome.
 pub fn note(epoch: u64, text: &str) -> Outcome<Note> {
     notes(epoch, &[text])
 }
 
-/// Several notes of one decision.
 pub fn notes(epoch: u64, texts: &[&str]) -> Outcome<Note> {
     Outcome {
         epoch: Epoch(epoch),

@@ -11,7 +11,6 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::archive::{Archive, ArchiveStore, Archiver, PlaceError};
 use trunkline_runtime::event_log::{LogError, WholeLog, whole};
 
-/// The archive of one test.
 #[derive(Clone, Default)]
 struct Memory(Arc<Mutex<BTreeMap<String, Bytes>>>);
 
@@ -20,7 +19,6 @@ impl Memory {
         self.0.lock()
     }
 
-    /// The pieces of the usual partition.
     fn pieces(&self) -> Vec<String> {
         self.files().keys().filter(|path| path.contains("/contacts/0/")).cloned().collect()
     }
