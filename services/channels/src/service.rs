@@ -106,7 +106,7 @@ impl CellService for Context {
     }
 
     fn react(input: &Input) -> Vec<Command<Self>> {
-        use ReleaseOutcome::{MediaLost, SessionLost, SignedOut};
+        use ReleaseOutcome::{MediaLost, Rescinded, SessionLost, SignedOut};
         let mut commands = Vec::new();
         match input {
             Input::Agents(cell, record) => {
@@ -115,7 +115,7 @@ impl CellService for Context {
                         AgentFact::ReservationReleased {
                             contact_id,
                             offer_id,
-                            outcome: outcome @ (MediaLost | SessionLost | SignedOut),
+                            outcome: outcome @ (MediaLost | Rescinded | SessionLost | SignedOut),
                             ..
                         } => {
                             let (contact_id, offer_id, outcome, at) =
