@@ -37,14 +37,17 @@ need_rtpengine() {
 # Debian 12 has no Asterisk. So that of Debian unstable is unpacked with all that it depends on, and runs on its own C
 # library. Nothing is installed, and the machine's package lists stay as they are.
 need_asterisk() {
-    local dir apt package libraries keys=/usr/share/keyrings/debian-archive-keyring.gpg
+    local dir apt package libraries mirror keys=/usr/share/keyrings/debian-archive-keyring.gpg
     dir=$(realpath -m "$(target)")/asterisk
     asterisk=$dir
     [[ ! -x $dir/run ]] || return 0
     { command -v apt-get >/dev/null && [[ -f $keys ]]; } || stop "Asterisk comes from a Debian package; this is no Debian"
     say "fetching Asterisk from Debian unstable"
     mkdir -p "$dir"/apt/{lists,archives}/partial
-    echo "deb [signed-by=$keys] http://deb.debian.org/debian unstable main" >"$dir/apt/sources.list"
+    # shellcheck disable=SC2016 # The field is apt's.
+    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p)
+    [[ -n $mirror ]] || stop "apt knows no Debian mirror; run: apt-get update"
+    echo "deb [signed-by=$keys] $mirror unstable main" >"$dir/apt/sources.list"
     : >"$dir/apt/status"
     apt=(apt-get -qq -o Dir::Etc::sourcelist="$dir/apt/sources.list" -o Dir::Etc::sourceparts=- -o Dir::State="$dir/apt"
         -o Dir::State::status="$dir/apt/status" -o Dir::Cache="$dir/apt")
