@@ -3,7 +3,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 /// Anna talks, and the node that carries her contact gives its lease back at 3 000: index 10. The epochs of two others are 8
 /// and 9.

@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 /// Checks what follows the end of a conversation in a queue.
 fn completed(queue: &str, asked: bool, then: expect_test::Expect) {

@@ -1,6 +1,6 @@
 //! Retries, the outbox and the feature level.
 
-use super::*;
+use crate::tests::*;
 
 /// A log is replayed under the rules that decided it; otherwise a replica that restarts with a newer version would diverge from
 /// the others.

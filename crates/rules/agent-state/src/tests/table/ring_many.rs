@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 fn rings(name: &str, contact: &str) -> Wish {
     Wish { ring_many: true, ..wish(name, contact, "main", 20_000) }

@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 fn listed() -> Vec<Step> {
     [vec![(50, list_reasons())], ready()].concat()

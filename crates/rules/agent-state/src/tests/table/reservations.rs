@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 #[test]
 fn a_ready_agent_is_reserved_and_the_token_comes_from_the_raft_index() {

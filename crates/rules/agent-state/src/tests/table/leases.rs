@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 fn acquire_for(resource: &str, holder: &str, ttl: i64) -> Action {
     let (resource, holder) = (resource.to_owned(), node(holder));

@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 #[test]
 fn whoever_signs_in_is_not_ready_until_it_says_so() {

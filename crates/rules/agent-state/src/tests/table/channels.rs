@@ -4,7 +4,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 fn written(name: &str, contact: &str, channel: Channel) -> Wish {
     Wish { channel, ..wish(name, contact, "main", 20_000) }

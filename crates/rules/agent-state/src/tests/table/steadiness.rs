@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 fn numbered(action: Action, number: u64) -> Action {
     numbered_in(action, "anna", number)

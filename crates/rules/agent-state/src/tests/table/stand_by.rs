@@ -1,6 +1,6 @@
 //! Agents that stand by for a campaign.
 
-use super::*;
+use crate::tests::*;
 
 /// Anna stands by until 200 000: index 6, token 6144.
 fn standing_by() -> Vec<Step> {

@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 /// Anna signed in at 100 with a lease of 5 s, and ready.
 fn leased() -> Vec<Step> {

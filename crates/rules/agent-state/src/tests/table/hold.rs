@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 #[test]
 fn a_hold_is_a_fact_once_and_so_is_its_end() {

@@ -1,6 +1,6 @@
 //! A saved wrap-up code and note reach the log once, however the work ends.
 
-use super::*;
+use crate::tests::*;
 use trunkline_model::facts::AgentFact;
 
 /// Saves a draft in the state that `given` leads to, takes the steps `then`, and returns the notes and codes in the log.

@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::*;
+use crate::tests::*;
 
 #[test]
 fn a_supervisor_decides_with_author_and_reason_and_what_follows_comes_behind() {

@@ -1,0 +1,17 @@
+//! What each command does in each state, a file for each subject.
+
+mod channels;
+mod drafts;
+mod hold;
+mod leases;
+mod log;
+mod presence;
+mod reasons;
+mod reservations;
+mod ring_many;
+mod sessions;
+mod stand_by;
+mod steadiness;
+mod supervision;
+mod take_over;
+mod wrap_up;
