@@ -207,6 +207,7 @@ const EDGES: &[(&str, &[&str])] = &[
     ("facts", &["vocabulary"]),
     ("samples", &["vocabulary", "facts"]),
     ("contact", &["kernel", "vocabulary", "facts", "samples"]),
+    ("canonical", &["kernel", "vocabulary", "facts", "contact"]),
 ];
 
 /// What the core never touches; `clippy.toml` bans the calls, this bans the paths.
@@ -503,7 +504,9 @@ fn behind<'a>(line: &'a str, prefix: &str) -> Vec<&'a str> {
         let whole = !line[..at].ends_with(|c: char| c.is_alphanumeric() || c == '_' || c == '$' || c == ':');
         let Some(rest) = line[at + prefix.len()..].strip_prefix("::").filter(|_| whole) else { continue };
         let Some(list) = rest.strip_prefix('{') else {
-            found.push(head(rest));
+            // An exported macro stands at the crate's root, whichever module has its name.
+            let name = head(rest);
+            found.extend((!rest.trim_start()[name.len()..].starts_with('!')).then_some(name));
             continue;
         };
         let (mut depth, mut start) = (0_usize, 0);
