@@ -1524,6 +1524,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/billing/store:rebuild": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begins to rebuild the ledger of the process that answers, and deletes its copies in the archive.
+         * @description Begins to rebuild the ledger of the process that answers, and deletes its copies in the archive.
+         *     The old one answers until the new one has read the logs. Issued invoices do not change.
+         *     Each process has its own; `trunkline rebuild billing` asks all of them.
+         */
+        post: operations["RebuildLedger"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/billing/unpriced": {
         parameters: {
             query?: never;
@@ -5302,6 +5324,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/reporting/store:rebuild": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begins to rebuild the report store of the process that answers, and deletes its copies in the archive.
+         * @description Begins to rebuild the report store of the process that answers, and deletes its copies in the archive.
+         *     The old one answers until the new one has read the logs. Published figures that differ then get a dated correction.
+         *     Each process has its own; `trunkline rebuild reporting` asks all of them.
+         */
+        post: operations["RebuildReportStore"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/rule-sets": {
         parameters: {
             query?: never;
@@ -6750,6 +6794,10 @@ export interface components {
             /** Format: int64 */
             occurredAtMs: string;
         };
+        /** @description Asks for a rebuild. */
+        "trunkline.billing.v1.RebuildLedgerRequest": Record<string, never>;
+        /** @description The rebuild has begun, and goes on after a restart. */
+        "trunkline.billing.v1.RebuildLedgerResponse": Record<string, never>;
         "trunkline.billing.v1.Receivable": {
             currency: string;
             /** Format: int64 */
@@ -12704,6 +12752,10 @@ export interface components {
             /** @description The service level of each of the last eight quarter-hours, the present one last; empty without contacts in them. */
             trend: components["schemas"]["trunkline.reporting.v1.ServiceLevelRatio"][];
         };
+        /** @description Asks for a rebuild. */
+        "trunkline.reporting.v1.RebuildReportStoreRequest": Record<string, never>;
+        /** @description The rebuild has begun, and goes on after a restart. */
+        "trunkline.reporting.v1.RebuildReportStoreResponse": Record<string, never>;
         /** @description The figures of one step of a report. */
         "trunkline.reporting.v1.ReportRow": {
             /** @description The agent, `agt_…`, when there is a row for each. */
@@ -17292,6 +17344,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.billing.v1.GetBillingStateResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RebuildLedger: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.RebuildLedgerRequest"];
+            };
+        };
+        responses: {
+            /** @description The rebuild has begun, and goes on after a restart. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.RebuildLedgerResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -24449,6 +24534,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.GetReportingStateResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RebuildReportStore: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.reporting.v1.RebuildReportStoreRequest"];
+            };
+        };
+        responses: {
+            /** @description The rebuild has begun, and goes on after a restart. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.RebuildReportStoreResponse"];
                 };
             };
             /** @description What went wrong. */

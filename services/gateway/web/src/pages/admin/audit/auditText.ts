@@ -62,6 +62,8 @@ export const ACTIONS: Record<string, MessageId> = {
   absence_recorded: 'roster.auditAbsence',
   exceptions_excused: 'roster.auditExcused',
   traffic_moved: 'audit.trafficMoved',
+  report_store_rebuilt: 'audit.reportStoreRebuilt',
+  ledger_rebuilt: 'audit.ledgerRebuilt',
   person_added: 'audit.personAdded',
   person_changed: 'audit.personChanged',
   person_removed: 'audit.personRemoved',

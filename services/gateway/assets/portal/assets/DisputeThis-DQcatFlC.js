@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-CZOY5n96.js";

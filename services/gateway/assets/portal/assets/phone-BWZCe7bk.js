@@ -1,0 +1,1 @@
+import"./store-B1UCDcXa.js";export{n as PhoneDock}from"./phone-CGwBUgrG.js";

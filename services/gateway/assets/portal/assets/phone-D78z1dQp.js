@@ -1,1 +1,0 @@
-import"./store-BM93I7Xx.js";export{n as PhoneDock}from"./phone-CKALgeKl.js";
