@@ -15,7 +15,7 @@ use crate::call::cast::{DIALLED, MUSIC};
 const MODULES: &str = "pbx_config res_sorcery_astdb res_sorcery_config res_sorcery_memory res_timing_timerfd res_rtp_asterisk \
     res_musiconhold res_pjproject res_pjsip res_pjsip_session res_pjsip_pubsub res_pjsip_sdp_rtp res_pjsip_caller_id \
     res_pjsip_authenticator_digest res_pjsip_endpoint_identifier_ip chan_pjsip codec_ulaw format_wav \
-    bridge_simple bridge_native_rtp app_queue";
+    bridge_simple bridge_native_rtp";
 
 /// Ends when it is dropped.
 pub(super) struct Asterisk {
