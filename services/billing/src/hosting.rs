@@ -11,14 +11,15 @@ use trunkline_billing_rules::{Terms, Work, rate};
 use trunkline_model::facts::{BillingFact, DirectoryFact, LogFact as _};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime::error_chain;
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::store::{StoreHost, StoreService, StoreSpec};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::store::StoreFile;
-use trunkline_runtime::store_admin::{ServedStore, StoreSummary, is_rebuilding, request_rebuild};
+use trunkline_runtime::store_admin::{
+    ServedStore, StoreFailure, StoreSummary, is_rebuilding, request_rebuild,
+};
 
 use crate::figures::Figures;
 use crate::inputs::{DIRECTORY, Inputs, WORK_COUNT_MAX, reader};
@@ -75,12 +76,9 @@ impl HostedLedger {
 }
 
 impl ServedStore for HostedLedger {
-    fn summary(&self) -> Result<StoreSummary, String> {
+    fn summary(&self) -> Result<StoreSummary, StoreFailure> {
         let store = self.store();
-        store
-            .rebuild()
-            .watch(store.summary(self.platform.log.cell_count()))
-            .map_err(|error| error_chain(&error))
+        Ok(store.rebuild().watch(store.summary(self.platform.log.cell_count()))?)
     }
 
     fn request_rebuild(&self) -> Result<(), String> {

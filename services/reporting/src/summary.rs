@@ -4,9 +4,8 @@ use std::path::Path;
 
 use trunkline_model::vocabulary::LogName;
 use trunkline_reporting_rules::{LISTED, contact_totals, stays};
-use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::store_admin::{ServedStore, StoreSummary, request_rebuild};
+use trunkline_runtime::store_admin::{ServedStore, StoreFailure, StoreSummary, request_rebuild};
 
 use crate::book::ReportState;
 use crate::follow::SharedBook;
@@ -28,8 +27,8 @@ pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<Stor
 }
 
 impl ServedStore for SharedBook {
-    fn summary(&self) -> Result<StoreSummary, String> {
-        summary(self).map_err(|error| error_chain(&error))
+    fn summary(&self) -> Result<StoreSummary, StoreFailure> {
+        Ok(summary(self)?)
     }
 
     fn request_rebuild(&self) -> Result<(), String> {

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use futures::StreamExt as _;
 use futures::stream::BoxStream;
 use redb::{DatabaseError, ReadOnlyDatabase};
+use tokio::task::JoinError;
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status};
 use trunkline_proto::billing::v1::ledger_service_server::LedgerService;
@@ -24,17 +25,59 @@ use trunkline_proto::stores::v1::{
 
 pub use self::summary::{DayDifference, StoreSummary};
 use crate::error_chain;
-use crate::grpc::{RejectionKind, status_of};
+use crate::grpc::{RejectionKind, reason_of, status_of};
 use crate::platform::Platform;
-use crate::store::{Schema, StoreFile, rebuild_path};
+use crate::store::{Schema, StoreError, StoreFile, rebuild_path};
 
-/// The store from which a service answers. Its methods block, and their errors are messages.
+const STORE_DAMAGED: &str = "STORE_DAMAGED";
+
+/// Why a store did not answer.
+#[derive(Debug)]
+pub enum StoreFailure {
+    /// It stays wrong until it is rebuilt.
+    Damaged(String),
+    /// It may answer the next request.
+    Unavailable(String),
+}
+
+impl StoreFailure {
+    /// Of a task that read the store. The database may panic on a damaged page.
+    pub fn of_task(error: &JoinError) -> Self {
+        if error.is_panic() { Self::Damaged(error.to_string()) } else { Self::Unavailable(error.to_string()) }
+    }
+}
+
+impl<S: Schema> From<StoreError<S>> for StoreFailure {
+    fn from(error: StoreError<S>) -> Self {
+        let reason = error_chain(&error);
+        if error.is_damage() { Self::Damaged(reason) } else { Self::Unavailable(reason) }
+    }
+}
+
+impl From<Status> for StoreFailure {
+    fn from(status: Status) -> Self {
+        match reason_of(&status) {
+            Some(STORE_DAMAGED) => Self::Damaged(status.message().to_owned()),
+            _ => Self::Unavailable(format!("{:?}: {}", status.code(), status.message())),
+        }
+    }
+}
+
+impl From<StoreFailure> for Status {
+    fn from(failure: StoreFailure) -> Self {
+        match failure {
+            StoreFailure::Damaged(reason) => status_of(RejectionKind::Unavailable, STORE_DAMAGED, reason),
+            StoreFailure::Unavailable(reason) => {
+                status_of(RejectionKind::Unavailable, "STORE_UNREADABLE", reason)
+            }
+        }
+    }
+}
+
+/// The store from which a service answers. Its methods block.
 pub trait ServedStore: Send + Sync + 'static {
     /// Reads all of it.
-    ///
-    /// # Errors
-    /// When it cannot be read.
-    fn summary(&self) -> Result<StoreSummary, String>;
+    fn summary(&self) -> Result<StoreSummary, StoreFailure>;
 
     /// Calls [`request_rebuild`] with its present file.
     ///
@@ -105,16 +148,15 @@ impl StoreAdmin {
 
     async fn blocking<T: Send + 'static>(
         &self,
-        work: fn(&dyn ServedStore) -> Result<T, String>,
+        work: fn(&dyn ServedStore) -> Result<T, StoreFailure>,
     ) -> Result<T, Status> {
         let store = Arc::clone(&self.store);
         let done = tokio::task::spawn_blocking(move || work(&*store)).await;
-        done.unwrap_or_else(|error| Err(error.to_string()))
-            .map_err(|reason| status_of(RejectionKind::Unavailable, "STORE_UNREADABLE", reason))
+        Ok(done.unwrap_or_else(|error| Err(StoreFailure::of_task(&error)))?)
     }
 
     async fn rebuild(&self) -> Result<(), Status> {
-        self.blocking(|store| store.request_rebuild()).await?;
+        self.blocking(|store| store.request_rebuild().map_err(StoreFailure::Unavailable)).await?;
         let Some(snapshots) = self.platform.log.snapshots() else { return Ok(()) };
         snapshots.remove_folder(&self.copies).await.map_err(|error| {
             let reason = error_chain(&error);

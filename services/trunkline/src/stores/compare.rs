@@ -4,10 +4,12 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
+use trunkline_billing::BillingError;
 use trunkline_invariants::{History, recount};
+use trunkline_reporting::ReportingError;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::store_admin::{DayDifference, StoreSummary, fetch_summary, is_open};
+use trunkline_runtime::store_admin::{DayDifference, StoreFailure, StoreSummary, fetch_summary, is_open};
 
 use super::processes::{StoreKind, find};
 use crate::endpoints::Addresses;
@@ -23,14 +25,13 @@ pub(crate) struct StoreReading {
     kind: StoreKind,
     /// As `the ledger at 10.0.0.7:7405`.
     name: String,
-    /// Or why it is not compared.
-    summary: Result<StoreSummary, String>,
+    summary: Result<StoreSummary, StoreFailure>,
 }
 
 /// The result of comparing stores.
 #[derive(Default)]
 pub(crate) struct Comparison {
-    /// One for each store, company and day that differ.
+    /// One for each store, company and day that differ, and for each damaged store.
     pub violations: Vec<String>,
     /// Which stores were compared, why others were not, and how to rebuild those that differ.
     pub remarks: Vec<String>,
@@ -59,7 +60,7 @@ pub(crate) async fn read(source: &Source, log: &SharedLog) -> Vec<StoreReading> 
             readings.push(StoreReading {
                 kind,
                 name: format!("the {store}"),
-                summary: Err("none was found".to_owned()),
+                summary: Err(StoreFailure::Unavailable("none was found".to_owned())),
             });
         }
         for (process, state) in processes {
@@ -67,7 +68,7 @@ pub(crate) async fn read(source: &Source, log: &SharedLog) -> Vec<StoreReading> 
                 Ok(_) => fetch_summary(process.channel).await,
                 Err(status) => Err(status),
             };
-            let summary = summary.map_err(|status| format!("{:?}: {}", status.code(), status.message()));
+            let summary = summary.map_err(StoreFailure::from);
             readings.push(StoreReading {
                 kind,
                 name: format!("the {store} at {}", process.address),
@@ -79,8 +80,8 @@ pub(crate) async fn read(source: &Source, log: &SharedLog) -> Vec<StoreReading> 
 }
 
 /// Reads a private copy: opening a store changes its file, and would keep its process from starting.
-async fn read_file(kind: StoreKind, log: &SharedLog, path: &Path) -> Result<StoreSummary, String> {
-    let not_copied = |error: std::io::Error| format!("could not copy it: {error}");
+async fn read_file(kind: StoreKind, log: &SharedLog, path: &Path) -> Result<StoreSummary, StoreFailure> {
+    let not_copied = |error: std::io::Error| StoreFailure::Unavailable(format!("could not copy it: {error}"));
     let dir =
         tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir().map_err(not_copied)?;
     let copy = dir.path().join("store.redb");
@@ -88,29 +89,41 @@ async fn read_file(kind: StoreKind, log: &SharedLog, path: &Path) -> Result<Stor
     let before = changed_at()?;
     std::fs::copy(path, &copy).map_err(not_copied)?;
     if changed_at()? != before || path.with_extension("coming").exists() {
-        return Err("it is being written or downloaded".to_owned());
+        return Err(StoreFailure::Unavailable("it is being written or downloaded".to_owned()));
     }
     let summary = match kind {
         StoreKind::Reporting => {
-            trunkline_reporting::summary_of_file(log, &copy).await.map_err(|it| error_chain(&it))
+            trunkline_reporting::summary_of_file(log, &copy).await.map_err(|error| match error {
+                ReportingError::Store(error) => error.into(),
+                ReportingError::Task(error) => StoreFailure::of_task(&error),
+                error => StoreFailure::Unavailable(error_chain(&error)),
+            })
         }
         StoreKind::Billing => {
-            trunkline_billing::offline::summary_of_file(log, &copy).await.map_err(|it| error_chain(&it))
+            trunkline_billing::offline::summary_of_file(log, &copy).await.map_err(|error| match error {
+                BillingError::Store(error) => error.into(),
+                BillingError::Task(error) => StoreFailure::of_task(&error),
+                error => StoreFailure::Unavailable(error_chain(&error)),
+            })
         }
     };
-    summary?.ok_or_else(|| "it has records that the logs lack, and is set aside at the next start".to_owned())
+    let ahead = "it has records that the logs lack, and is set aside at the next start";
+    summary?.ok_or_else(|| StoreFailure::Unavailable(ahead.to_owned()))
 }
 
 pub(crate) fn compare(readings: Vec<StoreReading>, history: &History, source: &Source) -> Comparison {
     let mut comparison = Comparison::default();
     for StoreReading { kind, name, summary } in readings {
-        let remark = match summary.and_then(|it| differences(kind, &it, history)) {
+        let found: Result<Vec<String>, String> = match summary {
+            Ok(summary) => differences(kind, &summary, history).map(|it| it.iter().map(describe).collect()),
+            Err(StoreFailure::Damaged(reason)) => Ok(vec![format!("it is damaged: {reason}")]),
+            Err(StoreFailure::Unavailable(reason)) => Err(reason),
+        };
+        let remark = match found {
             Err(reason) => format!("{name} was not compared: {reason}"),
             Ok(found) if found.is_empty() => format!("{name} agrees with the logs"),
             Ok(found) => {
-                comparison
-                    .violations
-                    .extend(found.iter().map(|it| format!("{NAME}: {name}: {}", describe(it))));
+                comparison.violations.extend(found.iter().map(|it| format!("{NAME}: {name}: {it}")));
                 let config = source.config.as_ref().map(|it| format!(" --config {}", it.display()));
                 format!(
                     "{name} differs from the logs. While the cluster runs, rebuild it with `trunkline rebuild {} --data {}{}`. \

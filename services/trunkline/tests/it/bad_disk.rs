@@ -118,6 +118,43 @@ fn a_tail_cut_within_a_record_is_cut_back_and_reported_and_nothing_else_is_missi
 }
 
 #[test]
+fn verify_fails_on_damaged_stores_and_passes_after_their_rebuild() {
+    let dir = TempDir::new().unwrap();
+    let (data, hashes) = one_call(dir.path());
+    let run = |words: &[&str]| told(&trunkline(&[words, &["--data", data.to_str().unwrap()]].concat()));
+    let agree = || {
+        let (code, stdout, stderr) = run(&["verify"]);
+        let said = stdout + &stderr;
+        assert_eq!((code, said.matches("agrees with the logs").count()), (Some(0), 2), "{said}");
+    };
+    agree();
+    for file in ["reporting/store.redb", "billing/ledger.redb"] {
+        let mut bytes = fs::read(data.join(file)).unwrap();
+        for at in 0..bytes.len() {
+            if bytes[at..].starts_with(b"cmp_alpha") {
+                bytes[at + 8] = b'b';
+            }
+        }
+        fs::write(data.join(file), bytes).unwrap();
+    }
+    let (code, stdout, stderr) = run(&["verify"]);
+    let said = stdout + &stderr;
+    assert_eq!(code, Some(1), "{said}");
+    for words in ["it is damaged", "trunkline rebuild reporting", "trunkline rebuild billing"] {
+        assert!(said.contains(words), "{words}: {said}");
+    }
+
+    let cluster = Cluster::start(&data, &[]);
+    for service in ["reporting", "billing"] {
+        let (code, stdout, stderr) = run(&["rebuild", service]);
+        assert_eq!(code, Some(0), "{stdout}{stderr}");
+    }
+    assert_eq!(cluster.equals_replay(), hashes);
+    cluster.stop();
+    agree();
+}
+
+#[test]
 fn a_bit_flipped_in_the_middle_of_a_log_is_named_with_file_and_offset_and_the_other_logs_can_be_read() {
     let dir = TempDir::new().unwrap();
     let (data, _) = one_call(dir.path());
