@@ -260,8 +260,8 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway, Billing], &["ListTimesheets"]),
     ]),
     ("trunkline.reporting.v1.ReportStoreService", &[(&[Gateway], &["RebuildReportStore"])]),
-    // `trunkline verify` runs beside one of these.
-    ("trunkline.stores.v1.StoreService", &[(&[Gateway, Billing, Reporting], &["GetStore", "ListStoreTotals"])]),
+    // `trunkline verify`, beside the gateway.
+    ("trunkline.stores.v1.StoreService", &[(&[Gateway], &["GetStore", "ListStoreTotals"])]),
     ("trunkline.reporting.v1.ScriptService", &[
         (&[Gateway], &["SaveScriptAnswers"]),
     ]),
