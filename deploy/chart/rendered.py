@@ -108,10 +108,11 @@ def allowed_calls():
     """The pairs of caller and called service in the table that the services enforce with certificates."""
     hosts = {"agent_state": "agent-state", "agreements": "billing", "audit": "directory"}
     table = (ROOT / "crates/runtime/src/tls/callers.rs").read_text(encoding="utf-8").split("\n];")[0]
-    for package, rows in re.findall(r'\("trunkline\.(\w+)\.v1\.\w+", &\[(.*?)\n    \]\),', table, re.DOTALL):
+    for package, rows in re.findall(r'\("trunkline\.(\w+)\.v1\.\w+", &\[(.*?)(?=\n    \("trunkline|\Z)', table, re.DOTALL):
         for callers in re.findall(r"\(&\[([\w, ]+)\]", rows):
             for caller in callers.split(", "):
-                yield caller.replace("AgentState", "agent-state").lower(), hosts.get(package, package)
+                for called in ["billing", "reporting"] if package == "stores" else [hosts.get(package, package)]:
+                    yield caller.replace("AgentState", "agent-state").lower(), called
 
 
 def check_policies(where, things):

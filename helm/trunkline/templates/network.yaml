@@ -10,7 +10,7 @@
   "quality" (list "billing" "gateway" "reporting")
   "reporting" (list "billing" "channels" "gateway" "quality" "reporting" "workforce")
   "routing" (list "dialler" "directory" "gateway" "media")
-  "workforce" (list "gateway" "quality") }}
+  "workforce" (list "gateway" "quality" "reporting") }}
 # Nothing may connect to a pod but what is named below. Media on the host network is beyond a policy's reach: there the
 # machine's own firewall counts.
 {{- range $service := list "agent-state" "directory" "routing" "billing" "reporting" "channels" "dialler" "quality" "workforce" "media" "gateway" }}
