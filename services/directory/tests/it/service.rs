@@ -178,12 +178,20 @@ async fn who_does_not_own_the_directory_refuses_and_takes_over_when_it_is_given_
     let first = world.start().await;
     first.apply(GOOD, 0).await.unwrap();
     let second = world.start_on(first.log.clone(), "nod_two");
+    second.ready().await;
     let request = pb::PlanDirectoryRequest { document: GOOD.to_owned(), ..Default::default() };
     let status = second.client.clone().plan_directory(request).await.unwrap_err();
     assert_eq!((status.code(), grpc::reason_of(&status)), (Code::Unavailable, Some("NOT_OWNER")));
     assert_eq!(first.shutdown.drained(PATIENCE).await, Vec::<&str>::new());
     world.hand.advance(Millis(1_000));
-    second.ready().await;
+    // A standby is ready too, with a remark.
+    let health = &second.platform.health;
+    let owns = async {
+        while !health.ready() || !health.remarks().is_empty() {
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::time::timeout(PATIENCE, owns).await.unwrap();
     assert_eq!(second.plan(GOOD).await.base_revision, 1);
     second.stop().await;
 }
