@@ -38,6 +38,7 @@ pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf
     let health = platform.health.component("billing/store");
     let spec = StoreSpec {
         path,
+        cell: None,
         copy_name: COPY_NAME.to_owned(),
         copy_every_count: COPY_EVERY_COUNT,
         checkpoint_every: Duration::from_secs(1),

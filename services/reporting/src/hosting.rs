@@ -41,6 +41,7 @@ pub(crate) async fn host(
 ) -> StoreHost {
     let spec = StoreSpec {
         path,
+        cell: None,
         copy_name: copy_name(config),
         copy_every_count: config.copy_every_count,
         checkpoint_every: Duration::from_millis(config.checkpoint_every_ms),

@@ -210,6 +210,7 @@ impl<S: CellService> Cells<S> {
         let path = platform.data_dir.join(name).join(format!("{file}-{cell}.v{version}.redb"));
         let spec = StoreSpec {
             path: path.clone(),
+            cell: Some(cell),
             copy_name: format!("{name}-{cell}-rows{version}"),
             copy_every_count: settings.copy_every_count,
             checkpoint_every: settings.checkpoint_every,

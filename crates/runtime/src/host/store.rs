@@ -16,18 +16,19 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use tokio::sync::Mutex;
-use trunkline_model::vocabulary::Millis;
+use trunkline_model::vocabulary::{Cell, Millis};
 
 use super::owner::{ColdStandby, OwnerSpec, hold};
 use crate::error_chain;
 use crate::event_log::archive::Snapshots;
+use crate::event_log::{LogError, SharedLog};
 use crate::health::Component;
 use crate::platform::Platform;
 use crate::retry::Backoff;
 use crate::shutdown::Shutdown;
 use crate::store::{
-    FileCopies, LazyDownload, Schema, StoreError, StoreFile, UploadedCopy, discard_unfinished,
-    is_downloading, rebuild_path,
+    FileCopies, LazyDownload, Schema, StoreError, StoreFile, UploadedCopy, are_logged, discard_unfinished,
+    is_downloading, log_ends, rebuild_path,
 };
 
 /// The pause after a failed checkpoint.
@@ -39,6 +40,8 @@ const COPY_CHECK_EVERY: Duration = Duration::from_secs(5);
 const COPY_PAUSE_FACTOR: u32 = 20;
 /// The TTL of the lease on copying. No request depends on copies.
 const COPY_LEASE_TTL: Millis = Millis::from_secs(10);
+/// How long the logs may take to show their ends. Without a limit, absent brokers would hold up a start.
+const LOG_TIME_MAX: Duration = Duration::from_secs(30);
 
 /// The part of hosting that depends on what a service stores.
 pub trait StoreService: Send + Sync + 'static {
@@ -91,6 +94,8 @@ pub trait StoreService: Send + Sync + 'static {
 /// Where a store is, and how often it is written and copied.
 pub struct StoreSpec {
     pub path: PathBuf,
+    /// The cell whose logs it is folded from; `None` for all.
+    pub cell: Option<Cell>,
     /// Names the copies in the archive; the host appends `.v<version>`.
     pub copy_name: String,
     /// A copy is made after so many new records.
@@ -157,7 +162,7 @@ impl StoreHost {
         HostedStore {
             service: Arc::new(service),
             spec: self.spec,
-            snapshots: self.platform.log.snapshots(),
+            log: self.platform.log,
             busy: Arc::default(),
             copied_count: AtomicU64::new(0),
         }
@@ -167,7 +172,7 @@ impl StoreHost {
 pub(crate) struct HostedStore<T> {
     service: Arc<T>,
     spec: StoreSpec,
-    snapshots: Option<Snapshots>,
+    log: SharedLog,
     /// Held by the checkpoint, copy or switch that is under way.
     busy: Arc<Mutex<()>>,
     /// The record count of the last copy that this process made.
@@ -276,7 +281,7 @@ impl<T: StoreService> HostedStore<T> {
 
     /// Copies the store to the archive after enough new records. The caller holds a lease.
     pub async fn copy_when_due(&self) -> Infallible {
-        let Some(snapshots) = self.snapshots.clone() else { return std::future::pending().await };
+        let Some(snapshots) = self.log.snapshots() else { return std::future::pending().await };
         let (name, check_every) = (self.copy_name(), COPY_CHECK_EVERY.min(self.spec.checkpoint_every * 5));
         let (mut copies, mut pause) = (FileCopies::new(snapshots, &name), Duration::ZERO);
         loop {
@@ -310,15 +315,31 @@ impl<T: StoreService> HostedStore<T> {
     async fn copy(&self, copies: &mut FileCopies) -> Result<UploadedCopy, String> {
         let local = self.spec.path.with_extension("copy");
         let target = local.clone();
-        let copied = self.exclusively(|service| async move { service.copy_to(target).await }).await;
-        let uploaded = match copied {
-            Ok(()) => copies.upload(&local).await,
-            Err(error) => Err(error_chain(&error)),
+        let uploading = async {
+            let copied = self.exclusively(|service| async move { service.copy_to(target).await }).await;
+            copied.map_err(|error| error_chain(&error))?;
+            copies.upload(&local, in_time(log_ends(&self.log, self.spec.cell)).await?).await
         };
+        let uploaded = Box::pin(uploading).await;
         // The next copy replaces it if it cannot be deleted now.
         let _ = std::fs::remove_file(&local);
         uploaded
     }
+}
+
+async fn in_time<T>(reading: impl Future<Output = Result<T, LogError>>) -> Result<T, String> {
+    let read =
+        tokio::time::timeout(LOG_TIME_MAX, reading).await.map_err(|_| "the logs did not answer in time")?;
+    read.map_err(|error| error_chain(&error))
+}
+
+/// In doubt the copy is used: the service still compares its positions with the logs.
+async fn is_of_lost_history(log: &SharedLog, snapshots: &Snapshots, name: &str) -> bool {
+    let logged = async { in_time(are_logged(log, snapshots.copied_ends(name).await?)).await };
+    !logged.await.unwrap_or_else(|reason| {
+        tracing::warn!(name, reason, "copy of a store could not be compared with the logs");
+        true
+    })
 }
 
 async fn download<S: Schema>(platform: &Platform, spec: &StoreSpec) -> Option<Arc<LazyDownload>> {
@@ -329,6 +350,10 @@ async fn download<S: Schema>(platform: &Platform, spec: &StoreSpec) -> Option<Ar
     let snapshots = platform.log.snapshots().filter(|_| !path.exists())?;
     for version in (S::VERSION_READ_MIN..=S::VERSION).rev() {
         let name = format!("{}.v{version}", spec.copy_name);
+        if Box::pin(is_of_lost_history(&platform.log, &snapshots, &name)).await {
+            tracing::warn!(name, "copy of a store has records that the logs lack; the logs are read again");
+            continue;
+        }
         match snapshots.fetch_file(&name, path).await {
             Ok(Some(download)) => {
                 tracing::info!(name, "store begins with a copy");

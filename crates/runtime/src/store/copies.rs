@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! <name>/<copy>.list          the digests of the parts
+//! <name>/<copy>.ends          the copy's number, and the ends of the logs when it was taken; the first releases wrote none
 //! <name>/<copy>-<part>.part   a part, compressed
 //! ```
 //! There are two copies, and the older one is written each time. A copy that was not finished is recognised by its digests.
@@ -21,6 +22,7 @@ use trunkline_model::kernel::{restored, saved};
 use trunkline_model::saved_records;
 
 use super::lazy_download::{LazyDownload, Source};
+use super::log_ends::LogEnd;
 use crate::event_log::archive::{PlaceError, Snapshots};
 
 /// The size of a part before compression, in bytes.
@@ -62,7 +64,7 @@ impl FileCopies {
     ///
     /// # Errors
     /// A message, when the file cannot be read or the upload fails. The previous copy remains.
-    pub async fn upload(&mut self, path: &Path) -> Result<UploadedCopy, String> {
+    pub async fn upload(&mut self, path: &Path, ends: Vec<LogEnd>) -> Result<UploadedCopy, String> {
         let (snapshots, name) = (self.snapshots.clone(), self.name.clone());
         let lists = snapshots.lists(&name).await?;
         let newest = lists.iter().map(|list| list.number).max().unwrap_or_default();
@@ -88,8 +90,10 @@ impl FileCopies {
         let (number, part_count) = (newest + 1, digests.len());
         let cluster = snapshots.cluster().to_string();
         let list = Manifest { cluster, number, byte_count, digests };
-        let path = format!("{name}/{copy}.list");
-        snapshots.put(&path, saved(&list).into()).await.map_err(|error| format!("{path}: {error}"))?;
+        for (kind, content) in [("ends", saved(&(number, ends))), ("list", saved(&list))] {
+            let path = format!("{name}/{copy}.{kind}");
+            snapshots.put(&path, content.into()).await.map_err(|error| format!("{path}: {error}"))?;
+        }
         (self.number, self.written[copy]) = (number, list.digests);
         Ok(UploadedCopy { byte_count, part_count, written_count })
     }
@@ -117,6 +121,21 @@ impl Snapshots {
         let began =
             LazyDownload::begin(path, copy).map_err(|error| format!("{}: {error}", path.display()))?;
         Ok(Some(began))
+    }
+
+    /// The ends of the logs when the newest copy was taken; empty if it does not say.
+    pub(crate) async fn copied_ends(&self, name: &str) -> Result<Vec<LogEnd>, String> {
+        let lists = self.lists(name).await?;
+        let copy = usize::from(lists[1].number > lists[0].number);
+        let path = format!("{name}/{copy}.ends");
+        match self.get(&path).await {
+            Ok(file) => {
+                let read = restored::<(u64, Vec<LogEnd>)>(&file).filter(|it| it.0 == lists[copy].number);
+                Ok(read.unwrap_or_default().1)
+            }
+            Err(PlaceError::Missing) => Ok(Vec::new()),
+            Err(error) => Err(format!("{path}: {error}")),
+        }
     }
 
     /// The manifests of both copies. One that is missing, damaged or of another cluster counts as empty.
@@ -204,7 +223,7 @@ mod tests {
         for nth in 1..=4 {
             content[usize::try_from(PART_BYTES).unwrap()] = nth;
             fs::write(&store, &content).unwrap();
-            written.push(copies.upload(&store).await.unwrap().written_count);
+            written.push(copies.upload(&store, Vec::new()).await.unwrap().written_count);
             snapshots.fetch_file("s.v1", &back).await.unwrap().unwrap().wait();
             assert!(fs::read(&back).unwrap() == content);
             fs::remove_file(&back).unwrap();

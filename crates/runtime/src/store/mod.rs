@@ -5,6 +5,7 @@ mod copies;
 mod error;
 mod file;
 mod lazy_download;
+mod log_ends;
 
 use std::fmt::Debug;
 use std::path::{Path, PathBuf};
@@ -16,6 +17,7 @@ pub(crate) use self::copies::{FileCopies, UploadedCopy};
 pub use self::error::{RowError, StoreError};
 pub use self::file::{RebuildSignal, StoreFile};
 pub(crate) use self::lazy_download::{LazyDownload, discard_unfinished};
+pub(crate) use self::log_ends::{are_logged, log_ends};
 
 /// Single values by name. Every store has this table.
 pub const META: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");

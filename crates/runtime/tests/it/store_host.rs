@@ -120,6 +120,7 @@ async fn host(
     let (shutdown, health) = (Shutdown::new(), platform.health.component("store"));
     let spec = StoreSpec {
         path: path.to_owned(),
+        cell: None,
         copy_name: "counter".to_owned(),
         copy_every_count: 1,
         checkpoint_every: Duration::from_millis(10),

@@ -192,6 +192,18 @@ fn an_empty_disk_folds_only_what_came_after_the_copy() {
 }
 
 #[test]
+fn a_copy_of_a_lost_history_is_not_used_however_far_the_log_has_grown() {
+    for written in [&[][..], &["other-3"], &["other-3", "other-4"]] {
+        let (mut world, _) = copied_world();
+        world.lose_last();
+        written.iter().for_each(|name| world.write(name));
+        let process = world.start(None, None);
+        assert_eq!(names(&process), [&["other-1"], written].concat());
+        process.stop();
+    }
+}
+
+#[test]
 fn a_damaged_copy_or_file_is_folded_anew() {
     let (mut world, copies) = copied_world();
     for part in ["0-000000.part", "1-000000.part"] {

@@ -169,6 +169,15 @@ impl World {
         self.log.push(LogName::Directory, Record { sequence, payload, ..fence(OTHER_LANE, Epoch(1), "") });
     }
 
+    /// The other service's last name and all after it is lost, as when an older snapshot of the log's disk is restored.
+    pub fn lose_last(&mut self) {
+        self.other_count -= 1;
+        self.log.0.send_modify(|logs| {
+            let records = logs.get_mut(&LogName::Directory).unwrap();
+            records.truncate(records.iter().rposition(|it| it.lane == OTHER_LANE).unwrap());
+        });
+    }
+
     /// Starts a process that gets the leases at once; without a `disk`, on an empty one.
     pub fn start(&mut self, disk: Option<&Path>, plan: Option<FaultPlan>) -> Process {
         self.process_count += 1;
@@ -215,6 +224,7 @@ async fn run(
         (tripwire.shutdown.clone(), platform.data_dir.join(BOOK_FILE), platform.health.component("book"));
     let spec = StoreSpec {
         path: path.clone(),
+        cell: None,
         copy_name: "book".to_owned(),
         copy_every_count: 1,
         checkpoint_every: CHECKPOINT_EVERY,
