@@ -16,9 +16,10 @@ use std::time::{Duration, Instant};
 
 use futures::FutureExt as _;
 use tokio::sync::Mutex;
-use trunkline_model::vocabulary::{Cell, Millis};
+use trunkline_model::vocabulary::{Cell, LogName, Millis};
 
 use super::owner::{ColdStandby, OwnerSpec, hold};
+use super::sources::Sources;
 use crate::error_chain;
 use crate::event_log::archive::Snapshots;
 use crate::event_log::{LogError, SharedLog};
@@ -315,10 +316,12 @@ impl<T: StoreService> HostedStore<T> {
     async fn copy(&self, copies: &mut FileCopies) -> Result<UploadedCopy, String> {
         let local = self.spec.path.with_extension("copy");
         let target = local.clone();
+        let mut partitions = Sources::all_cells(&self.log, &LogName::ALL);
+        partitions.retain(|(_, cell)| self.spec.cell.is_none_or(|it| it == *cell));
         let uploading = async {
             let copied = self.exclusively(|service| async move { service.copy_to(target).await }).await;
             copied.map_err(|error| error_chain(&error))?;
-            copies.upload(&local, in_time(log_ends(&self.log, self.spec.cell)).await?).await
+            copies.upload(&local, in_time(log_ends(&self.log, partitions)).await?).await
         };
         let uploaded = Box::pin(uploading).await;
         // The next copy replaces it if it cannot be deleted now.

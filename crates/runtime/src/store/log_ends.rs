@@ -8,7 +8,6 @@ use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use crate::event_log::{LogError, ReadFrom, SharedLog};
-use crate::host::sources::Sources;
 
 /// How many partitions are read at once. Each needs a consumer of its own on Kafka.
 const READ_COUNT_MAX: usize = 8;
@@ -23,13 +22,14 @@ pub(crate) struct LogEnd {
 }
 saved_records!(LogEnd { log, cell, position, checksum });
 
-/// The ends of the partitions of one cell, or of all cells.
-pub(crate) async fn log_ends(log: &SharedLog, of: Option<Cell>) -> Result<Vec<LogEnd>, LogError> {
+/// The ends of those partitions that have a record.
+pub(crate) async fn log_ends(
+    log: &SharedLog,
+    partitions: Vec<(LogName, Cell)>,
+) -> Result<Vec<LogEnd>, LogError> {
     let mut ends = Vec::new();
-    for (name, cell) in Sources::all_cells(log, &LogName::ALL) {
-        if of.is_none_or(|it| it == cell)
-            && let Some(position) = log.end(name, cell).await?
-        {
+    for (name, cell) in partitions {
+        if let Some(position) = log.end(name, cell).await? {
             ends.push(LogEnd {
                 log: name,
                 cell,
