@@ -13,6 +13,10 @@ use crate::failover::resumed::{behind, service_of};
 use crate::leg::{Leg, hang_up_stored};
 use crate::node::Node;
 
+/// The request for a call's reservation must still reach agent-state within the grace period. That period counts from the lost node's
+/// last renewal, which may be earlier than the call's last fact.
+const TAKE_OVER_MARGIN: Millis = Millis::from_secs(3);
+
 /// The facts of a contact whose node was lost.
 pub(crate) struct Lost<'a> {
     pub contact_id: &'a ContactId,
@@ -44,7 +48,9 @@ impl Lost<'_> {
                     dialogs.push(dialog.clone());
                 }
                 // Agent-state has released the agent by then, who may have another caller.
-                if now.since(self.at) > Millis(node.config.lease_ttl_ms) + UNCONFIRMED_GRACE {
+                let margin =
+                    if matches!(call.other, OtherSide::Agent { .. }) { TAKE_OVER_MARGIN } else { Millis(0) };
+                if now.since(self.at) + margin > Millis(node.config.lease_ttl_ms) + UNCONFIRMED_GRACE {
                     return Next::End(dialogs);
                 }
                 let (begun, claimed) = oneshot::channel();
