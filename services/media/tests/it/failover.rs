@@ -238,6 +238,19 @@ async fn a_restarted_node_goes_on_with_its_own_calls() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_is_back_too_late_to_keep_the_reservation_ends_the_call() {
+    let Talk { world, node, caller, phone, .. } = Talk::new().await;
+    node.served.abort();
+    let _ = node.served.await;
+    // Agent-state releases the agent after the lease of 3 s and a grace period of 10 s.
+    tokio::time::sleep(std::time::Duration::from_millis(10_200)).await;
+    let _again = world.start(world.config()).await;
+    caller.0.request(Method::Bye).await;
+    phone.0.request(Method::Bye).await;
+    assert_eq!(causes(&world.ended(1).await), [ContactEndCause::MediaLost]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_that_withholds_its_number_outlives_its_node_anonymously() {
     let world = World::new().await;
     let node = world.start(world.config()).await;
