@@ -243,7 +243,7 @@ async fn a_node_that_is_back_too_late_to_keep_the_reservation_ends_the_call() {
     node.served.abort();
     let _ = node.served.await;
     // Agent-state releases the agent after the lease of 3 s and a grace period of 10 s.
-    tokio::time::sleep(std::time::Duration::from_millis(10_200)).await;
+    tokio::time::sleep(Duration::from_millis(10_200)).await;
     let _again = world.start(world.config()).await;
     caller.0.request(Method::Bye).await;
     phone.0.request(Method::Bye).await;
