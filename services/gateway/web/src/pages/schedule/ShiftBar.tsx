@@ -13,13 +13,21 @@ interface Props {
   judged?: { until: number; plannedMs: number; exceptions: AdherenceException[] } | undefined;
 }
 
+const WIDTH = 1000;
+const PART_WIDTH_MIN = 2;
+
+/** The place of an instant on the time line, or the nearer edge. */
+const xOf = (ms: number, from: number, to: number) => Math.min(1, Math.max(0, (ms - from) / (to - from))) * WIDTH;
+
 /** Shifts with their breaks on a time line, and below them how they were kept. */
 export function ShiftBar({ shifts, from, to, judged }: Props): ReactNode {
   const t = useText();
   const { span } = useRosterFormats();
+  // A night shift reaches into another day. That part is cut off, or it would cover the neighbouring columns.
   const place = (begins: number | string, ends: number | string) => {
-    const [x, end] = [begins, ends].map((ms) => ((Number(ms) - from) / (to - from)) * 1000) as [number, number];
-    return { x, width: Math.max(2, end - x) };
+    const [x, end] = [begins, ends].map((ms) => xOf(Number(ms), from, to)) as [number, number];
+    const outside = Number(ends) <= from || to <= Number(begins);
+    return { x: Math.min(x, WIDTH - PART_WIDTH_MIN), width: outside ? 0 : Math.max(PART_WIDTH_MIN, end - x) };
   };
   // Time before the shift was published is not judged.
   const kept = (it: Shift, { until, plannedMs }: { until: number; plannedMs: number }) => {
@@ -31,7 +39,7 @@ export function ShiftBar({ shifts, from, to, judged }: Props): ReactNode {
   return (
     <svg
       className="shift-bar"
-      viewBox="0 0 1000 22"
+      viewBox={`0 0 ${WIDTH} 22`}
       preserveAspectRatio="none"
       role="img"
       aria-label={[...shifts.map(span), ...words].join(', ')}
