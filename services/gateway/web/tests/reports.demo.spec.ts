@@ -1,4 +1,6 @@
 // Terms, reports, lists and the agreement of the demo's client Aurora, against what the API says of last month.
+import { parseDate, today } from '@internationalized/date';
+
 import type { Api } from './support/api';
 import { submit } from './support/dialog';
 import { AURORA, followCounts, lastInvoice, listOf, number } from './support/figures';
@@ -6,14 +8,19 @@ import { expect, test } from './support/fixtures';
 
 const WORDS = ['none', 'one', 'two'];
 
+/** The month, as `2026-12`, so many months from that of a day. */
+const monthFrom = (day: string, months: number) => parseDate(day).add({ months }).toString().slice(0, 7);
+
 const report = (api: Api, period: string, by = '') =>
   api.get('/v1/companies/{company_id}/report', { ...AURORA, period, by });
 const termsOf = async (api: Api, period: string) =>
   (await api.get('/v1/companies/{company_id}/terms', { ...AURORA, period })).terms;
 
 test('a month has its verdict, and a term opens only the contacts that it counts', async ({ cluster, signIn }) => {
-  const terms = await termsOf(cluster, (await lastInvoice(cluster)).invoice.month);
-  const page = await signIn('manager');
+  const { invoice, from } = await lastInvoice(cluster);
+  const terms = await termsOf(cluster, invoice.month);
+  // The month in which the demo started may have ended since.
+  const page = await signIn('manager', `/cmp_aurora?month=${monthFrom(from, 1)}`);
   await page.getByRole('link', { name: 'The month before' }).click();
   const kept = WORDS[terms.filter((it) => it.verdict === 'kept').length];
   await expect(page.getByRole('heading', { level: 1, name: ` kept ${kept} of ` })).toBeVisible();
@@ -32,17 +39,13 @@ test('a daily term is judged on every day, and the worst one says why, down to i
   cluster,
   signIn,
 }) => {
-  // The demo's bad day is one to three days ago, and in yesterday's month.
-  const yesterday = new Date(`${new Intl.DateTimeFormat('sv', { timeZone: 'Europe/Berlin' }).format()}T00:00Z`);
-  yesterday.setUTCDate(yesterday.getUTCDate() - 1);
-  const month = yesterday.toISOString().slice(0, 7);
+  // The running month has no chart before its third day, and today's live calls can change its worst day.
+  const { month } = (await lastInvoice(cluster)).invoice;
   const daily = (await termsOf(cluster, month)).find((it) => it.period === 'day')!;
   expect(daily.missedPeriodCount).toBeGreaterThan(0);
   const page = await signIn('manager', `/cmp_aurora?month=${month}`);
   const row = page.getByRole('row', { name: /^Speed of answer/ });
-  // On the second of a month, one day has been judged.
-  if (daily.periodCount > 1)
-    await expect(row).toContainText(`missed on ${daily.missedPeriodCount} of ${daily.periodCount} days`);
+  await expect(row).toContainText(`missed on ${daily.missedPeriodCount} of ${daily.periodCount} days`);
   await page.getByRole('img', { name: /Service level of each day/ }).waitFor();
   await page.getByRole('link', { name: /^See the worst day/ }).click();
   await expect(page).toHaveURL(new RegExp(`${month}-\\d\\d`));
@@ -108,7 +111,7 @@ test('a report follows its address, and nonsense in it means the default', async
   await page.getByRole('combobox', { name: /^By/ }).selectOption('Hour');
   await page.waitForURL(/step=hour/);
   await page.getByRole('button', { name: 'Last month' }).click();
-  await page.waitForURL(new RegExp(`from=${from}`));
+  await page.waitForURL(new RegExp(`from=${monthFrom(today('Europe/Berlin').toString(), -1)}-01`));
   await page.goto(`/cmp_aurora/reports?from=${from}&to=${to}&step=eon&zone=Mars%2FBase`);
   await page.getByRole('columnheader', { name: 'Day', exact: true }).waitFor();
   await expect(page.getByLabel('Time zone')).toHaveValue('Europe/Berlin');
