@@ -107,7 +107,7 @@ def check_pods(where, things):
 def allowed_calls():
     """The pairs of caller and called service in the table that the services enforce with certificates."""
     hosts = {"agent_state": "agent-state", "agreements": "billing", "audit": "directory"}
-    table = (ROOT / "crates/runtime/src/tls/callers.rs").read_text(encoding="utf-8").split("\n];")[0]
+    table = (ROOT / "crates/host/src/callers.rs").read_text(encoding="utf-8").split("\n];")[0]
     for package, rows in re.findall(r'\("trunkline\.(\w+)\.v1\.\w+", &\[(.*?)(?=\n    \("trunkline|\Z)', table, re.DOTALL):
         for callers in re.findall(r"\(&\[([\w, ]+)\]", rows):
             for caller in callers.split(", "):

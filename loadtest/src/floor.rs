@@ -11,7 +11,7 @@ use tonic::Status;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_rig::{Failure, unix_ms};
-use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::retry::Backoff;

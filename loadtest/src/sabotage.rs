@@ -7,9 +7,9 @@ use std::path::Path;
 
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_rig::Failure;
-use trunkline_runtime::event_log::kafka::{TopicShape, create};
-use trunkline_runtime::event_log::settings::log_settings;
-use trunkline_runtime::event_log::{AppendTicket, EventLog, KafkaLog, ReadFrom, Record};
+use trunkline_runtime_log::kafka::{TopicShape, create};
+use trunkline_runtime_log::settings::log_settings;
+use trunkline_runtime_log::{AppendTicket, EventLog, KafkaLog, ReadFrom, Record};
 
 const PREFIX: &str = "sabotaged.";
 /// Maximum number of records in flight.

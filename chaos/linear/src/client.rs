@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 use tonic::Status;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::Failure;
-use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::lease::LEASE_HELD;
+use trunkline_runtime_host::lease::LEASE_HELD;
 
 use crate::history::{Index, Operation, OperationResult};
 use crate::model::{

@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{
     AgentId, CalledFirst, Cell, CommandId, ContactEndCause, ContactId, Epoch, Millis, Position, Timestamp,
 };
 use trunkline_routing_rules::Router;
-use trunkline_runtime::event_log::Verdict as Fence;
+use trunkline_runtime_log::Verdict as Fence;
 
 use crate::bug::Bug;
 use crate::clients::routed::Node;

@@ -1,7 +1,7 @@
 //! The logs: each partition keeps all records in the order of their arrival, from any sender.
 //!
 //! The log does not fence writers. The readers decide which record counts, by the real rules
-//! ([`trunkline_runtime::event_log::FenceState`]).
+//! ([`trunkline_runtime_log::FenceState`]).
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,7 @@
 //! A seeded simulation of agent-state: one thread, virtual time, and every kind of fault.
 //!
 //! Real parts: the machine (`trunkline_agent_state_rules`), its rule about clocks, the fence rules of the event log
-//! (`trunkline_runtime::event_log::FenceState`), the timesheet (`trunkline_reporting_rules`), and the promises over
+//! (`trunkline_runtime_log::FenceState`), the timesheet (`trunkline_reporting_rules`), and the promises over
 //! the agents log (`trunkline_invariants`). Modelled parts: the consensus, the disks, the network, the log, and all clients.
 //! Absent: threads, sockets, files, and every clock except the one in `agenda`.
 //!

@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{
     AgentId, Cell, CommandId, ContactId, Epoch, LogName, OfferId, Position, Timestamp,
 };
 use trunkline_routing_rules::{OfferCommand, TurnAwayCommand};
-use trunkline_runtime::event_log::Record;
+use trunkline_runtime_log::Record;
 
 use crate::voter::disk::{Entry, Snapshot};
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use trunkline_model::vocabulary::{AgentId, Cell, LogName, Millis, NodeId, Timestamp};
-use trunkline_runtime::event_log::Verdict as Fence;
+use trunkline_runtime_log::Verdict as Fence;
 
 use crate::actors::Actors;
 use crate::bug::Bug;

@@ -10,7 +10,7 @@ use trunkline_proto::channels::v1::webhook_service_server::WebhookService;
 use trunkline_proto::convert;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::owners::not_owned;
+use trunkline_runtime_host::owners::not_owned;
 use trunkline_runtime::paging::{self, PageSizes, Pager};
 use trunkline_webhooks_rules::{Delivery, DeliveryState, Event};
 

@@ -12,8 +12,8 @@ use tokio::time::Instant;
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::{CompanyId, EventId, Millis, Timestamp};
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::Pace;
-use trunkline_runtime::host::sources::{Input, Marks, Sources};
+use trunkline_runtime_log::Pace;
+use trunkline_runtime_host::sources::{Input, Marks, Sources};
 use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_webhooks_rules::{AttemptResult, DefinedEndpoint, Event, EventSource, Outbox};
 

@@ -27,10 +27,10 @@ use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadI
 use trunkline_proto::channels::v1::MessageContent;
 use trunkline_proto::reporting::v1::ContactRecord;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::LogError;
-use trunkline_runtime::event_log::archive::{ArchiveStore, PlaceError};
-use trunkline_runtime::lease::Tenure;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_log::LogError;
+use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
+use trunkline_runtime_host::lease::Tenure;
+use trunkline_runtime_host::platform::Platform;
 
 use self::cell::CellHost;
 pub use self::lookup::ContactLookup;

@@ -6,9 +6,9 @@ use tonic::Code;
 use trunkline_model::vocabulary::{CompanyId, ContactId};
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{ContactRecord, LookUpContactRequest};
-use trunkline_runtime::agent_state_client::AgentStateClient;
-use trunkline_runtime::owners::{Owners, addresses};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
 const TIME_MAX: Duration = Duration::from_secs(5);

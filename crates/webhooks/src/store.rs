@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use trunkline_model::kernel::{Saved, restored, saved};
-use trunkline_runtime::event_log::archive::PlaceError;
-use trunkline_runtime::lease::Tenure;
+use trunkline_runtime_log::archive::PlaceError;
+use trunkline_runtime_host::lease::Tenure;
 
 use crate::{Context, TaskError};
 

@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-{{- /* The callers of each service. ./dev chart compares them with crates/runtime/src/tls/callers.rs. */}}
+{{- /* The callers of each service. ./dev chart compares them with crates/host/src/callers.rs. */}}
 {{- $grpc := dict
   "agent-state" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting" "routing" "workforce")
   "billing" (list "gateway")

@@ -16,7 +16,7 @@ use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::convert::{channel, read_channel_rules, release_outcome, wrap_up_mode};
 use trunkline_proto::directory::v1::{ChannelRule, NotReadyReason};
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
-use trunkline_runtime::lease::tell_holder;
+use trunkline_runtime_host::lease::tell_holder;
 
 /// Maximum length of a reason, in bytes.
 const REASON_LEN_MAX: usize = 200;

@@ -12,9 +12,9 @@ use trunkline_model::vocabulary::{Cell, Epoch, Timestamp};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::history::{AGENTS_LANE, lane_end};
-use trunkline_runtime::event_log::{ReadFrom, SharedLog};
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::history::{AGENTS_LANE, lane_end};
+use trunkline_runtime_log::{ReadFrom, SharedLog};
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::telemetry::Gauge;
 
 use crate::lead::Leading;

@@ -11,10 +11,10 @@ use trunkline_model::vocabulary::{AgentId, Cell, Epoch, Timestamp};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::cells;
+use trunkline_runtime_host::cells;
 use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::codes::Codes;

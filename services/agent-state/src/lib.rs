@@ -31,7 +31,7 @@ use trunkline_model::vocabulary::Millis;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServiceServer;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::{Component, spawn_vital};
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
 

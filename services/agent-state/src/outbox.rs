@@ -20,10 +20,10 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::history::{self, AGENTS_LANE as LANE};
-use trunkline_runtime::event_log::tail::{self, Fenced};
-use trunkline_runtime::event_log::{AppendTicket, LaneState, LogError, SharedLog, Stored};
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::history::{self, AGENTS_LANE as LANE};
+use trunkline_runtime_log::tail::{self, Fenced};
+use trunkline_runtime_log::{AppendTicket, LaneState, LogError, SharedLog, Stored};
+use trunkline_runtime_log::facts::FactWriter;
 
 use crate::lead::Leading;
 use crate::raft::ProposeError;
@@ -306,7 +306,7 @@ fn take(leading: &Leading, behind: u64) -> Vec<(OutboxKey, OutboxFact)> {
 #[cfg(test)]
 mod tests {
     use trunkline_model::samples::{self, FactRecorder};
-    use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
+    use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
 
     use super::*;
 

@@ -6,7 +6,7 @@ use serde::Deserialize;
 use trunkline_invoices::pdf;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::config::within;
-use trunkline_runtime::lease::TTL_DEFAULT;
+use trunkline_runtime_host::lease::TTL_DEFAULT;
 
 /// The configuration.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

@@ -13,11 +13,11 @@ use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::store::{StoreHost, StoreService, StoreSpec};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::store::StoreFile;
-use trunkline_runtime::store_admin::{
+use trunkline_runtime_host::store::StoreFile;
+use trunkline_runtime_host::store_admin::{
     ServedStore, StoreFailure, StoreSummary, is_rebuilding, request_rebuild,
 };
 

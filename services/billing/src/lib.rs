@@ -31,13 +31,13 @@ use trunkline_proto::agreements::v1::agreement_service_server::AgreementServiceS
 use trunkline_proto::billing::v1::billing_service_server::BillingServiceServer;
 use trunkline_proto::billing::v1::ledger_service_server::LedgerServiceServer;
 use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
-use trunkline_runtime::event_log::LogError;
+use trunkline_runtime_log::LogError;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::host::cells::each_cell;
-use trunkline_runtime::host::placement::Placement;
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::cells::each_cell;
+use trunkline_runtime_host::placement::Placement;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::store_admin::{StoreAdmin, is_rebuilding};
+use trunkline_runtime_host::store_admin::{StoreAdmin, is_rebuilding};
 
 pub use crate::config::BillingConfig;
 use crate::hosting::{COPY_NAME, HostedLedger};

@@ -18,11 +18,11 @@ use trunkline_billing_rules::{Terms, Work};
 use trunkline_model::facts::{BillingFact, Delivered, DirectoryFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, LogName, Position, Timestamp};
-use trunkline_runtime::event_log::LogError;
-use trunkline_runtime::facts::{FactReader, FactWriter};
-use trunkline_runtime::host::owner::{Grant, IdleReason};
-use trunkline_runtime::host::placement::Placement;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_log::LogError;
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_host::owner::{Grant, IdleReason};
+use trunkline_runtime_host::placement::Placement;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::telemetry::names;
 
 use crate::figures::Figures;

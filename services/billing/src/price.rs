@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use trunkline_billing_rules::{Terms, UnpricedPart, Work, rate, unpriced_parts};
 use trunkline_model::facts::{BillingFact, LogFact as _, Meta, Outcome, Recorded, UsageUnit};
 use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, EventId, ItemId, LogName};
-use trunkline_runtime::event_log::LogError;
+use trunkline_runtime_log::LogError;
 use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 

@@ -37,14 +37,14 @@ use trunkline_proto::billing::v1::{
     PreviewInvoiceRequest, PreviewInvoiceResponse, RecordCostsRequest, RecordCostsResponse,
     ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork, WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
-use trunkline_runtime::owners::{Owners, addresses};
+use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
 use crate::service::items::Pages;

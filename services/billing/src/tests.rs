@@ -25,11 +25,11 @@ use trunkline_proto::billing::v1::{
 };
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, LogError, ReadFrom, SharedLog};
-use trunkline_runtime::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, LogError, ReadFrom, SharedLog};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::platform::{Endpoints, Platform};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::telemetry::Telemetry;
 
 use crate::ledger_log::Stopped;

@@ -6,7 +6,7 @@ use tonic::Status;
 use trunkline_channels_rules::Rejection;
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{AgentId, CompanyId, InboxId};
-use trunkline_runtime::cell_host;
+use trunkline_runtime_host::cell_host;
 
 use crate::context::Context;
 use crate::port::{Port, refused};

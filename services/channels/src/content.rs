@@ -17,10 +17,10 @@ use prost::Message as _;
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{CompanyId, CustomerId, InboxId, MessageId, ThreadId};
 use trunkline_proto::channels::v1::MessageContent;
-use trunkline_runtime::event_log::archive::{ArchiveStore, PlaceError};
+use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::key_store::{DataKey, DigestKey, KeyStore, KeyStoreError};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::key_store::{DataKey, DigestKey, KeyStore, KeyStoreError};
+use trunkline_runtime_host::platform::Platform;
 
 /// The entries of one generation of a cache.
 const CACHE_LEN: usize = 8_192;

@@ -8,7 +8,7 @@ use std::time::Duration;
 use futures::future::try_join_all;
 use trunkline_channels_rules::ThreadRecord;
 use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, Millis, ThreadId, Timestamp};
-use trunkline_runtime::key_store::Erasure;
+use trunkline_runtime_host::key_store::Erasure;
 use trunkline_runtime::telemetry::names;
 
 use crate::port::{Port, PortError};

@@ -1,6 +1,6 @@
 //! Channels: threads, their messages, and all digital contacts (docs/configure/channels.md, ADR 0047).
 //!
-//! `trunkline_channels_rules` makes every decision. `trunkline_runtime::cell_host` runs the cells.
+//! `trunkline_channels_rules` makes every decision. `trunkline_runtime_host::cell_host` runs the cells.
 //!
 //! | job | file |
 //! |---|---|
@@ -27,10 +27,10 @@ mod watchers;
 use std::net::TcpListener;
 use std::sync::Arc;
 
-use trunkline_runtime::cell_host;
-use trunkline_runtime::event_log::archive::ArchiveStore;
+use trunkline_runtime_host::cell_host;
+use trunkline_runtime_log::archive::ArchiveStore;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::cells::Cells;

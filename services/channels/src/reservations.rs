@@ -6,7 +6,7 @@ use trunkline_channels_rules::{Effect, Reservation};
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{AgentId, ContactId, NodeId};
 use trunkline_proto::agent_state::v1 as api;
-use trunkline_runtime::agent_state_client::undecided;
+use trunkline_runtime_host::agent_state_client::undecided;
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::retry::Backoff;
 

@@ -9,10 +9,10 @@ use tonic::transport::Channel;
 use trunkline_model::vocabulary::NodeId;
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_proto::media::v1::campaign_call_service_client::CampaignCallServiceClient;
-use trunkline_runtime::cell_host::ServiceContext;
+use trunkline_runtime_host::cell_host::ServiceContext;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, channel_to};
-use trunkline_runtime::owners::Owners;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::owners::Owners;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
 /// How long a tick waits for the leases.

@@ -1,6 +1,6 @@
 //! The dialler: runs outbound campaigns (docs/configure/campaigns.md, ADR 0051).
 //!
-//! `trunkline_dialler_rules` makes every decision. `trunkline_runtime::cell_host` runs the cells.
+//! `trunkline_dialler_rules` makes every decision. `trunkline_runtime_host::cell_host` runs the cells.
 //!
 //! | job | file |
 //! |---|---|
@@ -24,9 +24,9 @@ use std::net::TcpListener;
 
 use trunkline_proto::dialler::v1::campaign_report_service_server::CampaignReportServiceServer;
 use trunkline_proto::dialler::v1::lead_list_service_server::LeadListServiceServer;
-use trunkline_runtime::cell_host::Cells;
+use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::api::DiallerApi;

@@ -9,10 +9,10 @@ use trunkline_proto::convert::{role, role_number};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessService;
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
-use trunkline_runtime::keys::Keys;
+use trunkline_runtime_host::keys::Keys;
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
-use trunkline_runtime::platform::Platform;
-use trunkline_runtime::session_token::{LIFE_MAX, PassKind, SessionToken};
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::session_token::{LIFE_MAX, PassKind, SessionToken};
 use trunkline_runtime::telemetry;
 
 use crate::audit::AuditDoor;

@@ -16,7 +16,7 @@ use trunkline_model::kernel::Decider;
 use trunkline_model::vocabulary::{FlowId, LEVEL_MAX, PhoneNumber, SkillLevel, Timestamp};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::configuration_service_server::ConfigurationService;
-use trunkline_runtime::audit::AUDITED;
+use trunkline_runtime_host::audit::AUDITED;
 use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};

@@ -18,13 +18,14 @@ use trunkline_proto::directory::v1::certification_service_server::CertificationS
 use trunkline_proto::directory::v1::configuration_service_server::ConfigurationServiceServer;
 use trunkline_proto::directory::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
 use trunkline_proto::directory::v1::traffic_service_server::TrafficServiceServer;
-use trunkline_runtime::audit::{AUDITED, AuditTrail, describe_changes};
+use trunkline_runtime_host::audit::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime::config::within;
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::paging::{PageSizes, Pager};
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::{lease, telemetry};
+use trunkline_runtime_host::lease;
+use trunkline_runtime::telemetry;
 
 use crate::access::{Access, AccessRequest};
 use crate::alerts::AlertApi;

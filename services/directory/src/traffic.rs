@@ -8,9 +8,9 @@ use trunkline_model::facts::{AuditEntry, DirectoryFact, SiteShare};
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::traffic_service_server::TrafficService;
-use trunkline_runtime::audit::{AUDITED, AuditTrail};
+use trunkline_runtime_host::audit::{AUDITED, AuditTrail};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::telemetry;
 
 use crate::service::{OwnerHandle, OwnerRequest, author_of};

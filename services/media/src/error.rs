@@ -21,8 +21,8 @@ pub enum MediaError {
     Serve(#[from] trunkline_runtime::grpc::ServeError),
     /// A log that this node reads or writes failed.
     #[error("could not use the event log")]
-    Log(#[from] trunkline_runtime::event_log::LogError),
+    Log(#[from] trunkline_runtime_log::LogError),
     /// The node's lease can never be granted.
     #[error("could not take the lease of this media node")]
-    Lease(#[from] trunkline_runtime::lease::LeaseError),
+    Lease(#[from] trunkline_runtime_host::lease::LeaseError),
 }

@@ -21,12 +21,12 @@ use trunkline_proto::media::v1::recording_file_service_server::RecordingFileServ
 use trunkline_proto::media::v1::recording_service_server::RecordingServiceServer;
 use trunkline_proto::media::v1::sip_relay_service_server::SipRelayServiceServer;
 use trunkline_proto::media::v1::voicemail_service_server::VoicemailServiceServer;
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::spawn_vital;
-use trunkline_runtime::host::cells;
-use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError};
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::cells;
+use trunkline_runtime_host::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError};
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 

@@ -1,7 +1,7 @@
 //! The settings of quality.
 
 use serde::Deserialize;
-use trunkline_runtime::cell_host::HostSettings;
+use trunkline_runtime_host::cell_host::HostSettings;
 
 use crate::speech::SpeechConfig;
 

@@ -1,6 +1,6 @@
 //! Quality: evaluations, KPIs, exams, trials and speech analytics (docs/configure/quality.md, ADR 0054). No call waits for it.
 //!
-//! `trunkline_quality_rules` makes every decision. `trunkline_runtime::cell_host` runs the cells.
+//! `trunkline_quality_rules` makes every decision. `trunkline_runtime_host::cell_host` runs the cells.
 //!
 //! | job | file |
 //! |---|---|
@@ -23,7 +23,7 @@ use std::net::TcpListener;
 use std::sync::Arc;
 
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::QualityConfig;

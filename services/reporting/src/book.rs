@@ -17,7 +17,7 @@ use trunkline_reporting_rules::{
     AudioPeer, AudioTotals, ContactHandlings, ContactRecord, INTERVAL, Quarter, Reporting, signs_in_early,
 };
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::FenceState;
+use trunkline_runtime_log::FenceState;
 
 use crate::desks::Desks;
 use crate::rows::{SheetRow, StoredContact, Story, WatermarkRow};

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 use trunkline_model::vocabulary::{Millis, Position, Timestamp};
-use trunkline_runtime::event_log::LogError;
+use trunkline_runtime_log::LogError;
 use trunkline_runtime::health::Component;
 
 use crate::book::Partition;

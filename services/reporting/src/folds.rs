@@ -7,9 +7,9 @@ use std::ops::Range;
 use tokio::sync::mpsc;
 use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, DirectoryFact, RoutingFact};
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::host::cells;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_host::cells;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::ReportingConfig;

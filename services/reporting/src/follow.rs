@@ -10,8 +10,8 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::{Cell, Position};
 use trunkline_reporting_rules::INTERVAL;
-use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, SharedLog};
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 
@@ -207,8 +207,8 @@ mod tests {
 
     use trunkline_model::samples::{FactRecorder, id, signed_in, signed_out};
     use trunkline_model::vocabulary::{AgentId, Epoch, LogName, Timestamp};
-    use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
-    use trunkline_runtime::facts::FactWriter;
+    use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
+    use trunkline_runtime_log::facts::FactWriter;
     use trunkline_runtime::health::Health;
 
     use super::*;

@@ -37,13 +37,13 @@ use trunkline_proto::reporting::v1::report_store_service_server::ReportStoreServ
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
 use trunkline_proto::reporting::v1::script_service_server::ScriptServiceServer;
 use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
-use trunkline_runtime::event_log::history::recoveries;
-use trunkline_runtime::event_log::{LogError, SharedLog};
+use trunkline_runtime_log::history::recoveries;
+use trunkline_runtime_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::store::rebuild_path;
-use trunkline_runtime::store_admin::StoreAdmin;
+use trunkline_runtime_host::store::rebuild_path;
+use trunkline_runtime_host::store_admin::StoreAdmin;
 
 use crate::book::ReportState;
 use crate::catch_up::CatchUp;

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use trunkline_runtime::health::Component;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::catch_up::CatchUp;

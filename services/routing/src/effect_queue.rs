@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use trunkline_runtime::event_log::{AppendTicket, LogError};
+use trunkline_runtime_log::{AppendTicket, LogError};
 
 use crate::effects::Effects;
 

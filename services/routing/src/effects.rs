@@ -17,14 +17,14 @@ use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
 use trunkline_routing_rules::{
     Input, OfferCommand, OfferRefusal, ReleaseCommand, ReservationRequest, StandByPlan, TurnAwayCommand,
 };
-use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
 use trunkline_runtime::grpc::in_process::UnaryChannel;
-use trunkline_runtime::host::owner::Grant;
+use trunkline_runtime_host::owner::Grant;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::lease::Tenure;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::lease::Tenure;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::{Span, inject};
 use trunkline_runtime::tls::Identity;
@@ -285,10 +285,10 @@ mod tests {
     use std::sync::Arc;
 
     use trunkline_model::vocabulary::{AgentId, ContactId, Millis, NodeId, Timestamp};
-    use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
+    use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
     use trunkline_runtime::health::Health;
-    use trunkline_runtime::lease::ExpiryPolicy;
-    use trunkline_runtime::platform::Endpoints;
+    use trunkline_runtime_host::lease::ExpiryPolicy;
+    use trunkline_runtime_host::platform::Endpoints;
     use trunkline_runtime::telemetry::Telemetry;
 
     use super::*;

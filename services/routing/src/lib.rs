@@ -24,9 +24,9 @@ use tonic::service::Routes;
 use trunkline_proto::routing::v1::routing_service_server::RoutingServiceServer;
 use trunkline_proto::routing::v1::stand_by_service_server::StandByServiceServer;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::host::cells::each_cell;
-use trunkline_runtime::host::placement::Placement;
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::cells::each_cell;
+use trunkline_runtime_host::placement::Placement;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::RoutingConfig;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::owner::IdleReason;
+use trunkline_runtime_host::owner::IdleReason;
 
 /// The readiness of all cells. A cell that is not ready determines the result; failing that, one that stands by. Cheap to clone;
 /// clones share their state.

@@ -17,10 +17,10 @@ use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Millis};
 use trunkline_proto::routing::v1 as pb;
 use trunkline_proto::routing::v1::routing_service_server::RoutingService;
 use trunkline_routing_rules::{OrderRefused, Router, StandByDemand, SupervisorAction, SupervisorCommand};
-use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::host::cells;
-use trunkline_runtime::owners::{OTHER_CELL, not_owned, queues, selected_cell, with_cell_count};
+use trunkline_runtime_host::cells;
+use trunkline_runtime_host::owners::{OTHER_CELL, not_owned, queues, selected_cell, with_cell_count};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use crate::watch::Watched;

@@ -5,9 +5,9 @@ use trunkline_model::vocabulary::Cell;
 use trunkline_proto::routing::v1 as pb;
 use trunkline_proto::routing::v1::stand_by_service_server::StandByService;
 use trunkline_routing_rules::StandByDemand;
-use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::owners::not_owned;
+use trunkline_runtime_host::owners::not_owned;
 
 use crate::service::{OwnerHandles, QueueQuery, id};
 

@@ -9,17 +9,17 @@ use trunkline_model::samples::{Call, call, record};
 use trunkline_model::vocabulary::*;
 use trunkline_routing_rules::{Input, Output, Router};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::archive::{Archive, Folder};
-use trunkline_runtime::event_log::{
+use trunkline_runtime_log::archive::{Archive, Folder};
+use trunkline_runtime_log::{
     AppendTicket, EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom, Record, RecordStream,
     SharedLog, WholeLog,
 };
-use trunkline_runtime::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
-use trunkline_runtime::host::owner::Standby;
+use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::platform::{Endpoints, Platform};
-use trunkline_runtime::snapshots::{Fold, extend};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
+use trunkline_runtime_host::snapshots::{Fold, extend};
 use trunkline_runtime::telemetry::Telemetry;
 
 use crate::owner::lane_of;

@@ -7,10 +7,10 @@ use trunkline_invariants::History;
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime::event_log::settings::{LogSettings, ReadError, log_settings};
-use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime::facts::FactReader;
-use trunkline_runtime::key_store::{KEYS_DIR, KeyStore, KeyStoreConfig};
+use trunkline_runtime_log::settings::{LogSettings, ReadError, log_settings};
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_host::key_store::{KEYS_DIR, KeyStore, KeyStoreConfig};
 
 use crate::Failure;
 use crate::endpoints::DATA_DIR;
@@ -29,7 +29,7 @@ pub(crate) struct Source {
 impl Source {
     /// The section `key_store` of the settings.
     pub(crate) fn key_store_config(&self) -> Result<KeyStoreConfig, Failure> {
-        let settings = trunkline_runtime::event_log::settings::settings(&self.data, self.config.as_deref());
+        let settings = trunkline_runtime_log::settings::settings(&self.data, self.config.as_deref());
         let config = settings.and_then(|mut it| it.section("key_store", KeyStoreConfig::check));
         config.map_err(|error| Failure::usage(error.to_string()))
     }

@@ -228,7 +228,7 @@ fn main() -> ExitCode {
         }
     });
     drop(runtimes);
-    trunkline_runtime::event_log::kafka::ended(CLIENTS_END_WITHIN);
+    trunkline_runtime_log::kafka::ended(CLIENTS_END_WITHIN);
     match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => report(&failure),

@@ -30,10 +30,10 @@ macro_rules! sections {
 
 fn sections() -> impl IntoIterator<Item = Section> {
     sections! {
-        "log" "LogSettings" in "../../../crates/runtime/src/event_log/settings.rs"
-            = trunkline_runtime::event_log::settings::LogSettings;
-        "key_store" "KeyStoreConfig" in "../../../crates/runtime/src/key_store/config.rs"
-            = trunkline_runtime::key_store::KeyStoreConfig;
+        "log" "LogSettings" in "../../../crates/log/src/settings.rs"
+            = trunkline_runtime_log::settings::LogSettings;
+        "key_store" "KeyStoreConfig" in "../../../crates/host/src/key_store/config.rs"
+            = trunkline_runtime_host::key_store::KeyStoreConfig;
         "process" "ProcessSection" in "settings.rs" = ProcessSection;
         "listen" "ListenSection" in "settings.rs" = ListenSection;
         "endpoints" "EndpointsSection" in "settings.rs" = EndpointsSection;

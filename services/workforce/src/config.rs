@@ -1,7 +1,7 @@
 //! The settings of workforce.
 
 use serde::Deserialize;
-use trunkline_runtime::cell_host::HostSettings;
+use trunkline_runtime_host::cell_host::HostSettings;
 
 const CACHE_BYTES: usize = 16 << 20;
 

@@ -18,9 +18,9 @@ mod service;
 
 use std::net::TcpListener;
 
-use trunkline_runtime::cell_host::Cells;
+use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::platform::{Platform, ServiceFuture};
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::WorkforceConfig;

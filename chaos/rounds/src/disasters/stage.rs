@@ -12,7 +12,7 @@ use trunkline_rig::http::{int, list};
 use trunkline_rig::{
     Cluster, ClusterGuard, Failure, Process, Shape, State, Trunkline, caught_up, clear, unix_ms, until,
 };
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;

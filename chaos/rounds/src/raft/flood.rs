@@ -12,7 +12,7 @@ use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use trunkline_loadtest::floor::{Offer, decided};
 use trunkline_rig::Failure;
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 use super::load::{FLOODED_COUNT, Load, first_flooded};
 use super::stage::Stage;

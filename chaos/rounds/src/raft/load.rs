@@ -10,7 +10,7 @@ use trunkline_loadtest::floor::{Floor, Offer, decided, token};
 use trunkline_model::kernel::Rng;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::Failure;
-use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 
 use crate::wave::mix;
 

@@ -16,7 +16,7 @@ use trunkline_loadtest::facts::History;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::http::{field, int, list};
 use trunkline_rig::{Cluster, ClusterGuard, Failure, Shape, clear, unix_ms, within};
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 

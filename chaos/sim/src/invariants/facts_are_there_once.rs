@@ -12,7 +12,7 @@ use trunkline_invariants::checks::{
 };
 use trunkline_model::facts::{AgentFact, Delivered, Recorded};
 use trunkline_model::vocabulary::{Cell, EventId, LogName, Position};
-use trunkline_runtime::event_log::{FenceState, Verdict as Fence};
+use trunkline_runtime_log::{FenceState, Verdict as Fence};
 
 use super::{Committed, Verdict};
 use crate::message::{Outcomes, StoredRecord};

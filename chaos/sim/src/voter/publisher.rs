@@ -12,7 +12,7 @@ use bytes::Bytes;
 use trunkline_agent_state_rules::{Action, OutboxKey};
 use trunkline_model::facts::{AgentFact, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, EventId, Millis, Timestamp};
-use trunkline_runtime::event_log::{FenceState, Record, Verdict};
+use trunkline_runtime_log::{FenceState, Record, Verdict};
 
 use super::Voter;
 use super::duties::Origin;

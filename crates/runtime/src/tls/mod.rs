@@ -2,9 +2,8 @@
 //!
 //! Each service has a name of its own: `media.trunkline.internal`. Its certificate has that name, whatever the address of the
 //! process. A client asks for the name of the service that it wants, and a server reads from the client's certificate which
-//! service calls. [`callers`] says what that service may ask. The files may be renewed while the process runs.
+//! service calls. The host's table of callers says what that service may ask. The files may be renewed while the process runs.
 
-pub mod callers;
 mod connection;
 pub mod der;
 pub mod expiry;

@@ -44,11 +44,11 @@ fn used(constant: &str, text: &str) -> bool {
 #[test]
 fn every_name_of_a_metric_a_span_and_an_attribute_is_used() {
     let mut text = String::new();
-    for folder in
-        ["crates/audio/src", "crates/runtime/src", "crates/sip/src", "crates/webhooks/src", "services"]
+    for folder in ["audio", "host", "log", "runtime", "sip", "webhooks"].map(|it| format!("crates/{it}/src"))
     {
         sources(&root().join(folder), &mut text);
     }
+    sources(&root().join("services"), &mut text);
     let names = constants(&fs::read_to_string(root().join("crates/runtime/src/telemetry/names.rs")).unwrap());
     assert!(names.len() > 50, "only {} names were found: {names:?}", names.len());
     let unused: Vec<&String> = names.iter().filter(|name| !used(name, &text)).collect();

@@ -22,7 +22,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names::{attribute, span};
 use trunkline_runtime::telemetry::{Telemetry, TelemetryConfig, Traceparent, extract, inject};
 
-use crate::support::certificate;
+use crate::certificates::certificate;
 
 #[derive(Debug, Clone)]
 struct Arrived {

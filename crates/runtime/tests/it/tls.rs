@@ -13,7 +13,7 @@ use trunkline_runtime::health::Health;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::{Identity, Mode, Tls, TlsConfig};
 
-use crate::support::{certificate, certificate_for};
+use crate::certificates::{certificate, certificate_for};
 
 fn tls(files: &Path, mode: Mode) -> Tls {
     Tls::open(&TlsConfig { files: files.to_owned(), mode, ..TlsConfig::default() }).unwrap()

@@ -18,175 +18,67 @@ const LINE_COUNT_MAX: usize = 600;
 
 const CORE_DEPENDENCIES: &[&str] = &["jiff", "phonelib", "sha2", "thiserror"];
 
-/// Crates of the workspace that each crate may name, tests included.
-const LAYERS: &[(&str, &[&str])] = &[
-    ("crates/buckets", &["trunkline-https"]),
-    ("crates/connectors", &["trunkline-https"]),
-    ("crates/exports", &["trunkline-buckets", "trunkline-model"]),
-    ("crates/https", &[]),
-    ("crates/sip", &["trunkline-model", "trunkline-proto", "trunkline-runtime"]),
-    ("crates/audio", &["trunkline-model", "trunkline-media-rules", "trunkline-runtime"]),
+/// Crates of the workspace that each crate may name, tests included, without their prefix `trunkline-`. A service may also name its
+/// own rules, and what is in [`BELOW_SERVICES`]. `api` stands for the API crate of every service.
+const LAYERS: &[(&str, &str)] = &[
+    ("crates/audio", "model media-rules runtime"),
+    ("crates/buckets", "https"),
+    ("crates/connectors", "https"),
     ("crates/document", BELOW_RULES),
-    ("crates/tables", &["trunkline-model"]),
-    ("crates/invoices", &["trunkline-model"]),
-    (
-        "crates/replay",
-        &["trunkline-model", "trunkline-tables", "trunkline-billing-rules", "trunkline-routing-rules"],
-    ),
-    ("crates/model", &[]),
-    ("loadtest/load", &["trunkline-https", "trunkline-model", "trunkline-replay"]),
-    ("crates/rig", &[]),
+    ("crates/exports", "buckets model"),
+    // An API that the host named would rebuild every service when it changes.
+    ("crates/host", "model directory-rules proto schemas agent-state-api routing-api runtime runtime-log"),
+    ("crates/https", ""),
+    ("crates/invoices", "model"),
+    ("crates/log", "buckets model proto runtime"),
+    ("crates/model", ""),
+    ("crates/replay", "model tables billing-rules routing-rules"),
+    ("crates/rig", ""),
     ("crates/rules/agent-state", BELOW_RULES),
     ("crates/rules/billing", BELOW_RULES),
     ("crates/rules/channels", BELOW_RULES),
-    ("crates/rules/directory", &["trunkline-model"]),
+    ("crates/rules/dialler", "model directory-rules pacing"),
+    ("crates/rules/directory", "model"),
     ("crates/rules/gateway", BELOW_RULES),
     ("crates/rules/media", BELOW_RULES),
+    ("crates/rules/pacing", ""),
+    ("crates/rules/quality", BELOW_RULES),
     ("crates/rules/reporting", BELOW_RULES),
     ("crates/rules/routing", BELOW_RULES),
-    ("crates/rules/dialler", &["trunkline-model", "trunkline-directory-rules", "trunkline-pacing"]),
-    ("crates/rules/pacing", &[]),
-    ("crates/rules/quality", BELOW_RULES),
-    ("crates/rules/solver", &[]),
-    ("crates/rules/speech", &[]),
-    (
-        "crates/rules/workforce",
-        &["trunkline-model", "trunkline-directory-rules", "trunkline-reporting-rules", "trunkline-solver"],
-    ),
-    ("crates/tidy", &[]),
+    ("crates/rules/solver", ""),
+    ("crates/rules/speech", ""),
     ("crates/rules/webhooks", BELOW_RULES),
+    ("crates/rules/workforce", "model directory-rules reporting-rules solver"),
+    ("crates/runtime", "model"),
+    ("crates/sip", "model media-api runtime"),
+    ("crates/tables", "model"),
+    ("crates/tidy", ""),
     (
         "crates/webhooks",
-        &[
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-webhooks-rules",
-            "trunkline-https",
-            "trunkline-proto",
-            "trunkline-runtime",
-        ],
+        "model directory-rules webhooks-rules https proto schemas api runtime runtime-log runtime-host",
     ),
-    ("proto", &["trunkline-model"]),
-    (
-        "crates/runtime",
-        &["trunkline-buckets", "trunkline-model", "trunkline-directory-rules", "trunkline-proto"],
-    ),
-    ("services/agent-state", BELOW_SERVICES),
+    ("loadtest/load", "https model replay"),
+    ("proto", "model proto-build schemas"),
+    ("proto/api", "proto proto-build api"),
+    ("proto/build", ""),
+    ("proto/schemas", "proto-build"),
+    ("services/agent-state", ""),
     // The tests of billing and reporting compare their stores with the recount of the invariants.
-    (
-        "services/billing",
-        &[
-            "trunkline-invariants",
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-exports",
-            "trunkline-invoices",
-            "trunkline-proto",
-            "trunkline-runtime",
-        ],
-    ),
-    (
-        "services/channels",
-        &[
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-connectors",
-            "trunkline-proto",
-            "trunkline-runtime",
-            "trunkline-webhooks",
-        ],
-    ),
+    ("services/billing", "invariants exports invoices"),
+    ("services/channels", "connectors webhooks"),
+    ("services/dialler", "exports pacing tables"),
     // It tries flows on media's state machine.
-    (
-        "services/directory",
-        &[
-            "trunkline-model",
-            "trunkline-directory-document",
-            "trunkline-directory-rules",
-            "trunkline-media-rules",
-            "trunkline-proto",
-            "trunkline-tables",
-            "trunkline-runtime",
-        ],
-    ),
-    (
-        "services/gateway",
-        &[
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-https",
-            "trunkline-proto",
-            "trunkline-runtime",
-        ],
-    ),
-    (
-        "services/media",
-        &[
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-https",
-            "trunkline-media-audio",
-            "trunkline-media-sip",
-            "trunkline-proto",
-            "trunkline-rig",
-            "trunkline-runtime",
-        ],
-    ),
-    (
-        "services/reporting",
-        &[
-            "trunkline-invariants",
-            "trunkline-workforce-rules",
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-exports",
-            "trunkline-proto",
-            "trunkline-runtime",
-        ],
-    ),
-    ("services/routing", BELOW_SERVICES),
-    (
-        "services/dialler",
-        &[
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-exports",
-            "trunkline-pacing",
-            "trunkline-tables",
-            "trunkline-proto",
-            "trunkline-runtime",
-        ],
-    ),
-    (
-        "services/quality",
-        &[
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-https",
-            "trunkline-speech",
-            "trunkline-proto",
-            "trunkline-runtime",
-        ],
-    ),
-    (
-        "services/workforce",
-        &[
-            "trunkline-model",
-            "trunkline-directory-rules",
-            "trunkline-exports",
-            "trunkline-replay",
-            "trunkline-tables",
-            "trunkline-solver",
-            "trunkline-proto",
-            "trunkline-runtime",
-        ],
-    ),
+    ("services/directory", "directory-document media-rules tables"),
+    ("services/gateway", "https"),
+    ("services/media", "https media-audio media-sip rig"),
+    ("services/quality", "https speech"),
+    ("services/reporting", "invariants workforce-rules exports"),
+    ("services/routing", ""),
+    ("services/workforce", "exports replay tables solver"),
 ];
 /// Every service keeps the fold of the directory.
-const BELOW_RULES: &[&str] = &["trunkline-model", "trunkline-directory-rules"];
-/// A service also names its own rules.
-const BELOW_SERVICES: &[&str] =
-    &["trunkline-model", "trunkline-directory-rules", "trunkline-proto", "trunkline-runtime"];
+const BELOW_RULES: &str = "model directory-rules";
+const BELOW_SERVICES: &str = "model directory-rules proto schemas api runtime runtime-log runtime-host";
 
 /// The end of the line, and the tools beside it: these may name any crate.
 const TOP: &[&str] = &[
@@ -231,19 +123,21 @@ fn dependencies_run_one_way() {
     let mut findings = Vec::new();
     for (name, text) in named(&["toml"]) {
         let Some(folder) = name.strip_suffix("/Cargo.toml") else { continue };
-        let allowed = LAYERS.iter().find(|(layer, _)| *layer == folder).map(|(_, allowed)| *allowed);
+        let folder = if folder.starts_with("proto/api/") { "proto/api" } else { folder };
+        let of_service = folder.strip_prefix("services/").map(|it| format!("{it}-rules {BELOW_SERVICES}"));
+        let allowed = LAYERS.iter().find(|(layer, _)| *layer == folder);
+        let allowed = allowed.map(|(_, it)| format!("{it} {}", of_service.unwrap_or_default()));
         if allowed.is_none() && !TOP.contains(&folder) {
             findings.push(format!("{name}: a new crate takes its place in LAYERS or TOP of this test"));
         }
         for (dependency, rest) in dependencies(&text) {
             // A crate's own tests may switch on its features by naming itself.
-            if rest.contains("path = \".\"") && folder.ends_with(dependency.trim_start_matches("trunkline-"))
-            {
+            if rest.contains("path = \".\"") {
                 continue;
             }
-            let own_rules = folder.strip_prefix("services/").map(|it| format!("trunkline-{it}-rules"));
-            let ours = dependency.starts_with("trunkline") && Some(&dependency) != own_rules.as_ref();
-            if ours && allowed.is_some_and(|it| !it.contains(&dependency.as_str())) {
+            if let (Some(ours), Some(allowed)) = (dependency.strip_prefix("trunkline-"), &allowed)
+                && !allowed.split(' ').any(|it| it == ours || (it == "api" && ours.ends_with("-api")))
+            {
                 findings.push(format!("{name}: {folder} may not name {dependency}; services meet in proto"));
             }
             if !rest.contains("workspace = true") {

@@ -44,24 +44,24 @@ const ASLEEP: &[(&str, usize, &str)] = &[
         2,
         "a command that may ride with another; a lease that is doubted",
     ),
-    ("crates/runtime/src/event_log/embedded/stream.rs", 1, "a reader that no caller waits for"),
-    ("crates/runtime/src/event_log/retrying.rs", 2, "the log did not answer: asked again"),
+    ("crates/log/src/embedded/stream.rs", 1, "a reader that no caller waits for"),
+    ("crates/log/src/retrying.rs", 2, "the log did not answer: asked again"),
     (
-        "crates/runtime/src/event_log/archive/archiver.rs",
+        "crates/log/src/archive/archiver.rs",
         1,
         "until the next records are old enough for the archive",
     ),
-    ("crates/runtime/src/event_log/archive/mod.rs", 1, "a folder or bucket that did not answer: asked again"),
-    ("crates/runtime/src/event_log/embedded/read_only.rs", 2, "another process's log, for tools"),
-    ("crates/runtime/src/event_log/kafka/client.rs", 1, "a broker that does not answer yet"),
-    ("crates/runtime/src/event_log/kafka/late_topic.rs", 1, "a topic that a person creates"),
-    ("crates/runtime/src/event_log/kafka/mod.rs", 1, "a broker that failed: asked again"),
+    ("crates/log/src/archive/mod.rs", 1, "a folder or bucket that did not answer: asked again"),
+    ("crates/log/src/embedded/read_only.rs", 2, "another process's log, for tools"),
+    ("crates/log/src/kafka/client.rs", 1, "a broker that does not answer yet"),
+    ("crates/log/src/kafka/late_topic.rs", 1, "a topic that a person creates"),
+    ("crates/log/src/kafka/mod.rs", 1, "a broker that failed: asked again"),
     (
-        "crates/runtime/src/event_log/kafka/stream.rs",
+        "crates/log/src/kafka/stream.rs",
         1,
         "an unhurried reader; none is on the path of an offer",
     ),
-    ("crates/runtime/src/event_log/kafka/topics.rs", 1, "topics that are being made"),
+    ("crates/log/src/kafka/topics.rs", 1, "topics that are being made"),
 ];
 
 #[test]
@@ -77,7 +77,7 @@ fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
         "services/agent-state/src/convert.rs",
         "services/agent-state/src/outbox.rs",
         "services/agent-state/src/raft/propose.rs",
-        "crates/runtime/src/event_log/",
+        "crates/log/src/",
         "crates/model/src/",
         "crates/rules/",
     ];

@@ -8,7 +8,7 @@ use futures::stream::{self, TryStreamExt};
 use tonic::Status;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::{Failure, unix_ms};
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 

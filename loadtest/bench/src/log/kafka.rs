@@ -14,8 +14,8 @@ use rdkafka::error::KafkaError;
 use rdkafka::producer::{FutureProducer, FutureRecord};
 use trunkline_model::vocabulary::{Epoch, LogName};
 use trunkline_rig::{Bar, BenchVerdict};
-use trunkline_runtime::event_log::kafka::{TopicShape, create};
-use trunkline_runtime::event_log::{KafkaLog, KafkaOptions, SharedLog};
+use trunkline_runtime_log::kafka::{TopicShape, create};
+use trunkline_runtime_log::{KafkaLog, KafkaOptions, SharedLog};
 
 use super::{
     BenchError, Figures, IN_FLIGHT, PAYLOAD_LEN, Peer, ROUND, ROUNDS, ResultLine, appends, figures,

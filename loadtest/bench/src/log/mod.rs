@@ -17,7 +17,7 @@ use hdrhistogram::Histogram;
 use serde::Serialize;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_rig::{Bar, BenchVerdict};
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, LogError, OpenError, Record, SharedLog};
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, LogError, OpenError, Record, SharedLog};
 
 const PAYLOAD_LEN: usize = 256;
 const IN_FLIGHT: [usize; 3] = [1, 8, 64];
@@ -56,7 +56,7 @@ pub enum BenchError {
     Open(#[from] OpenError),
     /// The log on Kafka could not be opened.
     #[error("could not open the log")]
-    OpenKafka(#[from] trunkline_runtime::event_log::KafkaOpenError),
+    OpenKafka(#[from] trunkline_runtime_log::KafkaOpenError),
     /// The plain producer failed.
     #[error("could not produce beside the log")]
     Produce(#[from] rdkafka::error::KafkaError),

@@ -12,11 +12,11 @@ use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::{Cell, Epoch};
 use trunkline_reporting::ReportingConfig;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::platform::{Endpoints, Platform};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
 

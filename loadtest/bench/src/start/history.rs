@@ -11,8 +11,8 @@ use trunkline_model::vocabulary::{
 };
 use trunkline_proto::convert::WireFact;
 use trunkline_rig::Failure;
-use trunkline_runtime::event_log::{AppendTicket, SharedLog};
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::{AppendTicket, SharedLog};
+use trunkline_runtime_log::facts::FactWriter;
 
 /// Facts of each call, over all logs.
 pub const FACTS: u64 = 14;

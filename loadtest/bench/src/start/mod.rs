@@ -15,8 +15,8 @@ use trunkline_rig::http::text;
 use trunkline_rig::{
     Bar, BenchVerdict, Cluster, ClusterGuard, Failure, Process, Shape, State, clear, within,
 };
-use trunkline_runtime::event_log::settings::{LogSettings, log_settings};
-use trunkline_runtime::event_log::{KafkaLog, SharedLog};
+use trunkline_runtime_log::settings::{LogSettings, log_settings};
+use trunkline_runtime_log::{KafkaLog, SharedLog};
 
 use crate::Paths;
 

@@ -7,7 +7,7 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::raft_admin_service_server::{RaftAdminService, RaftAdminServiceServer};
-use trunkline_runtime::agent_state_client::LEADER_KEY;
+use trunkline_runtime_host::agent_state_client::LEADER_KEY;
 use trunkline_runtime::grpc::{RejectionKind, address_error, status_of};
 
 use super::identify::{ANSWER_TIME_MAX, identify};

@@ -8,8 +8,8 @@ use trunkline_model::samples::{self, record, revision};
 use trunkline_model::vocabulary::{Cell, Epoch, Millis};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::AgentActivity::{self, Ready, SignedOut, Talking, WrapUp};
-use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::facts::FactWriter;
 
 /// Writes one revision to the directory log.
 async fn apply(log: &SharedLog, number: u64, definitions: Vec<DirectoryFact>) {

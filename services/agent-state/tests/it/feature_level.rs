@@ -12,8 +12,8 @@ use trunkline_model::vocabulary::{Cell, Epoch, Millis};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::agent_state::v1::raft_admin_service_client::RaftAdminServiceClient;
-use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::grpc::reason_of;
 
 const ANNA: &str = "agt_anna";

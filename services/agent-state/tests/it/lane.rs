@@ -8,8 +8,8 @@ use trunkline_agent_state::Config;
 use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::agent_state::v1 as api;
-use trunkline_runtime::event_log::history::{Recovery, lane_end};
-use trunkline_runtime::event_log::{ReadFrom, SharedLog};
+use trunkline_runtime_log::history::{Recovery, lane_end};
+use trunkline_runtime_log::{ReadFrom, SharedLog};
 
 use self::common::{Group, Replica, acquire, facts, facts_when, go_ready, open_log, roster, sign_in, until};
 

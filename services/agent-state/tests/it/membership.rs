@@ -16,7 +16,7 @@ use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_proto::agent_state::v1::raft_admin_service_client::RaftAdminServiceClient;
-use trunkline_runtime::agent_state_client::{AgentStateClient, LEADER_KEY};
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, LEADER_KEY};
 use trunkline_runtime::grpc::{channel, reason_of};
 
 const CLUSTER: &str = "trunkline";

@@ -4,7 +4,7 @@ use crate::common;
 use common::*;
 use trunkline_agent_state::Config;
 use trunkline_proto::agent_state::v1 as api;
-use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::reason_of;
 
 /// Anna talks to contact `one`: the replica, the token and the epoch of its media node.

@@ -8,7 +8,7 @@ use trunkline_agent_state::store::Store;
 use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
-use trunkline_runtime::agent_state_client::LEADER_KEY;
+use trunkline_runtime_host::agent_state_client::LEADER_KEY;
 use trunkline_runtime::grpc::channel;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -9,7 +9,7 @@ use trunkline_proto::quality::v1::kpi_service_client::KpiServiceClient;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{ListTimesheetsRequest, TimesheetLine};
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
-use trunkline_runtime::owners::{Owners, ever_owned, select_cell};
+use trunkline_runtime_host::owners::{Owners, ever_owned, select_cell};
 
 use super::issued::company;
 use super::{BillingApi, caught_up, refused};

@@ -7,7 +7,7 @@ use trunkline_billing_rules::{Entry, EntryKind, Ledger, Month};
 use trunkline_model::facts::{BillingFact, Delivered, FiguresPublished, Recorded, ReportFact};
 use trunkline_model::kernel::{Projection, SetHash};
 use trunkline_model::vocabulary::{Cell, CompanyId, EventId, LogName, Position};
-use trunkline_runtime::host::sources::{Mark, Marks};
+use trunkline_runtime_host::sources::{Mark, Marks};
 
 use super::documents::put_document;
 use super::read::read_position;

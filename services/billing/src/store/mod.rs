@@ -23,7 +23,7 @@ mod waiting;
 use std::ops::Deref;
 use std::path::Path;
 
-use trunkline_runtime::store::{RowError, StoreFile};
+use trunkline_runtime_host::store::{RowError, StoreFile};
 
 pub(crate) use self::documents::CompanyDocuments;
 pub(crate) use self::enter::ReadPosition;
@@ -34,7 +34,7 @@ pub use self::tables::LedgerSchema;
 pub(crate) use self::waiting::{Place, Waiting};
 
 /// Why the store cannot be used.
-pub type StoreError = trunkline_runtime::store::StoreError<LedgerSchema>;
+pub type StoreError = trunkline_runtime_host::store::StoreError<LedgerSchema>;
 
 /// The error of an attempt: `.map_err(failed("read"))`.
 fn failed<E: Into<redb::Error>>(action: &'static str) -> impl FnOnce(E) -> StoreError {

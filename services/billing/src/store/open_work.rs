@@ -3,7 +3,7 @@
 use redb::ReadableTable;
 use trunkline_billing_rules::{Engagements, Talks};
 use trunkline_model::vocabulary::Cell;
-use trunkline_runtime::host::sources::Marks;
+use trunkline_runtime_host::sources::Marks;
 
 use super::rows::{RowError, state_of, state_row};
 use super::tables::OPEN_WORK;

@@ -7,7 +7,7 @@ use trunkline_billing_rules::{EntryKind, Ledger, MeasuredWork, Month, state_hash
 use trunkline_model::facts::{BillingFact, ReportFact};
 use trunkline_model::kernel::{Projection, StateHash};
 use trunkline_model::vocabulary::{Cell, CompanyId, EventId, ItemId, LogName, Position, Timestamp};
-use trunkline_runtime::host::sources::{Mark, Marks};
+use trunkline_runtime_host::sources::{Mark, Marks};
 
 use super::enter::{CompanyState, Totals, mark_name, totals_of};
 use super::rows::{RowError, fact_of, state_of};

@@ -5,7 +5,7 @@ use trunkline_billing_rules::Ledger;
 use trunkline_model::facts::{BillingFact, ReportFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime::store_admin::StoreSummary;
+use trunkline_runtime_host::store_admin::StoreSummary;
 
 use super::read::read_position;
 use super::rows::fact_of;

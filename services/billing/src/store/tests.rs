@@ -7,9 +7,9 @@ use trunkline_model::facts::{Activity, BillingFact, Delivered, Outcome, Recorded
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::samples::{FactRecorder, euros, id};
 use trunkline_model::vocabulary::{Cell, Channel, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
-use trunkline_runtime::event_log::FenceState;
-use trunkline_runtime::host::sources::Mark;
-use trunkline_runtime::store_admin::{DayDifference, StoreSummary};
+use trunkline_runtime_log::FenceState;
+use trunkline_runtime_host::sources::Mark;
+use trunkline_runtime_host::store_admin::{DayDifference, StoreSummary};
 
 use super::enter::Totals;
 use super::*;
@@ -228,7 +228,7 @@ fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months() {
         write
             .open_table(tables::META)
             .unwrap()
-            .insert(trunkline_runtime::store::VERSION_KEY, [1].as_slice())
+            .insert(trunkline_runtime_host::store::VERSION_KEY, [1].as_slice())
             .unwrap();
         Ok(())
     });

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::AtomicBool;
 
-use trunkline_runtime::host::owner::Standby;
+use trunkline_runtime_host::owner::Standby;
 
 use super::*;
 use crate::standby::LedgerStandby;

@@ -10,7 +10,7 @@ use trunkline_proto::convert::{flow_out_reason, read_destination};
 use trunkline_proto::media::v1 as api;
 use trunkline_proto::media::v1::contact_service_server::ContactService;
 use trunkline_proto::media::v1::media_service_server::MediaService;
-use trunkline_runtime::guard::may_ask_about;
+use trunkline_runtime_host::guard::may_ask_about;
 
 use super::{ChannelsApi, id, invalid, optional_id, text};
 use crate::port::refused;

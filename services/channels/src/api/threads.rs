@@ -7,7 +7,7 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, QueueId, ThreadId, Times
 use trunkline_proto::channels::v1 as api;
 use trunkline_proto::channels::v1::thread_service_server::ThreadService;
 use trunkline_proto::convert::{case_status, delivery_status};
-use trunkline_runtime::guard::may_ask_about;
+use trunkline_runtime_host::guard::may_ask_about;
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
 use super::views::{self, Audience, Download};

@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{InboxId, Millis, Timestamp};
 use trunkline_proto::channels::v1::FailingInbox;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::telemetry::{Telemetry, names};
 
 /// Servers drop connections as a matter of course. An outage counts once it has lasted this long; refused credentials count at once.

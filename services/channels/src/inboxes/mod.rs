@@ -29,7 +29,7 @@ use trunkline_proto::channels::v1::{
     FailingInbox, ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
 };
 use trunkline_runtime::network::is_public;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_webhooks::Sender;
 
 use self::health::InboxHealth;

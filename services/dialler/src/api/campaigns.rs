@@ -8,7 +8,7 @@ use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::convert::campaigns as convert;
 use trunkline_proto::dialler::v1 as api;
 use trunkline_proto::dialler::v1::campaign_service_server::CampaignService;
-use trunkline_runtime::owners::{not_owned, selected_cell};
+use trunkline_runtime_host::owners::{not_owned, selected_cell};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::DiallerApi;

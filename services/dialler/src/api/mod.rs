@@ -19,7 +19,7 @@ use trunkline_proto::dialler::v1::campaign_desk_service_server::CampaignDeskServ
 use trunkline_proto::dialler::v1::campaign_service_server::CampaignServiceServer;
 use trunkline_proto::dialler::v1::lead_data_service_server::LeadDataServiceServer;
 use trunkline_proto::dialler::v1::lead_service_server::LeadServiceServer;
-use trunkline_runtime::cell_host::Cells;
+use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::context::Context;

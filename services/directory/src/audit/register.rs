@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use trunkline_model::facts::{AuditChain, AuditEntry, AuditFact, Delivered};
 use trunkline_model::vocabulary::{Position, Timestamp};
-use trunkline_runtime::event_log::FenceState;
+use trunkline_runtime_log::FenceState;
 
 /// The approximate number of entries in a chunk, the unit that a search reads.
 const CHUNK: u64 = 256;

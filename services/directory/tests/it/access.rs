@@ -7,11 +7,11 @@ use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_client::AccessServiceClient;
-use trunkline_runtime::event_log::ReadFrom;
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc;
-use trunkline_runtime::keys::Keys;
-use trunkline_runtime::session_token::PassKind;
+use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::session_token::PassKind;
 
 use crate::common::GOOD;
 use crate::common::world::{NOW, Process, World, told};

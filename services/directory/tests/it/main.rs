@@ -2,7 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod common;
-#[path = "../../../../crates/runtime/tests/it/support/mod.rs"]
+#[path = "../../../../crates/host/tests/it/support/mod.rs"]
 mod support;
 
 mod access;

@@ -4,8 +4,8 @@ use tonic::Code;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis};
 use trunkline_proto::directory::v1 as pb;
-use trunkline_runtime::event_log::{EventLog, ReadFrom, Record};
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::{EventLog, ReadFrom, Record};
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc;
 
 use crate::common::GOOD;

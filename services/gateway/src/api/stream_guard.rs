@@ -6,8 +6,8 @@ use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use prost_reflect::DynamicMessage;
 use tonic::Status;
-use trunkline_runtime::keys::Caller;
-use trunkline_runtime::session_token::PassKind;
+use trunkline_runtime_host::keys::Caller;
+use trunkline_runtime_host::session_token::PassKind;
 
 use crate::Gateway;
 use crate::auth::principal::Principal;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_runtime::keys::Keys;
+use trunkline_runtime_host::keys::Keys;
 
 const AGENT: &str = "agt_";
 /// The fact whose text names the agent who serves the contact.

@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use prost_reflect::DynamicMessage;
 use trunkline_model::facts::AuditEntry;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_runtime::audit::{AuditTrail, describe_call};
+use trunkline_runtime_host::audit::{AuditTrail, describe_call};
 
 use crate::surface::Route;
 

@@ -3,7 +3,7 @@
 
 use prost_reflect::{DynamicMessage, Value};
 use tonic::Status;
-use trunkline_runtime::keys::Keys;
+use trunkline_runtime_host::keys::Keys;
 use trunkline_runtime::paging::malformed_token;
 
 use crate::surface::Route;

@@ -9,8 +9,8 @@ use prost_reflect::DynamicMessage;
 use trunkline_gateway_rules::SupervisorScope;
 use trunkline_model::facts::Role;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_runtime::keys::{Caller, Keys};
-use trunkline_runtime::session_token::{PassKind, SessionToken};
+use trunkline_runtime_host::keys::{Caller, Keys};
+use trunkline_runtime_host::session_token::{PassKind, SessionToken};
 
 use crate::Gateway;
 use crate::auth::audit::Actor;

@@ -3,7 +3,7 @@
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_directory_rules::GrantScope;
 use trunkline_model::facts::Person;
-use trunkline_runtime::keys::Caller;
+use trunkline_runtime_host::keys::Caller;
 
 use crate::surface::Route;
 

@@ -17,9 +17,9 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tonic::Code;
 use trunkline_model::facts::{Person, Role};
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_runtime::keys::Caller;
+use trunkline_runtime_host::keys::Caller;
 use trunkline_runtime::password;
-use trunkline_runtime::session_token::{PassKind, SessionToken};
+use trunkline_runtime_host::session_token::{PassKind, SessionToken};
 
 use crate::Gateway;
 use crate::auth::audit::Actor;

@@ -6,8 +6,8 @@ use support::directory::definitions;
 use support::{AURORA, Scene};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::keys::Keys;
-use trunkline_runtime::session_token::{PassKind, SessionToken};
+use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::session_token::{PassKind, SessionToken};
 
 use crate::session::{PASSWORD, cookie, head, portal, sign_in};
 

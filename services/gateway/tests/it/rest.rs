@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use support::{AURORA, BOREAL, OPERATOR, PATIENCE, Scene};
 use trunkline_gateway::{BODY_BYTES_MAX, GatewayConfig};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
-use trunkline_runtime::event_log::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream};
+use trunkline_runtime_log::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream};
 
 fn problem(status: u16, reason: &str) -> (u16, String) {
     (status, reason.to_owned())

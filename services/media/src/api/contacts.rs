@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::{
 use trunkline_proto::media::v1 as api;
 use trunkline_proto::media::v1::contact_service_server::ContactService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::guard::may_ask_about;
+use trunkline_runtime_host::guard::may_ask_about;
 use trunkline_runtime::telemetry;
 
 use crate::api::offers::{gone, id};

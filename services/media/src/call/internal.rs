@@ -14,7 +14,7 @@ use trunkline_media_rules::{
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{AgentId, ContactId, Millis};
 use trunkline_proto::agent_state::v1::ReportInternalCallRequest;
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 use super::audio::Audio;
 use crate::leg::{AutoAnswer, DialTarget, Leg, LegEvent, LegUpdate, Legs, PhoneCall, refuse};

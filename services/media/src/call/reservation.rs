@@ -12,7 +12,7 @@ use tracing::info;
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{AgentId, ContactId, Epoch, NodeId, OfferId};
 use trunkline_proto::agent_state::v1 as api;
-use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::retry::Backoff;

@@ -18,7 +18,7 @@ use tokio::sync::mpsc;
 use tracing::info;
 use trunkline_model::vocabulary::{Millis, NodeId};
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
-use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
+use trunkline_runtime_host::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
 use trunkline_runtime::retry::Backoff;
 
 use crate::call;

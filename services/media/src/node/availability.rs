@@ -6,7 +6,7 @@ use trunkline_media_rules::Availability;
 use trunkline_model::vocabulary::AgentId;
 use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_proto::common::v1::Channel;
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 /// How long an agent that has dialled waits for agent-state.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(3);

@@ -14,7 +14,7 @@ use trunkline_proto::media::v1::{
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::time_of;
-use trunkline_runtime::key_store::KeyStore;
+use trunkline_runtime_host::key_store::KeyStore;
 
 use super::encryption::DecryptingReader;
 use super::store::{RecordingName, RecordingStore};

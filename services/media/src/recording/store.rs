@@ -15,11 +15,11 @@ use tracing::{info, warn};
 use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{CompanyId, ContactId, Timestamp};
 use trunkline_runtime::config::Secret;
-use trunkline_runtime::event_log::archive::{ArchiveStore, Folder, PlaceError};
-use trunkline_runtime::event_log::settings::{BucketKey, place};
+use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
+use trunkline_runtime_log::settings::{BucketKey, place};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::time_of;
-use trunkline_runtime::key_store::Erasure;
+use trunkline_runtime_host::key_store::Erasure;
 
 use super::encryption::{EncryptingWriter, MasterKey, RecordingKey};
 use super::on_disk;
@@ -471,7 +471,7 @@ mod tests {
 
     #[tokio::test]
     async fn an_erasure_deletes_its_contacts_recordings_wherever_they_are_and_no_others() {
-        use trunkline_runtime::key_store::ErasedContact;
+        use trunkline_runtime_host::key_store::ErasedContact;
 
         let dir = tempfile::tempdir().unwrap();
         let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();

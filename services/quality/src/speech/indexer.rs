@@ -12,7 +12,7 @@ use trunkline_proto::media::v1::RecordingFileKind;
 use trunkline_proto::quality::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, transcripts};
 use trunkline_runtime::files::write_atomically;
-use trunkline_runtime::key_store::Erasure;
+use trunkline_runtime_host::key_store::Erasure;
 use trunkline_speech::search::entry;
 
 use super::worker::POLL_INTERVAL;

@@ -26,7 +26,7 @@ use trunkline_proto::media::v1::AudioSpan;
 use trunkline_proto::quality::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage};
 use trunkline_runtime::id_generator::time_of;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_speech::Span;
 
 use self::files::RecordingFiles;

@@ -25,8 +25,8 @@ use std::sync::Arc;
 
 use trunkline_proto::reporting::v1::export_service_server::ExportServiceServer;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::key_store::Erasure;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use config::ExportsConfig;

@@ -8,9 +8,9 @@ use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::LogName;
 use trunkline_proto::dialler::v1::lead_data_service_client::LeadDataServiceClient;
 use trunkline_proto::dialler::v1::{EraseLeadsRequest, ExportLeadsRequest, ExportLeadsResponse};
-use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::owners::{Owners, ever_owned};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_host::owners::{Owners, ever_owned};
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);

@@ -21,9 +21,9 @@ use trunkline_proto::reporting::v1 as api;
 use trunkline_proto::reporting::v1::privacy_service_server::PrivacyService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::key_store::{ErasedContact, Erasure};
+use trunkline_runtime_host::key_store::{ErasedContact, Erasure};
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 
 use self::address::Address;
 use self::leads::LeadClient;

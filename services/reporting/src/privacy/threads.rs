@@ -7,10 +7,10 @@ use tonic::{Request, Status};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::channels::v1::customer_data_service_client::CustomerDataServiceClient;
 use trunkline_proto::channels::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
-use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
-use trunkline_runtime::owners::{Owners, ever_owned};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::owners::{Owners, ever_owned};
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
 /// The deadline of one request. It leaves a third of a long-running request's time for the contacts.

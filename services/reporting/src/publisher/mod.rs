@@ -31,13 +31,13 @@ use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, ContactId, Epoch, EventId, LogName, Millis, Position, Timestamp};
 use trunkline_reporting_rules::{Measurement, Span};
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, SharedLog};
-use trunkline_runtime::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::cells::each_cell;
-use trunkline_runtime::host::owner::{ColdStandby, IdleReason};
-use trunkline_runtime::host::placement::Placement;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::cells::each_cell;
+use trunkline_runtime_host::owner::{ColdStandby, IdleReason};
+use trunkline_runtime_host::placement::Placement;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 use self::revisions::Mark;
@@ -185,7 +185,7 @@ pub(crate) async fn up_to_date(
         // A missing topic is reported where it is needed.
         let end = log.end(LogName::Reports, cell).await.unwrap_or(Some(position));
         // The check of the report store has the same need of the directory log, and reports its failure.
-        let recoveries = trunkline_runtime::event_log::history::recoveries(log).await.unwrap_or_default();
+        let recoveries = trunkline_runtime_log::history::recoveries(log).await.unwrap_or_default();
         if end < Some(position)
             || recoveries.iter().any(|it| it.outdates(LogName::Reports, cell, position, &fence))
         {

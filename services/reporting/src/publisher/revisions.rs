@@ -19,8 +19,8 @@ use trunkline_proto::convert;
 use trunkline_proto::reports::v1 as wire;
 use trunkline_reporting_rules::{Outline, Published};
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::FenceState;
-use trunkline_runtime::store::{open_database, quarantine};
+use trunkline_runtime_log::FenceState;
+use trunkline_runtime_host::store::{open_database, quarantine};
 
 use crate::rows::{RowError, WatermarkRow, seal, unseal};
 use crate::store::{StoreError, bad_row, failed};
@@ -161,7 +161,7 @@ impl Revisions {
     pub(super) fn begin_anew(self) -> Result<Self, StoreError> {
         let path = self.0.path.clone();
         drop(self);
-        trunkline_runtime::store::quarantine(&path)
+        trunkline_runtime_host::store::quarantine(&path)
             .map_err(|source| StoreError::File { path: path.clone(), source })?;
         Self::read(&path)
     }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use trunkline_model::vocabulary::{Cell, ContactId, Epoch, EventId, InputPosition, LogName, Position};
 use trunkline_proto::convert::decode_any;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, RecordStream, SharedLog};
+use trunkline_runtime_log::{LogError, Pace, ReadFrom, RecordStream, SharedLog};
 
 /// A reader of one partition that can start anywhere. It skips records of superseded owners once it has seen their successors. A
 /// void record that it misses only causes a check of an unchanged contact.

@@ -7,11 +7,11 @@ use trunkline_model::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
 use trunkline_reporting_rules::RULES_VERSION;
 use trunkline_runtime::clock::{Clock, ManualClock};
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::platform::Endpoints;
-use trunkline_runtime::store_admin::ServedStore as _;
+use trunkline_runtime_host::platform::Endpoints;
+use trunkline_runtime_host::store_admin::ServedStore as _;
 use trunkline_runtime::telemetry::Telemetry;
 
 use super::*;

@@ -6,7 +6,7 @@ use trunkline_proto::convert::{recording_rule, wrap_up_code};
 use trunkline_proto::reporting::v1::{
     GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
 };
-use trunkline_runtime::event_log::LogError;
+use trunkline_runtime_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
 
 use super::answers::record_answer;

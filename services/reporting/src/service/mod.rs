@@ -37,11 +37,11 @@ use trunkline_proto::reporting::v1::{
 use trunkline_reporting_rules::{ContactRecord, INTERVAL, PromisedCallback};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::key_store::KeyStore;
+use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime::paging::{PageSizes, Pager};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 
 pub use self::answers::record_answer;
 pub use self::audio_quality::measured_leg;

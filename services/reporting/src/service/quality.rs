@@ -9,9 +9,9 @@ use trunkline_proto::quality::v1::figure_service_client::FigureServiceClient;
 use trunkline_proto::quality::v1::{ExportCommentsRequest, GetQualityTalliesRequest};
 use trunkline_proto::reporting::v1::PersonalValue;
 use trunkline_reporting_rules::TermMeter;
-use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::owners::{Owners, ever_owned};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_host::owners::{Owners, ever_owned};
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::tls::Identity;
 
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);

@@ -12,9 +12,9 @@ use trunkline_proto::convert::script_page;
 use trunkline_proto::reporting::v1 as api;
 use trunkline_proto::reporting::v1::script_service_server::ScriptService;
 use trunkline_reporting_rules::{ContactHandlings, SavedAnswers};
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 
 use super::desk::{not_at_desk, place};
 use super::{ReportingApi, bad_id};

@@ -23,7 +23,7 @@ mod write;
 use std::path::Path;
 use std::sync::Arc;
 
-use trunkline_runtime::store::{RowError, StoreFile};
+use trunkline_runtime_host::store::{RowError, StoreFile};
 
 pub use self::audio_quality::AudioQuarters;
 pub use self::chunks::day_of;
@@ -37,7 +37,7 @@ pub use self::write::{Applied, Checkpoint, Recalled};
 use crate::book::ReportState;
 
 /// Why the store cannot be used.
-pub type StoreError = trunkline_runtime::store::StoreError<ReportSchema>;
+pub type StoreError = trunkline_runtime_host::store::StoreError<ReportSchema>;
 
 /// The error of an attempt: `.map_err(failed("read"))`.
 pub(crate) fn failed<E: Into<redb::Error>>(action: &'static str) -> impl FnOnce(E) -> StoreError {
@@ -75,7 +75,7 @@ impl Store {
     pub fn begin_anew(self) -> Result<(Self, ReportState), StoreError> {
         let path = self.file.path().to_owned();
         drop(self);
-        trunkline_runtime::store::quarantine(&path).map_err(|error| StoreError::file(&path, error))?;
+        trunkline_runtime_host::store::quarantine(&path).map_err(|error| StoreError::file(&path, error))?;
         Self::open(&path)
     }
 }

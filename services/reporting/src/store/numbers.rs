@@ -7,7 +7,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use redb::ReadableTable;
 use trunkline_model::vocabulary::{CompanyId, PhoneNumber, Timestamp};
-use trunkline_runtime::key_store::KeyStore;
+use trunkline_runtime_host::key_store::KeyStore;
 
 use super::chunks::{DAY_MS, HeadRow, intact};
 use super::columns::{IN_ROW, ids, pack};

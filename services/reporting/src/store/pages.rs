@@ -7,7 +7,7 @@ use redb::ReadableTable;
 use trunkline_model::contact::Origin;
 use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, QueueId, Timestamp};
 use trunkline_reporting_rules::{ContactHandlings, ContactRecord, DrillDown, stays_with};
-use trunkline_runtime::key_store::KeyStore;
+use trunkline_runtime_host::key_store::KeyStore;
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact, outcome_of, read_head, short};
 use super::columns::{ABANDONED, ANSWERED, GONE, IndexRow, LEFT, Row as _, contains, ids, pack, result_key};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use redb::{ReadTransaction, ReadableTable};
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
 use trunkline_reporting_rules::{ContactRecord, CountedVisit, INTERVAL, Quarter, Timesheet};
-use trunkline_runtime::store::RebuildSignal;
+use trunkline_runtime_host::store::RebuildSignal;
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
 use super::names::Names;

@@ -3,7 +3,7 @@
 
 use redb::{ReadableTable, WriteTransaction};
 use trunkline_model::vocabulary::{CompanyId, ContactId, PhoneNumber, is_sealed};
-use trunkline_runtime::key_store::Erasure;
+use trunkline_runtime_host::key_store::Erasure;
 
 use super::chunks::{HeadRow, intact, present, read_head};
 use super::read::StoreSnapshot;

@@ -5,8 +5,8 @@ use std::marker::PhantomData;
 use redb::ReadableTable;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_reporting_rules::{LISTED, Quarter, contact_totals};
-use trunkline_runtime::store::VERSION_KEY;
-use trunkline_runtime::store_admin::StoreSummary;
+use trunkline_runtime_host::store::VERSION_KEY;
+use trunkline_runtime_host::store_admin::StoreSummary;
 
 use super::chunks::{DAY_MS, HeadRow, intact};
 use super::columns::{GONE, IndexRow, Row as _};

@@ -1,8 +1,8 @@
 //! The tables of the store.
 
 use redb::{TableDefinition, TableError, WriteTransaction};
-pub use trunkline_runtime::store::META;
-use trunkline_runtime::store::Schema;
+pub use trunkline_runtime_host::store::META;
+use trunkline_runtime_host::store::Schema;
 
 pub use crate::rows::ReportSchema;
 

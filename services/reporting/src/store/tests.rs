@@ -21,8 +21,8 @@ use trunkline_reporting_rules::{
     CountedVisit, DrillDown, DrillTarget, FIGURE_COUNTS, Figures, INTERVAL, IntervalCell, Quarter, Reporting,
     Scope, stays,
 };
-use trunkline_runtime::event_log::FenceState;
-use trunkline_runtime::store_admin::StoreSummary;
+use trunkline_runtime_log::FenceState;
+use trunkline_runtime_host::store_admin::StoreSummary;
 
 use super::*;
 use crate::book::Folded;
@@ -391,7 +391,7 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
 /// The first contact is in the clear, as an earlier release wrote it. The others are sealed, and the last has a callback number.
 #[tokio::test]
 async fn closed_contacts_are_found_by_number_until_they_are_erased() {
-    use trunkline_runtime::key_store::{ErasedContact, Erasure, KeyStore};
+    use trunkline_runtime_host::key_store::{ErasedContact, Erasure, KeyStore};
 
     let dir = tempfile::tempdir().unwrap();
     let mut twins = StoreAndModel::new(&dir.path().join("store.redb"));

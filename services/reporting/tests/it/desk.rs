@@ -14,7 +14,7 @@ use trunkline_proto::reporting::v1::{
 };
 use trunkline_reporting::ReportingConfig;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc;
 
 fn noted(call: &Call, note: &str) -> AgentFact {

@@ -14,11 +14,11 @@ use trunkline_proto::convert::WireFact;
 use trunkline_proto::reporting::v1::report_store_service_client::ReportStoreServiceClient;
 use trunkline_proto::reporting::v1::{GetReportRequest, ListContactsRequest, RebuildReportStoreRequest};
 use trunkline_reporting::{STORE_FILE, summary_of_file};
-use trunkline_runtime::event_log::archive::{Archive, Folder, Mirror};
-use trunkline_runtime::event_log::{ReadFrom, SharedLog, WholeLog};
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::archive::{Archive, Folder, Mirror};
+use trunkline_runtime_log::{ReadFrom, SharedLog, WholeLog};
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc;
-use trunkline_runtime::store_admin::{StoreSummary, fetch_summary};
+use trunkline_runtime_host::store_admin::{StoreSummary, fetch_summary};
 
 use crate::support::*;
 

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::{ContactEndCause, Millis, ServiceLevel, Term, T
 use trunkline_proto::reporting::v1::{
     GetContactRequest, GetReportRequest, ListContactsRequest, ListIntervalsRequest, ListTermsRequest,
 };
-use trunkline_runtime::event_log::SharedLog;
+use trunkline_runtime_log::SharedLog;
 
 use crate::support::*;
 

@@ -10,7 +10,7 @@ use trunkline_proto::routing::v1::{
     ExplainContactRequest, ListQueuesRequest, MoveContactRequest, ReplanQueueRequest,
     ReprioritiseContactRequest,
 };
-use trunkline_runtime::event_log::{EventLog, ReadFrom};
+use trunkline_runtime_log::{EventLog, ReadFrom};
 use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
 
 fn left(name: &'static str) -> impl Fn(&RoutingFact) -> bool {

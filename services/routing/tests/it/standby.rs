@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::*;
 use trunkline_proto::media::v1::OfferContactRequest;
 use trunkline_proto::routing::v1::ListQueuesRequest;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::{EventLog, ReadFrom};
+use trunkline_runtime_log::{EventLog, ReadFrom};
 use trunkline_runtime::grpc::reason_of;
 
 const STANDS_BY: &str = "stands by: nod_first has routing/0";

@@ -14,7 +14,7 @@ use trunkline_proto::dialler::v1::{
     ListLeadListsRequest, ListRowsRequest, PreviewListRequest, UploadListPartRequest,
 };
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
-use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
 
 use crate::billing::invoice::LoginName;

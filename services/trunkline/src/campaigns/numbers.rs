@@ -13,7 +13,7 @@ use trunkline_proto::dialler::v1::{
     AttemptView, ExplainLeadRequest, LeadExplanation, LoadRegistryRequest, RuleFinding,
 };
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
-use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
 
 use super::leads::refused;

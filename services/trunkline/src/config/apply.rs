@@ -13,7 +13,7 @@ use trunkline_directory_document::{Document, PlacedProblem};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_runtime::grpc;
-use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
 
 use crate::config::check::{SoundArgs, place, read, unheard};

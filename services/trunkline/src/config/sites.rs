@@ -13,7 +13,7 @@ use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::traffic_service_client::TrafficServiceClient;
 use trunkline_proto::media::v1::DescribeNodeResponse;
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
-use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
 
 use crate::config::apply::author;

@@ -3,7 +3,7 @@
 use clap::Args;
 use trunkline_invariants::{INVARIANTS, RecoveryCut};
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime::event_log::history::{Recovery, recoveries};
+use trunkline_runtime_log::history::{Recovery, recoveries};
 
 use crate::stores::compare;
 use crate::{Failure, history, table};

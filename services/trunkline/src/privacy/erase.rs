@@ -15,7 +15,7 @@ use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::reporting::v1 as api;
 use trunkline_proto::reporting::v1::privacy_service_client::PrivacyServiceClient;
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
-use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
 
 use crate::billing::invoice::LoginName;

@@ -12,7 +12,7 @@ pub(crate) struct RotateKeyArgs {
 
 pub(crate) async fn run(args: RotateKeyArgs) -> Result<(), Failure> {
     let (config, keys) = (args.source.key_store_config()?, args.source.keys()?);
-    let failed = |error: trunkline_runtime::key_store::KeyStoreError| Failure::world(error.to_string());
+    let failed = |error: trunkline_runtime_host::key_store::KeyStoreError| Failure::world(error.to_string());
     // The operator distributes a cluster's file. A data directory's own is read by one machine only.
     if config.place.is_empty() {
         let count = keys.replace_master_key().await.map_err(failed)?;

@@ -5,9 +5,9 @@ use std::os::unix::fs::DirBuilderExt as _;
 use clap::Args;
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::archive::{Archive, Archiver};
-use trunkline_runtime::event_log::settings::{LOG_DIR, LogKind};
-use trunkline_runtime::event_log::{EmbeddedLog, KafkaLog};
+use trunkline_runtime_log::archive::{Archive, Archiver};
+use trunkline_runtime_log::settings::{LOG_DIR, LogKind};
+use trunkline_runtime_log::{EmbeddedLog, KafkaLog};
 
 use super::stores::Stores;
 use super::{ClusterArgs, MANIFEST, Manifest, backup_place, failed_at, manifest};

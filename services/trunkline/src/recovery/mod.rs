@@ -21,9 +21,9 @@ use std::sync::Arc;
 use clap::Args;
 use serde::{Deserialize, Serialize};
 use trunkline_runtime::config::{ConfigError, Settings};
-use trunkline_runtime::event_log::LogError;
-use trunkline_runtime::event_log::archive::{ArchiveStore, PlaceError};
-use trunkline_runtime::event_log::settings::{LogSettings, place, settings};
+use trunkline_runtime_log::LogError;
+use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
+use trunkline_runtime_log::settings::{LogSettings, place, settings};
 
 use crate::Failure;
 use crate::endpoints::DATA_DIR;

@@ -13,10 +13,10 @@ use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::event_log::archive::{Archive, ArchiveStore, RecoveryPoint, record_count};
-use trunkline_runtime::event_log::history::{Recovery, lane_end, recoveries};
-use trunkline_runtime::event_log::settings::{LOG_DIR, LogKind, LogSettings};
-use trunkline_runtime::event_log::{EmbeddedLog, KafkaLog, OpenError, SharedLog};
+use trunkline_runtime_log::archive::{Archive, ArchiveStore, RecoveryPoint, record_count};
+use trunkline_runtime_log::history::{Recovery, lane_end, recoveries};
+use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
+use trunkline_runtime_log::{EmbeddedLog, KafkaLog, OpenError, SharedLog};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
 

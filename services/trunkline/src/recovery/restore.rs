@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 use prost::Message as _;
 use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
 use trunkline_proto::envelope::v1 as wire;
-use trunkline_runtime::event_log::archive::{Archive, RecoveryPoint, record_at, record_count};
-use trunkline_runtime::event_log::{AppendTicket, LogError, ReadFrom, Record, SharedLog};
+use trunkline_runtime_log::archive::{Archive, RecoveryPoint, record_at, record_count};
+use trunkline_runtime_log::{AppendTicket, LogError, ReadFrom, Record, SharedLog};
 
 use super::failed;
 use crate::Failure;
@@ -193,8 +193,8 @@ mod tests {
     use bytes::Bytes;
     use trunkline_model::vocabulary::{Epoch, Millis};
     use trunkline_runtime::clock::Clock;
-    use trunkline_runtime::event_log::archive::{Archiver, Folder};
-    use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
+    use trunkline_runtime_log::archive::{Archiver, Folder};
+    use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
 
     use super::*;
 

@@ -16,8 +16,8 @@ use trunkline_model::vocabulary::{Cell, Timestamp};
 use trunkline_proto::routing::v1 as api;
 use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::owners::queues::QueueClient;
-use trunkline_runtime::owners::select_cell;
+use trunkline_runtime_host::owners::queues::QueueClient;
+use trunkline_runtime_host::owners::select_cell;
 use trunkline_runtime::tls::Identity;
 
 use self::board::Board;

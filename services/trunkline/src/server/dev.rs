@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use tokio::runtime::Handle;
-use trunkline_runtime::event_log::settings::settings;
+use trunkline_runtime_log::settings::settings;
 
 use crate::Failure;
 use crate::endpoints::DATA_DIR;

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use trunkline_agent_state::{AgentStateError, Config};
 use trunkline_runtime::error_chain;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::server::disk::Disk;

@@ -9,7 +9,7 @@ use trunkline_proto::billing::v1::RebuildLedgerRequest;
 use trunkline_proto::billing::v1::ledger_service_client::LedgerServiceClient;
 use trunkline_proto::reporting::v1::RebuildReportStoreRequest;
 use trunkline_proto::reporting::v1::report_store_service_client::ReportStoreServiceClient;
-use trunkline_runtime::audit::AUTHOR;
+use trunkline_runtime_host::audit::AUTHOR;
 
 use super::processes::{StoreKind, StoreProcess, find};
 use crate::Failure;

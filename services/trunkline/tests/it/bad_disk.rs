@@ -19,7 +19,7 @@ use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::envelope::v1 as wire;
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, EventLog, ReadFrom};
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, EventLog, ReadFrom};
 
 /// A stopped cluster's data, with one call in it; and its state hashes.
 fn one_call(dir: &Path) -> (PathBuf, [String; 2]) {

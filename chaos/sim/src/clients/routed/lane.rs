@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 use trunkline_model::vocabulary::{Cell, Epoch, Millis, Position, Timestamp};
-use trunkline_runtime::event_log::Record;
+use trunkline_runtime_log::Record;
 
 use crate::message::{Address, LogAsk, LogSaid, LogTold, LogWhat, Message, Outcomes, StoredRecord};
 use crate::turn::Turn;

@@ -1,7 +1,7 @@
 //! A reader of one partition, with the real fence rules. Reading takes no time here; a stopped process does not read.
 
 use trunkline_model::vocabulary::{Cell, LogName, Position};
-use trunkline_runtime::event_log::{FenceState, Verdict};
+use trunkline_runtime_log::{FenceState, Verdict};
 
 use crate::event_log::EventLog;
 use crate::message::StoredRecord;

@@ -14,13 +14,13 @@ use trunkline_model::vocabulary::{Cell, NodeId, Timestamp};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_runtime::clock::{Clock, ManualClock};
-use trunkline_runtime::event_log::ReadFrom;
-use trunkline_runtime::event_log::embedded::{EmbeddedLog, EmbeddedOptions};
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::platform::{Endpoints, Platform};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
 

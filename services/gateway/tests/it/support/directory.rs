@@ -14,8 +14,8 @@ use trunkline_proto::audit::v1::*;
 use trunkline_proto::directory::v1::access_service_server::AccessService;
 use trunkline_proto::directory::v1::directory_service_server::DirectoryService;
 use trunkline_proto::directory::v1::*;
-use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::facts::FactWriter;
 
 use super::{AURORA, BOREAL, OPERATOR, PATIENCE};
 

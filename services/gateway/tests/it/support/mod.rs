@@ -27,13 +27,13 @@ use trunkline_proto::directory::v1::directory_service_server::DirectoryServiceSe
 use trunkline_proto::reporting::v1::export_service_server::ExportServiceServer;
 use trunkline_proto::reporting::v1::reporting_service_server::{ReportingService, ReportingServiceServer};
 use trunkline_proto::reporting::v1::*;
-use trunkline_runtime::agent_state_client::LEADER_KEY;
+use trunkline_runtime_host::agent_state_client::LEADER_KEY;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::platform::{Endpoints, Platform};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
 

@@ -13,8 +13,8 @@ use trunkline_model::vocabulary::*;
 use trunkline_proto::media::v1::phone_service_client::PhoneServiceClient;
 use trunkline_proto::media::v1::{ConnectPhoneRequest, ConnectVisitorRequest};
 use trunkline_rig::webrtc::{Browser, BrowserOffer, IceTransport, Voice, candidate_of};
-use trunkline_runtime::event_log::ReadFrom;
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::telemetry::names as metrics;
 

@@ -11,7 +11,7 @@ use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
-use trunkline_runtime::event_log::ReadFrom;
+use trunkline_runtime_log::ReadFrom;
 
 /// A world whose callers reach an external number with the key 3, through the trunk at `address`.
 async fn world_with_trunk(address: String) -> World {

@@ -16,8 +16,8 @@ use trunkline_model::vocabulary::{Cell, ContactEndCause, ContactId, Epoch, Milli
 use trunkline_proto::media::v1::sip_relay_service_client::SipRelayServiceClient;
 use trunkline_proto::media::v1::{SendSipRequestRequest, SipFlow};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::ReadFrom;
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_log::facts::FactReader;
 
 use crate::support::phone::offer_until_it_rings;
 use crate::support::rtp::Rtp;

@@ -12,8 +12,8 @@ use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::sip::outbound::contact_of;
 use trunkline_model::facts::{AgentFact, DirectoryFact, Operator, Trunk};
 use trunkline_model::vocabulary::Cell;
-use trunkline_runtime::event_log::ReadFrom;
-use trunkline_runtime::facts::FactReader;
+use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_log::facts::FactReader;
 
 pub(crate) struct Phone {
     ua: Ua,

@@ -13,8 +13,8 @@ use trunkline_proto::agent_state::v1::agent_state_service_server::{
     AgentStateService, AgentStateServiceServer,
 };
 use trunkline_proto::agent_state::v1::*;
-use trunkline_runtime::event_log::SharedLog;
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 pub struct FakeAgentState {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
-use trunkline_runtime::event_log::{
+use trunkline_runtime_log::{
     AppendTicket, Completion, EventLog, LogError, ReadFrom, Record, RecordStream, SharedLog,
 };
 

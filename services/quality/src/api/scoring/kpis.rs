@@ -12,7 +12,7 @@ use trunkline_proto::quality::v1::*;
 use trunkline_quality_rules::figures::contests;
 use trunkline_quality_rules::figures::kpis::{self, KpiResult};
 use trunkline_quality_rules::{LocalMonth, evaluations};
-use trunkline_runtime::owners::{selected_cell, with_cell_count};
+use trunkline_runtime_host::owners::{selected_cell, with_cell_count};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 
 use super::{author, refused, views};

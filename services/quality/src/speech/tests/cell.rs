@@ -19,16 +19,16 @@ use trunkline_proto::media::v1::recording_file_service_server::{
 use trunkline_proto::media::v1::recording_service_server::{RecordingService, RecordingServiceServer};
 use trunkline_proto::quality::v1 as api;
 use trunkline_proto::quality::v1::speech_service_server::SpeechService as _;
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
+use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
-use trunkline_runtime::host::owner::Grant;
+use trunkline_runtime_host::owner::Grant;
 use trunkline_runtime::id_generator::{IdGenerator, time_prefix};
-use trunkline_runtime::lease::{ExpiryPolicy, Tenure};
-use trunkline_runtime::platform::{Endpoints, Platform};
+use trunkline_runtime_host::lease::{ExpiryPolicy, Tenure};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
 

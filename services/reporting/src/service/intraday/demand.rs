@@ -17,10 +17,10 @@ use trunkline_proto::reporting::v1::{DemandDay, GetDemandRequest, GetDemandRespo
 use trunkline_proto::workforce::v1::ListAdjustmentsRequest;
 use trunkline_proto::workforce::v1::forecast_service_client::ForecastServiceClient;
 use trunkline_reporting_rules::{Scope, VisitExit};
-use trunkline_runtime::event_log::LogError;
+use trunkline_runtime_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::owners::Owners;
-use trunkline_runtime::platform::Platform;
+use trunkline_runtime_host::owners::Owners;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::tls::Identity;
 use trunkline_workforce_rules::forecast::{
     AdjustmentRecord, CompanyForecaster, DayDemand, QueueHistory, add_days, days_between, local_slot,

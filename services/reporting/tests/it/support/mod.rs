@@ -19,12 +19,12 @@ use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceCl
 use trunkline_proto::reporting::v1::{GetReportingStateRequest, GetReportingStateResponse};
 use trunkline_reporting::{ReportingConfig, ReportingError, run};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
-use trunkline_runtime::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::platform::{Endpoints, Platform};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
 

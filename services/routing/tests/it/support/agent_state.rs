@@ -14,7 +14,7 @@ use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServ
 use trunkline_proto::media::v1 as media;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::{self, RejectionKind};
-use trunkline_runtime::lease::{LEASE_HELD, tell_holder};
+use trunkline_runtime_host::lease::{LEASE_HELD, tell_holder};
 
 use super::{ForeignLog, agent, call, node};
 

@@ -24,13 +24,13 @@ use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
 use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
 use trunkline_routing::RoutingConfig;
 use trunkline_runtime::clock::{Clock, ManualClock};
-use trunkline_runtime::event_log::ReadFrom;
-use trunkline_runtime::event_log::embedded::{EmbeddedLog, EmbeddedOptions};
-use trunkline_runtime::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::platform::{Endpoints, Platform};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, TelemetryConfig};
 
@@ -75,12 +75,12 @@ pub struct ForeignLog<F> {
 
 impl<F: WireFact> ForeignLog<F> {
     async fn open(log: &Arc<EmbeddedLog>, lane: &str, at: &Clock) -> Self {
-        let shared: trunkline_runtime::event_log::SharedLog = log.clone();
+        let shared: trunkline_runtime_log::SharedLog = log.clone();
         let (writer, _) = FactWriter::open(&shared, Cell(0), lane, Epoch(1)).await.unwrap();
         Self { writer, pen: FactRecorder::default(), at: at.clone() }
     }
 
-    fn tell(&mut self, facts: Vec<F>) -> trunkline_runtime::event_log::AppendTicket {
+    fn tell(&mut self, facts: Vec<F>) -> trunkline_runtime_log::AppendTicket {
         let mut outcome = self.pen.outcome(self.at.now().0, facts);
         outcome.facts.iter_mut().for_each(|it| TRACE.clone_into(&mut it.meta.traceparent));
         self.writer.append(&outcome).unwrap()
@@ -197,7 +197,7 @@ impl Floor {
         &self,
         last: impl Fn(&RoutingFact) -> bool,
     ) -> Vec<(Epoch, Recorded<RoutingFact>)> {
-        let shared: trunkline_runtime::event_log::SharedLog = self.log.clone();
+        let shared: trunkline_runtime_log::SharedLog = self.log.clone();
         let mut reader = FactReader::<RoutingFact>::open(&shared, Cell(0), ReadFrom::Start).await.unwrap();
         let mut facts = Vec::new();
         timely(async {

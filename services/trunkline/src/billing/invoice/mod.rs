@@ -15,9 +15,9 @@ use trunkline_proto::billing::v1::{
     GetInvoiceRequest, GetRunningInvoiceRequest, Invoice, InvoiceFormat, InvoiceKind, InvoiceState,
     ListInvoicesRequest,
 };
-use trunkline_runtime::audit::AUTHOR;
+use trunkline_runtime_host::audit::AUTHOR;
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
-use trunkline_runtime::owners::OwnerChannel;
+use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
 
 use crate::Failure;

@@ -12,7 +12,7 @@ use trunkline_proto::common::v1::Channel as Medium;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::routing::v1 as routing;
 use trunkline_runtime::grpc::{channel_to, channel_with_deadline};
-use trunkline_runtime::owners::queues::QueueClient;
+use trunkline_runtime_host::owners::queues::QueueClient;
 use trunkline_runtime::tls::Identity;
 
 use crate::Failure;

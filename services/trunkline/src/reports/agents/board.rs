@@ -8,7 +8,7 @@ use tokio::sync::watch;
 use tonic::{Request, Status, Streaming};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
-use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 /// The delay before a broken stream is reopened.
 const PAUSE: Duration = Duration::from_millis(500);

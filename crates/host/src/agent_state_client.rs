@@ -1,0 +1,338 @@
+//! A client of agent-state that follows the leader and retries with the same command id.
+
+use std::collections::BTreeMap;
+use std::error::Error;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::{Mutex, MutexGuard};
+use tokio::time::Instant;
+use tonic::transport::Channel;
+use tonic::{Code, Request, Response, Status};
+use trunkline_proto::agent_state::v1 as api;
+use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_runtime::grpc;
+use trunkline_runtime::grpc::in_process::UnaryChannel;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::retry::Backoff;
+use trunkline_runtime::telemetry;
+use trunkline_runtime::tls::Identity;
+
+/// The metadata key under which a follower names the leader's address; empty while there is none.
+pub const LEADER_KEY: &str = "trunkline-leader";
+/// The error reason of a leader with too many pending commands.
+pub const OVERLOADED: &str = "OVERLOADED";
+/// The metadata key of an overloaded leader's retry delay, in milliseconds.
+pub const AGAIN_AFTER_KEY: &str = "trunkline-again-after-ms";
+/// The default timeout of a call, across all attempts.
+pub const CALL_TIME_MAX: Duration = Duration::from_secs(5);
+/// How long one attempt of it may take.
+const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);
+const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(25), Duration::from_millis(400));
+
+/// Sends requests to the current leader. Cheap to clone; clones share connections.
+///
+/// Every call carries a command id, generated here when the request has none; all attempts of a call carry the same one, so that
+/// a command whose answer was lost takes effect once.
+#[derive(Clone)]
+pub struct AgentStateClient {
+    shared: Arc<Shared>,
+    time_max: Duration,
+    traceparent: String,
+}
+
+struct Shared {
+    voters: Vec<String>,
+    mint: IdGenerator,
+    known: Mutex<LeaderCache>,
+}
+
+#[derive(Default)]
+struct LeaderCache {
+    /// The presumed leader: the last replica to answer, or the one named in a redirect.
+    leader: Option<String>,
+    /// The voter tried next when no leader is known.
+    next: usize,
+    channels: BTreeMap<String, UnaryChannel>,
+}
+
+/// Requests that carry a command id.
+trait Command {
+    fn command_id(&mut self) -> Option<&mut String>;
+}
+
+macro_rules! commands {
+    ($($request:ident),*) => {$(
+        impl Command for api::$request {
+            fn command_id(&mut self) -> Option<&mut String> {
+                Some(&mut self.command_id)
+            }
+        }
+    )*};
+}
+commands!(
+    SignInRequest,
+    KeepSessionRequest,
+    SignOutRequest,
+    GoReadyRequest,
+    GoNotReadyRequest,
+    ForcePresenceRequest,
+    RequestWrapUpRequest,
+    FinishWrapUpRequest,
+    ExtendWrapUpRequest,
+    SaveWrapUpDraftRequest,
+    RecordScriptAnswersRequest,
+    RegisterDeviceRequest,
+    UnregisterDeviceRequest,
+    DefineRosterRequest,
+    ReserveAgentsRequest,
+    AcceptReservationRequest,
+    HoldReservationRequest,
+    ReportInternalCallRequest,
+    TakeOverReservationRequest,
+    ReleaseReservationRequest,
+    AcquireLeaseRequest,
+    RenewLeaseRequest,
+    ReleaseLeaseRequest
+);
+
+/// Requests that change nothing.
+macro_rules! questions {
+    ($($request:ident),*) => {$(
+        impl Command for api::$request {
+            fn command_id(&mut self) -> Option<&mut String> {
+                None
+            }
+        }
+    )*};
+}
+questions!(GetWrapUpDraftRequest, ListAgentsRequest, ListLeasesRequest);
+
+macro_rules! calls {
+    ($($(#[$doc:meta])* $method:ident($request:ident) -> $response:ident;)*) => {
+        impl AgentStateClient {$(
+            $(#[$doc])*
+            ///
+            /// # Errors
+            /// The leader's refusal; UNAVAILABLE or DEADLINE_EXCEEDED when no leader answered in time. The command may then have
+            /// taken effect; retry with the same command id to find out.
+            pub async fn $method(&self, request: api::$request) -> Result<api::$response, Status> {
+                self.call(request, |mut voter, request| async move { voter.$method(request).await }).await
+            }
+        )*}
+    };
+}
+calls! {
+    sign_in(SignInRequest) -> SignInResponse;
+    /// The heartbeat of the session's desktop.
+    keep_session(KeepSessionRequest) -> KeepSessionResponse;
+    sign_out(SignOutRequest) -> SignOutResponse;
+    go_ready(GoReadyRequest) -> GoReadyResponse;
+    go_not_ready(GoNotReadyRequest) -> GoNotReadyResponse;
+    force_presence(ForcePresenceRequest) -> ForcePresenceResponse;
+    request_wrap_up(RequestWrapUpRequest) -> RequestWrapUpResponse;
+    extend_wrap_up(ExtendWrapUpRequest) -> ExtendWrapUpResponse;
+    /// Saves the wrap-up code and the note entered so far.
+    save_wrap_up_draft(SaveWrapUpDraftRequest) -> SaveWrapUpDraftResponse;
+    record_script_answers(RecordScriptAnswersRequest) -> RecordScriptAnswersResponse;
+    /// The saved wrap-up code and note.
+    get_wrap_up_draft(GetWrapUpDraftRequest) -> GetWrapUpDraftResponse;
+    finish_wrap_up(FinishWrapUpRequest) -> FinishWrapUpResponse;
+    /// The agents as the leader sees them.
+    list_agents(ListAgentsRequest) -> ListAgentsResponse;
+    /// Lists the leases and their holders, as the leader sees them.
+    list_leases(ListLeasesRequest) -> ListLeasesResponse;
+    register_device(RegisterDeviceRequest) -> RegisterDeviceResponse;
+    unregister_device(UnregisterDeviceRequest) -> UnregisterDeviceResponse;
+    /// The part of the directory that the state machine needs.
+    define_roster(DefineRosterRequest) -> DefineRosterResponse;
+    reserve_agents(ReserveAgentsRequest) -> ReserveAgentsResponse;
+    accept_reservation(AcceptReservationRequest) -> AcceptReservationResponse;
+    /// The contact went on hold, or was retrieved.
+    hold_reservation(HoldReservationRequest) -> HoldReservationResponse;
+    /// A call between colleagues goes on, or has ended.
+    report_internal_call(ReportInternalCallRequest) -> ReportInternalCallResponse;
+    /// A media node carries the contact from now on.
+    take_over_reservation(TakeOverReservationRequest) -> TakeOverReservationResponse;
+    release_reservation(ReleaseReservationRequest) -> ReleaseReservationResponse;
+    acquire_lease(AcquireLeaseRequest) -> AcquireLeaseResponse;
+    renew_lease(RenewLeaseRequest) -> RenewLeaseResponse;
+    release_lease(ReleaseLeaseRequest) -> ReleaseLeaseResponse;
+}
+
+impl AgentStateClient {
+    /// A client of the voters at these addresses (`host:port`). Connections are made when needed.
+    pub fn new(endpoints: &[String], mint: IdGenerator) -> Self {
+        let shared = Shared { voters: endpoints.to_vec(), mint, known: Mutex::default() };
+        Self { shared: Arc::new(shared), time_max: CALL_TIME_MAX, traceparent: String::new() }
+    }
+
+    /// The same client, whose calls are tried for `time_max` altogether.
+    #[must_use]
+    pub fn with_time_max(&self, time_max: Duration) -> Self {
+        Self { time_max, ..self.clone() }
+    }
+
+    /// The same client, whose calls are part of this trace.
+    #[must_use]
+    pub fn with_traceparent(&self, traceparent: &str) -> Self {
+        Self { traceparent: traceparent.to_owned(), ..self.clone() }
+    }
+
+    async fn call<Q, A, F>(
+        &self,
+        mut command: Q,
+        attempt: impl Fn(AgentStateServiceClient<UnaryChannel>, Request<Q>) -> F,
+    ) -> Result<A, Status>
+    where
+        Q: Command + Clone,
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        if let Some(command_id) = command.command_id().filter(|id| id.is_empty()) {
+            *command_id = self.shared.mint.command().to_string();
+        }
+        self.ask_leader(|channel, time_max| {
+            let mut request = Request::new(command.clone());
+            request.set_timeout(time_max);
+            telemetry::inject(&mut request, &self.traceparent);
+            attempt(AgentStateServiceClient::new(channel), request)
+        })
+        .await
+    }
+
+    /// Sends one RPC to the current leader, in as many attempts as it takes: `attempt` is given a connection and how long it may
+    /// take, and must send the same command each time.
+    ///
+    /// # Errors
+    /// The same as for the other calls.
+    pub async fn follow<A, F>(&self, attempt: impl Fn(Channel, Duration) -> F) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        self.ask_leader(|channel, time_max| attempt(channel.into_remote(), time_max)).await
+    }
+
+    async fn ask_leader<A, F>(&self, attempt: impl Fn(UnaryChannel, Duration) -> F) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let until = Instant::now() + self.time_max;
+        let mut backoff = BACKOFF;
+        loop {
+            let Some((address, voter)) = self.voter() else {
+                return Err(Status::unavailable("no address of agent-state is known"));
+            };
+            let left = until.saturating_duration_since(Instant::now()).min(ATTEMPT_TIME_MAX);
+            let answer = match tokio::time::timeout(left, attempt(voter, left)).await {
+                Ok(answer) => answer,
+                Err(_) => Err(Status::deadline_exceeded("agent-state did not answer in time")),
+            };
+            let status = match answer {
+                Ok(response) => {
+                    // A follower that answers a stale read names the leader.
+                    let named = response.metadata().get(LEADER_KEY).and_then(|it| it.to_str().ok());
+                    let named = named.filter(|leader| grpc::address_error(leader).is_none());
+                    self.known().leader = Some(named.map_or(address, str::to_owned));
+                    return Ok(response.into_inner());
+                }
+                Err(status) => status,
+            };
+            let mut busy = None;
+            let followed = match next_step(&status) {
+                RetryAction::GiveUp => return Err(status),
+                RetryAction::Follow(leader) => {
+                    let changed = leader != address;
+                    self.known().leader = Some(leader);
+                    changed
+                }
+                RetryAction::TryAnother => {
+                    self.forget_leader(&address);
+                    false
+                }
+                RetryAction::Wait(span) => {
+                    busy = Some(span);
+                    false
+                }
+            };
+            // A leader that was just named is asked after the shortest pause, other voters with a growing backoff. An overloaded
+            // leader is asked when it says, but no sooner than the others.
+            let pause = backoff.next_pause();
+            let wait = if followed { BACKOFF.pause(0) } else { pause.max(busy.unwrap_or_default()) };
+            if Instant::now() + wait >= until {
+                return Err(status);
+            }
+            tokio::time::sleep(wait).await;
+        }
+    }
+
+    fn voter(&self) -> Option<(String, UnaryChannel)> {
+        let mut known = self.known();
+        let address = match &known.leader {
+            Some(leader) => leader.clone(),
+            None => self.shared.voters.get(known.next % self.shared.voters.len().max(1))?.clone(),
+        };
+        let connect = || {
+            let remote = grpc::channel_to(Identity::AgentState, &address, grpc::DEADLINE_DEFAULT);
+            UnaryChannel::new(&address, remote, grpc::DEADLINE_DEFAULT)
+        };
+        let channel = known.channels.entry(address.clone()).or_insert_with(connect).clone();
+        Some((address, channel))
+    }
+
+    fn forget_leader(&self, address: &str) {
+        let mut known = self.known();
+        known.leader = None;
+        // Continues with the voter after the failed one; a leader outside the list leaves the order unchanged.
+        if let Some(place) = self.shared.voters.iter().position(|voter| voter == address) {
+            known.next = (place + 1) % self.shared.voters.len();
+        }
+    }
+
+    fn known(&self) -> MutexGuard<'_, LeaderCache> {
+        self.shared.known.lock()
+    }
+}
+
+/// Whether the command is still undecided: it may be resent under the same command id, and must be if its effect is needed. Also
+/// true when an overloaded leader refused it without accepting anything, and for resource exhaustion without one of our reasons,
+/// which comes from the connection.
+pub fn undecided(status: &Status) -> bool {
+    let exhausted = status.code() == Code::ResourceExhausted;
+    status.metadata().contains_key(LEADER_KEY)
+        || grpc::reason_of(status) == Some(OVERLOADED)
+        || (exhausted && grpc::reason_of(status).is_none())
+        || matches!(
+            status.code(),
+            Code::Unavailable | Code::DeadlineExceeded | Code::Unknown | Code::Internal | Code::Cancelled
+        )
+}
+
+enum RetryAction {
+    /// The leader is overloaded, and asks for this pause.
+    Wait(Duration),
+    /// The leader's final answer.
+    GiveUp,
+    Follow(String),
+    /// The leader is unknown, or this replica is unreachable.
+    TryAnother,
+}
+
+fn next_step(status: &Status) -> RetryAction {
+    if let Some(leader) = status.metadata().get(LEADER_KEY) {
+        return match leader.to_str() {
+            Ok(leader) if grpc::address_error(leader).is_none() => RetryAction::Follow(leader.to_owned()),
+            _ => RetryAction::TryAnother,
+        };
+    }
+    if let Some(span) = status.metadata().get(AGAIN_AFTER_KEY).and_then(|it| it.to_str().ok()?.parse().ok()) {
+        return RetryAction::Wait(Duration::from_millis(span));
+    }
+    // A status with a source was created locally: the connection broke, and the command may have been accepted.
+    let broken = status.source().is_some();
+    match status.code() {
+        Code::Unavailable | Code::DeadlineExceeded => RetryAction::TryAnother,
+        Code::Unknown | Code::Internal | Code::Cancelled if broken => RetryAction::TryAnother,
+        Code::Cancelled => RetryAction::TryAnother,
+        _ => RetryAction::GiveUp,
+    }
+}

@@ -1,0 +1,163 @@
+//! Folds a cell's logs into its rows. A standby does nothing else, and an owner goes on with it.
+//!
+//! Every transaction stores the positions of its records with their rows, so no restart, copy or hand-over folds a record twice.
+
+use std::collections::BTreeMap;
+
+use trunkline_model::kernel::rows::{RowsMut, read, write};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
+use trunkline_runtime_log::history::recoveries;
+use trunkline_runtime_log::{LogError, Pace, SharedLog};
+
+use super::rows::{MARKS, RowStore, RowWrite};
+use super::{CellError, ServiceSpec};
+use crate::owner::Standby;
+use crate::sources::{Input, Sources};
+
+/// The most records that are folded in one transaction.
+const RECORD_COUNT_MAX: usize = 512;
+/// The row of [`Follower::decided`].
+const DECIDED: &str = "decided";
+
+/// A cell's rows, and the readers that feed them.
+pub(super) struct Follower {
+    pub store: RowStore,
+    /// The lane of the cell's owners.
+    pub lane: String,
+    log: SharedLog,
+    partitions: Vec<(LogName, Cell)>,
+    sources: Sources,
+    fold: fn(&mut dyn RowsMut, &Input),
+    /// Records that were read and are not folded yet.
+    pending: Vec<Input>,
+    /// The lane's last record in each log that an owner folded when it decided it, ahead of the readers.
+    decided: BTreeMap<LogName, Position>,
+    /// A file from before this host may be ahead of its marks. Quality's says how far; the other folds know their sequences.
+    folded_before: BTreeMap<LogName, Position>,
+}
+
+impl Follower {
+    /// Folds the logs to their ends.
+    pub async fn begin(
+        log: &SharedLog,
+        spec: &ServiceSpec,
+        cell: Cell,
+        store: RowStore,
+        fold: fn(&mut dyn RowsMut, &Input),
+    ) -> Result<Self, CellError> {
+        let partitions: Vec<_> = spec.writes.iter().chain(spec.reads).map(|name| (*name, cell)).collect();
+        let marks = store.marks()?;
+        let (decided, folded_before) = store.read(|rows| {
+            let before =
+                |(name, _): &(LogName, Cell)| Some((*name, read(rows, &format!("position/{name}"))?));
+            let decided: BTreeMap<LogName, Position> = read(rows, DECIDED).unwrap_or_default();
+            (decided, partitions.iter().filter_map(before).collect())
+        })?;
+        let mut lost = recoveries(log).await?.iter().any(|recovery| {
+            marks.0.iter().any(|((name, cell), mark)| {
+                let reached = decided.get(name).map_or(mark.position, |it| mark.position.max(*it));
+                recovery.outdates(*name, *cell, reached, &mark.fence)
+            })
+        });
+        for (name, position) in &decided {
+            lost |= log.end(*name, cell).await? < Some(*position);
+        }
+        let mut sources = match Sources::open(log, &partitions, &marks).await {
+            Ok(sources) if !lost => sources,
+            Ok(_) | Err(LogError::NoSuchPosition { .. }) => {
+                store.reset().await?;
+                return Err(CellError::Outdated);
+            }
+            Err(error) => return Err(error.into()),
+        };
+        sources.pace(Pace::Background);
+        let (lane, log, pending) = (format!("{}/{cell}", spec.name), log.clone(), Vec::new());
+        let mut follower =
+            Self { store, lane, log, partitions, sources, fold, pending, decided, folded_before };
+        follower.catch_up(&mut |_| {}).await?;
+        Ok(follower)
+    }
+
+    /// Folds the logs to their present ends. `folded` gets each record.
+    pub async fn catch_up(&mut self, folded: &mut (dyn FnMut(&Input) + Send)) -> Result<(), CellError> {
+        for (name, cell) in self.partitions.clone() {
+            let Some(end) = self.log.end(name, cell).await? else { continue };
+            while let Some(input) = self.sources.next_to((name, cell), end).await? {
+                self.pending.push(input);
+                if self.pending.len() >= RECORD_COUNT_MAX {
+                    self.commit(folded).await?;
+                }
+            }
+        }
+        self.commit(folded).await
+    }
+
+    /// Waits until there is a record to fold. Cancel-safe.
+    pub async fn arrived(&mut self) -> Result<(), CellError> {
+        if self.pending.is_empty() {
+            tokio::select! {
+                biased;
+                input = self.sources.next() => self.pending.push(input?),
+                error = self.store.replaced() => return Err(error.into()),
+            }
+        }
+        Ok(())
+    }
+
+    /// Folds the records that have arrived, without waiting for more. Cancel-safe.
+    pub async fn fold_arrived(&mut self, folded: &mut (dyn FnMut(&Input) + Send)) -> Result<(), CellError> {
+        self.sources.take_ready(&mut self.pending, RECORD_COUNT_MAX)?;
+        if self.pending.is_empty() { Ok(()) } else { self.commit(folded).await }
+    }
+
+    async fn commit(&mut self, folded: &mut (dyn FnMut(&Input) + Send)) -> Result<(), CellError> {
+        let mut write = self.store.write().await?;
+        let mut inputs = std::mem::take(&mut self.pending);
+        inputs.retain(|input| !self.has(input));
+        write.change(|rows| {
+            inputs.iter().for_each(|input| (self.fold)(rows, input));
+            rows.put(MARKS, self.sources.marks().to_bytes());
+        })?;
+        write.commit()?;
+        inputs.iter().for_each(folded);
+        Ok(())
+    }
+
+    /// Whether the rows have a record that lies beyond their marks.
+    fn has(&self, input: &Input) -> bool {
+        let (name, lane, position) = input.origin();
+        let within = |ends: &BTreeMap<LogName, Position>| ends.get(&name).is_some_and(|end| position <= *end);
+        (lane == self.lane && within(&self.decided)) || within(&self.folded_before)
+    }
+
+    /// Commits the rows of a batch of commands, whose records end at these positions.
+    pub fn commit_decided(
+        &mut self,
+        mut batch: RowWrite,
+        ends: Vec<(LogName, Position)>,
+    ) -> Result<(), CellError> {
+        if !ends.is_empty() {
+            self.decided.extend(ends);
+            batch.change(|rows| write(rows, DECIDED, &self.decided))?;
+        }
+        Ok(batch.commit()?)
+    }
+
+    /// The newest epoch of the lane in a partition, as far as that is read.
+    pub fn epoch(&self, partition: (LogName, Cell)) -> Option<Epoch> {
+        Some(self.sources.marks().0.get(&partition)?.fence.lane(&self.lane)?.epoch)
+    }
+
+    pub fn pace(&mut self, pace: Pace) {
+        self.sources.pace(pace);
+    }
+}
+
+impl Standby for Follower {
+    type Error = CellError;
+
+    async fn step(&mut self) -> Result<(), CellError> {
+        self.arrived().await?;
+        self.fold_arrived(&mut |_| {}).await
+    }
+}

@@ -1,0 +1,510 @@
+//! A client's way to the process that owns a cell.
+//!
+//! The leases in agent-state name the owners and their addresses. The configured addresses are tried too, so that a request
+//! needs no voter while the processes stay where they are.
+//!
+//! A service without a configured address is unreachable until it has a lease, and a cluster need not run it at all. Requests wait
+//! for it only while an owner is likely to come: just after the client's start, and at the beginning of an outage.
+
+mod channel;
+pub mod queues;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::error::Error;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::StreamExt;
+use futures::future::join_all;
+use futures::stream::FuturesUnordered;
+use parking_lot::Mutex;
+use tokio::time::Instant;
+use tonic::metadata::{MetadataMap, MetadataValue};
+use tonic::transport::Channel;
+use tonic::{Code, Request, Response, Status};
+use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_proto::agent_state::v1::ListLeasesRequest;
+use trunkline_runtime_log::{LogError, SharedLog};
+use trunkline_runtime::grpc::{self, RejectionKind, reason_of, status_of};
+use trunkline_runtime::tls::Identity;
+
+pub use self::channel::OwnerChannel;
+use crate::agent_state_client::AgentStateClient;
+use crate::placement::MEMBERS;
+use crate::platform::Platform;
+
+/// The metadata key with which a request names the one cell that is to answer it.
+const CELL_KEY: &str = "trunkline-cell";
+/// The metadata key with which a service tells how many cells it has.
+const CELL_COUNT_KEY: &str = "trunkline-cell-count";
+/// The reason of a process that does not own the cell.
+pub const NOT_OWNED: &str = "NOT_OWNED";
+/// The reason of an owner when the request concerns another cell.
+pub const OTHER_CELL: &str = "OTHER_CELL";
+/// The reasons of a process that lacks the lease that a request needs, or has only just got it. A hand-over may be under way.
+const NOT_HERE: [&str; 6] =
+    [NOT_OWNED, "NOT_CAUGHT_UP", "NOT_OWNER", "NOT_ISSUING", "NOT_RELEASING", "AUDIT_AWAY"];
+/// How long a request waits for a new owner. A standby takes over within 3 s, or 4 s with the default lease.
+const HAND_OVER_TIME_MAX: Duration = Duration::from_millis(4_500);
+/// The pause between two rounds over all processes, and the least time between two readings of the leases.
+const PAUSE: Duration = Duration::from_millis(100);
+/// How long the leases are cached in a cluster of several cells.
+const CACHED_FOR: Duration = Duration::from_secs(2);
+/// The timeout of reading the leases.
+const READ_TIME_MAX: Duration = Duration::from_millis(500);
+
+/// The refusal of a process that does not own the cell. [`Owners`] then asks another one.
+pub fn not_owned() -> Status {
+    status_of(RejectionKind::Unavailable, NOT_OWNED, "this process does not own the cell now")
+}
+
+pub fn select_cell<T>(request: &mut Request<T>, cell: Cell) {
+    request.metadata_mut().insert(CELL_KEY, MetadataValue::from(cell.0));
+}
+
+/// Whether the service that writes a log has ever owned the cell. A cluster need not run every service.
+///
+/// # Errors
+/// When the log cannot be read.
+pub async fn ever_owned(log: &SharedLog, name: LogName, cell: Cell) -> Result<bool, Status> {
+    match log.end(name, cell).await {
+        Ok(end) => Ok(end.is_some()),
+        Err(LogError::UnknownPartition { .. }) => Ok(false),
+        Err(error) => Err(status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string())),
+    }
+}
+
+pub fn selected_cell<T>(request: &Request<T>) -> Option<Cell> {
+    number(request.metadata(), CELL_KEY).map(Cell)
+}
+
+/// Adds the number of cells to an answer, so that a client can ask each of them.
+///
+/// # Errors
+/// The answer's own.
+pub fn with_cell_count<T>(answer: Result<T, Status>, cell_count: u32) -> Result<Response<T>, Status> {
+    let mut answer = answer.map(Response::new);
+    let metadata = match &mut answer {
+        Ok(response) => response.metadata_mut(),
+        Err(status) => status.metadata_mut(),
+    };
+    metadata.insert(CELL_COUNT_KEY, MetadataValue::from(cell_count));
+    answer
+}
+
+fn number(metadata: &MetadataMap, key: &str) -> Option<u32> {
+    metadata.get(key)?.to_str().ok()?.parse().ok()
+}
+
+/// The addresses in a setting that separates them with commas.
+pub fn addresses(setting: &str) -> Vec<String> {
+    setting.split(',').map(str::trim).filter(|it| !it.is_empty()).map(str::to_owned).collect()
+}
+
+/// The processes of one service. Cheap to clone; clones share connections.
+#[derive(Clone)]
+pub struct Owners(Arc<Shared>);
+
+struct Shared {
+    service: Identity,
+    kind: &'static str,
+    configured: Vec<String>,
+    agent_state: Option<AgentStateClient>,
+    connect: Box<dyn Fn(&str) -> Channel + Send + Sync>,
+    known: Mutex<AddressCache>,
+    /// Held while the leases are read, so that concurrent requests share one reading.
+    reading: tokio::sync::Mutex<()>,
+    presence: Mutex<Presence>,
+}
+
+/// What tells a service that has no owner yet from one that does not run.
+#[derive(Default)]
+struct Presence {
+    /// Until then the service may be starting together with this process.
+    starting_until: Option<Instant>,
+    /// Whether a process of the service has ever answered this client.
+    answered: bool,
+    /// Shows whether the service has ever run.
+    log: Option<SharedLog>,
+    /// When a request first found no process, since the last answer.
+    absent_since: Option<Instant>,
+}
+
+#[derive(Default)]
+struct AddressCache {
+    /// The address of each of the service's leases, by resource.
+    leases: BTreeMap<String, String>,
+    /// When the last reading ended, with or without an answer.
+    read_at: Option<Instant>,
+    /// Set when a process did not answer in time: it may have lost its leases.
+    doubted: bool,
+    /// The address that answered last.
+    last: Option<String>,
+    /// The highest number of cells that the service or the caller has told; zero before.
+    cell_count: u32,
+    channels: BTreeMap<String, Channel>,
+}
+
+impl Owners {
+    /// The processes of `service`, whose leases are `<kind>/<cell>`. Without `agent_state`, only the `configured` addresses are
+    /// asked. Requests time out after `deadline` at the latest.
+    pub fn new(
+        service: Identity,
+        kind: &'static str,
+        configured: Vec<String>,
+        agent_state: Option<AgentStateClient>,
+        deadline: Duration,
+    ) -> Self {
+        let connect = move |address: &str| grpc::channel_to(service, address, deadline);
+        let owners = Self::connecting(service, kind, configured, agent_state, connect);
+        owners.0.presence.lock().starting_until = Some(Instant::now() + HAND_OVER_TIME_MAX);
+        owners
+    }
+
+    /// The processes of a service that has no configured address, so that only its leases lead to it.
+    pub fn by_lease(platform: &Platform, service: Identity, kind: &'static str, deadline: Duration) -> Self {
+        let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
+        Self::new(service, kind, Vec::new(), Some(agent_state), deadline).with_log(&platform.log)
+    }
+
+    /// As [`Owners::new`], with the caller's way to connect. It is for commands, which do not start together with the service.
+    pub fn connecting(
+        service: Identity,
+        kind: &'static str,
+        configured: Vec<String>,
+        agent_state: Option<AgentStateClient>,
+        connect: impl Fn(&str) -> Channel + Send + Sync + 'static,
+    ) -> Self {
+        let agent_state = agent_state.map(|it| it.with_time_max(READ_TIME_MAX));
+        let (connect, (known, reading, presence)) = (Box::new(connect), Default::default());
+        Self(Arc::new(Shared { service, kind, configured, agent_state, connect, known, reading, presence }))
+    }
+
+    /// Lets requests wait for a service that has written to `log`, even if it has never answered this client.
+    #[must_use]
+    pub fn with_log(self, log: &SharedLog) -> Self {
+        self.0.presence.lock().log = Some(log.clone());
+        self
+    }
+
+    /// Tells the number of cells. With several, the leases are read regularly, so that requests spread over the owners.
+    pub fn expect_cells(&self, cell_count: u32) {
+        let mut known = self.0.known.lock();
+        known.cell_count = known.cell_count.max(cell_count);
+    }
+
+    fn cell_count(&self) -> u32 {
+        self.0.known.lock().cell_count.max(1)
+    }
+
+    /// Asks the owner of `cell`, and the other processes while the answer is UNAVAILABLE. Waits through a start or a hand-over.
+    /// `attempt` gets a connection and the time that is left.
+    ///
+    /// # Errors
+    /// The service's refusal, UNAVAILABLE or DEADLINE_EXCEEDED; never with the reason `NOT_OWNED`.
+    pub async fn ask<A, F>(
+        &self,
+        cell: Option<Cell>,
+        time_max: Duration,
+        attempt: impl Fn(Channel, Duration) -> F,
+    ) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let (until, wait_until) = (Instant::now() + time_max, wait_until(time_max));
+        self.keep_leases_fresh().await;
+        loop {
+            let (mut tried, mut reread) = (BTreeSet::new(), false);
+            let mut refused: Option<Status> = None;
+            loop {
+                let Some(address) = self.candidates(cell).into_iter().find(|it| !tried.contains(it)) else {
+                    if std::mem::replace(&mut reread, true) {
+                        break;
+                    }
+                    self.read_leases(PAUSE).await;
+                    continue;
+                };
+                match self.ask_at(&address, until, &attempt).await {
+                    Err(status) if status.code() == Code::Unavailable => {
+                        refused = refused.filter(|it| weight(it) > weight(&status)).or(Some(status));
+                    }
+                    answer => return answer,
+                }
+                tried.insert(address);
+            }
+            let coming = match &refused {
+                Some(status) if !disconnected(status) => not_here(status),
+                _ => self.expects_owner().await,
+            };
+            if !coming || Instant::now() >= wait_until {
+                return Err(self.unavailable(cell, refused));
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+
+    /// Asks the owner of every cell at once, for a subject that one cell has. `attempt` must [select](select_cell) the cell.
+    ///
+    /// # Errors
+    /// The refusal of the cell that has the subject. NOT_FOUND only when every cell said so.
+    pub async fn ask_any_cell<A, F>(
+        &self,
+        time_max: Duration,
+        attempt: impl Fn(Cell, Channel, Duration) -> F,
+    ) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let (mut asked_count, attempt) = (0, &attempt);
+        let (mut missing, mut away) = (None, None);
+        let mut asking = FuturesUnordered::new();
+        loop {
+            // The first answer may tell of further cells.
+            let cell_count = self.cell_count();
+            for cell in (asked_count..cell_count).map(Cell) {
+                asking
+                    .push(self.ask(Some(cell), time_max, move |channel, left| attempt(cell, channel, left)));
+            }
+            asked_count = cell_count;
+            match asking.next().await {
+                Some(Err(status)) if reason_of(&status) == Some(OTHER_CELL) => {
+                    missing = missing.or(Some(status))
+                }
+                Some(Err(status)) if status.code() == Code::NotFound => {
+                    // Every other cell says that the contact does not wait there.
+                    let general = |it: &Status| matches!(reason_of(it), Some(OTHER_CELL | "NOT_WAITING"));
+                    missing = missing.filter(|it| !general(it)).or(Some(status));
+                }
+                Some(Err(status)) if matches!(status.code(), Code::Unavailable | Code::DeadlineExceeded) => {
+                    away = Some(status);
+                }
+                Some(answer) => return answer,
+                None => return Err(away.or(missing).unwrap_or_else(|| self.unavailable(None, None))),
+            }
+        }
+    }
+
+    /// Asks one process after the other, for a subject that only one of them keeps.
+    ///
+    /// # Errors
+    /// The refusal of the process that has the subject. NOT_FOUND when every process that answered said so.
+    pub async fn ask_until_found<A, F>(
+        &self,
+        time_max: Duration,
+        attempt: impl Fn(Channel, Duration) -> F,
+    ) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let until = Instant::now() + time_max;
+        self.wait_for_address(time_max).await;
+        let (mut missing, mut away) = (None, None);
+        for address in self.candidates(None) {
+            match self.ask_at(&address, until, &attempt).await {
+                Err(status) if status.code() == Code::NotFound => missing = Some(status),
+                Err(status) if status.code() == Code::Unavailable => away = Some(status),
+                answer => return answer,
+            }
+        }
+        Err(missing.unwrap_or_else(|| self.unavailable(None, away)))
+    }
+
+    /// Asks every process at once, and returns the answers of those that are available. A process that has two addresses answers
+    /// twice.
+    ///
+    /// # Errors
+    /// When no process gave an answer: a refusal, or UNAVAILABLE.
+    pub async fn ask_all<A, F>(
+        &self,
+        time_max: Duration,
+        attempt: impl Fn(Channel, Duration) -> F,
+    ) -> Result<Vec<A>, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let until = Instant::now() + time_max;
+        self.wait_for_address(time_max).await;
+        let (addresses, mut asking) = (self.candidates(None), Vec::new());
+        for address in &addresses {
+            asking.push(self.ask_at(address, until, &attempt));
+        }
+        let (mut answers, mut refused) = (Vec::new(), None);
+        for answer in join_all(asking).await {
+            match answer {
+                Ok(answer) => answers.push(answer),
+                Err(status) => {
+                    refused = refused.filter(|it: &Status| it.code() != Code::Unavailable).or(Some(status))
+                }
+            }
+        }
+        if answers.is_empty() { Err(self.unavailable(None, refused)) } else { Ok(answers) }
+    }
+
+    /// A connection to every address that is configured or in a lease, for requests about one process.
+    pub async fn processes(&self) -> Vec<(String, Channel)> {
+        self.read_leases(PAUSE).await;
+        self.candidates(None)
+            .into_iter()
+            .map(|address| (address.clone(), (self.0.connect)(&address)))
+            .collect()
+    }
+
+    /// Returns when an address of the service is known, or none is to be expected within `time_max`.
+    pub async fn wait_for_address(&self, time_max: Duration) {
+        let wait_until = wait_until(time_max);
+        self.keep_leases_fresh().await;
+        while self.candidates(None).is_empty() && Instant::now() < wait_until && self.expects_owner().await {
+            tokio::time::sleep(PAUSE).await;
+            self.read_leases(PAUSE).await;
+        }
+    }
+
+    /// Whether an owner is likely to come, after no process could be reached. Later in an outage requests fail at once, so that
+    /// pages that can do without the service stay fast.
+    async fn expects_owner(&self) -> bool {
+        if self.0.agent_state.is_none() || !self.0.configured.is_empty() {
+            return false;
+        }
+        let log = {
+            let (mut presence, now) = (self.0.presence.lock(), Instant::now());
+            let recent = now < *presence.absent_since.get_or_insert(now) + HAND_OVER_TIME_MAX;
+            if presence.starting_until.is_some_and(|at| now < at) || (recent && presence.answered) {
+                return true;
+            }
+            presence.log.clone().filter(|_| recent)
+        };
+        let (Some(log), Some(name)) = (log, log_of(self.0.service)) else { return false };
+        matches!(tokio::time::timeout(READ_TIME_MAX, ever_owned(&log, name, Cell(0))).await, Ok(Ok(true)))
+    }
+
+    async fn ask_at<A, F>(
+        &self,
+        address: &str,
+        until: Instant,
+        attempt: &impl Fn(Channel, Duration) -> F,
+    ) -> Result<A, Status>
+    where
+        F: Future<Output = Result<Response<A>, Status>>,
+    {
+        let channel = {
+            let mut known = self.0.known.lock();
+            known.channels.entry(address.to_owned()).or_insert_with(|| (self.0.connect)(address)).clone()
+        };
+        let left = until.saturating_duration_since(Instant::now());
+        let answer = tokio::time::timeout(left, attempt(channel, left)).await;
+        let answer = answer.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")));
+        let metadata = answer.as_ref().map_or_else(Status::metadata, Response::metadata);
+        self.expect_cells(number(metadata, CELL_COUNT_KEY).unwrap_or(0));
+        if !answer.as_ref().is_err_and(disconnected) {
+            let mut presence = self.0.presence.lock();
+            (presence.answered, presence.absent_since) = (true, None);
+        }
+        let mut known = self.0.known.lock();
+        match answer.as_ref().map_err(Status::code) {
+            Ok(_) => known.last = Some(address.to_owned()),
+            Err(Code::DeadlineExceeded | Code::Cancelled) => (known.last, known.doubted) = (None, true),
+            Err(_) => {}
+        }
+        answer.map(Response::into_inner)
+    }
+
+    /// Every known address once, the most promising first.
+    fn candidates(&self, cell: Option<Cell>) -> Vec<String> {
+        let known = self.0.known.lock();
+        let holder = |cell: Cell| known.leases.get(&format!("{}/{cell}", self.0.kind));
+        let likely = [cell.and_then(holder), known.last.as_ref(), holder(Cell(0))].into_iter().flatten();
+        let mut seen = BTreeSet::new();
+        likely
+            .chain(&self.0.configured)
+            .chain(known.leases.values())
+            .filter(|it| seen.insert(*it))
+            .cloned()
+            .collect()
+    }
+
+    async fn keep_leases_fresh(&self) {
+        let doubted = std::mem::take(&mut self.0.known.lock().doubted);
+        // A request that has an address to try does not wait for another request's reading: the voters may be away.
+        let refreshing = || self.0.reading.try_lock().is_err() && !self.candidates(None).is_empty();
+        if doubted {
+            self.read_leases(PAUSE).await;
+        } else if (self.cell_count() > 1 || self.0.configured.is_empty()) && !refreshing() {
+            // An empty list is not kept, because the service may have started since.
+            self.read_leases(if self.candidates(None).is_empty() { PAUSE } else { CACHED_FOR }).await;
+        }
+    }
+
+    /// Reads the leases unless they are younger than `age_max`. While no voter answers, the known ones stay.
+    async fn read_leases(&self, age_max: Duration) {
+        let Some(agent_state) = &self.0.agent_state else { return };
+        let _reading = self.0.reading.lock().await;
+        if self.0.known.lock().read_at.is_some_and(|at| at.elapsed() < age_max) {
+            return;
+        }
+        let listed = agent_state.list_leases(ListLeasesRequest { stale_ok: true }).await;
+        let mut known = self.0.known.lock();
+        known.read_at = Some(Instant::now());
+        let Ok(listed) = listed else { return };
+        let (cells, members) = (format!("{}/", self.0.kind), format!("{MEMBERS}{}", self.0.kind));
+        let ours = listed.leases.into_iter().filter(|it| {
+            (it.resource.starts_with(&cells) || it.resource.starts_with(&members)) && reachable(&it.address)
+        });
+        let AddressCache { leases, channels, last, .. } = &mut *known;
+        *leases = ours.map(|it| (it.resource, it.address)).collect();
+        let current =
+            |address: &String| self.0.configured.contains(address) || leases.values().any(|it| it == address);
+        channels.retain(|address, _| current(address));
+        *last = last.take().filter(current);
+    }
+
+    /// What the client is told when no process could answer.
+    fn unavailable(&self, cell: Option<Cell>, refused: Option<Status>) -> Status {
+        let service = self.0.service.name();
+        match refused {
+            Some(status) if reason_of(&status) == Some(NOT_OWNED) => {
+                let what = cell.map_or_else(|| "the cell".to_owned(), |cell| format!("cell {cell}"));
+                let message = format!("no process of {service} serves {what} at the moment");
+                status_of(RejectionKind::Unavailable, "CELL_UNAVAILABLE", message)
+            }
+            Some(status) => status,
+            None => Status::unavailable(format!("no address of {service} is known; it may not be running")),
+        }
+    }
+}
+
+/// Until when a request waits for an owner. It gives up early enough that the client learns the cause, not only that time ran out.
+fn wait_until(time_max: Duration) -> Instant {
+    Instant::now() + HAND_OVER_TIME_MAX.min(time_max.saturating_sub(3 * PAUSE))
+}
+
+/// The log of a service that a cluster need not run.
+fn log_of(service: Identity) -> Option<LogName> {
+    match service {
+        Identity::Channels => Some(LogName::Threads),
+        Identity::Dialler => Some(LogName::Campaigns),
+        Identity::Quality => Some(LogName::Quality),
+        Identity::Workforce => Some(LogName::Workforce),
+        _ => None,
+    }
+}
+
+/// Whether the connection failed. Only a status that was made locally has a source.
+fn disconnected(status: &Status) -> bool {
+    status.source().is_some()
+}
+
+fn not_here(status: &Status) -> bool {
+    reason_of(status).is_some_and(|reason| NOT_HERE.contains(&reason))
+}
+
+/// How much a refusal tells: the owner's says more than a standby's, and that more than a failed connection.
+fn weight(status: &Status) -> u8 {
+    u8::from(reason_of(status).is_some()) * 2 - u8::from(not_here(status))
+}
+
+/// A process that listens on all interfaces names no address that another machine could use.
+fn reachable(address: &str) -> bool {
+    grpc::address_error(address).is_none()
+        && !address.parse::<SocketAddr>().is_ok_and(|it| it.ip().is_unspecified())
+}

@@ -1,0 +1,357 @@
+//! Reads several partitions as one stream, and remembers how far it has read each.
+//!
+//! The order between partitions is undefined, and nothing may depend on it: a state consists of independent folds.
+
+use std::collections::BTreeMap;
+
+use futures::future::{BoxFuture, FutureExt, select_all};
+use serde::{Deserialize, Serialize};
+use trunkline_model::facts::campaigns::CampaignFact;
+use trunkline_model::facts::quality::QualityFact;
+use trunkline_model::facts::workforce::WorkforceFact;
+use trunkline_model::facts::{
+    AgentFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, ReportFact, RoutingFact,
+    ThreadFact,
+};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
+use trunkline_proto::convert::WireFact;
+use trunkline_runtime_log::{FenceState, LaneState, LogError, Pace, ReadFrom, SharedLog};
+use trunkline_runtime_log::facts::FactReader;
+
+/// One record that counts, of any log.
+#[derive(Debug, Clone, PartialEq)]
+#[allow(clippy::large_enum_variant, reason = "passed on one at a time")]
+pub enum Input {
+    /// A record of the directory log.
+    Directory(Cell, Delivered<DirectoryFact>),
+    /// A record of the contacts log.
+    Contacts(Cell, Delivered<ContactFact>),
+    /// A record of the routing log.
+    Routing(Cell, Delivered<RoutingFact>),
+    /// A record of the agents log.
+    Agents(Cell, Delivered<AgentFact>),
+    /// A record of the billing log.
+    Billing(Cell, Delivered<BillingFact>),
+    /// A record of the reports log.
+    Reports(Cell, Delivered<ReportFact>),
+    /// A record of the audit log.
+    Audit(Cell, Delivered<AuditFact>),
+    /// A record of the threads log.
+    Threads(Cell, Delivered<ThreadFact>),
+    /// A record of the campaigns log.
+    Campaigns(Cell, Delivered<CampaignFact>),
+    /// A record of the quality log.
+    Quality(Cell, Delivered<QualityFact>),
+    /// A record of the workforce log.
+    Workforce(Cell, Delivered<WorkforceFact>),
+}
+
+impl Input {
+    /// The record's log, lane and position.
+    pub(crate) fn origin(&self) -> (LogName, &str, Position) {
+        macro_rules! origin {
+            ($($log:ident)*) => {
+                match self {
+                    $(Self::$log(_, record) => (LogName::$log, &record.lane, record.position),)*
+                }
+            };
+        }
+        origin!(Directory Contacts Routing Agents Billing Reports Audit Threads Campaigns Quality Workforce)
+    }
+}
+
+/// How far one partition was read, and the state of its lanes there: all that a reader needs to resume.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Mark {
+    /// The last record read.
+    pub position: Position,
+    /// The lanes at that record.
+    pub fence: FenceState,
+}
+
+/// How far every partition was read. Saved in one step with the state that was folded up to there.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Marks(pub BTreeMap<(LogName, Cell), Mark>);
+
+/// The saved form of one mark.
+#[derive(Serialize, Deserialize)]
+struct SavedMark {
+    log: String,
+    cell: u32,
+    position: u64,
+    /// Lane, epoch, sequence.
+    lanes: Vec<(String, u64, u64)>,
+}
+
+impl Marks {
+    /// The saved form, JSON.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        let saved: Vec<SavedMark> = self
+            .0
+            .iter()
+            .map(|((log, cell), mark)| SavedMark {
+                log: log.as_str().to_owned(),
+                cell: cell.0,
+                position: mark.position.0,
+                lanes: mark
+                    .fence
+                    .lanes()
+                    .map(|(l, state)| (l.to_owned(), state.epoch.0, state.sequence))
+                    .collect(),
+            })
+            .collect();
+        serde_json::to_vec(&saved).expect("texts and whole numbers are always JSON")
+    }
+
+    /// A reader of one partition that resumes after its mark, or starts at the beginning without one.
+    ///
+    /// # Errors
+    /// As of [`Sources::open`].
+    pub async fn reader<F: WireFact>(&self, log: &SharedLog, cell: Cell) -> Result<FactReader<F>, LogError> {
+        match self.0.get(&(F::LOG, cell)) {
+            Some(mark) => FactReader::open_at(log, cell, mark.position, mark.fence.clone()).await,
+            None => FactReader::open(log, cell, ReadFrom::Start).await,
+        }
+    }
+
+    /// Reads the saved form; `None` when it is not one.
+    pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        let saved: Vec<SavedMark> = serde_json::from_slice(bytes).ok()?;
+        let mut marks = BTreeMap::new();
+        for mark in saved {
+            let lanes = mark
+                .lanes
+                .into_iter()
+                .map(|(lane, epoch, sequence)| (lane, LaneState { epoch: Epoch(epoch), sequence }));
+            marks.insert(
+                (LogName::parse(&mark.log)?, Cell(mark.cell)),
+                Mark { position: Position(mark.position), fence: FenceState::from_lanes(lanes) },
+            );
+        }
+        Some(Self(marks))
+    }
+}
+
+/// Readers of several partitions, polled fairly: after a record of one, the others are polled first.
+pub struct Sources {
+    readers: Vec<Reader>,
+    log: SharedLog,
+}
+
+enum Reader {
+    Directory(Cell, FactReader<DirectoryFact>),
+    Contacts(Cell, FactReader<ContactFact>),
+    Routing(Cell, FactReader<RoutingFact>),
+    Agents(Cell, FactReader<AgentFact>),
+    Billing(Cell, FactReader<BillingFact>),
+    Reports(Cell, FactReader<ReportFact>),
+    Audit(Cell, FactReader<AuditFact>),
+    Threads(Cell, FactReader<ThreadFact>),
+    Campaigns(Cell, FactReader<CampaignFact>),
+    Quality(Cell, FactReader<QualityFact>),
+    Workforce(Cell, FactReader<WorkforceFact>),
+}
+
+impl Sources {
+    /// Opens a reader for every partition in `of`, after its mark in `from`, or at the start where it has none.
+    ///
+    /// # Errors
+    /// When a partition does not exist, is damaged, or no longer has what follows its mark.
+    pub async fn open(log: &SharedLog, of: &[(LogName, Cell)], from: &Marks) -> Result<Self, LogError> {
+        let mut readers = Vec::with_capacity(of.len());
+        for (name, cell) in of {
+            readers.push(match name {
+                LogName::Directory => Reader::Directory(*cell, from.reader(log, *cell).await?),
+                LogName::Contacts => Reader::Contacts(*cell, from.reader(log, *cell).await?),
+                LogName::Routing => Reader::Routing(*cell, from.reader(log, *cell).await?),
+                LogName::Agents => Reader::Agents(*cell, from.reader(log, *cell).await?),
+                LogName::Billing => Reader::Billing(*cell, from.reader(log, *cell).await?),
+                LogName::Reports => Reader::Reports(*cell, from.reader(log, *cell).await?),
+                LogName::Audit => Reader::Audit(*cell, from.reader(log, *cell).await?),
+                LogName::Threads => Reader::Threads(*cell, from.reader(log, *cell).await?),
+                LogName::Campaigns => Reader::Campaigns(*cell, from.reader(log, *cell).await?),
+                LogName::Quality => Reader::Quality(*cell, from.reader(log, *cell).await?),
+                LogName::Workforce => Reader::Workforce(*cell, from.reader(log, *cell).await?),
+            });
+        }
+        Ok(Self { readers, log: log.clone() })
+    }
+
+    /// Every partition of `logs`: of the directory log the one it has, of the others every cell.
+    pub fn all_cells(log: &SharedLog, logs: &[LogName]) -> Vec<(LogName, Cell)> {
+        let cells = |name: &LogName| if *name == LogName::Directory { 1 } else { log.cell_count() };
+        logs.iter().flat_map(|name| (0..cells(name)).map(|cell| (*name, Cell(cell)))).collect()
+    }
+
+    /// The next record of any of them; waits while all are at their ends. Cancel-safe.
+    ///
+    /// # Errors
+    /// The error of the partition that failed; later calls return it again.
+    pub async fn next(&mut self) -> Result<Input, LogError> {
+        let waiting: Vec<_> = self.readers.iter_mut().map(Reader::next).collect();
+        if waiting.is_empty() {
+            return std::future::pending().await;
+        }
+        let (heard, place, others) = select_all(waiting).await;
+        drop(others);
+        // The reader that delivered moves to the end, so that a busy partition cannot starve the others.
+        let spoke = self.readers.remove(place);
+        self.readers.push(spoke);
+        heard
+    }
+
+    /// Adds the records that have arrived, without waiting, until `inputs` has `count_max`.
+    ///
+    /// # Errors
+    /// As of [`Sources::next`].
+    pub fn take_ready(&mut self, inputs: &mut Vec<Input>, count_max: usize) -> Result<(), LogError> {
+        for reader in &mut self.readers {
+            while inputs.len() < count_max
+                && let Some(input) = reader.next().now_or_never()
+            {
+                inputs.push(input?);
+            }
+        }
+        Ok(())
+    }
+
+    /// Folds everything up to the ends as they are now.
+    ///
+    /// # Errors
+    /// As of [`Sources::next`].
+    pub async fn catch_up(&mut self, mut fold: impl FnMut(Input)) -> Result<(), LogError> {
+        for place in 0..self.readers.len() {
+            self.catch_up_one(place, None, &mut fold).await?;
+        }
+        Ok(())
+    }
+
+    /// Folds one partition, by its place in the list, up to its end as it is now, and not beyond `until`.
+    ///
+    /// # Errors
+    /// As of [`Sources::next`].
+    pub(crate) async fn catch_up_one(
+        &mut self,
+        place: usize,
+        until: Option<Position>,
+        fold: &mut impl FnMut(Input),
+    ) -> Result<(), LogError> {
+        let reader = &mut self.readers[place];
+        let (name, cell) = reader.partition();
+        let Some(end) = self.log.end(name, cell).await? else { return Ok(()) };
+        while let Some(input) = reader.next_to(until.map_or(end, |until| until.min(end))).await? {
+            fold(input);
+        }
+        Ok(())
+    }
+
+    /// The next record of a partition up to and including `end`; `None` when that was read. Cancel-safe.
+    pub(crate) async fn next_to(
+        &mut self,
+        partition: (LogName, Cell),
+        end: Position,
+    ) -> Result<Option<Input>, LogError> {
+        match self.readers.iter_mut().find(|it| it.partition() == partition) {
+            Some(reader) => reader.next_to(end).await,
+            None => Ok(None),
+        }
+    }
+
+    /// Sets how soon the readers see new records.
+    pub fn pace(&mut self, pace: Pace) {
+        self.readers.iter_mut().for_each(|reader| reader.pace(pace));
+    }
+
+    /// How far each was read, records that do not count included.
+    pub fn marks(&self) -> Marks {
+        Marks(self.readers.iter().filter_map(|reader| Some((reader.partition(), reader.mark()?))).collect())
+    }
+}
+
+/// Expands to one match arm per log, each with the same expression.
+macro_rules! each {
+    ($reader:expr, ($cell:ident, $of:ident, $input:ident) => $body:expr) => {
+        match $reader {
+            Reader::Directory($cell, $of) => {
+                let $input = Input::Directory;
+                $body
+            }
+            Reader::Contacts($cell, $of) => {
+                let $input = Input::Contacts;
+                $body
+            }
+            Reader::Routing($cell, $of) => {
+                let $input = Input::Routing;
+                $body
+            }
+            Reader::Agents($cell, $of) => {
+                let $input = Input::Agents;
+                $body
+            }
+            Reader::Billing($cell, $of) => {
+                let $input = Input::Billing;
+                $body
+            }
+            Reader::Reports($cell, $of) => {
+                let $input = Input::Reports;
+                $body
+            }
+            Reader::Audit($cell, $of) => {
+                let $input = Input::Audit;
+                $body
+            }
+            Reader::Threads($cell, $of) => {
+                let $input = Input::Threads;
+                $body
+            }
+            Reader::Campaigns($cell, $of) => {
+                let $input = Input::Campaigns;
+                $body
+            }
+            Reader::Quality($cell, $of) => {
+                let $input = Input::Quality;
+                $body
+            }
+            Reader::Workforce($cell, $of) => {
+                let $input = Input::Workforce;
+                $body
+            }
+        }
+    };
+}
+
+impl Reader {
+    fn next(&mut self) -> BoxFuture<'_, Result<Input, LogError>> {
+        each!(self, (cell, of, input) => async move { Ok(input(*cell, of.next().await?)) }.boxed())
+    }
+
+    fn next_to(&mut self, end: Position) -> BoxFuture<'_, Result<Option<Input>, LogError>> {
+        each!(self, (cell, of, input) => async move { Ok(of.next_to(end).await?.map(|it| input(*cell, it))) }.boxed())
+    }
+
+    fn pace(&mut self, pace: Pace) {
+        each!(self, (_cell, of, _input) => of.pace(pace));
+    }
+
+    fn partition(&self) -> (LogName, Cell) {
+        match self {
+            Reader::Directory(cell, _) => (LogName::Directory, *cell),
+            Reader::Contacts(cell, _) => (LogName::Contacts, *cell),
+            Reader::Routing(cell, _) => (LogName::Routing, *cell),
+            Reader::Agents(cell, _) => (LogName::Agents, *cell),
+            Reader::Billing(cell, _) => (LogName::Billing, *cell),
+            Reader::Reports(cell, _) => (LogName::Reports, *cell),
+            Reader::Audit(cell, _) => (LogName::Audit, *cell),
+            Reader::Threads(cell, _) => (LogName::Threads, *cell),
+            Reader::Campaigns(cell, _) => (LogName::Campaigns, *cell),
+            Reader::Quality(cell, _) => (LogName::Quality, *cell),
+            Reader::Workforce(cell, _) => (LogName::Workforce, *cell),
+        }
+    }
+
+    fn mark(&self) -> Option<Mark> {
+        each!(self, (_cell, of, _input) => {
+            Some(Mark { position: of.position()?, fence: of.fence().clone() })
+        })
+    }
+}

@@ -1,0 +1,207 @@
+//! The RPCs with which an operator checks a store against the logs, and has it rebuilt.
+
+mod summary;
+
+use std::fs::File;
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use futures::StreamExt as _;
+use futures::stream::BoxStream;
+use redb::{DatabaseError, ReadOnlyDatabase};
+use tokio::task::JoinError;
+use tonic::transport::Channel;
+use tonic::{Request, Response, Status};
+use trunkline_proto::billing::v1::ledger_service_server::LedgerService;
+use trunkline_proto::billing::v1::{RebuildLedgerRequest, RebuildLedgerResponse};
+use trunkline_proto::reporting::v1::report_store_service_server::ReportStoreService;
+use trunkline_proto::reporting::v1::{RebuildReportStoreRequest, RebuildReportStoreResponse};
+use trunkline_proto::stores::v1::store_service_client::StoreServiceClient;
+use trunkline_proto::stores::v1::store_service_server::StoreService;
+use trunkline_proto::stores::v1::{
+    GetStoreRequest, GetStoreResponse, ListStoreTotalsRequest, ListStoreTotalsResponse,
+};
+use trunkline_runtime::error_chain;
+use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
+
+pub use self::summary::{DayDifference, StoreSummary};
+use crate::platform::Platform;
+use crate::store::{Schema, StoreError, StoreFile, rebuild_path};
+
+const STORE_DAMAGED: &str = "STORE_DAMAGED";
+
+/// Why a store did not answer.
+#[derive(Debug)]
+pub enum StoreFailure {
+    /// It stays wrong until it is rebuilt.
+    Damaged(String),
+    /// It may answer the next request.
+    Unavailable(String),
+}
+
+impl StoreFailure {
+    /// Of a task that read the store. The database may panic on a damaged page.
+    pub fn of_task(error: &JoinError) -> Self {
+        if error.is_panic() { Self::Damaged(error.to_string()) } else { Self::Unavailable(error.to_string()) }
+    }
+}
+
+impl<S: Schema> From<StoreError<S>> for StoreFailure {
+    fn from(error: StoreError<S>) -> Self {
+        let reason = error_chain(&error);
+        if error.is_damage() { Self::Damaged(reason) } else { Self::Unavailable(reason) }
+    }
+}
+
+impl From<Status> for StoreFailure {
+    fn from(status: Status) -> Self {
+        match reason_of(&status) {
+            Some(STORE_DAMAGED) => Self::Damaged(status.message().to_owned()),
+            _ => Self::Unavailable(format!("{:?}: {}", status.code(), status.message())),
+        }
+    }
+}
+
+impl From<StoreFailure> for Status {
+    fn from(failure: StoreFailure) -> Self {
+        match failure {
+            StoreFailure::Damaged(reason) => status_of(RejectionKind::Unavailable, STORE_DAMAGED, reason),
+            StoreFailure::Unavailable(reason) => {
+                status_of(RejectionKind::Unavailable, "STORE_UNREADABLE", reason)
+            }
+        }
+    }
+}
+
+/// The store from which a service answers. Its methods block.
+pub trait ServedStore: Send + Sync + 'static {
+    /// Reads all of it.
+    fn summary(&self) -> Result<StoreSummary, StoreFailure>;
+
+    /// Calls [`request_rebuild`] with its present file.
+    ///
+    /// # Errors
+    /// Those of that function.
+    fn request_rebuild(&self) -> Result<(), String>;
+}
+
+/// Asks for a rebuild unless one is under way. The new store's file is made at once, so that the request outlasts a restart.
+///
+/// # Errors
+/// A message, when that file cannot be made.
+pub fn request_rebuild<S: Schema>(file: &StoreFile<S>) -> Result<(), String> {
+    let path = rebuild_path(file.path());
+    match File::create_new(&path) {
+        Ok(_) => file.rebuild().request(),
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+        Err(error) => return Err(format!("could not make {}: {error}", path.display())),
+    }
+    Ok(())
+}
+
+/// Whether the store at `path` is about to be replaced.
+pub fn is_rebuilding(path: &Path) -> bool {
+    rebuild_path(path).exists()
+}
+
+/// Whether a process has the store at `path` open. Blocks.
+pub fn is_open(path: &Path) -> bool {
+    matches!(ReadOnlyDatabase::open(path), Err(DatabaseError::DatabaseAlreadyOpen))
+}
+
+/// Asks a process for the summary of its store.
+///
+/// # Errors
+/// The status of the call.
+pub async fn fetch_summary(channel: Channel) -> Result<StoreSummary, Status> {
+    let mut parts =
+        StoreServiceClient::new(channel).list_store_totals(ListStoreTotalsRequest {}).await?.into_inner();
+    let mut summary = StoreSummary::default();
+    while let Some(part) = parts.message().await? {
+        summary.take_part(part);
+    }
+    Ok(summary)
+}
+
+/// Answers for the store of one process. Cheap to clone.
+#[derive(Clone)]
+pub struct StoreAdmin {
+    platform: Platform,
+    path: PathBuf,
+    /// The folder of its copies in the archive. Those of earlier versions are rebuilt when they are downloaded.
+    copies: String,
+    store: Arc<dyn ServedStore>,
+}
+
+impl StoreAdmin {
+    /// `path` and `copy_name` are those of the store's [`StoreSpec`](crate::store_host::StoreSpec).
+    pub fn new<S: Schema>(
+        platform: &Platform,
+        path: &Path,
+        copy_name: &str,
+        store: impl ServedStore,
+    ) -> Self {
+        let copies = format!("{copy_name}.v{}", S::VERSION);
+        Self { platform: platform.clone(), path: path.to_owned(), copies, store: Arc::new(store) }
+    }
+
+    async fn blocking<T: Send + 'static>(
+        &self,
+        work: fn(&dyn ServedStore) -> Result<T, StoreFailure>,
+    ) -> Result<T, Status> {
+        let store = Arc::clone(&self.store);
+        let done = tokio::task::spawn_blocking(move || work(&*store)).await;
+        Ok(done.unwrap_or_else(|error| Err(StoreFailure::of_task(&error)))?)
+    }
+
+    async fn rebuild(&self) -> Result<(), Status> {
+        self.blocking(|store| store.request_rebuild().map_err(StoreFailure::Unavailable)).await?;
+        let Some(snapshots) = self.platform.log.snapshots() else { return Ok(()) };
+        snapshots.remove_folder(&self.copies).await.map_err(|error| {
+            let reason = error_chain(&error);
+            let message = format!(
+                "the rebuild has begun, but the old copies are still in the archive; ask again: {reason}"
+            );
+            status_of(RejectionKind::Unavailable, "COPIES_KEPT", message)
+        })
+    }
+}
+
+#[tonic::async_trait]
+impl StoreService for StoreAdmin {
+    type ListStoreTotalsStream = BoxStream<'static, Result<ListStoreTotalsResponse, Status>>;
+
+    async fn get_store(&self, _: Request<GetStoreRequest>) -> Result<Response<GetStoreResponse>, Status> {
+        let node_id = self.platform.node_id.to_string();
+        Ok(Response::new(GetStoreResponse { node_id, rebuilding: is_rebuilding(&self.path) }))
+    }
+
+    async fn list_store_totals(
+        &self,
+        _: Request<ListStoreTotalsRequest>,
+    ) -> Result<Response<Self::ListStoreTotalsStream>, Status> {
+        let parts = self.blocking(|store| store.summary().map(StoreSummary::into_parts)).await?;
+        Ok(Response::new(futures::stream::iter(parts).map(Ok).boxed()))
+    }
+}
+
+#[tonic::async_trait]
+impl ReportStoreService for StoreAdmin {
+    async fn rebuild_report_store(
+        &self,
+        _: Request<RebuildReportStoreRequest>,
+    ) -> Result<Response<RebuildReportStoreResponse>, Status> {
+        self.rebuild().await.map(|()| Response::new(RebuildReportStoreResponse {}))
+    }
+}
+
+#[tonic::async_trait]
+impl LedgerService for StoreAdmin {
+    async fn rebuild_ledger(
+        &self,
+        _: Request<RebuildLedgerRequest>,
+    ) -> Result<Response<RebuildLedgerResponse>, Status> {
+        self.rebuild().await.map(|()| Response::new(RebuildLedgerResponse {}))
+    }
+}
