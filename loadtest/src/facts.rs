@@ -8,9 +8,9 @@ use trunkline_model::facts::{AgentFact, ContactFact, Recorded};
 use trunkline_model::vocabulary::{Cell, Millis, Party};
 use trunkline_proto::convert::WireFact;
 use trunkline_rig::Failure;
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::settings::log_settings;
 use trunkline_runtime_log::{ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 
 /// One contact, folded from its facts.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

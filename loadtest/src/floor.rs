@@ -8,13 +8,13 @@ use std::time::{Duration, Instant};
 use futures::stream::{self, TryStreamExt};
 use prost::Message as _;
 use tonic::Status;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_rig::{Failure, unix_ms};
-use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::retry::Backoff;
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 
 /// The media node that holds every contact, and the owner of the routing cell.
 const NODE: &str = "nod_floor";

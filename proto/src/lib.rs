@@ -1,4 +1,4 @@
-//! The schemas of everything that outlives a process, and the translation to core types.
+//! The facts, the packages that every service needs, and the translation to core types. The services' APIs are in `api/`.
 //!
 //! [`convert`] is the only place where a core value becomes bytes or bytes become a core value.
 
@@ -11,6 +11,3 @@ mod generated {
     include!(concat!(env!("OUT_DIR"), "/trunkline.rs"));
 }
 pub use generated::trunkline::*;
-
-/// Every schema as one `google.protobuf.FileDescriptorSet`, for reflection, REST and the lint test.
-pub const DESCRIPTOR: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/descriptor.binpb"));

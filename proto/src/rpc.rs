@@ -1,4 +1,4 @@
-//! The request path behind the generated clients and servers (`build/stubs.rs`).
+//! The request path behind the generated clients and servers (`build/src/stubs.rs`).
 //!
 //! Tonic sees a unary call as bytes in and bytes out, so its code is compiled once and not for each of some 340 RPCs.
 
@@ -18,17 +18,17 @@ use tonic::codegen::{BoxFuture, Service, StdError, http};
 use tonic::{Request, Response, Status, Streaming};
 use tonic_prost::ProstCodec;
 
-pub(crate) mod prelude {
-    pub(crate) use tonic::codegen::tokio_stream::Stream;
-    pub(crate) use tonic::{IntoRequest, IntoStreamingRequest, Request, Response, Status, Streaming};
+pub mod prelude {
+    pub use tonic::codegen::tokio_stream::Stream;
+    pub use tonic::{IntoRequest, IntoStreamingRequest, Request, Response, Status, Streaming};
 
-    pub(crate) use super::{Answer, HttpAnswer, HttpRequest, Server, Transport, no_such_method};
+    pub use super::{Answer, HttpAnswer, HttpRequest, Server, Transport, no_such_method};
 }
 
 /// The answer to a call that is under way.
 pub type Answer<'a, T> = Pin<Box<dyn Future<Output = Result<Response<T>, Status>> + Send + 'a>>;
-pub(crate) type HttpRequest = http::Request<Body>;
-pub(crate) type HttpAnswer = BoxFuture<http::Response<Body>, Infallible>;
+pub type HttpRequest = http::Request<Body>;
+pub type HttpAnswer = BoxFuture<http::Response<Body>, Infallible>;
 
 /// What a client sends its requests through, such as a `Channel`.
 pub trait Transport:
@@ -50,7 +50,7 @@ impl<T> Transport for T where
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct Client<T>(pub tonic::client::Grpc<T>);
+pub struct Client<T>(pub tonic::client::Grpc<T>);
 
 impl<T: Transport> Client<T> {
     pub fn unary<Q: Message, A: Message + Default + 'static>(
@@ -99,6 +99,7 @@ impl<T: Transport> Client<T> {
     }
 }
 
+#[macro_export]
 macro_rules! client {
     ($name:ident) => {
         #[derive(Debug, Clone)]
@@ -130,10 +131,10 @@ macro_rules! client {
         }
     };
 }
-pub(crate) use client;
+pub use client;
 
 /// A service's handler, and the largest messages that it takes and sends, in bytes. Without them, tonic's defaults apply.
-pub(crate) struct Server<T> {
+pub struct Server<T> {
     pub handler: Arc<T>,
     pub decoding_max: Option<usize>,
     pub encoding_max: Option<usize>,
@@ -189,6 +190,7 @@ impl<T: Send + Sync + 'static> Server<T> {
     }
 }
 
+#[macro_export]
 macro_rules! server {
     ($name:ident, $handler:ident, $full_name:literal) => {
         pub struct $name<T>(Server<T>);
@@ -239,9 +241,9 @@ macro_rules! server {
         }
     };
 }
-pub(crate) use server;
+pub use server;
 
-pub(crate) fn no_such_method() -> HttpAnswer {
+pub fn no_such_method() -> HttpAnswer {
     Box::pin(async { Ok(Status::unimplemented("").into_http()) })
 }
 

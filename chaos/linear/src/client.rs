@@ -3,11 +3,11 @@
 use std::time::{Duration, Instant};
 
 use tonic::Status;
-use trunkline_proto::agent_state::v1 as api;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_rig::Failure;
-use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime_host::lease::LEASE_HELD;
 
 use crate::history::{Index, Operation, OperationResult};

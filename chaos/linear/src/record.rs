@@ -4,10 +4,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use futures::future::try_join_all;
-use trunkline_proto::agent_state::v1 as api;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_rig::{Cluster, Failure, until};
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 use crate::client::{Client, ClientConfig, NODE, Names, QUEUE, SendMode, TTL_MS};
 use crate::faults::{VOTER_COUNT, plan};

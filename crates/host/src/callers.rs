@@ -299,11 +299,11 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::guard::schemas;
+    use crate::guard::rpc_kinds;
 
     #[test]
     fn every_method_of_the_schemas_has_its_row_and_no_other_has() {
-        let paths: BTreeSet<String> = schemas().into_keys().collect();
+        let paths: BTreeSet<String> = rpc_kinds(trunkline_schemas::DESCRIPTOR).into_keys().collect();
         let rows: BTreeSet<String> = by_path().into_keys().collect();
         let missing: Vec<_> = paths.difference(&rows).collect();
         let left_over: Vec<_> = rows.difference(&paths).collect();

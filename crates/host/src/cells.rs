@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use trunkline_model::vocabulary::Cell;
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::SharedLog;
 
 /// How often the number of cells is compared. It is a read from memory.
 const CHECK_EVERY: Duration = Duration::from_secs(1);

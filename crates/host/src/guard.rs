@@ -33,11 +33,11 @@ use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::{ConnectionInfo, Identity, Mode, Tls};
 
-use crate::projection::{ProjectionHost, Shared};
-use crate::sources::Sources;
+use crate::callers;
 use crate::keys::{Caller, Keys};
 use crate::platform::Platform;
-use crate::callers;
+use crate::projection::{ProjectionHost, Shared};
+use crate::sources::Sources;
 
 /// The paths that a company's key may use begin with this.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
@@ -152,7 +152,7 @@ async fn admit(State(guard): State<Arc<Guard>>, request: Request, next: Next) ->
 impl Guard {
     fn follow(platform: &Platform, shutdown: &Shutdown) -> Self {
         let guard = Self {
-            rpcs: schemas(),
+            rpcs: rpc_kinds(platform.schemas),
             secured: Tls::of_process().map(|tls| Secured { mode: tls.mode(), callers: callers::by_path() }),
             keyless: platform.endpoints.keyless.clone(),
             keys: Shared::default(),
@@ -172,7 +172,10 @@ impl Guard {
                     shutdown: stop.clone(),
                 };
                 let Err(error) = fold.run().await else { return };
-                tracing::warn!(error = trunkline_runtime::error_chain(&error), "could not follow the keys; trying again");
+                tracing::warn!(
+                    error = trunkline_runtime::error_chain(&error),
+                    "could not follow the keys; trying again"
+                );
                 if !Backoff::fixed(AGAIN_AFTER).wait(stop.begun()).await {
                     return;
                 }
@@ -271,7 +274,7 @@ impl Secured {
 }
 
 /// Every Trunkline RPC, by path.
-pub(crate) fn schemas() -> BTreeMap<String, Kind> {
+pub(crate) fn rpc_kinds(schemas: &[u8]) -> BTreeMap<String, Kind> {
     let kind = |Options { http, permission, .. }| {
         let Some(Http { put, post, delete, patch }) = http else { return Kind::Internal };
         let granted = Permission::parse(&permission).is_some_and(|it| Grant::COMPANY_KEY.allows(it));
@@ -282,21 +285,20 @@ pub(crate) fn schemas() -> BTreeMap<String, Kind> {
         }
     };
     let mut kinds: BTreeMap<_, _> =
-        rpc_options().into_iter().map(|(path, options)| (path, kind(options))).collect();
+        rpc_options(schemas).into_iter().map(|(path, options)| (path, kind(options))).collect();
     kinds.insert(ADMIT_PERSON.to_owned(), Kind::Change(RequiredKey::Operator));
     kinds
 }
 
 /// The audit action of each audited RPC that changes something, by path.
-pub(crate) fn audited_changes() -> BTreeMap<String, String> {
+pub(crate) fn audited_changes(schemas: &[u8]) -> BTreeMap<String, String> {
     let changes = |it: &Options| it.http.as_ref().is_some_and(|http| *http != Http::default());
-    let audited = rpc_options().into_iter().filter(|(_, it)| changes(it) && !it.audited.is_empty());
+    let audited = rpc_options(schemas).into_iter().filter(|(_, it)| changes(it) && !it.audited.is_empty());
     audited.map(|(path, options)| (path, options.audited)).collect()
 }
 
-fn rpc_options() -> Vec<(String, Options)> {
-    let schemas = Schemas::decode(trunkline_proto::DESCRIPTOR)
-        .expect("the build has written the descriptors: a test reads them");
+fn rpc_options(schemas: &[u8]) -> Vec<(String, Options)> {
+    let schemas = Schemas::decode(schemas).expect("the build has written the descriptors: a test reads them");
     let mut all = Vec::new();
     for File { package, services } in schemas.files {
         for Service { name: service, rpcs } in services {
@@ -385,7 +387,7 @@ mod tests {
 
     #[test]
     fn what_a_person_changes_is_guarded_and_what_processes_say_is_not() {
-        let schemas = schemas();
+        let schemas = rpc_kinds(trunkline_schemas::DESCRIPTOR);
         for (path, kind) in [
             (APPLY, Some(Kind::Change(RequiredKey::Operator))),
             (SIGN_IN, Some(Kind::Change(RequiredKey::Operator))),
@@ -430,7 +432,14 @@ mod tests {
         let following = Health::new().component("keys");
         following.ready();
         let keyless = vec![Network::parse("10.9.0.0/16").unwrap()];
-        Guard { rpcs: schemas(), secured: None, keyless, keys, following, clock: Clock::system() }
+        Guard {
+            rpcs: rpc_kinds(trunkline_schemas::DESCRIPTOR),
+            secured: None,
+            keyless,
+            keys,
+            following,
+            clock: Clock::system(),
+        }
     }
 
     #[test]

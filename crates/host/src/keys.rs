@@ -11,9 +11,9 @@ use trunkline_model::facts::{DirectoryFact, Person, Recorded, Role};
 use trunkline_model::kernel::{Decider, Projection};
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 
-use crate::sources::Input;
 use crate::key_store::DataKey;
 use crate::session_token::{PassKind, SessionToken, SessionTokens};
+use crate::sources::Input;
 
 /// The longest key that is accepted, in bytes.
 const KEY_BYTES_MAX: usize = 512;

@@ -12,24 +12,24 @@
 //!
 //! Billing and reporting use owners and a store together, and [`crate::cell_host`] uses all of these. [`sources`] reads several partitions as one stream.
 
-mod assignment;
-mod callers;
 pub mod agent_state_client;
+mod assignment;
 pub mod audit;
+mod callers;
 pub mod cell_host;
+pub mod cells;
 pub mod guard;
 pub mod key_store;
 pub mod keys;
 pub mod lease;
+pub mod owner;
 pub mod owners;
+pub mod placement;
 pub mod platform;
+pub mod projection;
 pub mod session_token;
 pub mod snapshots;
+pub mod sources;
 pub mod store;
 pub mod store_admin;
-pub mod cells;
-pub mod owner;
-pub mod placement;
-pub mod projection;
-pub mod sources;
 pub mod store_host;

@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::watch;
+use trunkline_agent_state_api::v1::{LeaseView, ListLeasesRequest};
 use trunkline_model::vocabulary::{Cell, Millis, NodeId};
-use trunkline_proto::agent_state::v1::{LeaseView, ListLeasesRequest};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Gauge, names};
 

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 
 use trunkline_model::vocabulary::{IdError, NodeId};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_log::SharedLog;
 
 use crate::key_store::KeyStore;
 
@@ -39,6 +39,9 @@ pub struct Platform {
     pub node_id: NodeId,
     pub health: Health,
     pub endpoints: Endpoints,
+    /// `trunkline_schemas::DESCRIPTOR`, which says who may call an RPC and which are audited. It comes from the program, so that a change of
+    /// one API does not rebuild this crate and every service.
+    pub schemas: &'static [u8],
 }
 
 /// The services' gRPC addresses, as `host:port`.
@@ -58,6 +61,19 @@ pub struct Endpoints {
 }
 
 impl Platform {
+    /// A process with a new node id, and without keys, telemetry or other services.
+    pub fn new(
+        log: SharedLog,
+        clock: Clock,
+        mint: IdGenerator,
+        data_dir: &Path,
+        schemas: &'static [u8],
+    ) -> Self {
+        let (node_id, data_dir, keys) = (mint.node(), data_dir.to_owned(), KeyStore::default());
+        let (telemetry, health, endpoints) = (Telemetry::off(), Health::new(), Endpoints::default());
+        Self { log, keys, clock, mint, telemetry, data_dir, node_id, health, endpoints, schemas }
+    }
+
     /// The same process with spans under the service's own name.
     pub fn for_service(&self, name: &'static str) -> Self {
         Self { telemetry: self.telemetry.for_service(name), ..self.clone() }

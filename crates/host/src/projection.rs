@@ -7,10 +7,10 @@ use parking_lot::{RwLock, RwLockReadGuard};
 use trunkline_directory_rules::Directory;
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime_log::{LogError, SharedLog};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::{LogError, SharedLog};
 
 use super::sources::{Input, Marks, Sources};
 

@@ -15,8 +15,8 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime_log::{FenceState, LaneState, LogError, Pace, ReadFrom, SharedLog};
 use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{FenceState, LaneState, LogError, Pace, ReadFrom, SharedLog};
 
 /// One record that counts, of any log.
 #[derive(Debug, Clone, PartialEq)]

@@ -18,11 +18,11 @@ use futures::FutureExt as _;
 use tokio::sync::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Millis};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::archive::Snapshots;
-use trunkline_runtime_log::{LogError, SharedLog};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::archive::Snapshots;
+use trunkline_runtime_log::{LogError, SharedLog};
 
 use super::owner::{ColdStandby, OwnerSpec, hold};
 use super::sources::Sources;

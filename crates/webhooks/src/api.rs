@@ -4,14 +4,14 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
+use trunkline_channels_api::v1 as api;
+use trunkline_channels_api::v1::webhook_service_server::WebhookService;
 use trunkline_model::vocabulary::{CompanyId, IdError, Millis, Timestamp, WebhookId};
-use trunkline_proto::channels::v1 as api;
-use trunkline_proto::channels::v1::webhook_service_server::WebhookService;
 use trunkline_proto::convert;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::owners::not_owned;
 use trunkline_runtime::paging::{self, PageSizes, Pager};
+use trunkline_runtime_host::owners::not_owned;
 use trunkline_webhooks_rules::{Delivery, DeliveryState, Event};
 
 use crate::Webhooks;

@@ -6,7 +6,7 @@ use http::Request;
 use serde_json::{Value, json};
 use trunkline_model::facts::{EventType, Webhook};
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_reporting_api::v1::ContactRecord;
 use trunkline_webhooks_rules::Event;
 
 use crate::courier::Postponed;

@@ -10,11 +10,11 @@ use tokio::task::{AbortHandle, JoinSet};
 use trunkline_model::facts::{AgentFact, ContactFact, Delivered, DirectoryFact, ThreadFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName, Timestamp, WebhookId};
+use trunkline_runtime::health::Vital;
+use trunkline_runtime_host::lease::Tenure;
+use trunkline_runtime_host::sources::Marks;
 use trunkline_runtime_log::ReadFrom;
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime::health::Vital;
-use trunkline_runtime_host::sources::Marks;
-use trunkline_runtime_host::lease::Tenure;
 use trunkline_webhooks_rules::Endpoints;
 
 use crate::checkpoints::Checkpoints;

@@ -7,9 +7,9 @@ use tokio::sync::watch;
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime_log::{LogError, Pace, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_host::sources::{Mark, Marks};
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{LogError, Pace, SharedLog};
 
 use crate::TaskError;
 use crate::store::StateFile;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde_json::{Map, Value, json};
 use trunkline_model::facts::{EventType, Webhook};
 use trunkline_model::vocabulary::{ContactId, MessageId, Millis, ThreadId};
-use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_reporting_api::v1::ContactRecord;
 use trunkline_webhooks_rules::{Attempt, AttemptResult, DefinedEndpoint, Event};
 
 use crate::sender::{Failure, Outcome};

@@ -12,9 +12,9 @@ use tokio::time::Instant;
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::{CompanyId, EventId, Millis, Timestamp};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::Pace;
-use trunkline_runtime_host::sources::{Input, Marks, Sources};
 use trunkline_runtime::telemetry::{Telemetry, names};
+use trunkline_runtime_host::sources::{Input, Marks, Sources};
+use trunkline_runtime_log::Pace;
 use trunkline_webhooks_rules::{AttemptResult, DefinedEndpoint, Event, EventSource, Outbox};
 
 use crate::cell::{CellHost, EVENT_LOGS};

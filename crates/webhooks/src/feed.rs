@@ -8,8 +8,8 @@ use trunkline_model::facts::{AgentFact, ContactFact, ThreadFact};
 use trunkline_model::kernel::{restored, saved};
 use trunkline_model::vocabulary::{Cell, CompanyId, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime_log::{LogError, SharedLog};
 use trunkline_runtime_host::sources::Marks;
+use trunkline_runtime_log::{LogError, SharedLog};
 use trunkline_webhooks_rules::{Event, EventSource};
 
 use crate::cell::{CellHost, EVENT_LOGS};

@@ -23,14 +23,14 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use trunkline_channels_api::v1::MessageContent;
 use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadId};
-use trunkline_proto::channels::v1::MessageContent;
-use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_reporting_api::v1::ContactRecord;
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::LogError;
-use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 use trunkline_runtime_host::lease::Tenure;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::LogError;
+use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
 use self::cell::CellHost;
 pub use self::lookup::ContactLookup;

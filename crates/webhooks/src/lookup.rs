@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use tonic::Code;
 use trunkline_model::vocabulary::{CompanyId, ContactId};
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_proto::reporting::v1::{ContactRecord, LookUpContactRequest};
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_reporting_api::v1::{ContactRecord, LookUpContactRequest};
+use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
 
 const TIME_MAX: Duration = Duration::from_secs(5);
 

@@ -4,7 +4,6 @@ use trunkline_model::facts::{AgentFact, ForcedPresence, ReleaseOutcome};
 use trunkline_model::vocabulary::{Channel, is_sealed};
 
 use super::{DecodeError, WireEnum};
-use crate::agent_state::v1::ReservationOutcome;
 use crate::agents::v1 as wire;
 
 facts! {
@@ -72,22 +71,9 @@ values!(ReleaseOutcome as wire::ReleaseOutcome [
     Completed, Declined, Unanswered, CallerGone, Rescinded, Expired, Failed, MediaLost, SignedOut, SessionLost
 ]);
 
-/// The command's enum has the same numbers as the fact's, by test.
-impl From<ReleaseOutcome> for ReservationOutcome {
-    fn from(outcome: ReleaseOutcome) -> Self {
-        match outcome {
-            ReleaseOutcome::Completed => Self::Completed,
-            ReleaseOutcome::Declined => Self::Declined,
-            ReleaseOutcome::Unanswered => Self::Unanswered,
-            ReleaseOutcome::CallerGone => Self::CallerGone,
-            ReleaseOutcome::Rescinded => Self::Rescinded,
-            ReleaseOutcome::Expired => Self::Expired,
-            ReleaseOutcome::Failed => Self::Failed,
-            ReleaseOutcome::MediaLost => Self::MediaLost,
-            ReleaseOutcome::SignedOut => Self::SignedOut,
-            ReleaseOutcome::SessionLost => Self::SessionLost,
-        }
-    }
+/// The number for a `ReleaseReservationRequest`. Its enum has the same numbers as the fact's, by test.
+pub fn release_outcome_number(outcome: ReleaseOutcome) -> i32 {
+    outcome.to_number()
 }
 
 /// How a reservation ended, from the number in a `ReleaseReservationRequest`.

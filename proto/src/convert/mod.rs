@@ -38,7 +38,7 @@ mod routing;
 mod threads;
 pub mod workforce;
 
-pub use agents::release_outcome;
+pub use agents::{release_outcome, release_outcome_number};
 pub use audit::{action_audited, audit_entry, read_audit_entry};
 pub use billing::{counted_span, invoice_lines, rated_items, recorded_cost, vat_sums, work_parts};
 pub use channel::{channel, channel_rules, read_channel_rules};

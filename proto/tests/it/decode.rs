@@ -9,9 +9,8 @@ use trunkline_model::facts::{
     OfferFailure, OpenedReason, PassedOverReason, QueueMode, ReleaseOutcome, RoutingFact, UsageUnit,
 };
 use trunkline_model::vocabulary::{ContactEndCause, LogName};
-use trunkline_proto::agent_state::v1::ReservationOutcome;
 use trunkline_proto::contacts::v1::contact_fact::Fact as ContactArm;
-use trunkline_proto::convert::{DecodeError, WireFact, decode_any, release_outcome};
+use trunkline_proto::convert::{DecodeError, WireFact, decode_any, release_outcome, release_outcome_number};
 use trunkline_proto::envelope::v1::{Outcome, fact::Body};
 use trunkline_proto::routing::v1::routing_fact::Fact as RoutingArm;
 
@@ -237,8 +236,13 @@ fn every_value_of_every_enum_comes_back() {
 
 #[test]
 fn the_outcome_in_a_release_command_is_the_one_in_the_fact() {
+    let schemas = prost_reflect::DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
+    let in_command = schemas.get_enum_by_name("trunkline.agent_state.v1.ReservationOutcome").unwrap();
     for outcome in ReleaseOutcome::ALL {
-        assert_eq!(release_outcome(ReservationOutcome::from(outcome) as i32), Ok(outcome));
+        let number = release_outcome_number(outcome);
+        let name = in_command.get_value(number).unwrap().name().replace('_', "");
+        assert_eq!(name, format!("ReservationOutcome{outcome:?}").to_uppercase());
+        assert_eq!(release_outcome(number), Ok(outcome));
     }
     assert!(release_outcome(0).is_err());
     assert!(release_outcome(11).is_err());

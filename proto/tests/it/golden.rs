@@ -132,7 +132,7 @@ fn workforce_facts_keep_their_bytes() {
 /// The conversions match exhaustively, so the arms of the schema are the arms of the core enums.
 #[test]
 fn every_fact_of_the_schema_has_a_sample() {
-    let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+    let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
     let sampled: BTreeSet<String> = all().iter().map(|(name, ..)| (*name).to_owned()).collect();
     let logs = ["directory.v1.DirectoryFact", "contacts.v1.ContactFact", "routing.v1.RoutingFact"];
     let more = [

@@ -147,7 +147,7 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
 ];
 
 fn pool() -> DescriptorPool {
-    DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap()
+    DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap()
 }
 
 fn ours(file: &FileDescriptor) -> bool {

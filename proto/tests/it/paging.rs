@@ -31,7 +31,7 @@ fn has(message: &MessageDescriptor, name: &str, kind: &Kind) -> bool {
 
 #[test]
 fn exactly_the_bounded_lists_lack_the_standard_paging_fields() {
-    let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+    let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
     let mut unpaged = Vec::new();
     for service in pool.services() {
         for rpc in service.methods() {

@@ -4,17 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message;
 use tonic::Status;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{
     Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, ForcedState, QueuePolicy,
     Rejection, Roster, Wish, WishAnswer, WrapUpDraft,
 };
+use trunkline_directory_api::v1::{ChannelRule, NotReadyReason};
 use trunkline_model::vocabulary::{
     AgentId, Cell, Channels, ChannelsError, Epoch, IdError, Millis, Timestamp,
 };
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::convert::{channel, read_channel_rules, release_outcome, wrap_up_mode};
-use trunkline_proto::directory::v1::{ChannelRule, NotReadyReason};
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
 use trunkline_runtime_host::lease::tell_holder;
 

@@ -6,16 +6,16 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use tokio::sync::watch;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{FEATURE_LEVEL_HISTORY, LogEnd, LoggedState, Mismatch};
 use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{Cell, Epoch, Timestamp};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_runtime::error_chain;
+use trunkline_runtime::telemetry::Gauge;
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::history::{AGENTS_LANE, lane_end};
 use trunkline_runtime_log::{ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime::telemetry::Gauge;
 
 use crate::lead::Leading;
 use crate::outbox::{OutboxError, last_fact};

@@ -3,19 +3,19 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::Reply;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{AgentId, Cell, Epoch, Timestamp};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::health::Component;
-use trunkline_runtime_host::cells;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::cells;
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
 use crate::codes::Codes;
 use crate::history::Gate;

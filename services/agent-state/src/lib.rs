@@ -26,14 +26,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tonic::service::Routes;
+use trunkline_agent_state_api::v1::agent_state_service_server::AgentStateServiceServer;
 use trunkline_agent_state_rules::clocks::{Verdict, judge};
 use trunkline_model::vocabulary::Millis;
-use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServiceServer;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::{Component, spawn_vital};
-use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 
 use crate::clocks::{ClockFactory, Clocks};
 use crate::codes::Codes;

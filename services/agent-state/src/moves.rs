@@ -5,10 +5,10 @@
 
 use std::time::Duration;
 
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{Agent, REASON_MOVED, State};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 
 use crate::lead::Leading;
 

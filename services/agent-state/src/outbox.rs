@@ -13,17 +13,17 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 use tokio::time::Instant;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{OutboxFact, OutboxKey, index_of};
 use trunkline_model::facts::{AgentFact, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, EventId, Position};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::error_chain;
+use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::history::{self, AGENTS_LANE as LANE};
 use trunkline_runtime_log::tail::{self, Fenced};
 use trunkline_runtime_log::{AppendTicket, LaneState, LogError, SharedLog, Stored};
-use trunkline_runtime_log::facts::FactWriter;
 
 use crate::lead::Leading;
 use crate::raft::ProposeError;

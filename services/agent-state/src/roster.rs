@@ -5,13 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::{Agent, Device, QueuePolicy, Roster, Slot, State};
+use trunkline_directory_api::v1::{NotReadyReason, WrapUpMode};
 use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{AgentId, Cell, Channel, Channels, DeviceId, Millis, Timestamp, device_id};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::convert::channel_rules;
-use trunkline_proto::directory::v1::{NotReadyReason, WrapUpMode};
 
 /// What the machine needs of the directory as of an instant. Agents of a cell that no log has are left out.
 pub fn roster(directory: &Directory, at: Timestamp, cell_count: u32) -> Roster {

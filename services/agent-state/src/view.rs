@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::ops::Bound;
 
+use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::{Activity, Agent, Holding, NextPresence, Presence, Slot, StandBy, State};
 use trunkline_model::vocabulary::{AgentId, Channels};
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::channel_rules;
 

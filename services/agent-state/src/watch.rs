@@ -11,9 +11,9 @@ use futures::Stream;
 use futures::stream::unfold;
 use tokio::sync::watch;
 use tonic::Status;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::State;
 use trunkline_model::vocabulary::AgentId;
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::convert;

@@ -10,9 +10,9 @@ use trunkline_model::facts::{Delivered, Recorded, ReportFact};
 use trunkline_model::vocabulary::Cell;
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::{LogError, Pace, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_host::sources::Mark;
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{LogError, Pace, SharedLog};
 
 use crate::inputs::{mark_of, reader};
 use crate::ledger_log::Stopped;

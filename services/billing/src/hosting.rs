@@ -13,13 +13,13 @@ use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Component;
-use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
-use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::store::StoreFile;
 use trunkline_runtime_host::store_admin::{
     ServedStore, StoreFailure, StoreSummary, is_rebuilding, request_rebuild,
 };
+use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
 
 use crate::figures::Figures;
 use crate::inputs::{DIRECTORY, Inputs, WORK_COUNT_MAX, reader};

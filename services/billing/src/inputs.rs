@@ -8,9 +8,9 @@ use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::facts::{AgentFact, ContactFact, Delivered, DirectoryFact, LogFact as _, Outcome};
 use trunkline_model::vocabulary::{Cell, InputPosition, LogName, Position};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_host::sources::{Mark, Marks};
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
 
 use crate::engagements::SharedEngagements;
 use crate::store::OpenWork;

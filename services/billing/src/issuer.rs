@@ -22,14 +22,14 @@ use trunkline_model::facts::{BillingFact, LogFact, Meta, Outcome, Recorded};
 use trunkline_model::vocabulary::{
     Cell, CompanyId, DisputeId, Epoch, EventId, LogName, Millis, SellerId, Timestamp,
 };
+use trunkline_runtime::health::Component;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime_log::history::recoveries;
 use trunkline_runtime_log::{LogError, Pace};
-use trunkline_runtime_log::facts::FactWriter;
-use trunkline_runtime::health::Component;
-use trunkline_runtime_host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
-use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::shutdown::Shutdown;
 
 use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
 use crate::ledger_log::{LedgerLog, Stopped};

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::{BillingFact, Delivered, LogFact as _};
 use trunkline_model::vocabulary::{Cell, EventId, LogName, Position};
 use trunkline_proto::convert::WireFact as _;
+use trunkline_runtime_host::sources::Mark;
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::history::recoveries;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_host::sources::Mark;
 
 use crate::inputs::{mark_of, reader};
 use crate::store::{ReadPosition, Store, StoreError, Waiting};

@@ -27,17 +27,19 @@ use std::net::TcpListener;
 use std::sync::Arc;
 
 use tonic::service::Routes;
-use trunkline_proto::agreements::v1::agreement_service_server::AgreementServiceServer;
-use trunkline_proto::billing::v1::billing_service_server::BillingServiceServer;
-use trunkline_proto::billing::v1::ledger_service_server::LedgerServiceServer;
+use tonic::{Request, Response, Status};
+use trunkline_billing_api::agreements::v1::agreement_service_server::AgreementServiceServer;
+use trunkline_billing_api::v1::billing_service_server::BillingServiceServer;
+use trunkline_billing_api::v1::ledger_service_server::{LedgerService, LedgerServiceServer};
+use trunkline_billing_api::v1::{RebuildLedgerRequest, RebuildLedgerResponse};
 use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
-use trunkline_runtime_log::LogError;
 use trunkline_runtime::grpc::ServeError;
+use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
-use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::store_admin::{StoreAdmin, is_rebuilding};
+use trunkline_runtime_log::LogError;
 
 pub use crate::config::BillingConfig;
 use crate::hosting::{COPY_NAME, HostedLedger};
@@ -122,9 +124,21 @@ pub fn run(
         let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
             .add_service(AgreementServiceServer::from_arc(bills))
             .add_service(StoreServiceServer::new(admin.clone()))
-            .add_service(LedgerServiceServer::new(admin));
+            .add_service(LedgerServiceServer::new(RebuildApi(admin)));
         let routes = platform.audit_direct_calls("billing", routes, &shutdown);
         host.run(ledger, platform.serve(listener, routes, &shutdown)).await??;
         Ok(())
     })
+}
+
+struct RebuildApi(StoreAdmin);
+
+#[tonic::async_trait]
+impl LedgerService for RebuildApi {
+    async fn rebuild_ledger(
+        &self,
+        _: Request<RebuildLedgerRequest>,
+    ) -> Result<Response<RebuildLedgerResponse>, Status> {
+        self.0.rebuild().await.map(|()| Response::new(RebuildLedgerResponse {}))
+    }
 }

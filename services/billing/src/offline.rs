@@ -4,9 +4,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::store_admin::StoreSummary;
+use trunkline_runtime_log::SharedLog;
 
 use crate::BillingError;
 use crate::ledger_log::{LedgerLog, Stopped};

@@ -18,12 +18,12 @@ use trunkline_billing_rules::{Terms, Work};
 use trunkline_model::facts::{BillingFact, Delivered, DirectoryFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, LogName, Position, Timestamp};
-use trunkline_runtime_log::LogError;
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::owner::{Grant, IdleReason};
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::telemetry::names;
+use trunkline_runtime_log::LogError;
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
 
 use crate::figures::Figures;
 use crate::inputs::{DIRECTORY, Inputs, reader};

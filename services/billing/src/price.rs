@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use trunkline_billing_rules::{Terms, UnpricedPart, Work, rate, unpriced_parts};
 use trunkline_model::facts::{BillingFact, LogFact as _, Meta, Outcome, Recorded, UsageUnit};
 use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, EventId, ItemId, LogName};
-use trunkline_runtime_log::LogError;
 use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
+use trunkline_runtime_log::LogError;
 
 use crate::inputs::Inputs;
 use crate::ledger_log::Stopped;

@@ -19,11 +19,8 @@ use std::sync::Arc;
 
 use futures::stream::BoxStream;
 use tonic::{Request, Response, Status};
-use trunkline_billing_rules::{Invoice, InvoiceError, Ledger, Month, Terms, invoice_of, month_at};
-use trunkline_invoices::Language;
-use trunkline_model::vocabulary::{CompanyId, IdError};
-use trunkline_proto::billing::v1::billing_service_server::BillingService;
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::billing_service_server::BillingService;
+use trunkline_billing_api::v1::{
     AnswerDisputeRequest, AnswerDisputeResponse, CancelInvoiceRequest, CancelInvoiceResponse,
     CreditInvoiceRequest, CreditInvoiceResponse, DownloadInvoiceRequest, DownloadInvoiceResponse,
     GetBillingOverviewRequest, GetBillingOverviewResponse, GetBillingStateRequest, GetBillingStateResponse,
@@ -37,15 +34,18 @@ use trunkline_proto::billing::v1::{
     PreviewInvoiceRequest, PreviewInvoiceResponse, RecordCostsRequest, RecordCostsResponse,
     ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork, WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_billing_rules::{Invoice, InvoiceError, Ledger, Month, Terms, invoice_of, month_at};
+use trunkline_invoices::Language;
+use trunkline_model::vocabulary::{CompanyId, IdError};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
-use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
-use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::owners::{Owners, addresses};
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::SharedLog;
 
 use crate::service::items::Pages;
 use crate::service::lines::{explained_lines, requested_language};

@@ -13,10 +13,10 @@ use tokio::time::{Instant, sleep_until};
 use trunkline_billing_rules::{Terms, Work, rate};
 use trunkline_model::facts::{BillingFact, DirectoryFact};
 use trunkline_model::vocabulary::{Cell, CompanyId, ItemId, LogName, Millis, Position};
-use trunkline_runtime_log::Pace;
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::Pace;
+use trunkline_runtime_log::facts::FactReader;
 
 use crate::figures::Figures;
 use crate::inputs::{DIRECTORY, Inputs, attempts, reader};

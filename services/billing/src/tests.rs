@@ -13,24 +13,21 @@ use std::time::Duration;
 
 use tokio::task::JoinHandle;
 use tonic::{Code, Request};
+use trunkline_billing_api::v1::billing_service_server::BillingService;
+use trunkline_billing_api::v1::{GetRunningInvoiceRequest, ListRatedItemsRequest, ListUnpricedWorkRequest};
 use trunkline_model::facts::{
     Agent, AgentFact, BillingFact, ContactFact, Contract, DirectoryFact, Outcome, Recorded, ReleaseOutcome,
     UsageUnit,
 };
 use trunkline_model::samples::{self, Call, FactRecorder, euros, id, revision, signed_in, signed_out};
 use trunkline_model::vocabulary::{Cell, CompanyId, ContactEndCause, Epoch, LogName, Millis, Timestamp};
-use trunkline_proto::billing::v1::billing_service_server::BillingService;
-use trunkline_proto::billing::v1::{
-    GetRunningInvoiceRequest, ListRatedItemsRequest, ListUnpricedWorkRequest,
-};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, LogError, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
-use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, LogError, ReadFrom, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 
 use crate::ledger_log::Stopped;
 use crate::owner::own;
@@ -53,7 +50,6 @@ fn call(n: u32) -> Call {
     samples::call(&format!("c{n}"))
 }
 
-/// Writes one log under one epoch.
 struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
@@ -101,17 +97,7 @@ impl World {
         let directory = LogWriter::open(&log, "directory/0").await;
         let contacts = LogWriter::open(&log, "media/nod_n").await;
         let agents = LogWriter::open(&log, "agents").await;
-        let platform = Platform {
-            log,
-            clock,
-            node_id: mint.node(),
-            mint,
-            telemetry: Telemetry::off(),
-            data_dir: dir.to_owned(),
-            health: Health::new(),
-            endpoints: Endpoints::default(),
-            keys: Default::default(),
-        };
+        let platform = Platform::new(log, clock, mint, dir, DESCRIPTOR);
         Self { platform, directory, contacts, agents }
     }
 

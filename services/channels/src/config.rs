@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use serde::Deserialize;
-use trunkline_runtime_host::cell_host::HostSettings;
 use trunkline_runtime::config::Secret;
+use trunkline_runtime::network::Network;
+use trunkline_runtime_host::cell_host::HostSettings;
 use trunkline_runtime_log::archive::{ArchiveStore, Folder};
 use trunkline_runtime_log::settings::{BucketKey, place};
-use trunkline_runtime::network::Network;
 
 /// The folder of the messages in the data directory of an embedded log.
 pub const OBJECTS_DIR: &str = "channels/objects";

@@ -14,13 +14,13 @@ use std::sync::Arc;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use prost::Message as _;
+use trunkline_channels_api::v1::MessageContent;
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{CompanyId, CustomerId, InboxId, MessageId, ThreadId};
-use trunkline_proto::channels::v1::MessageContent;
-use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_host::key_store::{DataKey, DigestKey, KeyStore, KeyStoreError};
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
 /// The entries of one generation of a cache.
 const CACHE_LEN: usize = 8_192;

@@ -7,16 +7,16 @@ use std::time::Duration;
 
 use tonic::transport::Channel;
 use tonic::{Code, Status};
+use trunkline_channels_api::v1::MessageContent;
 use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, MessageId, ThreadId};
-use trunkline_proto::channels::v1::MessageContent;
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_proto::reporting::v1::{ContactRecord, ListContactsRequest, LookUpContactRequest};
-use trunkline_runtime_host::cell_host::ServiceContext;
-use trunkline_runtime_log::archive::ArchiveStore;
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_reporting_api::v1::{ContactRecord, ListContactsRequest, LookUpContactRequest};
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
+use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::cell_host::ServiceContext;
 use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
+use trunkline_runtime_log::archive::ArchiveStore;
 use trunkline_webhooks::{PersonalData, Sender, Webhooks};
 
 use crate::config::ChannelsConfig;

@@ -8,8 +8,8 @@ use std::time::Duration;
 use futures::future::try_join_all;
 use trunkline_channels_rules::ThreadRecord;
 use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, Millis, ThreadId, Timestamp};
-use trunkline_runtime_host::key_store::Erasure;
 use trunkline_runtime::telemetry::names;
+use trunkline_runtime_host::key_store::Erasure;
 
 use crate::port::{Port, PortError};
 

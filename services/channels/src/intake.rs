@@ -1,11 +1,11 @@
 //! Takes a message in: finds its customer and thread, stores it, and then records it.
 
 use bytes::Bytes;
+use trunkline_channels_api::v1::{FileInfo, FileUpload, MessageContent};
 use trunkline_channels_rules::{Added, Incoming, NewMessage, Rejection, ThreadRecord, ThreadSigns, address};
 use trunkline_connectors::files;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
 use trunkline_model::vocabulary::{MessageId, ThreadId, Timestamp};
-use trunkline_proto::channels::v1::{FileInfo, FileUpload, MessageContent};
 
 use crate::content::Digests;
 use crate::port::{Port, PortError};

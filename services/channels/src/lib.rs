@@ -27,11 +27,11 @@ mod watchers;
 use std::net::TcpListener;
 use std::sync::Arc;
 
-use trunkline_runtime_host::cell_host;
-use trunkline_runtime_log::archive::ArchiveStore;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::cell_host;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
+use trunkline_runtime_log::archive::ArchiveStore;
 
 use crate::cells::Cells;
 pub use crate::config::{ChannelsConfig, OBJECTS_DIR};

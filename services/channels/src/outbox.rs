@@ -1,10 +1,10 @@
 //! Gives the tasks of inboxes the messages to send, and takes their delivery statuses.
 
 use bytes::Bytes;
+use trunkline_channels_api::v1::{FileInfo, MessageContent};
 use trunkline_channels_rules::{Rejection, ThreadRecord};
 use trunkline_model::facts::{DeliveryStatus, Inbox, InboxKind, MessageKind};
 use trunkline_model::vocabulary::{InboxId, MessageId, ThreadId, Timestamp};
-use trunkline_proto::channels::v1::{FileInfo, MessageContent};
 
 use crate::intake::reply_token;
 use crate::port::{Port, PortError};

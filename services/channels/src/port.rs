@@ -10,8 +10,8 @@ use tonic::{Request, Status};
 use trunkline_channels_rules::{Decision, Index, Rejection};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{Epoch, InboxId};
-use trunkline_runtime_host::cell_host::{CellPort, RequestError};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_host::cell_host::{CellPort, RequestError};
 use trunkline_runtime_host::platform::Platform;
 
 use crate::config::ChannelsConfig;

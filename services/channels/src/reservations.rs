@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use trunkline_agent_state_api::v1 as api;
 use trunkline_channels_rules::{Effect, Reservation};
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{AgentId, ContactId, NodeId};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_runtime_host::agent_state_client::undecided;
+use trunkline_proto::convert::release_outcome_number;
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::retry::Backoff;
+use trunkline_runtime_host::agent_state_client::undecided;
 
 use crate::port::{Port, PortError};
 
@@ -64,7 +65,7 @@ async fn release(port: &Port, reservation: &Reservation, outcome: ReleaseOutcome
         agent_id: reservation.agent_id.to_string(),
         offer_id: reservation.offer_id.to_string(),
         token: reservation.token,
-        outcome: api::ReservationOutcome::from(outcome).into(),
+        outcome: release_outcome_number(outcome),
         node_id: NodeId::of_channels(port.cell()).to_string(),
         epoch: port.epoch().0,
     };

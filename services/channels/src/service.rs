@@ -8,13 +8,13 @@ use trunkline_channels_rules::{
 };
 use trunkline_model::facts::{AgentFact, ContactFact, Recorded, ReleaseOutcome, ThreadFact};
 use trunkline_model::vocabulary::{CompanyId, LogName, Timestamp, is_sealed};
+use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_host::cell_host::{
     CellPort, CellService, Command, Records, RequestError, ServiceSpec, Turn,
 };
-use trunkline_runtime_log::Pace;
-use trunkline_runtime_host::sources::Input;
 use trunkline_runtime_host::key_store::KeyStore;
-use trunkline_runtime::telemetry::{Telemetry, names};
+use trunkline_runtime_host::sources::Input;
+use trunkline_runtime_log::Pace;
 
 use crate::context::Context;
 use crate::port::Port;

@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use tonic::transport::Channel;
+use trunkline_agent_state_api::v1::ListLeasesRequest;
+use trunkline_media_api::v1::campaign_call_service_client::CampaignCallServiceClient;
 use trunkline_model::vocabulary::NodeId;
-use trunkline_proto::agent_state::v1::ListLeasesRequest;
-use trunkline_proto::media::v1::campaign_call_service_client::CampaignCallServiceClient;
-use trunkline_runtime_host::cell_host::ServiceContext;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, channel_to};
+use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::cell_host::ServiceContext;
 use trunkline_runtime_host::owners::Owners;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
 
 /// How long a tick waits for the leases.
 const LEASES_TIME_MAX: Duration = Duration::from_millis(500);

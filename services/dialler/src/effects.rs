@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use tonic::transport::Channel;
+use trunkline_channels_api::v1::SendNoticeRequest;
+use trunkline_channels_api::v1::notice_service_client::NoticeServiceClient;
 use trunkline_dialler_rules::{AttemptRecord, DialAnswer, Effect, LeadValues, Permit, StandByDemand};
+use trunkline_media_api::v1::{DialLeadRequest, DialLeadResponse, LeadValue, PermitRefusal};
 use trunkline_model::facts::campaigns::DialMode;
 use trunkline_model::vocabulary::InboxId;
-use trunkline_proto::channels::v1::SendNoticeRequest;
-use trunkline_proto::channels::v1::notice_service_client::NoticeServiceClient;
 use trunkline_proto::contacts::v1::AttemptMode;
-use trunkline_proto::media::v1::{DialLeadRequest, DialLeadResponse, LeadValue, PermitRefusal};
-use trunkline_proto::routing::v1 as routing;
-use trunkline_proto::routing::v1::stand_by_service_client::StandByServiceClient;
+use trunkline_routing_api::v1 as routing;
+use trunkline_routing_api::v1::stand_by_service_client::StandByServiceClient;
 
 use crate::port::Port;
 

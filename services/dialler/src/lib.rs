@@ -22,12 +22,12 @@ mod ticks;
 
 use std::net::TcpListener;
 
-use trunkline_proto::dialler::v1::campaign_report_service_server::CampaignReportServiceServer;
-use trunkline_proto::dialler::v1::lead_list_service_server::LeadListServiceServer;
-use trunkline_runtime_host::cell_host::Cells;
+use trunkline_dialler_api::v1::campaign_report_service_server::CampaignReportServiceServer;
+use trunkline_dialler_api::v1::lead_list_service_server::LeadListServiceServer;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::cell_host::Cells;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 
 use crate::api::DiallerApi;
 pub use crate::config::DiallerConfig;

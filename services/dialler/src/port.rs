@@ -10,8 +10,8 @@ use trunkline_dialler_rules::{
     CampaignStatus, Decision, Index, LeadKeys, NewRow, Rejection, RowRecord, hex, split_cells,
 };
 use trunkline_model::vocabulary::{CampaignId, CompanyId, LeadId, ListId, Timestamp};
-use trunkline_runtime_host::cell_host::CellPort;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_host::cell_host::CellPort;
 use trunkline_runtime_host::key_store::{DigestKey, KeyStore};
 
 use crate::context::Context;

@@ -7,10 +7,10 @@ use trunkline_dialler_rules::{
 use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::kernel::rows::RowsMut;
 use trunkline_model::vocabulary::LogName;
-use trunkline_runtime_host::cell_host::{CellPort, CellService, Records, ServiceSpec, Turn};
-use trunkline_runtime_log::Pace;
-use trunkline_runtime_host::sources::Input;
 use trunkline_runtime::telemetry::names;
+use trunkline_runtime_host::cell_host::{CellPort, CellService, Records, ServiceSpec, Turn};
+use trunkline_runtime_host::sources::Input;
+use trunkline_runtime_log::Pace;
 
 use crate::context::Context;
 use crate::port::Port;

@@ -7,8 +7,8 @@ use futures::future::join_all;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tonic::Status;
 use trunkline_dialler_rules::{Constraint, LeadKeys as _, NodeReport, POLL_MS, PoolReport};
+use trunkline_media_api::v1::{CampaignPool, DescribePoolsRequest};
 use trunkline_model::vocabulary::Epoch;
-use trunkline_proto::media::v1::{CampaignPool, DescribePoolsRequest};
 use trunkline_runtime::telemetry::names;
 
 use crate::context::MediaClient;

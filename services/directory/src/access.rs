@@ -2,18 +2,18 @@
 
 use sha2::{Digest, Sha256};
 use tonic::{Request, Response, Status};
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::access_service_server::AccessService;
 use trunkline_directory_rules::{AccessChange, AccessRejection, PROVIDER_AUTHOR};
 use trunkline_model::facts::{ApiKey, Person};
 use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, Millis, TeamId, Timestamp};
 use trunkline_proto::convert::{role, role_number};
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::access_service_server::AccessService;
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
-use trunkline_runtime_host::keys::Keys;
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
+use trunkline_runtime::telemetry;
+use trunkline_runtime_host::keys::Keys;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::session_token::{LIFE_MAX, PassKind, SessionToken};
-use trunkline_runtime::telemetry;
 
 use crate::audit::AuditDoor;
 use crate::service::{OwnerHandle, OwnerRequest, author_of};

@@ -3,11 +3,11 @@
 use std::ops::RangeInclusive;
 
 use tonic::{Request, Response, Status};
+use trunkline_directory_api::v1::alert_service_server::AlertService;
+use trunkline_directory_api::v1::{AcknowledgeAlertsRequest, AcknowledgeAlertsResponse};
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{IdError, Millis, Timestamp};
 use trunkline_proto::convert::alert_kind;
-use trunkline_proto::directory::v1::alert_service_server::AlertService;
-use trunkline_proto::directory::v1::{AcknowledgeAlertsRequest, AcknowledgeAlertsResponse};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry;
@@ -70,7 +70,7 @@ fn acknowledgement(
 
 #[cfg(test)]
 mod tests {
-    use trunkline_proto::directory::v1::AlertKind;
+    use trunkline_directory_api::v1::AlertKind;
 
     use super::*;
 

@@ -3,6 +3,9 @@
 use std::str::FromStr;
 
 use tonic::{Request, Response, Status};
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::approval_service_server::ApprovalService;
+use trunkline_directory_api::v1::certification_service_server::CertificationService;
 use trunkline_directory_rules::{
     CertificationChange, CertificationRejection, Change, DecideProposal, Directory, ProposalRecord,
     ProposalRejection,
@@ -10,9 +13,6 @@ use trunkline_directory_rules::{
 use trunkline_model::facts::{ApprovalScope, Calendar, DefinitionKind, DirectoryFact, ProposalOutcome};
 use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, ProposalId, Timestamp};
 use trunkline_proto::convert::{approval_scope_number, proposal_outcome_number};
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::approval_service_server::ApprovalService;
-use trunkline_proto::directory::v1::certification_service_server::CertificationService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime::telemetry;

@@ -9,15 +9,15 @@ use trunkline_directory_rules::{
 use trunkline_model::facts::{AudioSamples, DefinitionKind, DirectoryFact, LogFact, Meta, Outcome, Recorded};
 use trunkline_model::kernel::Decider;
 use trunkline_model::vocabulary::{Cell, Epoch, EventId, Millis, Position, Timestamp};
-use trunkline_runtime_log::{LogError, ReadFrom};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc::{self, Refusal, RejectionKind};
 use trunkline_runtime::health::Component;
-use trunkline_runtime_host::owner::{Grant, IdleReason, OwnerSpec, Standby, hold};
+use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::owner::{Grant, IdleReason, OwnerSpec, Standby, hold};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::session_token::PassKind;
-use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{LogError, ReadFrom};
 
 use crate::access::{AccessRequest, link_void, refused};
 use crate::configuration::history::History;

@@ -6,26 +6,26 @@ use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot, watch};
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::access_service_server::AccessServiceServer;
+use trunkline_directory_api::v1::alert_service_server::AlertServiceServer;
+use trunkline_directory_api::v1::approval_service_server::ApprovalServiceServer;
+use trunkline_directory_api::v1::certification_service_server::CertificationServiceServer;
+use trunkline_directory_api::v1::configuration_service_server::ConfigurationServiceServer;
+use trunkline_directory_api::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
+use trunkline_directory_api::v1::traffic_service_server::TrafficServiceServer;
 use trunkline_directory_rules::{self as core, ApplyRevision};
 use trunkline_model::facts::{AudioSamples, AuditEntry, DirectoryFact};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::audit::v1::audit_service_server::AuditServiceServer;
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::access_service_server::AccessServiceServer;
-use trunkline_proto::directory::v1::alert_service_server::AlertServiceServer;
-use trunkline_proto::directory::v1::approval_service_server::ApprovalServiceServer;
-use trunkline_proto::directory::v1::certification_service_server::CertificationServiceServer;
-use trunkline_proto::directory::v1::configuration_service_server::ConfigurationServiceServer;
-use trunkline_proto::directory::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
-use trunkline_proto::directory::v1::traffic_service_server::TrafficServiceServer;
-use trunkline_runtime_host::audit::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime::config::within;
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::paging::{PageSizes, Pager};
-use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::lease;
 use trunkline_runtime::telemetry;
+use trunkline_runtime_host::audit::{AUDITED, AuditTrail, describe_changes};
+use trunkline_runtime_host::lease;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 
 use crate::access::{Access, AccessRequest};
 use crate::alerts::AlertApi;
@@ -314,7 +314,9 @@ impl Api {
                 actor_kind: "command".to_owned(),
                 actor: author.trim().to_owned(),
                 subject: format!("revision {revision}"),
-                detail: describe_changes(changes),
+                detail: describe_changes(changes.iter().map(|it| {
+                    [it.kind().as_str_name().to_owned(), it.subject_kind.clone(), it.subject_key.clone()]
+                })),
                 ..AuditEntry::default()
             });
         }

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use tonic::{Request, Response, Status};
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::traffic_service_server::TrafficService;
 use trunkline_directory_rules::{Traffic, check_traffic};
 use trunkline_model::facts::{AuditEntry, DirectoryFact, SiteShare};
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::traffic_service_server::TrafficService;
-use trunkline_runtime_host::audit::{AUDITED, AuditTrail};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::telemetry;
+use trunkline_runtime_host::audit::{AUDITED, AuditTrail};
+use trunkline_runtime_host::platform::Platform;
 
 use crate::service::{OwnerHandle, OwnerRequest, author_of};
 

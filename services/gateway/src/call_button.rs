@@ -9,8 +9,8 @@ use http::header::CONTENT_SECURITY_POLICY;
 use http::{HeaderMap, HeaderValue, Request};
 use serde::Deserialize;
 use serde_json::json;
+use trunkline_media_api::v1::ConnectVisitorRequest;
 use trunkline_model::vocabulary::FlowId;
-use trunkline_proto::media::v1::ConnectVisitorRequest;
 
 use crate::json_body::{fresh_json, receive};
 use crate::problem::Problem;

@@ -7,8 +7,8 @@ use trunkline_directory_rules::Directory;
 use trunkline_gateway_rules::Acknowledgements;
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_runtime_host::sources::Input;
 use trunkline_runtime_host::keys::Keys;
+use trunkline_runtime_host::sources::Input;
 
 /// The configuration with its keys and people, and the acknowledgements of alerts.
 #[derive(Default)]

@@ -8,9 +8,9 @@ use axum::response::{IntoResponse, Response};
 use http::header::{CONTENT_LENGTH, CONTENT_TYPE, X_CONTENT_TYPE_OPTIONS};
 use http::{Method, Request, StatusCode};
 use tonic::Code;
+use trunkline_channels_api::v1::ReceiveProviderWebhookRequest;
 use trunkline_model::facts::InboxTransport;
 use trunkline_model::vocabulary::InboxId;
-use trunkline_proto::channels::v1::ReceiveProviderWebhookRequest;
 
 use crate::Gateway;
 use crate::json_body::receive_bytes;

@@ -137,7 +137,7 @@ impl Surface {
     /// # Errors
     /// When an annotation cannot be served; a test sees that this does not happen.
     pub fn of_schemas() -> Result<Self, SurfaceError> {
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR)?;
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR)?;
         Self::of(&pool)
     }
 
@@ -446,7 +446,7 @@ mod tests {
 
     #[test]
     fn every_rpc_declares_its_permission_or_that_it_is_internal() {
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         assert_eq!(undeclared(&pool), [""; 0], "see \"Adding an RPC\" in proto/README.md");
         let surface = Surface::of(&pool).unwrap();
         for permission in Permission::ALL {
@@ -459,7 +459,7 @@ mod tests {
 
     #[test]
     fn an_rpc_without_a_known_permission_is_found_and_not_served() {
-        let mut schemas = trunkline_proto::DESCRIPTOR.to_vec();
+        let mut schemas = trunkline_schemas::DESCRIPTOR.to_vec();
         let at = schemas.windows(12).position(|it| it == b"margins.read").unwrap();
         schemas[at] = b'x';
         let pool = DescriptorPool::decode(schemas.as_slice()).unwrap();
@@ -486,7 +486,7 @@ mod tests {
     /// see docs/adr/0009. An operator can call all others.
     #[test]
     fn of_agent_state_only_what_owners_say_cannot_be_said_from_outside() {
-        let (surface, pool) = (Surface::of_schemas().unwrap(), trunkline_proto::DESCRIPTOR);
+        let (surface, pool) = (Surface::of_schemas().unwrap(), trunkline_schemas::DESCRIPTOR);
         let pool = DescriptorPool::decode(pool).unwrap();
         let mut hidden = Vec::new();
         for service in ["AgentStateService", "RaftAdminService"] {

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use tonic::transport::Channel;
+use trunkline_directory_api::v1::RecordExamPassRequest;
+use trunkline_directory_api::v1::certification_service_client::CertificationServiceClient;
 use trunkline_directory_rules::CertificationChange;
 use trunkline_model::vocabulary::Millis;
-use trunkline_proto::directory::v1::RecordExamPassRequest;
-use trunkline_proto::directory::v1::certification_service_client::CertificationServiceClient;
 use trunkline_quality_rules::exams::{ExamPass, passes_since};
 
 use crate::port::Port;

@@ -23,8 +23,8 @@ use std::net::TcpListener;
 use std::sync::Arc;
 
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 
 pub use crate::config::QualityConfig;
 use crate::service::{Cells, Context};

@@ -6,8 +6,8 @@ use tonic::Status;
 use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::{CompanyId, ContactId, SEALED_PREFIX};
 use trunkline_quality_rules::{Decision, contact};
-use trunkline_runtime_host::cell_host::CellPort;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_host::cell_host::CellPort;
 
 use crate::service::Context;
 

@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use tonic::Status;
 use trunkline_model::facts::quality::{KpiMeasure, KpiMetric, KpiStatement};
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, Millis, Timestamp};
-use trunkline_proto::workforce::v1::adherence_service_client::AdherenceServiceClient;
-use trunkline_proto::workforce::v1::{AgentAdherence, ListAdherenceRequest};
 use trunkline_quality_rules::LocalMonth;
 use trunkline_quality_rules::evaluations::sampling::{Sample, latest_period};
 use trunkline_quality_rules::figures::{kpis, terms};
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
+use trunkline_workforce_api::v1::adherence_service_client::AdherenceServiceClient;
+use trunkline_workforce_api::v1::{AgentAdherence, ListAdherenceRequest};
 
 use crate::api::scoring::refused;
 use crate::port::Port;

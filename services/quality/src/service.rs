@@ -7,12 +7,14 @@ use tokio::task::JoinSet;
 use trunkline_model::kernel::rows::RowsMut;
 use trunkline_model::vocabulary::LogName;
 use trunkline_quality_rules::{Decision, fold_agent, fold_contact, fold_quality};
-use trunkline_runtime_host::cell_host::{self, CellPort, CellService, Records, ServiceContext, ServiceSpec, Turn};
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
-use trunkline_runtime_host::sources::Input;
+use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::cell_host::{
+    self, CellPort, CellService, Records, ServiceContext, ServiceSpec, Turn,
+};
 use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::sources::Input;
 
 use crate::config::QualityConfig;
 use crate::port::Port;

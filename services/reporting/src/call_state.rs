@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::AgentId;
-use trunkline_proto::reporting::v1::{ConsultationState, RecordingState};
+use trunkline_reporting_api::v1::{ConsultationState, RecordingState};
 
 /// Folded from the facts of one contact.
 #[derive(Debug, Default)]

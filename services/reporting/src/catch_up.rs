@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 use trunkline_model::vocabulary::{Millis, Position, Timestamp};
-use trunkline_runtime_log::LogError;
 use trunkline_runtime::health::Component;
+use trunkline_runtime_log::LogError;
 
 use crate::book::Partition;
 

@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::{AgentFact, AnyFact, ContactFact, RoutingFact};
 use trunkline_model::vocabulary::LogName;
-use trunkline_proto::reporting::v1::FactLine;
+use trunkline_reporting_api::v1::FactLine;
 
 /// What routing writes this long after a contact's end had no effect on it. Routing reads imported calls when they are
 /// imported.

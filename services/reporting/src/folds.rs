@@ -7,10 +7,10 @@ use std::ops::Range;
 use tokio::sync::mpsc;
 use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, DirectoryFact, RoutingFact};
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime_log::SharedLog;
+use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cells;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::SharedLog;
 
 use crate::ReportingConfig;
 use crate::book::{Folded, Partition};

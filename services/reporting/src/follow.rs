@@ -10,10 +10,10 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::{Cell, Position};
 use trunkline_reporting_rules::INTERVAL;
-use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
 
 use crate::book::{Folded, ReportState};
 use crate::catch_up::CatchUp;
@@ -207,9 +207,9 @@ mod tests {
 
     use trunkline_model::samples::{FactRecorder, id, signed_in, signed_out};
     use trunkline_model::vocabulary::{AgentId, Epoch, LogName, Timestamp};
-    use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
-    use trunkline_runtime_log::facts::FactWriter;
     use trunkline_runtime::health::Health;
+    use trunkline_runtime_log::facts::FactWriter;
+    use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
 
     use super::*;
     use crate::hosting::store_now;

@@ -11,11 +11,11 @@ use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::files::rename_into_place;
 use trunkline_runtime::health::Component;
-use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
-use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::store::StoreFile;
 use trunkline_runtime_host::store_admin::is_rebuilding;
+use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
 
 use crate::catch_up::CatchUp;
 use crate::folds::{Folds, partitions};

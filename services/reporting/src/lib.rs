@@ -29,21 +29,25 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use tonic::service::Routes;
-use trunkline_proto::reporting::v1::activity_span_service_server::ActivitySpanServiceServer;
-use trunkline_proto::reporting::v1::demand_service_server::DemandServiceServer;
-use trunkline_proto::reporting::v1::intraday_service_server::IntradayServiceServer;
-use trunkline_proto::reporting::v1::privacy_service_server::PrivacyServiceServer;
-use trunkline_proto::reporting::v1::report_store_service_server::ReportStoreServiceServer;
-use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
-use trunkline_proto::reporting::v1::script_service_server::ScriptServiceServer;
+use tonic::{Request, Response, Status};
 use trunkline_proto::stores::v1::store_service_server::StoreServiceServer;
-use trunkline_runtime_log::history::recoveries;
-use trunkline_runtime_log::{LogError, SharedLog};
+use trunkline_reporting_api::v1::activity_span_service_server::ActivitySpanServiceServer;
+use trunkline_reporting_api::v1::demand_service_server::DemandServiceServer;
+use trunkline_reporting_api::v1::intraday_service_server::IntradayServiceServer;
+use trunkline_reporting_api::v1::privacy_service_server::PrivacyServiceServer;
+use trunkline_reporting_api::v1::report_store_service_server::{
+    ReportStoreService, ReportStoreServiceServer,
+};
+use trunkline_reporting_api::v1::reporting_service_server::ReportingServiceServer;
+use trunkline_reporting_api::v1::script_service_server::ScriptServiceServer;
+use trunkline_reporting_api::v1::{RebuildReportStoreRequest, RebuildReportStoreResponse};
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime_host::store::rebuild_path;
 use trunkline_runtime_host::store_admin::StoreAdmin;
+use trunkline_runtime_log::history::recoveries;
+use trunkline_runtime_log::{LogError, SharedLog};
 
 use crate::book::ReportState;
 use crate::catch_up::CatchUp;
@@ -153,7 +157,7 @@ pub fn run(
             .add_service(IntradayServiceServer::new(reports.with_workforce(&platform)))
             .add_service(PrivacyServiceServer::new(privacy))
             .add_service(StoreServiceServer::new(admin.clone()))
-            .add_service(ReportStoreServiceServer::new(admin))
+            .add_service(ReportStoreServiceServer::new(RebuildApi(admin)))
             .add_service(exports);
         let routes = platform.audit_direct_calls("reporting", routes, &shutdown);
         let active = Mutex::new(ActiveStore::new(store, catch_up, folds));
@@ -199,4 +203,16 @@ async fn is_ahead(log: &SharedLog, book: &ReportState) -> Result<bool, LogError>
         }
     }
     Ok(false)
+}
+
+struct RebuildApi(StoreAdmin);
+
+#[tonic::async_trait]
+impl ReportStoreService for RebuildApi {
+    async fn rebuild_report_store(
+        &self,
+        _: Request<RebuildReportStoreRequest>,
+    ) -> Result<Response<RebuildReportStoreResponse>, Status> {
+        self.0.rebuild().await.map(|()| Response::new(RebuildReportStoreResponse {}))
+    }
 }

@@ -7,8 +7,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use trunkline_runtime::health::Component;
-use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::platform::Platform;
 
 use crate::catch_up::CatchUp;
 use crate::folds::{Folds, partitions};

@@ -5,10 +5,10 @@ use trunkline_model::facts::{AgentFact, AnyFact, ContactFact, LogFact, Recorded}
 use trunkline_model::vocabulary::{ContactId, LogName, Position, is_sealed};
 use trunkline_proto::convert::decode_any;
 use trunkline_proto::prose::prose;
-use trunkline_proto::reporting::v1::{FactLine, MeasuredLeg, Note, PersonalValue};
+use trunkline_reporting_api::v1::{FactLine, MeasuredLeg, Note, PersonalValue};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::{LogError, ReadFrom, RecordStream, SharedLog};
 use trunkline_runtime_host::key_store::{KeyStore, KeyStoreError};
+use trunkline_runtime_log::{LogError, ReadFrom, RecordStream, SharedLog};
 
 use crate::call_state::CallState;
 use crate::fact_lines::{arrange, name_parties};

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use trunkline_model::vocabulary::LogName;
 use trunkline_reporting_rules::{LISTED, contact_totals, stays};
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_host::store_admin::{ServedStore, StoreFailure, StoreSummary, request_rebuild};
+use trunkline_runtime_log::SharedLog;
 
 use crate::book::ReportState;
 use crate::follow::SharedBook;

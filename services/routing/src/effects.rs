@@ -7,27 +7,27 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tonic::{Code, Request, Status};
+use trunkline_agent_state_api::v1 as agent_state;
+use trunkline_media_api::v1 as media;
+use trunkline_media_api::v1::media_service_client::MediaServiceClient;
 use trunkline_model::facts::{FlowOutReason, WayOut};
 use trunkline_model::vocabulary::{Cell, Destination, Epoch, NodeId, OfferId};
-use trunkline_proto::agent_state::v1 as agent_state;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::{destination, flow_out_reason};
-use trunkline_proto::media::v1 as media;
-use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
 use trunkline_routing_rules::{
     Input, OfferCommand, OfferRefusal, ReleaseCommand, ReservationRequest, StandByPlan, TurnAwayCommand,
 };
-use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
 use trunkline_runtime::grpc::in_process::UnaryChannel;
-use trunkline_runtime_host::owner::Grant;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::lease::Tenure;
-use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::{Span, inject};
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
+use trunkline_runtime_host::lease::Tenure;
+use trunkline_runtime_host::owner::Grant;
+use trunkline_runtime_host::platform::Platform;
 
 const BACKOFF: Backoff = Backoff::fixed(Duration::from_millis(100));
 /// How long one try of a media command may take.
@@ -285,11 +285,9 @@ mod tests {
     use std::sync::Arc;
 
     use trunkline_model::vocabulary::{AgentId, ContactId, Millis, NodeId, Timestamp};
-    use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
-    use trunkline_runtime::health::Health;
     use trunkline_runtime_host::lease::ExpiryPolicy;
-    use trunkline_runtime_host::platform::Endpoints;
-    use trunkline_runtime::telemetry::Telemetry;
+    use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
+    use trunkline_schemas::DESCRIPTOR;
 
     use super::*;
 
@@ -298,15 +296,8 @@ mod tests {
     fn effects(clock: &Clock, data: &std::path::Path) -> (Effects, mpsc::Receiver<Input>) {
         let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(data, "test", 1)).unwrap();
         let platform = Platform {
-            log: Arc::new(log),
-            mint: IdGenerator::seeded(1),
-            clock: clock.clone(),
-            telemetry: Telemetry::off(),
-            data_dir: data.to_owned(),
             node_id: NodeId::from_name("a").unwrap(),
-            health: Health::new(),
-            endpoints: Endpoints::default(),
-            keys: Default::default(),
+            ..Platform::new(Arc::new(log), clock.clone(), IdGenerator::seeded(1), data, DESCRIPTOR)
         };
         let grant = Grant {
             epoch: Epoch(1),

@@ -21,13 +21,13 @@ mod watch;
 use std::net::TcpListener;
 
 use tonic::service::Routes;
-use trunkline_proto::routing::v1::routing_service_server::RoutingServiceServer;
-use trunkline_proto::routing::v1::stand_by_service_server::StandByServiceServer;
+use trunkline_routing_api::v1::routing_service_server::RoutingServiceServer;
+use trunkline_routing_api::v1::stand_by_service_server::StandByServiceServer;
 use trunkline_runtime::grpc::ServeError;
+use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
-use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::RoutingConfig;
 use crate::readiness::Readiness;

@@ -9,11 +9,11 @@ use trunkline_model::facts::{Outcome, RoutingFact};
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::Cell;
 use trunkline_routing_rules::{HELD_MAX, Input, Outgoing, Output, Router};
-use trunkline_runtime_log::LogError;
-use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime::telemetry::{Gauge, names};
 use trunkline_runtime_host::owner::Grant;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::telemetry::{Gauge, names};
+use trunkline_runtime_log::LogError;
+use trunkline_runtime_log::facts::FactWriter;
 
 use crate::effect_queue::EffectQueue;
 use crate::effects::Effects;

@@ -7,9 +7,9 @@ use trunkline_model::kernel::{Engine, Projection};
 use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
 use trunkline_routing_rules::{Input, Router};
-use trunkline_runtime_log::SharedLog;
-use trunkline_runtime_host::sources::Input as Source;
 use trunkline_runtime_host::snapshots::{Fold, ReadLimit};
+use trunkline_runtime_host::sources::Input as Source;
+use trunkline_runtime_log::SharedLog;
 
 use crate::trace::Contexts;
 

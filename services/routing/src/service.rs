@@ -14,14 +14,14 @@ use tokio::sync::{mpsc, oneshot};
 use tonic::{Request, Response, Status};
 use trunkline_model::facts::QueueMode;
 use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Millis};
-use trunkline_proto::routing::v1 as pb;
-use trunkline_proto::routing::v1::routing_service_server::RoutingService;
+use trunkline_routing_api::v1 as pb;
+use trunkline_routing_api::v1::routing_service_server::RoutingService;
 use trunkline_routing_rules::{OrderRefused, Router, StandByDemand, SupervisorAction, SupervisorCommand};
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_runtime_host::cells;
 use trunkline_runtime_host::owners::{OTHER_CELL, not_owned, queues, selected_cell, with_cell_count};
-use trunkline_runtime::paging::{PageSizes, Pager};
+use trunkline_runtime_log::SharedLog;
 
 use crate::watch::Watched;
 use crate::{views, watch};

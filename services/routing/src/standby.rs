@@ -14,13 +14,13 @@ use trunkline_model::kernel::{restored, saved};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_routing_rules::{Input, Router};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{LogError, Pace, SharedLog};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime_host::owner::Standby;
-use trunkline_runtime_host::sources::{Input as Source, Mark, Marks, Sources};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::snapshots;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::sources::{Input as Source, Mark, Marks, Sources};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{LogError, Pace, SharedLog};
 
 use crate::recovered::{RecoveredRouter, agents_partitions, input_of};
 use crate::trace::Traces;

@@ -9,18 +9,17 @@ use trunkline_model::samples::{Call, call, record};
 use trunkline_model::vocabulary::*;
 use trunkline_routing_rules::{Input, Output, Router};
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::owner::Standby;
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::snapshots::{Fold, extend};
 use trunkline_runtime_log::archive::{Archive, Folder};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::{
     AppendTicket, EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom, Record, RecordStream,
     SharedLog, WholeLog,
 };
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
-use trunkline_runtime::health::Health;
-use trunkline_runtime_host::owner::Standby;
-use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime_host::snapshots::{Fold, extend};
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_schemas::DESCRIPTOR;
 
 use crate::owner::lane_of;
 use crate::recovered::RecoveredRouter;
@@ -49,15 +48,14 @@ impl Scene {
         let archive = Archive::new(Arc::new(Folder::new(data.path())), "test");
         let (clock, _) = Clock::manual(Timestamp(1_000_000));
         let platform = Platform {
-            log: Arc::new(WholeLog::new(Arc::new(log), archive)),
-            mint: IdGenerator::seeded(1),
-            clock,
-            telemetry: Telemetry::off(),
-            data_dir: data.path().to_owned(),
             node_id: NodeId::from_name("a").unwrap(),
-            health: Health::new(),
-            endpoints: Endpoints::default(),
-            keys: Default::default(),
+            ..Platform::new(
+                Arc::new(WholeLog::new(Arc::new(log), archive)),
+                clock,
+                IdGenerator::seeded(1),
+                data.path(),
+                DESCRIPTOR,
+            )
         };
         let (contacts, _) = FactWriter::open(&platform.log, CELL, "media/nod_one", Epoch(1)).await.unwrap();
         Self { platform, contacts, told_count: 0, _data: data }

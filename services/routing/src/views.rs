@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::QueueMode;
 use trunkline_model::vocabulary::{CompanyId, ContactId, QueueId, WantedBecause};
-use trunkline_proto::routing::v1 as pb;
+use trunkline_routing_api::v1 as pb;
 use trunkline_routing_rules::{ExpectedWait, Explanation, Router, Switch, Waiting};
 
 /// Maximum number of contacts listed per queue.

@@ -16,7 +16,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 use tonic::Status;
 use trunkline_model::vocabulary::{Epoch, QueueId};
-use trunkline_proto::routing::v1 as pb;
+use trunkline_routing_api::v1 as pb;
 use trunkline_routing_rules::Router;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::owners::not_owned;

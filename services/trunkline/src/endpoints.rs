@@ -5,14 +5,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::config::ConfigError;
-use trunkline_runtime_log::settings::settings;
 use trunkline_runtime::grpc::{address_error, channel_to, channel_with_deadline};
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::owners::{OwnerChannel, Owners, addresses};
 use trunkline_runtime::tls::{Identity, TlsConfig};
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::owners::{OwnerChannel, Owners, addresses};
+use trunkline_runtime_log::settings::settings;
 
 use crate::Failure;
 use crate::settings::{EndpointsSection, identify};

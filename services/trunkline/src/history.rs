@@ -7,10 +7,10 @@ use trunkline_invariants::History;
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;
+use trunkline_runtime_host::key_store::{KEYS_DIR, KeyStore, KeyStoreConfig};
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::settings::{LogSettings, ReadError, log_settings};
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_host::key_store::{KEYS_DIR, KeyStore, KeyStoreConfig};
 
 use crate::Failure;
 use crate::endpoints::DATA_DIR;

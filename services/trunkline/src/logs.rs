@@ -4,10 +4,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
-use trunkline_runtime_log::{EmbeddedLog, EventLog, KafkaLog, KafkaOpenError, OpenError};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
+use trunkline_runtime_log::{EmbeddedLog, EventLog, KafkaLog, KafkaOpenError, OpenError};
 
 use crate::Failure;
 

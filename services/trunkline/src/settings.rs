@@ -7,13 +7,13 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use trunkline_runtime::config::{ConfigError, Settings};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::settings::LogSettings;
 use trunkline_runtime::grpc::address_error;
-use trunkline_runtime_host::key_store::KeyStoreConfig;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::TelemetryConfig;
 use trunkline_runtime::tls::expiry::CertificateFile;
 use trunkline_runtime::tls::{Tls, TlsConfig};
+use trunkline_runtime_host::key_store::KeyStoreConfig;
+use trunkline_runtime_log::settings::LogSettings;
 
 use crate::Failure;
 

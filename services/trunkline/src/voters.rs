@@ -6,12 +6,12 @@ use std::time::Duration;
 use clap::Args;
 use tonic::Status;
 use trunkline_agent_state::raft::cause;
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::settings::settings;
 use trunkline_runtime::grpc::address_error;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::tls::TlsConfig;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_runtime_log::settings::settings;
 
 use crate::Failure;
 use crate::endpoints::{Addresses, DATA_DIR};

@@ -5,9 +5,9 @@ use std::str::FromStr;
 
 use tonic::Status;
 use tonic::service::Routes;
-use trunkline_proto::workforce::v1::forecast_service_server::ForecastServiceServer;
-use trunkline_proto::workforce::v1::what_if_service_server::WhatIfServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_workforce_api::v1::forecast_service_server::ForecastServiceServer;
+use trunkline_workforce_api::v1::what_if_service_server::WhatIfServiceServer;
 
 use crate::forecast::{ForecastApi, WhatIfApi};
 use crate::service::Context;

@@ -18,10 +18,10 @@ mod service;
 
 use std::net::TcpListener;
 
-use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::cell_host::Cells;
+use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 
 pub use crate::config::WorkforceConfig;
 use crate::service::{Context, Workforce};

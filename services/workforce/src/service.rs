@@ -9,14 +9,14 @@ use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::facts::{LogFact as _, Meta, Recorded};
 use trunkline_model::kernel::rows::{Rows, RowsMut};
 use trunkline_model::vocabulary::{Cell, LogName, Timestamp};
+use trunkline_runtime::grpc::{REQUEST_TIME_MAX, RejectionKind, status_of};
+use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::cell_host::{
     CellPort, CellService, Cells, Records, RequestError, ServiceContext, ServiceSpec, Turn,
 };
-use trunkline_runtime::grpc::{REQUEST_TIME_MAX, RejectionKind, status_of};
-use trunkline_runtime_host::sources::Input;
 use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::sources::Input;
 use trunkline_workforce_rules::{fold, last_sequence};
 
 pub(crate) struct Workforce {

@@ -5,17 +5,17 @@ use std::time::Duration;
 
 use serde_json::Value;
 use tonic::Status;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_loadtest::facts::History;
 use trunkline_loadtest::plan::OPERATOR_KEY;
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::http::{int, list};
 use trunkline_rig::{
     Cluster, ClusterGuard, Failure, Process, Shape, State, Trunkline, caught_up, clear, unix_ms, until,
 };
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 use crate::taking_over::party::Party;
 

@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
 use tokio::task::JoinSet;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_loadtest::floor::{Floor, Offer, decided, token};
 use trunkline_model::kernel::Rng;
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::Failure;
 use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 

@@ -17,10 +17,10 @@ use std::time::{Duration, Instant};
 
 use hdrhistogram::Histogram;
 use serde_json::{Value, json};
+use trunkline_agent_state_api::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_loadtest::facts::{each_fact, open_to_read};
 use trunkline_loadtest::floor::Floor;
 use trunkline_model::kernel::Rng;
-use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_rig::{Cluster, DirectoryLock, Failure, machine};
 
 use self::disks::Disks;

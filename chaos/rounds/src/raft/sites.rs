@@ -7,8 +7,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 use tonic::transport::Channel;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_rig::{Failure, Place};
 use trunkline_runtime::grpc::{channel, reason_of};
 

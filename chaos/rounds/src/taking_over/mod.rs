@@ -12,13 +12,13 @@ use std::time::{Duration, Instant};
 use futures::future::try_join_all;
 use serde_json::{Value, json};
 use tonic::Status;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_loadtest::facts::History;
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::http::{field, int, list};
 use trunkline_rig::{Cluster, ClusterGuard, Failure, Shape, clear, unix_ms, within};
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 use self::party::Party;
 

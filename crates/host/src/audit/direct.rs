@@ -1,7 +1,7 @@
 //! Audits changes that bypass the gateway, such as those from the command line.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, OnceLock};
 
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -26,12 +26,11 @@ use crate::platform::Platform;
 const FRAME_HEADER_LEN: usize = 5;
 
 /// Decoded at the first audited call: most processes never see one.
-static SCHEMAS: LazyLock<DescriptorPool> = LazyLock::new(|| {
-    DescriptorPool::decode(trunkline_proto::DESCRIPTOR).expect("the build has written the descriptors")
-});
+static SCHEMAS: OnceLock<DescriptorPool> = OnceLock::new();
 
 struct DirectAudit {
     trail: AuditTrail,
+    schemas: &'static [u8],
     /// The audit action of each RPC, by path.
     actions: BTreeMap<String, String>,
 }
@@ -44,7 +43,8 @@ impl Platform {
         let dir = self.data_dir.join("audit").join(service);
         let trail = AuditTrail::at(&dir, format!("{}/{service}", self.node_id), self);
         shutdown.spawn("audit", trail.clone().carry(self.endpoints.directory.clone(), shutdown.clone()));
-        let state = Arc::new(DirectAudit { trail, actions: audited_changes() });
+        let state =
+            Arc::new(DirectAudit { trail, schemas: self.schemas, actions: audited_changes(self.schemas) });
         Routes::from(routes.into_axum_router().layer(from_fn_with_state(state, intercept)))
     }
 }
@@ -76,7 +76,7 @@ impl DirectAudit {
         let body = body.collect().await.map_err(|_| Status::internal("the response broke off"))?;
         let trailers = body.trailers().cloned();
         let answered = body.to_bytes();
-        if let Some(entry) = describe(&path, &user, &sent, &answered) {
+        if let Some(entry) = describe(self.schemas, &path, &user, &sent, &answered) {
             self.trail.note(AuditEntry {
                 action: action.to_owned(),
                 actor_kind: "command".to_owned(),
@@ -90,9 +90,11 @@ impl DirectAudit {
 }
 
 /// The entry of a call, whose actor is the request's author, or else `user`.
-fn describe(path: &str, user: &str, request: &Bytes, response: &Bytes) -> Option<AuditEntry> {
+fn describe(schemas: &[u8], path: &str, user: &str, request: &Bytes, response: &Bytes) -> Option<AuditEntry> {
     let (service, method) = path.strip_prefix('/')?.split_once('/')?;
-    let rpc = SCHEMAS.get_service_by_name(service)?.methods().find(|it| it.name() == method)?;
+    let decode = || DescriptorPool::decode(schemas).expect("the build has written the descriptors");
+    let rpc =
+        SCHEMAS.get_or_init(decode).get_service_by_name(service)?.methods().find(|it| it.name() == method)?;
     let request = first_message(rpc.input(), request)?;
     let entry = describe_call(&request, first_message(rpc.output(), response).as_ref())?;
     let author = request.get_field_by_name("author");

@@ -1,16 +1,10 @@
 //! Derives the company, subject and detail of an audit entry from the request and response of an audited RPC.
+//!
+//! Fields are read by name, which no release may change. With the generated types, every service would be rebuilt for a change of any API.
 
-use prost::Message;
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_model::facts::AuditEntry;
 use trunkline_model::vocabulary::{Currency, Millis, Money};
-use trunkline_proto::agent_state::v1::{ForcePresenceRequest, PresenceWanted};
-use trunkline_proto::billing::v1::{Dispute, Invoice, RecordCostsResponse, ReleaseWorkResponse};
-use trunkline_proto::directory::v1::{
-    ApplyChangeSetResponse, ApplyDirectoryResponse, Change, ChangeAgentSkillsResponse, ChangeKind,
-    WithdrawRevisionResponse,
-};
-use trunkline_proto::reporting::v1::Erasure;
 
 /// The subject is the first of these fields that the request has.
 const SUBJECT_FIELDS: [&str; 12] = [
@@ -41,25 +35,27 @@ pub fn describe_call(request: &DynamicMessage, response: Option<&DynamicMessage>
     let Some(response) = response else { return Some(entry) };
     let problems = response.get_field_by_name("problems");
     let refused = problems.is_some_and(|it| it.as_list().is_some_and(|it| !it.is_empty()));
-    let dry_run = request.get_field_by_name("dry_run").is_some_and(|it| *it == Value::Bool(true));
     let revision = number(response, "revision");
-    if refused || dry_run || revision == Some(number(request, "base_revision").unwrap_or_default()) {
+    if refused
+        || flag(request, "dry_run")
+        || revision == Some(number(request, "base_revision").unwrap_or_default())
+    {
         return None;
     }
     if let Some(revision) = revision {
         entry.subject = format!("revision {revision}");
     }
-    if let Some(invoice) = nested::<Invoice>(response, "invoice") {
-        (entry.detail, entry.subject) = (describe_invoice(&invoice), invoice.invoice_id);
-    } else if let Some(credit_note) = nested::<Invoice>(response, "credit_note") {
+    if let Some(invoice) = nested(response, "invoice") {
+        (entry.detail, entry.subject) = (describe_invoice(&invoice), shown(&invoice, "invoice_id"));
+    } else if let Some(credit_note) = nested(response, "credit_note") {
         entry.detail = format!("credit note {}", describe_invoice(&credit_note));
-    } else if let Some(dispute) = nested::<Dispute>(response, "dispute") {
-        (entry.detail, entry.subject) = (describe_dispute(&dispute), dispute.dispute_id);
-    } else if let Some(erasure) = nested::<Erasure>(response, "erasure") {
-        let whose = if erasure.everyone { "every customer" } else { "one person" };
-        entry.detail =
-            format!("{whose}; contacts: {}, threads: {}", erasure.contact_count, erasure.thread_count);
-        entry.subject = erasure.erasure_id;
+    } else if let Some(dispute) = nested(response, "dispute") {
+        (entry.detail, entry.subject) = (describe_dispute(&dispute), shown(&dispute, "dispute_id"));
+    } else if let Some(it) = nested(response, "erasure") {
+        let whose = if flag(&it, "everyone") { "every customer" } else { "one person" };
+        let (contact_count, thread_count) = (shown(&it, "contact_count"), shown(&it, "thread_count"));
+        entry.detail = format!("{whose}; contacts: {contact_count}, threads: {thread_count}");
+        entry.subject = shown(&it, "erasure_id");
     } else {
         entry.detail = describe_other(request, response).unwrap_or_default();
     }
@@ -69,83 +65,69 @@ pub fn describe_call(request: &DynamicMessage, response: Option<&DynamicMessage>
     Some(entry)
 }
 
-/// What a revision changed, as `removed api_key old, changed queue que_a and 12 more`.
-pub fn describe_changes(changes: &[Change]) -> String {
-    let describe = |change: &Change| {
-        let verb = match change.kind() {
-            ChangeKind::Added => "added",
-            ChangeKind::Changed | ChangeKind::Unspecified => "changed",
-            ChangeKind::Retired => "removed",
+/// What a revision changed, as `removed api_key old, changed queue que_a and 12 more`. A change is the name of its `ChangeKind`, and
+/// the kind and key of its subject.
+pub fn describe_changes(changes: impl ExactSizeIterator<Item = [String; 3]>) -> String {
+    let describe = |[kind, subject_kind, subject_key]: [String; 3]| {
+        let verb = match kind.as_str() {
+            "CHANGE_KIND_ADDED" => "added",
+            "CHANGE_KIND_RETIRED" => "removed",
+            _ => "changed",
         };
-        match change.subject_kind.as_str() {
+        match subject_kind.as_str() {
             // Its key is a caller's number, which does not belong in a log that is never erased.
             "blocklist_entry" => format!("{verb} blocklist_entry"),
-            kind => format!("{verb} {kind} {}", change.subject_key),
+            kind => format!("{verb} {kind} {subject_key}"),
         }
     };
-    let named = changes.iter().take(CHANGES_NAMED_MAX).map(describe).collect::<Vec<_>>().join(", ");
-    match changes.len().saturating_sub(CHANGES_NAMED_MAX) {
-        0 => named,
-        more => format!("{named} and {more} more"),
-    }
+    let more = changes.len().saturating_sub(CHANGES_NAMED_MAX);
+    let named = changes.take(CHANGES_NAMED_MAX).map(describe).collect::<Vec<_>>().join(", ");
+    if more == 0 { named } else { format!("{named} and {more} more") }
 }
 
-fn describe_invoice(it: &Invoice) -> String {
-    let (net, total) = (amount(it.net_micros, &it.currency), amount(it.total_micros, &it.currency));
-    let paid = if it.paid_on.is_empty() { String::new() } else { format!(", paid on {}", it.paid_on) };
-    format!("{} for {}: {net} net, {total} with VAT{paid}", it.number, it.month)
+fn describe_invoice(it: &DynamicMessage) -> String {
+    let [net, total] =
+        ["net_micros", "total_micros"].map(|field| amount(signed(it, field), &shown(it, "currency")));
+    let paid = text(it, "paid_on").map(|day| format!(", paid on {day}")).unwrap_or_default();
+    format!("{} for {}: {net} net, {total} with VAT{paid}", shown(it, "number"), shown(it, "month"))
 }
 
-fn describe_dispute(it: &Dispute) -> String {
-    let of = if it.month.is_empty() {
-        format!("invoice {}", it.invoice_id)
-    } else {
-        format!("month {}", it.month)
-    };
-    let claimed = format!("{of}: {} net claimed", amount(it.claimed_micros, ""));
-    match (it.answer.is_empty(), it.credited_micros) {
-        (true, _) => claimed,
-        (false, 0) => format!("{claimed}, refused"),
-        (false, micros) if !it.month.is_empty() => format!("{claimed}, {} granted", amount(micros, "")),
-        (false, micros) => format!("{claimed}, {} credited by {}", amount(micros, ""), it.credit_note_id),
+fn describe_dispute(it: &DynamicMessage) -> String {
+    let month = text(it, "month").map(|month| format!("month {month}"));
+    let of = month.clone().unwrap_or_else(|| format!("invoice {}", shown(it, "invoice_id")));
+    let claimed = format!("{of}: {} net claimed", amount(signed(it, "claimed_micros"), ""));
+    match (text(it, "answer"), signed(it, "credited_micros")) {
+        (None, _) => claimed,
+        (_, 0) => format!("{claimed}, refused"),
+        (_, micros) if month.is_some() => format!("{claimed}, {} granted", amount(micros, "")),
+        (_, micros) => {
+            format!("{claimed}, {} credited by {}", amount(micros, ""), shown(it, "credit_note_id"))
+        }
     }
 }
 
 fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option<String> {
-    Some(match response.descriptor().name() {
-        "ApplyDirectoryResponse" => {
-            describe_changes(&response.transcode_to::<ApplyDirectoryResponse>().ok()?.changes)
+    Some(match response.descriptor().name().strip_suffix("Response")? {
+        "ApplyDirectory" | "ApplyChangeSet" | "ChangeAgentSkills" | "WithdrawRevision" => {
+            let changes = response.get_field_by_name("changes")?;
+            let changes: Vec<_> = changes.as_list()?.iter().filter_map(Value::as_message).collect();
+            let fields = ["kind", "subject_kind", "subject_key"];
+            describe_changes(changes.into_iter().map(|it| fields.map(|field| shown(it, field))))
         }
-        "ApplyChangeSetResponse" => {
-            describe_changes(&response.transcode_to::<ApplyChangeSetResponse>().ok()?.changes)
+        "SwitchCampaign" => (if flag(request, "running") { "started" } else { "paused" }).to_owned(),
+        "RecordCosts" => {
+            format!("{} new, {} known", shown(response, "recorded_count"), shown(response, "known_count"))
         }
-        "ChangeAgentSkillsResponse" => {
-            describe_changes(&response.transcode_to::<ChangeAgentSkillsResponse>().ok()?.changes)
+        "ReleaseWork" if flag(response, "charged") => {
+            format!("{} charged", Millis(signed(response, "measured_ms")))
         }
-        "WithdrawRevisionResponse" => {
-            describe_changes(&response.transcode_to::<WithdrawRevisionResponse>().ok()?.changes)
-        }
-        "SwitchCampaignResponse" => {
-            let running = request.get_field_by_name("running").is_some_and(|it| *it == Value::Bool(true));
-            (if running { "started" } else { "paused" }).to_owned()
-        }
-        "RecordCostsResponse" => {
-            let it: RecordCostsResponse = response.transcode_to().ok()?;
-            format!("{} new, {} known", it.recorded_count, it.known_count)
-        }
-        "ReleaseWorkResponse" => match response.transcode_to::<ReleaseWorkResponse>().ok()? {
-            it if it.charged => format!("{} charged", Millis(it.measured_ms)),
-            _ => "free".to_owned(),
+        "ReleaseWork" => "free".to_owned(),
+        "ForcePresence" => match shown(request, "presence").as_str() {
+            "PRESENCE_WANTED_READY" => "ready".to_owned(),
+            "PRESENCE_WANTED_SIGNED_OUT" => "signed out".to_owned(),
+            "PRESENCE_WANTED_NOT_READY" => format!("not ready ({})", shown(request, "not_ready_reason")),
+            _ => return None,
         },
-        "ForcePresenceResponse" => {
-            let it: ForcePresenceRequest = request.transcode_to().ok()?;
-            match it.presence() {
-                PresenceWanted::Ready => "ready".to_owned(),
-                PresenceWanted::SignedOut => "signed out".to_owned(),
-                PresenceWanted::NotReady => format!("not ready ({})", it.not_ready_reason),
-                PresenceWanted::Unspecified => return None,
-            }
-        }
         _ => return None,
     })
 }
@@ -167,6 +149,27 @@ fn number(message: &DynamicMessage, field: &str) -> Option<u64> {
     message.get_field_by_name(field)?.as_u64()
 }
 
-fn nested<T: Message + Default>(message: &DynamicMessage, field: &str) -> Option<T> {
-    message.get_field_by_name(field)?.as_message()?.transcode_to().ok()
+fn signed(message: &DynamicMessage, field: &str) -> i64 {
+    message.get_field_by_name(field).and_then(|it| it.as_i64()).unwrap_or_default()
+}
+
+fn flag(message: &DynamicMessage, field: &str) -> bool {
+    message.get_field_by_name(field).is_some_and(|it| *it == Value::Bool(true))
+}
+
+/// A text, a count, or the name of an enum's value.
+fn shown(message: &DynamicMessage, field: &str) -> String {
+    let field = message.descriptor().get_field_by_name(field).expect("a released field keeps its name");
+    match &*message.get_field(&field) {
+        Value::String(text) => text.clone(),
+        Value::EnumNumber(number) => {
+            let value = field.kind().as_enum().and_then(|it| it.get_value(*number));
+            value.map(|it| it.name().to_owned()).unwrap_or_default()
+        }
+        other => other.as_u64().or(other.as_u32().map(u64::from)).unwrap_or_default().to_string(),
+    }
+}
+
+fn nested(message: &DynamicMessage, field: &str) -> Option<DynamicMessage> {
+    message.get_field_by_name(field)?.as_message().cloned()
 }

@@ -20,10 +20,10 @@ use super::rows::{RowSchema, RowStore};
 use super::{CellError, CellService, HostSettings, ServiceSpec, owner};
 use crate::cells::each_cell;
 use crate::owner::{Grant, IdleReason, OwnerSpec, hold};
+use crate::owners::not_owned;
 use crate::placement::Placement;
 use crate::projection::ProjectionHost;
 use crate::store_host::{StoreHost, StoreSpec};
-use crate::owners::not_owned;
 
 /// The pause before a cell's file is opened again after a failure.
 const REOPEN_AFTER: Duration = Duration::from_secs(2);

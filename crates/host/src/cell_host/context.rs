@@ -8,9 +8,9 @@ use trunkline_runtime::health::Component;
 use trunkline_runtime::tls::Identity;
 
 use crate::agent_state_client::AgentStateClient;
-use crate::projection::{DirectoryFold, Shared};
 use crate::owners::Owners;
 use crate::platform::Platform;
+use crate::projection::{DirectoryFold, Shared};
 
 /// The platform and the configuration of a service. Cheap to clone.
 #[derive(Clone)]

@@ -4,9 +4,9 @@
 //! no other lane writes there. So if that log holds nothing but this owner's records, all its appends count, whatever the clocks say.
 
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
+use trunkline_runtime_log::facts::{EncodedOutcome, LaneWriter};
 use trunkline_runtime_log::history::fence;
 use trunkline_runtime_log::{ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::{EncodedOutcome, LaneWriter};
 
 use super::CellError;
 use super::follower::Follower;

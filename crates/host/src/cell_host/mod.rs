@@ -30,8 +30,8 @@ use trunkline_model::kernel::rows::RowsMut;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::config::within;
-use trunkline_runtime_log::{LogError, Pace};
 use trunkline_runtime_log::facts::EncodedOutcome;
+use trunkline_runtime_log::{LogError, Pace};
 
 pub use self::cells::Cells;
 pub use self::context::ServiceContext;

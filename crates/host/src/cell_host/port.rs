@@ -6,10 +6,10 @@ use tokio::sync::{mpsc, oneshot};
 use tonic::{Request, Status};
 use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::Cell;
-use trunkline_runtime_log::LogError;
-use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::error_chain;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry::{self, Gauge};
+use trunkline_runtime_log::LogError;
 
 use super::CellService;
 use super::rows::RowStore;

@@ -14,8 +14,8 @@ use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 use trunkline_runtime::health::Component;
 
 use crate::sources::Marks;
-use crate::store_host::StoreService;
 use crate::store::{Schema, StoreError, StoreFile, is_downloading};
+use crate::store_host::StoreService;
 
 const ROWS: TableDefinition<&str, &[u8]> = TableDefinition::new("rows");
 /// The row with the positions up to which the logs are read and folded.

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 use trunkline_runtime::config::Secret;
-use trunkline_runtime_log::archive::{ArchiveStore, Folder};
 use trunkline_runtime::files::rename_into_place;
+use trunkline_runtime_log::archive::{ArchiveStore, Folder};
 
 use super::cipher::{DataKey, KEY_LEN, random};
 use super::{KeyStore, KeyStoreError};

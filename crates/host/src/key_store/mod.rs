@@ -30,9 +30,9 @@ use parking_lot::RwLock;
 use tokio::sync::Notify;
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
-use trunkline_runtime_log::archive::ArchiveStore;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::health::Component;
+use trunkline_runtime_log::archive::ArchiveStore;
 
 use self::cache::CompanyKeys;
 pub use self::cipher::{DataKey, DigestKey};

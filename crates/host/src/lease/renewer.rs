@@ -1,8 +1,8 @@
 //! Renews a lease until it is lost.
 
 use tonic::{Code, Status};
+use trunkline_agent_state_api::v1::RenewLeaseRequest;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::agent_state::v1::RenewLeaseRequest;
 
 use super::{ExpiryPolicy, Tenure, ahead};
 use crate::agent_state_client::AgentStateClient;

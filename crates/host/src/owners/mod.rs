@@ -23,11 +23,11 @@ use tokio::time::Instant;
 use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::transport::Channel;
 use tonic::{Code, Request, Response, Status};
+use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_proto::agent_state::v1::ListLeasesRequest;
-use trunkline_runtime_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::{self, RejectionKind, reason_of, status_of};
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_log::{LogError, SharedLog};
 
 pub use self::channel::OwnerChannel;
 use crate::agent_state_client::AgentStateClient;

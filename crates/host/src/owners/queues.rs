@@ -9,8 +9,8 @@ use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic::{Code, Extensions, Request, Status, Streaming};
 use trunkline_model::vocabulary::Cell;
-use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
-use trunkline_proto::routing::v1::{
+use trunkline_routing_api::v1::routing_service_client::RoutingServiceClient;
+use trunkline_routing_api::v1::{
     ListQueuesRequest, ListQueuesResponse, QueueView, WatchQueuesRequest, WatchQueuesResponse,
 };
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;

@@ -117,8 +117,7 @@ pub(crate) async fn fetch_file(
     }
     let (name, runtime) = (format!("{name}/{copy}"), OnceLock::new());
     let copy = Copy { snapshots: snapshots.clone(), name, list, runtime };
-    let began =
-        LazyDownload::begin(path, copy).map_err(|error| format!("{}: {error}", path.display()))?;
+    let began = LazyDownload::begin(path, copy).map_err(|error| format!("{}: {error}", path.display()))?;
     Ok(Some(began))
 }
 

@@ -13,10 +13,6 @@ use redb::{DatabaseError, ReadOnlyDatabase};
 use tokio::task::JoinError;
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status};
-use trunkline_proto::billing::v1::ledger_service_server::LedgerService;
-use trunkline_proto::billing::v1::{RebuildLedgerRequest, RebuildLedgerResponse};
-use trunkline_proto::reporting::v1::report_store_service_server::ReportStoreService;
-use trunkline_proto::reporting::v1::{RebuildReportStoreRequest, RebuildReportStoreResponse};
 use trunkline_proto::stores::v1::store_service_client::StoreServiceClient;
 use trunkline_proto::stores::v1::store_service_server::StoreService;
 use trunkline_proto::stores::v1::{
@@ -155,7 +151,8 @@ impl StoreAdmin {
         Ok(done.unwrap_or_else(|error| Err(StoreFailure::of_task(&error)))?)
     }
 
-    async fn rebuild(&self) -> Result<(), Status> {
+    /// Starts a rebuild, and deletes the store's copies.
+    pub async fn rebuild(&self) -> Result<(), Status> {
         self.blocking(|store| store.request_rebuild().map_err(StoreFailure::Unavailable)).await?;
         let Some(snapshots) = self.platform.log.snapshots() else { return Ok(()) };
         snapshots.remove_folder(&self.copies).await.map_err(|error| {
@@ -183,25 +180,5 @@ impl StoreService for StoreAdmin {
     ) -> Result<Response<Self::ListStoreTotalsStream>, Status> {
         let parts = self.blocking(|store| store.summary().map(StoreSummary::into_parts)).await?;
         Ok(Response::new(futures::stream::iter(parts).map(Ok).boxed()))
-    }
-}
-
-#[tonic::async_trait]
-impl ReportStoreService for StoreAdmin {
-    async fn rebuild_report_store(
-        &self,
-        _: Request<RebuildReportStoreRequest>,
-    ) -> Result<Response<RebuildReportStoreResponse>, Status> {
-        self.rebuild().await.map(|()| Response::new(RebuildReportStoreResponse {}))
-    }
-}
-
-#[tonic::async_trait]
-impl LedgerService for StoreAdmin {
-    async fn rebuild_ledger(
-        &self,
-        _: Request<RebuildLedgerRequest>,
-    ) -> Result<Response<RebuildLedgerResponse>, Status> {
-        self.rebuild().await.map(|()| Response::new(RebuildLedgerResponse {}))
     }
 }

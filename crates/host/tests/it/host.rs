@@ -15,17 +15,18 @@ use trunkline_model::kernel::Projection;
 use trunkline_model::samples::record;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis, NodeId, SkillId, Timestamp};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::telemetry::names;
+use trunkline_runtime_host::lease::TTL_DEFAULT;
 use trunkline_runtime_host::owner::{ColdStandby, Grant, IdleReason, OwnerSpec, Standby, hold};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime_host::projection::{ProjectionHost, Shared};
 use trunkline_runtime_host::sources::{Input, Sources};
-use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::lease::TTL_DEFAULT;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::{Telemetry, names};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, ReadFrom, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 
 /// Long enough for any machine; reached only when a test fails.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
@@ -125,16 +126,16 @@ impl Scene {
         let data = tempfile::tempdir().unwrap();
         let fake = Fake::default();
         let platform = Platform {
-            log: log(data.path()),
-            mint: IdGenerator::system(clock.clone()),
-            clock,
-            telemetry: Telemetry::off(),
-            data_dir: data.path().to_owned(),
             node_id: NodeId::parse("nod_a").unwrap(),
-            health: Health::new(),
             // In its own shutdown group, so that it outlives the owner.
             endpoints: Endpoints { agent_state: vec![fake.serve(&Shutdown::new())], ..Endpoints::default() },
-            keys: Default::default(),
+            ..Platform::new(
+                log(data.path()),
+                clock.clone(),
+                IdGenerator::system(clock),
+                data.path(),
+                DESCRIPTOR,
+            )
         };
         let seat = OwnerSpec { resource: "directory/0".to_owned(), address: String::new(), ttl: TTL_DEFAULT };
         Self { fake, platform, seat, shutdown: Shutdown::new(), _data: data }

@@ -3,14 +3,14 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use tonic::{Code, Status};
+use trunkline_agent_state_api::v1::GoReadyRequest;
 use trunkline_model::vocabulary::{Epoch, Millis, NodeId, Timestamp};
-use trunkline_proto::agent_state::v1::GoReadyRequest;
-use trunkline_runtime_host::agent_state_client::{AGAIN_AFTER_KEY, AgentStateClient, OVERLOADED, undecided};
 use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::lease::{AcquireError, Candidate, ExpiryPolicy, Lease, LeaseError, tell_holder};
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::agent_state_client::{AGAIN_AFTER_KEY, AgentStateClient, OVERLOADED, undecided};
+use trunkline_runtime_host::lease::{AcquireError, Candidate, ExpiryPolicy, Lease, LeaseError, tell_holder};
 
 use crate::support::{Fake, InjectedFault, held, not_leader};
 

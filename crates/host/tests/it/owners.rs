@@ -8,12 +8,12 @@ use tonic::transport::Channel;
 use tonic::{Response, Status};
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::vocabulary::{Cell, Epoch};
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
-use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::grpc::channel_to;
-use trunkline_runtime_host::owners::Owners;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::owners::Owners;
+use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 
 use crate::support::Fake;
 

@@ -8,12 +8,12 @@ use std::time::Duration;
 use tokio::sync::watch;
 use trunkline_model::vocabulary::{Cell, Millis, NodeId};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, EventLog};
+use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime_host::owner::{ColdStandby, Grant};
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, EventLog};
 
 use crate::host::{PATIENCE, Scene};
 

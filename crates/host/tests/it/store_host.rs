@@ -8,15 +8,15 @@ use std::time::{Duration, Instant};
 use redb::{ReadableTable, TableDefinition, TableError, WriteTransaction};
 use trunkline_model::vocabulary::NodeId;
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::health::Component;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::platform::{Endpoints, Platform};
+use trunkline_runtime_host::store::{Schema, StoreError, StoreFile};
+use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
 use trunkline_runtime_log::archive::{Archive, Folder};
 use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, WholeLog};
-use trunkline_runtime::health::{Component, Health};
-use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
-use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::store::{Schema, StoreError, StoreFile};
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_schemas::DESCRIPTOR;
 
 use crate::support::Fake;
 
@@ -96,18 +96,18 @@ impl StoreService for Counter {
 fn platform(dir: &Path) -> Platform {
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", 1)).unwrap();
     Platform {
-        log: Arc::new(WholeLog::new(Arc::new(log), Archive::new(Arc::new(Folder::new(dir)), "test"))),
-        mint: IdGenerator::seeded(1),
-        clock: Clock::system(),
-        telemetry: Telemetry::off(),
-        data_dir: dir.to_owned(),
         node_id: NodeId::parse("nod_a").unwrap(),
-        health: Health::new(),
         endpoints: Endpoints {
             agent_state: vec![Fake::default().serve(&Shutdown::new())],
             ..Endpoints::default()
         },
-        keys: Default::default(),
+        ..Platform::new(
+            Arc::new(WholeLog::new(Arc::new(log), Archive::new(Arc::new(Folder::new(dir)), "test"))),
+            Clock::system(),
+            IdGenerator::seeded(1),
+            dir,
+            DESCRIPTOR,
+        )
     }
 }
 

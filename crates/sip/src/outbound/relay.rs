@@ -16,13 +16,13 @@ use tonic::codegen::BoxStream;
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status, Streaming};
 use tracing::debug;
-use trunkline_model::vocabulary::{Millis, NodeId, Timestamp};
-use trunkline_proto::media::v1::sip_relay_service_client::SipRelayServiceClient;
-use trunkline_proto::media::v1::sip_relay_service_server::SipRelayService;
-use trunkline_proto::media::v1::{
+use trunkline_media_api::v1::sip_relay_service_client::SipRelayServiceClient;
+use trunkline_media_api::v1::sip_relay_service_server::SipRelayService;
+use trunkline_media_api::v1::{
     ForwardSipRequestRequest, ForwardSipRequestResponse, SendSipRequestRequest, SendSipRequestResponse,
     SipFlow, SipTransactionEvent,
 };
+use trunkline_model::vocabulary::{Millis, NodeId, Timestamp};
 use trunkline_runtime::grpc::channel_given_up_after;
 use trunkline_runtime::tls::Identity;
 

@@ -17,7 +17,9 @@ fn a_hosted_service_does_not_go_around_the_host() {
             for (at, line) in code(&text) {
                 let used = OF_THE_HOST.iter().filter(|it| line.contains(**it));
                 findings.extend(
-                    used.map(|it| format!("{path}:{at}: {it} is the job of trunkline_runtime_host::cell_host")),
+                    used.map(|it| {
+                        format!("{path}:{at}: {it} is the job of trunkline_runtime_host::cell_host")
+                    }),
                 );
             }
         }

@@ -46,21 +46,14 @@ const ASLEEP: &[(&str, usize, &str)] = &[
     ),
     ("crates/log/src/embedded/stream.rs", 1, "a reader that no caller waits for"),
     ("crates/log/src/retrying.rs", 2, "the log did not answer: asked again"),
-    (
-        "crates/log/src/archive/archiver.rs",
-        1,
-        "until the next records are old enough for the archive",
-    ),
+    ("crates/log/src/spool/forwarder.rs", 1, "until an append has taken too long, or the log is asked again"),
+    ("crates/log/src/archive/archiver.rs", 1, "until the next records are old enough for the archive"),
     ("crates/log/src/archive/mod.rs", 1, "a folder or bucket that did not answer: asked again"),
     ("crates/log/src/embedded/read_only.rs", 2, "another process's log, for tools"),
     ("crates/log/src/kafka/client.rs", 1, "a broker that does not answer yet"),
     ("crates/log/src/kafka/late_topic.rs", 1, "a topic that a person creates"),
     ("crates/log/src/kafka/mod.rs", 1, "a broker that failed: asked again"),
-    (
-        "crates/log/src/kafka/stream.rs",
-        1,
-        "an unhurried reader; none is on the path of an offer",
-    ),
+    ("crates/log/src/kafka/stream.rs", 1, "an unhurried reader; none is on the path of an offer"),
     ("crates/log/src/kafka/topics.rs", 1, "topics that are being made"),
 ];
 

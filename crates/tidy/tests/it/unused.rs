@@ -62,6 +62,8 @@ fn unused(files: &[(String, String)]) -> Vec<String> {
                     .map_or(dependency.replace('-', "_"), |it| it.1.to_owned());
                 let used =
                     sources.iter().any(|(name, text)| name.starts_with(&place) && names(text, &library));
+                // An API crate has only generated code.
+                let used = used || folder.starts_with("proto/api/");
                 // A crate's own tests may switch on its features by naming itself.
                 if !used && !exempt.contains(&dependency.as_str()) && !rest.contains("path = \".\"") {
                     findings.push(format!("{folder}Cargo.toml: {dependency} is not named in {place}: remove it, move it, or write `{EXEMPT} why` above it"));

@@ -4,7 +4,7 @@ use serde_json::json;
 use trunkline_model::facts::{Bitrix24, Bitrix24User, Webhook};
 use trunkline_model::samples::{Call, call, id};
 use trunkline_model::vocabulary::ContactEndCause;
-use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_reporting_api::v1::ContactRecord;
 
 use crate::support::{START, World};
 

@@ -1,11 +1,11 @@
 use serde_json::json;
 use tonic::{Code, Request};
+use trunkline_channels_api::v1 as api;
+use trunkline_channels_api::v1::webhook_service_server::WebhookService as _;
 use trunkline_model::facts::{MessageKind, ThreadFact, Webhook};
 use trunkline_model::samples::{Call, call, id};
 use trunkline_model::vocabulary::ContactEndCause;
-use trunkline_proto::channels::v1 as api;
-use trunkline_proto::channels::v1::webhook_service_server::WebhookService as _;
-use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_reporting_api::v1::ContactRecord;
 use trunkline_webhooks::{Outcome, Secrets, Sender};
 
 use crate::support::{COMPANY, NEXT_SECRET, Received, Receiver, SECRET, START, World};
@@ -166,7 +166,7 @@ async fn personal_values_are_added_at_delivery_and_never_stored() {
 
 #[tokio::test]
 async fn a_completed_script_is_delivered_with_its_answers_where_personal_data_is_allowed() {
-    use trunkline_proto::reporting::v1::{ScriptAnswer, ScriptAnswers};
+    use trunkline_reporting_api::v1::{ScriptAnswer, ScriptAnswers};
 
     let mut world = World::new().await;
     world.define(vec![Webhook { personal_data: true, ..world.webhook("crm") }, world.webhook("plain")]).await;

@@ -1,8 +1,8 @@
 use tonic::{Code, Request, Status};
+use trunkline_channels_api::v1::webhook_service_server::WebhookService as _;
+use trunkline_channels_api::v1::{ListEventsRequest, ListEventsResponse};
 use trunkline_model::facts::MessageKind;
 use trunkline_model::samples::{Call, call, id};
-use trunkline_proto::channels::v1::webhook_service_server::WebhookService as _;
-use trunkline_proto::channels::v1::{ListEventsRequest, ListEventsResponse};
 
 use crate::delivery::message;
 use crate::support::{COMPANY, Process, START, World, until};

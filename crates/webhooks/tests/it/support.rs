@@ -9,25 +9,24 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 use tonic::Request;
+use trunkline_channels_api::v1::webhook_service_server::WebhookService as _;
+use trunkline_channels_api::v1::{self as api, MessageContent};
 use trunkline_model::facts::{Company, ContactFact, DirectoryFact, Outcome, ThreadFact, Webhook};
 use trunkline_model::samples::{self, FactRecorder, id};
 use trunkline_model::vocabulary::{
     Cell, CompanyId, ContactId, Epoch, MessageId, Millis, ThreadId, Timestamp,
 };
-use trunkline_proto::channels::v1::webhook_service_server::WebhookService as _;
-use trunkline_proto::channels::v1::{self as api, MessageContent};
 use trunkline_proto::convert::WireFact;
-use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_reporting_api::v1::ContactRecord;
 use trunkline_runtime::clock::{Clock, ManualClock};
-use trunkline_runtime_log::archive::Folder;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
-use trunkline_runtime_log::facts::FactWriter;
-use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::lease::{ExpiryPolicy, Tenure};
 use trunkline_runtime::network::Network;
+use trunkline_runtime_host::lease::{ExpiryPolicy, Tenure};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_log::archive::Folder;
+use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 use trunkline_webhooks::{Context, PersonalData, Sender, Webhooks};
 
 pub const START: Timestamp = Timestamp(1_798_221_600_000);
@@ -48,7 +47,6 @@ pub async fn until<T>(mut look: impl AsyncFnMut() -> Option<T>) -> T {
     tokio::time::timeout(Duration::from_secs(120), looking).await.expect("the condition comes true")
 }
 
-/// A request that the receiver got.
 #[derive(Debug, Clone)]
 pub struct Received {
     pub path: String,
@@ -202,17 +200,7 @@ impl World {
 
     pub fn start(&self) -> Process {
         let mint = IdGenerator::system(self.clock.clone());
-        let platform = Platform {
-            log: self.log.clone(),
-            clock: self.clock.clone(),
-            node_id: mint.node(),
-            mint,
-            telemetry: Telemetry::off(),
-            data_dir: self.dir.path().to_owned(),
-            health: Health::new(),
-            endpoints: Default::default(),
-            keys: Default::default(),
-        };
+        let platform = Platform::new(self.log.clone(), self.clock.clone(), mint, self.dir.path(), DESCRIPTOR);
         let api = Webhooks::new(Context {
             platform,
             sender: Sender::new(vec![Network::parse("127.0.0.1").unwrap()]).unwrap(),

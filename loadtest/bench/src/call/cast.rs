@@ -6,11 +6,11 @@ use std::time::{Duration, Instant};
 
 use futures::stream::{self, TryStreamExt};
 use tonic::Status;
-use trunkline_proto::agent_state::v1 as api;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_rig::{Failure, unix_ms};
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 /// The dialled number, from the range reserved for fiction.
 pub(super) const DIALLED: &str = "493023125500";

@@ -13,9 +13,9 @@ use trunkline_model::facts::{AgentFact, ContactFact, RoutingFact};
 use trunkline_model::vocabulary::{Cell, Position};
 use trunkline_proto::convert::WireFact;
 use trunkline_rig::Failure;
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::settings::log_settings;
 use trunkline_runtime_log::{KafkaOptions, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 
 /// The broker setting that stamps every record with the broker's clock on append. The default, the producer's timestamp, is from
 /// before the record travels to the broker.

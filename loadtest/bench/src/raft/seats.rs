@@ -1,8 +1,8 @@
 //! The unit of the measurement, for both groups: a seat that can be reserved and released.
 
 use prost::Message as _;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_loadtest::floor::{Floor, Offer, decided, logged_bytes, token};
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_rig::Failure;
 
 use super::etcd::{Client, compare_and_swap};

@@ -12,12 +12,11 @@ use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch};
 use trunkline_proto::convert::WireFact;
 use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
-use trunkline_runtime_log::facts::FactWriter;
-use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 
 use super::per_second;
 use super::pure::{BEGIN, call, company, contract};
@@ -43,17 +42,7 @@ pub async fn run(dir: &Path, calls: u64, verdict: &mut BenchVerdict) -> Result<(
 
     let clock = Clock::system();
     let mint = IdGenerator::system(clock.clone());
-    let platform = Platform {
-        log: log.clone(),
-        clock,
-        node_id: mint.node(),
-        mint,
-        telemetry: Telemetry::off(),
-        data_dir: dir.to_owned(),
-        health: Health::new(),
-        endpoints: Endpoints::default(),
-        keys: Default::default(),
-    };
+    let platform = Platform::new(log.clone(), clock, mint, dir, DESCRIPTOR);
     let store = dir.join("ledger.redb");
     let mut epoch = 0;
     let mut measured = async |case: &str, item_count: u64| {

@@ -9,9 +9,9 @@ use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch, Millis, Timestam
 use trunkline_proto::convert::WireFact;
 use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::facts::FactWriter;
-use trunkline_runtime::id_generator::IdGenerator;
 
 use super::history;
 use super::serve::{Served, describe, open_log};

@@ -13,8 +13,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 use tonic::transport::Channel;
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_proto::reporting::v1::{GetReportRequest, ListContactsRequest};
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_reporting_api::v1::{GetReportRequest, ListContactsRequest};
 use trunkline_rig::{Bar, BenchVerdict};
 use trunkline_runtime::grpc;
 

@@ -12,18 +12,17 @@ use trunkline_model::samples::{self, FactRecorder, id, revision};
 use trunkline_model::vocabulary::{Cell, Epoch};
 use trunkline_reporting::ReportingConfig;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
-use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 
 use super::history::{COMPANIES, QUEUES};
 use crate::AnyError;
 
-/// The log of a data directory.
 pub fn open_log(dir: &Path) -> Result<SharedLog, AnyError> {
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "bench", 1))?;
     Ok(Arc::new(log))
@@ -51,17 +50,8 @@ pub async fn run(dir: &Path) -> Result<(), AnyError> {
     let clock = Clock::system();
     let mint = IdGenerator::system(clock.clone());
     let health = Health::new();
-    let platform = Platform {
-        log: open_log(dir)?,
-        clock,
-        node_id: mint.node(),
-        mint,
-        telemetry: Telemetry::off(),
-        data_dir: dir.to_owned(),
-        health: health.clone(),
-        endpoints: Endpoints::default(),
-        keys: Default::default(),
-    };
+    let platform =
+        Platform { health: health.clone(), ..Platform::new(open_log(dir)?, clock, mint, dir, DESCRIPTOR) };
     let shutdown = Shutdown::new();
     let service = tokio::spawn(trunkline_reporting::run(
         ReportingConfig::default(),
@@ -107,7 +97,6 @@ impl Served {
         Ok(Self { child, address, ready_ms })
     }
 
-    /// The memory that the process has now.
     pub fn memory_mib(&self) -> Result<u64, AnyError> {
         let status = std::fs::read_to_string(format!("/proc/{}/status", self.child.id()))?;
         let kib = status

@@ -11,8 +11,8 @@ use trunkline_model::vocabulary::{
 };
 use trunkline_proto::convert::WireFact;
 use trunkline_rig::Failure;
-use trunkline_runtime_log::{AppendTicket, SharedLog};
 use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::{AppendTicket, SharedLog};
 
 /// Facts of each call, over all logs.
 pub const FACTS: u64 = 14;

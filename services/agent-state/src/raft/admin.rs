@@ -5,10 +5,10 @@ use std::future::Future;
 use futures::future::join_all;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::raft_admin_service_server::{RaftAdminService, RaftAdminServiceServer};
-use trunkline_runtime_host::agent_state_client::LEADER_KEY;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::raft_admin_service_server::{RaftAdminService, RaftAdminServiceServer};
 use trunkline_runtime::grpc::{RejectionKind, address_error, status_of};
+use trunkline_runtime_host::agent_state_client::LEADER_KEY;
 
 use super::identify::{ANSWER_TIME_MAX, identify};
 use super::members::{ChangeError, Member};

@@ -7,10 +7,10 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tonic::transport::Channel;
 use tonic::{Request, Status};
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::raft_service_client::RaftServiceClient;
 use trunkline_agent_state_rules::clocks;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::raft_service_client::RaftServiceClient;
 
 use super::Consensus;
 use super::members::Member;

@@ -26,9 +26,9 @@ use std::time::Duration;
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{BasicNode, ReadPolicy, ServerState, SnapshotPolicy};
 use tokio::sync::Mutex;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::Reply;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use self::admin::Admin;

@@ -24,8 +24,8 @@ use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::raft_service_client::RaftServiceClient;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::raft_service_client::RaftServiceClient;
 use trunkline_runtime::grpc;
 use trunkline_runtime::tls::Identity;
 

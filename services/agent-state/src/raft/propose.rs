@@ -11,8 +11,8 @@ use openraft::error::{ClientWriteError, ForwardReason, RaftError};
 use parking_lot::MutexGuard;
 use prost::Message;
 use tokio::sync::{Mutex, Notify, oneshot};
+use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::{Reply, WISH_COUNT_MAX};
-use trunkline_proto::agent_state::v1 as api;
 
 use super::quorum::Quorum;
 use super::waiting::{FairQueue, Pace, Party};

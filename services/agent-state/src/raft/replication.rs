@@ -9,8 +9,8 @@ use std::time::Duration;
 use futures::channel::mpsc;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status, Streaming};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::raft_service_client::RaftServiceClient;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::raft_service_client::RaftServiceClient;
 
 /// The replication stream to one follower, opened on demand.
 pub struct ReplicationStream {
@@ -116,7 +116,7 @@ mod tests {
     use futures::stream::BoxStream;
     use futures::{FutureExt, StreamExt};
     use tonic::{Response, Streaming};
-    use trunkline_proto::agent_state::v1::raft_service_server::{RaftService, RaftServiceServer};
+    use trunkline_agent_state_api::v1::raft_service_server::{RaftService, RaftServiceServer};
     use trunkline_runtime::grpc;
     use trunkline_runtime::health::Health;
     use trunkline_runtime::shutdown::Shutdown;

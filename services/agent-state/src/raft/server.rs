@@ -4,8 +4,8 @@ use futures::StreamExt;
 use futures::stream::{BoxStream, unfold};
 use openraft::raft::AppendEntriesResponse;
 use tonic::{Request, Response, Status, Streaming};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::raft_service_server::{RaftService, RaftServiceServer};
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::raft_service_server::{RaftService, RaftServiceServer};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::shutdown::Shutdown;
 

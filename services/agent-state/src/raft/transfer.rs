@@ -22,7 +22,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::raft::TransferLeaderRequest;
 use tokio::time::Instant;
 use tonic::{Request, Status};
-use trunkline_proto::agent_state::v1 as api;
+use trunkline_agent_state_api::v1 as api;
 
 use super::members::ChangeError;
 use super::{Consensus, Leader, network};

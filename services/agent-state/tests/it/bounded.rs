@@ -14,9 +14,9 @@ use trunkline_agent_state::store::disk::{Disk, DiskFile, RealDisk};
 use trunkline_agent_state::store::raft_types::{Entry, LeaderId, LogId, Proposed, SnapshotMeta};
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::{MachineStore, StateDb, Store, snapshot};
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action;
 use trunkline_agent_state_rules::{FEATURE_LEVEL, State};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action;
 use trunkline_runtime::error_chain;
 
 fn log_id(index: u64) -> LogId {

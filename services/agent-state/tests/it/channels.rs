@@ -4,9 +4,9 @@ use crate::common;
 use common::*;
 use tonic::Code;
 use trunkline_agent_state::Config;
-use trunkline_proto::agent_state::v1 as api;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_directory_api::v1::ChannelRule;
 use trunkline_proto::common::v1::Channel;
-use trunkline_proto::directory::v1::ChannelRule;
 use trunkline_runtime::grpc::reason_of;
 
 fn rule(channel: Channel, contact_count_max: u32, interrupted_by: &[Channel]) -> ChannelRule {

@@ -4,8 +4,8 @@ use crate::common;
 
 use common::*;
 use tonic::Code;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::grpc::reason_of;
 
 const HOUR: i64 = 3_600_000;

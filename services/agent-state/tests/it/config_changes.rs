@@ -3,11 +3,11 @@ use crate::common;
 
 use common::*;
 use trunkline_agent_state::Config;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::AgentActivity::{self, Ready, SignedOut, Talking, WrapUp};
 use trunkline_model::facts::{Agent, DefinitionKind, DirectoryFact, Outcome, Queue};
 use trunkline_model::samples::{self, record, revision};
 use trunkline_model::vocabulary::{Cell, Epoch, Millis};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::AgentActivity::{self, Ready, SignedOut, Talking, WrapUp};
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::facts::FactWriter;
 

@@ -13,7 +13,7 @@ use trunkline_agent_state::AgentStateError;
 use trunkline_agent_state::store::raft_types::{Entry, LeaderId, LogId, Proposed};
 use trunkline_agent_state::store::wal::Wal;
 use trunkline_agent_state::store::wal::frame::Record;
-use trunkline_proto::agent_state::v1 as api;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_runtime::error_chain;
 
 /// The directory in which the child works, which voter's disk is small, and how many bytes are left on it.

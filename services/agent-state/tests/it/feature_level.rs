@@ -5,16 +5,16 @@ use common::*;
 use tonic::Code;
 use trunkline_agent_state::Config;
 use trunkline_agent_state::convert;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action as Logged;
+use trunkline_agent_state_api::v1::raft_admin_service_client::RaftAdminServiceClient;
 use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_model::facts::{Agent, DirectoryFact, NotReadyReason, Operator, Queue, WrapUpMode};
 use trunkline_model::samples::{self, FactRecorder, revision};
 use trunkline_model::vocabulary::{Cell, Epoch, Millis};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
-use trunkline_proto::agent_state::v1::raft_admin_service_client::RaftAdminServiceClient;
+use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::facts::FactWriter;
-use trunkline_runtime::grpc::reason_of;
 
 const ANNA: &str = "agt_anna";
 

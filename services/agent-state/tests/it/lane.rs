@@ -5,9 +5,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use trunkline_agent_state::Config;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime_log::history::{Recovery, lane_end};
 use trunkline_runtime_log::{ReadFrom, SharedLog};
 

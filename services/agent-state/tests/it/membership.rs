@@ -12,12 +12,12 @@ use tonic::{Code, Status};
 use trunkline_agent_state::Config;
 use trunkline_agent_state::raft::{Identity, Role};
 use trunkline_agent_state::store::Store;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_agent_state_api::v1::raft_admin_service_client::RaftAdminServiceClient;
 use trunkline_agent_state_rules::FEATURE_LEVEL;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
-use trunkline_proto::agent_state::v1::raft_admin_service_client::RaftAdminServiceClient;
-use trunkline_runtime_host::agent_state_client::{AgentStateClient, LEADER_KEY};
 use trunkline_runtime::grpc::{channel, reason_of};
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, LEADER_KEY};
 
 const CLUSTER: &str = "trunkline";
 /// How long a command waits for a quorum before its loss is detected (`propose_timeout_ms`).

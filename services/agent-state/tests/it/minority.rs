@@ -3,8 +3,8 @@
 use crate::common;
 
 use tonic::Streaming;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::grpc::{channel, reason_of};
 
 use self::common::{Group, until};

@@ -6,10 +6,10 @@ use tonic::{Code, Status};
 use trunkline_agent_state::Config;
 use trunkline_agent_state::store::Store;
 use trunkline_agent_state::store::snapshot::{decode_state, encode_state};
+use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_rules::FEATURE_LEVEL;
+use trunkline_directory_api::v1::{NotReadyReason, WrapUpMode};
 use trunkline_model::vocabulary::Millis;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::directory::v1::{NotReadyReason, WrapUpMode};
 use trunkline_runtime::grpc::reason_of;
 
 const ANNA: &str = "agt_anna";

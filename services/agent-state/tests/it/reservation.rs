@@ -3,9 +3,9 @@ use crate::common;
 
 use common::*;
 use trunkline_agent_state::Config;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_runtime_log::SharedLog;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_runtime::grpc::reason_of;
+use trunkline_runtime_log::SharedLog;
 
 /// Anna talks to contact `one`: the replica, the token and the epoch of its media node.
 async fn talking(dir: &std::path::Path, log: &SharedLog) -> (Replica, u64, u64) {

@@ -8,7 +8,7 @@ use trunkline_agent_state::Config;
 use trunkline_agent_state::store::Store;
 use trunkline_agent_state::store::raft_types::{Entry, Proposed};
 use trunkline_agent_state::store::wal::frame::Record;
-use trunkline_proto::agent_state::v1 as api;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_runtime::grpc::reason_of;
 
 /// Anna serves one contact, from sign-in to ready again. Leaves [`STORY`] in cell 1.

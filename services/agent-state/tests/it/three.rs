@@ -5,11 +5,11 @@ use common::*;
 use tonic::Code;
 use trunkline_agent_state::Config;
 use trunkline_agent_state::store::Store;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_agent_state_rules::FEATURE_LEVEL;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
-use trunkline_runtime_host::agent_state_client::LEADER_KEY;
 use trunkline_runtime::grpc::channel;
+use trunkline_runtime_host::agent_state_client::LEADER_KEY;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_replicas_elect_replicate_survive_their_leader_and_agree() {

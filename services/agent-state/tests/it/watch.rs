@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use common::*;
 use tonic::{Code, Status, Streaming};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::grpc::channel;
 
 /// A client's view, maintained from a stream.

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use tonic::Status;
-use trunkline_billing_rules::{InvoiceError, Ledger, Month, Terms, measured_items_of, work_balance};
-use trunkline_model::vocabulary::{CompanyId, Exact, QueueId};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     GetQueueChargesRequest, GetQueueChargesResponse, GetWorkBalanceRequest, GetWorkBalanceResponse,
     QueueCharge,
 };
+use trunkline_billing_rules::{InvoiceError, Ledger, Month, Terms, measured_items_of, work_balance};
+use trunkline_model::vocabulary::{CompanyId, Exact, QueueId};
 use trunkline_proto::convert::work_parts;
 
 use super::{BillingApi, bad_id, refused};

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use tonic::{Request, Response, Status};
+use trunkline_billing_api::agreements::v1::agreement_service_server::AgreementService;
+use trunkline_billing_api::agreements::v1::{ContractVersion, ListContractsRequest, ListContractsResponse};
 use trunkline_billing_rules::InvoiceError;
-use trunkline_proto::agreements::v1::agreement_service_server::AgreementService;
-use trunkline_proto::agreements::v1::{ContractVersion, ListContractsRequest, ListContractsResponse};
 use trunkline_proto::convert::{priced_per, tariff};
 use trunkline_proto::directory::v1::Calendar;
 use trunkline_runtime::paging::{PageSizes, Pager};

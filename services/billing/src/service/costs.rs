@@ -1,12 +1,12 @@
 //! Costs that an operator records, and that the contract of a company passes on.
 
 use tonic::Status;
+use trunkline_billing_api::v1::{
+    CostEntry as Wanted, ListCostsRequest, ListCostsResponse, RecordCostsRequest, RecordCostsResponse,
+};
 use trunkline_billing_rules::{CostEntry, InvoiceError, name_costs};
 use trunkline_directory_rules::day_start;
 use trunkline_model::vocabulary::{Currency, Millis, Money};
-use trunkline_proto::billing::v1::{
-    CostEntry as Wanted, ListCostsRequest, ListCostsResponse, RecordCostsRequest, RecordCostsResponse,
-};
 use trunkline_proto::convert::recorded_cost;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};

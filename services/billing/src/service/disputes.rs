@@ -1,13 +1,13 @@
 //! Keeps the disputes about invoices and running months.
 
 use tonic::Status;
-use trunkline_billing_rules::{Dispute, DisputeClaim, DisputeState, DisputeTarget, Refused};
-use trunkline_model::vocabulary::{CompanyId, ContactId, DisputeId};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     self as wire, AnswerDisputeRequest, AnswerDisputeResponse, GetDisputeRequest, GetDisputeResponse,
     ListDisputesRequest, ListDisputesResponse, OpenDisputeRequest, OpenDisputeResponse,
     WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
+use trunkline_billing_rules::{Dispute, DisputeClaim, DisputeState, DisputeTarget, Refused};
+use trunkline_model::vocabulary::{CompanyId, ContactId, DisputeId};
 use trunkline_proto::convert::rated_items;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};

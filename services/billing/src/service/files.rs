@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
 use tonic::Status;
+use trunkline_billing_api::v1::{
+    DownloadInvoiceRequest, DownloadInvoiceResponse, InvoiceFormat, ListRatedItemsRequest,
+    ListRatedItemsResponse,
+};
 use trunkline_billing_rules::{Draft, Problem, Refused};
 use trunkline_invoices::{Document, Kind, Language, csv, pdf, ubl};
 use trunkline_model::facts::{InvoiceLine, InvoiceProfile, IssuedDocument};
 use trunkline_model::vocabulary::{CompanyId, Currency, ItemId};
-use trunkline_proto::billing::v1::{
-    DownloadInvoiceRequest, DownloadInvoiceResponse, InvoiceFormat, ListRatedItemsRequest,
-    ListRatedItemsResponse,
-};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::issued::{company, invoice, read_back, refused};

@@ -2,17 +2,17 @@
 
 use tokio::sync::oneshot;
 use tonic::Status;
-use trunkline_billing_rules::{
-    Document, Draft, InvoiceError, LineCredit, Month, Payment, Problem, Refused, draft,
-};
-use trunkline_invoices::Language;
-use trunkline_model::vocabulary::{CompanyId, InvoiceId, Timestamp};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     CancelInvoiceRequest, CancelInvoiceResponse, CreditInvoiceRequest, CreditInvoiceResponse,
     GetInvoiceRequest, GetInvoiceResponse, Invoice, InvoiceKind, InvoiceState, IssueInvoiceRequest,
     IssueInvoiceResponse, ListInvoicesRequest, ListInvoicesResponse, MarkInvoicePaidRequest,
     MarkInvoicePaidResponse, PreviewInvoiceRequest, PreviewInvoiceResponse,
 };
+use trunkline_billing_rules::{
+    Document, Draft, InvoiceError, LineCredit, Month, Payment, Problem, Refused, draft,
+};
+use trunkline_invoices::Language;
+use trunkline_model::vocabulary::{CompanyId, InvoiceId, Timestamp};
 use trunkline_proto::convert::{vat_sums, work_parts};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};

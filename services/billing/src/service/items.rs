@@ -6,14 +6,14 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use tonic::Status;
+use trunkline_billing_api::v1::{
+    BilledPart, FreeTime, ItemBreakdown, ListRatedItemsRequest, ListRatedItemsResponse, RatedItem,
+};
 use trunkline_billing_rules::{
     Breakdown, Document, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items,
     issued_terms, measured_items_of, unreproducible_lines,
 };
 use trunkline_model::vocabulary::{CompanyId, ContactId, InvoiceId, ItemId};
-use trunkline_proto::billing::v1::{
-    BilledPart, FreeTime, ItemBreakdown, ListRatedItemsRequest, ListRatedItemsResponse, RatedItem,
-};
 use trunkline_proto::convert::counted_span;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};

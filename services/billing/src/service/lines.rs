@@ -1,10 +1,10 @@
 //! Invoice lines as responses show them: with name, explanation, quantity and unit price.
 
 use tonic::Status;
+use trunkline_billing_api::v1::{self as wire, LineUnit};
 use trunkline_invoices::{Language, Unit};
 use trunkline_model::facts::InvoiceLine;
 use trunkline_model::vocabulary::Currency;
-use trunkline_proto::billing::v1::{self as wire, LineUnit};
 use trunkline_proto::convert::invoice_lines;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 

@@ -1,13 +1,13 @@
 //! A company's revenue and agent cost. The agents' time comes from reporting, and their bonuses from quality.
 
 use tonic::{Request, Status};
+use trunkline_billing_api::v1::{GetMarginRequest, GetMarginResponse, MarginHour};
 use trunkline_billing_rules::{AgentTime, InvoiceError, MarginError, margin};
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, LogName, Millis, Timestamp};
-use trunkline_proto::billing::v1::{GetMarginRequest, GetMarginResponse, MarginHour};
-use trunkline_proto::quality::v1::ListBonusesRequest;
-use trunkline_proto::quality::v1::kpi_service_client::KpiServiceClient;
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_proto::reporting::v1::{ListTimesheetsRequest, TimesheetLine};
+use trunkline_quality_api::v1::ListBonusesRequest;
+use trunkline_quality_api::v1::kpi_service_client::KpiServiceClient;
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_reporting_api::v1::{ListTimesheetsRequest, TimesheetLine};
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, status_of};
 use trunkline_runtime_host::owners::{Owners, ever_owned, select_cell};
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use tonic::Status;
+use trunkline_billing_api::v1::{self as wire, GetBillingOverviewRequest, GetBillingOverviewResponse};
 use trunkline_billing_rules::{Dispute, DisputeState, Document, InvoiceError};
 use trunkline_invoices::Language;
-use trunkline_proto::billing::v1::{self as wire, GetBillingOverviewRequest, GetBillingOverviewResponse};
 
 use super::issued::{answer, read_back};
 use super::{BillingApi, disputes, refused};

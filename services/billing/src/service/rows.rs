@@ -1,8 +1,8 @@
 //! Items as rows of a table, RFC 4180.
 
+use trunkline_billing_api::v1::RatedItem;
 use trunkline_model::csv::{Row, is_formula};
 use trunkline_model::vocabulary::Exact;
-use trunkline_proto::billing::v1::RatedItem;
 
 pub(super) const HEAD: &str =
     "item_id,line_id,contact_id,agent_id,ended_at,measured_ms,billed_ms,amount,currency,facts,line_name\r\n";

@@ -2,13 +2,13 @@
 
 use tokio::sync::oneshot;
 use tonic::Status;
-use trunkline_billing_rules::{Release, ReleaseRejection};
-use trunkline_model::facts::UsageUnit;
-use trunkline_model::vocabulary::{CompanyId, ItemId, Timestamp};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     ListSuspendedWorkRequest, ListSuspendedWorkResponse, ReleaseWorkRequest, ReleaseWorkResponse,
     SuspendedWork,
 };
+use trunkline_billing_rules::{Release, ReleaseRejection};
+use trunkline_model::facts::UsageUnit;
+use trunkline_model::vocabulary::{CompanyId, ItemId, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 

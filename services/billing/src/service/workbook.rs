@@ -10,10 +10,10 @@ use jiff::tz::TimeZone;
 use tokio::fs::File;
 use tokio::io::{AsyncReadExt as _, AsyncSeekExt as _};
 use tonic::Status;
+use trunkline_billing_api::v1::{DownloadInvoiceResponse, RatedItem};
 use trunkline_billing_rules::Staff;
 use trunkline_exports::{Column, Format, Kind, Table, TableFile, Value};
 use trunkline_model::vocabulary::{AgentId, Timestamp};
-use trunkline_proto::billing::v1::{DownloadInvoiceResponse, RatedItem};
 
 use super::rows;
 

@@ -7,9 +7,9 @@ use trunkline_model::facts::{Activity, BillingFact, Delivered, Outcome, Recorded
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::samples::{FactRecorder, euros, id};
 use trunkline_model::vocabulary::{Cell, Channel, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
-use trunkline_runtime_log::FenceState;
 use trunkline_runtime_host::sources::Mark;
 use trunkline_runtime_host::store_admin::{DayDifference, StoreSummary};
+use trunkline_runtime_log::FenceState;
 
 use super::enter::Totals;
 use super::*;

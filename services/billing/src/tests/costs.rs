@@ -2,11 +2,11 @@
 
 use calamine::{Data, Reader as _, Xlsx};
 use futures::TryStreamExt as _;
-use trunkline_model::facts::{Measure, Operator, Price, Tariff};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     CostEntry, DownloadInvoiceRequest, DownloadInvoiceResponse, InvoiceFormat, ListCostsRequest,
     RecordCostsRequest,
 };
+use trunkline_model::facts::{Measure, Operator, Price, Tariff};
 use trunkline_proto::common::v1::Money as WireMoney;
 
 use super::*;

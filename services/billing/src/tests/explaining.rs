@@ -1,14 +1,14 @@
 //! What a client reads of a month under a tariff: lines that multiply, the seconds behind an item, and the contract.
 
 use expect_test::expect;
+use trunkline_billing_api::agreements::v1::ListContractsRequest;
+use trunkline_billing_api::agreements::v1::agreement_service_server::AgreementService as _;
+use trunkline_billing_api::v1::InvoiceLine;
 use trunkline_model::facts::{
     Activity, Band, Company, Credit, Due, Fee, Figure, FiguresPublished, Measure, Minimum, MinimumPeriod,
     Price, ReportFact, Steps, Surcharge, SurchargeHours, Tariff,
 };
 use trunkline_model::vocabulary::{Term, TermMetric, TermPeriod};
-use trunkline_proto::agreements::v1::ListContractsRequest;
-use trunkline_proto::agreements::v1::agreement_service_server::AgreementService as _;
-use trunkline_proto::billing::v1::InvoiceLine;
 
 use super::measures::lines_when;
 use super::*;

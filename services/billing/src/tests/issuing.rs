@@ -1,13 +1,13 @@
 //! Issuing over a log: no gaps in the numbers and no duplicates, however issuers stop or compete.
 
-use trunkline_billing_rules::Month;
-use trunkline_model::facts::{BankAccount, Company, Invoicing, LegalParty, Operator, Seller};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     AnswerDisputeRequest, CancelInvoiceRequest, CreditInvoiceRequest, DisputeState,
     GetBillingOverviewRequest, GetDisputeRequest, GetInvoiceRequest, Invoice, InvoiceState,
     IssueInvoiceRequest, LineCredit, ListDisputesRequest, ListInvoicesRequest, MarkInvoicePaidRequest,
     OpenDisputeRequest, PreviewInvoiceRequest,
 };
+use trunkline_billing_rules::Month;
+use trunkline_model::facts::{BankAccount, Company, Invoicing, LegalParty, Operator, Seller};
 
 use super::*;
 use crate::issuer;

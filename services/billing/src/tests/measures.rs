@@ -1,11 +1,11 @@
 //! What billing measures besides the work of agents that has ended.
 
+use trunkline_billing_api::v1::{GetWorkBalanceRequest, InvoiceLine, WorkFate};
 use trunkline_model::facts::{
     Activity, Company, Credit, Due, Fee, Figure, FiguresPublished, Measure, MessageAuthor, Price, ReportFact,
     Tariff,
 };
 use trunkline_model::vocabulary::{Channel, Party, Term, TermMetric, TermPeriod};
-use trunkline_proto::billing::v1::{GetWorkBalanceRequest, InvoiceLine, WorkFate};
 
 use super::*;
 

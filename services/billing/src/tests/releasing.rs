@@ -1,6 +1,6 @@
 //! Suspended work: listed with its cause, released once, and never charged twice.
 
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     GetWorkBalanceRequest, ListSuspendedWorkRequest, ReleaseWorkRequest, SuspendedWork, WorkFate,
 };
 

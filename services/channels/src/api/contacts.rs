@@ -2,14 +2,14 @@
 
 use tonic::{Request, Response, Status};
 use trunkline_channels_rules::{Offer, Rejection, Reservation};
+use trunkline_media_api::v1 as api;
+use trunkline_media_api::v1::contact_service_server::ContactService;
+use trunkline_media_api::v1::media_service_server::MediaService;
 use trunkline_model::facts::{About, FlowOutReason};
 use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, Destination, Epoch, OfferId, QueueId, Timestamp,
 };
 use trunkline_proto::convert::{flow_out_reason, read_destination};
-use trunkline_proto::media::v1 as api;
-use trunkline_proto::media::v1::contact_service_server::ContactService;
-use trunkline_proto::media::v1::media_service_server::MediaService;
 use trunkline_runtime_host::guard::may_ask_about;
 
 use super::{ChannelsApi, id, invalid, optional_id, text};

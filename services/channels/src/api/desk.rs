@@ -2,6 +2,8 @@
 
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
+use trunkline_channels_api::v1 as api;
+use trunkline_channels_api::v1::desk_service_server::DeskService;
 use trunkline_channels_rules::{
     CaseChange, NewMessage, Rejection, ThreadRecord, TransferTarget, address, due_at, hex_digest, reply,
 };
@@ -9,8 +11,6 @@ use trunkline_model::facts::{CaseStatus, Inbox, InboxKind};
 use trunkline_model::vocabulary::{
     AgentId, CannedReplyId, ContactId, CustomerId, Millis, Party, ThreadId, Timestamp,
 };
-use trunkline_proto::channels::v1 as api;
-use trunkline_proto::channels::v1::desk_service_server::DeskService;
 use trunkline_proto::convert::case_status;
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
 

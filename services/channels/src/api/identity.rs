@@ -5,10 +5,10 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use ring::hmac;
 use serde_json::Value;
 use tonic::Status;
+use trunkline_channels_api::v1::Visitor;
 use trunkline_channels_rules::address;
 use trunkline_model::facts::{Inbox, WebChatInbox};
 use trunkline_model::vocabulary::{InboxId, Timestamp};
-use trunkline_proto::channels::v1::Visitor;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::text;

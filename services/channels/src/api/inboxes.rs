@@ -1,8 +1,8 @@
 //! The gateway's requests about inboxes: providers' webhooks, and which inboxes fail.
 
 use tonic::{Request, Response, Status};
-use trunkline_proto::channels::v1::inbox_service_server::InboxService;
-use trunkline_proto::channels::v1::{
+use trunkline_channels_api::v1::inbox_service_server::InboxService;
+use trunkline_channels_api::v1::{
     ListFailingInboxesRequest, ListFailingInboxesResponse, ReceiveProviderWebhookRequest,
     ReceiveProviderWebhookResponse,
 };

@@ -17,18 +17,18 @@ use std::str::FromStr;
 
 use tonic::Status;
 use tonic::service::Routes;
+use trunkline_channels_api::v1::FileUpload;
+use trunkline_channels_api::v1::customer_data_service_server::CustomerDataServiceServer;
+use trunkline_channels_api::v1::desk_service_server::DeskServiceServer;
+use trunkline_channels_api::v1::inbox_service_server::InboxServiceServer;
+use trunkline_channels_api::v1::notice_service_server::NoticeServiceServer;
+use trunkline_channels_api::v1::thread_service_server::ThreadServiceServer;
+use trunkline_channels_api::v1::visitor_service_server::VisitorServiceServer;
+use trunkline_channels_api::v1::webhook_service_server::WebhookServiceServer;
 use trunkline_channels_rules::reply;
+use trunkline_media_api::v1::contact_service_server::ContactServiceServer;
+use trunkline_media_api::v1::media_service_server::MediaServiceServer;
 use trunkline_model::facts::Inbox;
-use trunkline_proto::channels::v1::FileUpload;
-use trunkline_proto::channels::v1::customer_data_service_server::CustomerDataServiceServer;
-use trunkline_proto::channels::v1::desk_service_server::DeskServiceServer;
-use trunkline_proto::channels::v1::inbox_service_server::InboxServiceServer;
-use trunkline_proto::channels::v1::notice_service_server::NoticeServiceServer;
-use trunkline_proto::channels::v1::thread_service_server::ThreadServiceServer;
-use trunkline_proto::channels::v1::visitor_service_server::VisitorServiceServer;
-use trunkline_proto::channels::v1::webhook_service_server::WebhookServiceServer;
-use trunkline_proto::media::v1::contact_service_server::ContactServiceServer;
-use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
 
 use crate::cells::Cells;

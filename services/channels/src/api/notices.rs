@@ -1,11 +1,11 @@
 //! Notices of campaigns: messages to people who have not written first.
 
 use tonic::{Request, Response, Status};
+use trunkline_channels_api::v1 as api;
+use trunkline_channels_api::v1::notice_service_server::NoticeService;
 use trunkline_channels_rules::Rejection;
 use trunkline_model::facts::InboxKind;
 use trunkline_model::vocabulary::AttemptId;
-use trunkline_proto::channels::v1 as api;
-use trunkline_proto::channels::v1::notice_service_server::NoticeService;
 
 use super::{ChannelsApi, check_content, email, id, invalid};
 use crate::port::PortError;

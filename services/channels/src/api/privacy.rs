@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 use tonic::{Request, Response, Status};
+use trunkline_channels_api::v1 as api;
+use trunkline_channels_api::v1::customer_data_service_server::CustomerDataService;
 use trunkline_channels_rules::{Rejection, ThreadRecord, address};
 use trunkline_model::vocabulary::{CompanyId, CustomerId, ThreadId, Timestamp};
-use trunkline_proto::channels::v1 as api;
-use trunkline_proto::channels::v1::customer_data_service_server::CustomerDataService;
 
 use super::{ChannelsApi, id, invalid, text, views};
 use crate::erasure;

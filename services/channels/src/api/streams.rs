@@ -6,10 +6,10 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
+use trunkline_channels_api::v1 as api;
 use trunkline_channels_rules::{LiveContact, Phase, ThreadRecord};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::{AgentId, CustomerId, Millis, Party, ThreadId};
-use trunkline_proto::channels::v1 as api;
 use trunkline_proto::convert::message_kind_number;
 use trunkline_runtime_host::owners::not_owned;
 

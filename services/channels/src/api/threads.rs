@@ -1,14 +1,14 @@
 //! The channel and bot API, and transcripts.
 
 use tonic::{Request, Response, Status};
+use trunkline_channels_api::v1 as api;
+use trunkline_channels_api::v1::thread_service_server::ThreadService;
 use trunkline_channels_rules::{Rejection, ThreadRecord, reply};
 use trunkline_model::facts::{DeliveryStatus, InboxKind};
 use trunkline_model::vocabulary::{CompanyId, ContactId, QueueId, ThreadId, Timestamp};
-use trunkline_proto::channels::v1 as api;
-use trunkline_proto::channels::v1::thread_service_server::ThreadService;
 use trunkline_proto::convert::{case_status, delivery_status};
-use trunkline_runtime_host::guard::may_ask_about;
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
+use trunkline_runtime_host::guard::may_ask_about;
 
 use super::views::{self, Audience, Download};
 use super::{ChannelsApi, check_content, id, invalid, optional_id, text};

@@ -3,10 +3,10 @@
 use bytes::Bytes;
 use futures::future::try_join_all;
 use tonic::Status;
+use trunkline_channels_api::v1 as api;
 use trunkline_channels_rules::{CaseRecord, LiveContact, MessageRecord, Phase, Rejection, ThreadRecord};
 use trunkline_connectors::mail::render_html;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
-use trunkline_proto::channels::v1 as api;
 use trunkline_proto::convert::{case_status_number, delivery_status_number, message_kind_number};
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 

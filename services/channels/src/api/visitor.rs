@@ -2,12 +2,12 @@
 
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status};
+use trunkline_agent_state_api::v1::{AgentActivity, ListAgentsRequest};
+use trunkline_channels_api::v1 as api;
+use trunkline_channels_api::v1::visitor_service_server::VisitorService;
 use trunkline_channels_rules::{Rejection, ThreadRecord, hex_digest};
 use trunkline_model::facts::{Agent, Inbox, InboxTransport, WebChatInbox};
 use trunkline_model::vocabulary::{Party, level_of};
-use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
-use trunkline_proto::channels::v1 as api;
-use trunkline_proto::channels::v1::visitor_service_server::VisitorService;
 
 use super::identity::{self, VisitorIdentity};
 use super::streams::VisitorStream;

@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use tracing::{info, warn};
+use trunkline_channels_api::v1::FailingInbox;
 use trunkline_connectors::{FailureKind, ProviderError};
 use trunkline_model::vocabulary::{InboxId, Millis, Timestamp};
-use trunkline_proto::channels::v1::FailingInbox;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::health::Component;
-use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::telemetry::{Telemetry, names};
+use trunkline_runtime_host::platform::Platform;
 
 /// Servers drop connections as a matter of course. An outage counts once it has lasted this long; refused credentials count at once.
 const OUTAGE_MIN: Millis = Millis::from_secs(60);

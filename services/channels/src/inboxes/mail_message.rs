@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
+use trunkline_channels_api::v1::{FileUpload, MessageContent};
 use trunkline_connectors::mail::{Mail, MailAddress, MailKind, forwarded, split_quotation};
 use trunkline_model::facts::EmailInbox;
 use trunkline_model::vocabulary::MessageId;
-use trunkline_proto::channels::v1::{FileUpload, MessageContent};
 
 use super::task::attributes;
 use crate::intake::{IncomingMessage, Origin};

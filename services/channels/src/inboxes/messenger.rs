@@ -2,12 +2,12 @@
 
 use bytes::Bytes;
 use tonic::Status;
+use trunkline_channels_api::v1::{FileUpload, MessageContent};
 use trunkline_connectors::{
     DeliveryState, FailureKind, Notice, ProviderError, ProviderMessage, ProviderStatus, files, sms,
 };
 use trunkline_model::facts::{DeliveryStatus, InboxKind};
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::channels::v1::{FileUpload, MessageContent};
 
 use super::task::{InboxTask, attributes, not_stored};
 use crate::intake::IncomingMessage;

@@ -22,12 +22,12 @@ use std::time::Duration;
 
 use tokio_util::task::AbortOnDropHandle;
 use tonic::Status;
+use trunkline_channels_api::v1::{
+    FailingInbox, ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
+};
 use trunkline_connectors::Dialer;
 use trunkline_model::facts::{Inbox, InboxTransport};
 use trunkline_model::vocabulary::InboxId;
-use trunkline_proto::channels::v1::{
-    FailingInbox, ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
-};
 use trunkline_runtime::network::is_public;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_webhooks::Sender;

@@ -7,13 +7,13 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tonic::Status;
+use trunkline_channels_api::v1::ReceiveProviderWebhookRequest;
 use trunkline_connectors::sms::twilio::{self, TwilioAccount};
 use trunkline_connectors::sms::{
     SmppAccount, SmppDelivery, SmppEvent, SmppLink, SmppSender, SmsAssembly, part_count, segments,
 };
 use trunkline_connectors::{ProviderError, ProviderEvent, ProviderStatus};
 use trunkline_model::facts::SmsInbox;
-use trunkline_proto::channels::v1::ReceiveProviderWebhookRequest;
 
 use super::health::Job;
 use super::messenger::{self, bad_signature, callback_id, post_again};

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use trunkline_channels_api::v1::{Attribute, MessageContent};
 use trunkline_connectors::{Dialer, FailureKind, ProviderError};
 use trunkline_model::facts::Inbox;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::channels::v1::{Attribute, MessageContent};
 use trunkline_runtime::retry::Backoff;
 use trunkline_webhooks::Sender;
 

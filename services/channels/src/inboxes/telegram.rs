@@ -4,10 +4,10 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use tonic::Status;
+use trunkline_channels_api::v1::ReceiveProviderWebhookRequest;
 use trunkline_connectors::telegram::TelegramBot;
 use trunkline_connectors::{ProviderError, ProviderMessage};
 use trunkline_model::facts::TelegramInbox;
-use trunkline_proto::channels::v1::ReceiveProviderWebhookRequest;
 
 use super::health::Job;
 use super::messenger::{self, Step, bad_signature, post_again, steps};

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use tonic::Status;
 use tracing::warn;
+use trunkline_channels_api::v1::ReceiveProviderWebhookRequest;
 use trunkline_connectors::whatsapp::{self, WhatsAppContent, WhatsAppNumber};
 use trunkline_connectors::{ProviderError, ProviderEvent};
 use trunkline_model::facts::{InboxTransport, WhatsAppInbox};
-use trunkline_proto::channels::v1::ReceiveProviderWebhookRequest;
 
 use super::health::Job;
 use super::messenger::{self, Step, bad_signature, callback_id, post_again, steps};

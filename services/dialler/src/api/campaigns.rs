@@ -1,15 +1,15 @@
 //! Campaigns: their switch, their live status, and the rule sets.
 
 use tonic::{Request, Response, Status};
+use trunkline_dialler_api::v1 as api;
+use trunkline_dialler_api::v1::campaign_service_server::CampaignService;
 use trunkline_dialler_rules::{CampaignAt, Constraint};
 use trunkline_directory_rules::{PRESETS, preset};
 use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::convert::campaigns as convert;
-use trunkline_proto::dialler::v1 as api;
-use trunkline_proto::dialler::v1::campaign_service_server::CampaignService;
-use trunkline_runtime_host::owners::{not_owned, selected_cell};
 use trunkline_runtime::paging::{PageSizes, Pager};
+use trunkline_runtime_host::owners::{not_owned, selected_cell};
 
 use super::DiallerApi;
 use crate::port::Port;

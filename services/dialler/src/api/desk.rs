@@ -1,10 +1,10 @@
 //! An agent's previews, the lead of a call, and the agent's keys.
 
 use tonic::{Request, Response, Status};
+use trunkline_dialler_api::v1 as api;
+use trunkline_dialler_api::v1::campaign_desk_service_server::CampaignDeskService;
 use trunkline_dialler_rules::Rejection;
 use trunkline_model::vocabulary::{AttemptId, CampaignId, LeadId, Timestamp};
-use trunkline_proto::dialler::v1 as api;
-use trunkline_proto::dialler::v1::campaign_desk_service_server::CampaignDeskService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::explain::{attempt_view, attempts, lead_view};

@@ -1,13 +1,13 @@
 //! A lead, its attempts and its verdict as clients see them.
 
 use tonic::Status;
+use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_rules::{
     Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, LeadValues, RuleCheck, Suppression,
     verdict,
 };
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::convert::campaigns as convert;
-use trunkline_proto::dialler::v1 as api;
 
 use super::campaigns::DUE_COUNT_MAX;
 use crate::port::Port;

@@ -1,10 +1,10 @@
 //! Single leads, do-not-call lists, consents and registries. No error repeats a number, because errors are logged.
 
 use tonic::{Request, Response, Status};
+use trunkline_dialler_api::v1 as api;
+use trunkline_dialler_api::v1::lead_service_server::LeadService;
 use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Rejection};
 use trunkline_model::vocabulary::{CompanyId, LeadId, ListId, PhoneNumber, Timestamp};
-use trunkline_proto::dialler::v1 as api;
-use trunkline_proto::dialler::v1::lead_service_server::LeadService;
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 
 use super::explain::{explain, suppression_view};

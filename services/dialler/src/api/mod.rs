@@ -12,15 +12,15 @@ use std::sync::Arc;
 
 use tonic::Status;
 use tonic::service::Routes;
+use trunkline_dialler_api::v1::campaign_desk_service_server::CampaignDeskServiceServer;
+use trunkline_dialler_api::v1::campaign_service_server::CampaignServiceServer;
+use trunkline_dialler_api::v1::lead_data_service_server::LeadDataServiceServer;
+use trunkline_dialler_api::v1::lead_service_server::LeadServiceServer;
 use trunkline_dialler_rules::Rejection;
 use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{AgentId, CompanyId};
-use trunkline_proto::dialler::v1::campaign_desk_service_server::CampaignDeskServiceServer;
-use trunkline_proto::dialler::v1::campaign_service_server::CampaignServiceServer;
-use trunkline_proto::dialler::v1::lead_data_service_server::LeadDataServiceServer;
-use trunkline_proto::dialler::v1::lead_service_server::LeadServiceServer;
-use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_host::cell_host::Cells;
 
 use crate::context::Context;
 use crate::port::{Port, refused};

@@ -2,10 +2,10 @@
 
 use serde_json::{Map, Value, json};
 use tonic::{Request, Response, Status};
+use trunkline_dialler_api::v1 as api;
+use trunkline_dialler_api::v1::lead_data_service_server::LeadDataService;
 use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Suppression, suppression_key_id};
 use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
-use trunkline_proto::dialler::v1 as api;
-use trunkline_proto::dialler::v1::lead_data_service_server::LeadDataService;
 
 use super::DiallerApi;
 use super::explain::{attempts, lead_view};

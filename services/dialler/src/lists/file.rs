@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use sha2::{Digest as _, Sha256};
 use tonic::Status;
+use trunkline_dialler_api::v1::ListFormat;
 use trunkline_dialler_rules::list::{COLUMN_COUNT_MAX, ColumnRole, Columns, ROW_COUNT_MAX, TableStart};
-use trunkline_proto::dialler::v1::ListFormat;
 use trunkline_tables::stream::{NumberedRow, StreamError, StreamOptions, read_rows};
 use trunkline_tables::text::{Text, encoding};
 

@@ -10,6 +10,7 @@ use parking_lot::Mutex;
 use sha2::Digest as _;
 use tokio::sync::mpsc;
 use tonic::Status;
+use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_rules::list::{
     Columns, RowRefusal, RowRules, country_of, has_number_plan, remark_text,
 };
@@ -17,7 +18,6 @@ use trunkline_dialler_rules::{ListRecord, NewRow, hex};
 use trunkline_model::facts::InboxKind;
 use trunkline_model::facts::campaigns::{Campaign, RowFate};
 use trunkline_model::vocabulary::{CampaignId, CompanyId, ListId, Timestamp};
-use trunkline_proto::dialler::v1 as pb;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_tables::stream::NumberedRow;
 

@@ -15,11 +15,11 @@ use futures::stream::BoxStream;
 use futures::{StreamExt as _, TryStreamExt as _};
 use jiff::tz::TimeZone;
 use tonic::{Request, Response, Status};
+use trunkline_dialler_api::v1 as pb;
+use trunkline_dialler_api::v1::lead_list_service_server::LeadListService;
 use trunkline_dialler_rules::ListRecord;
 use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{CampaignId, ListId};
-use trunkline_proto::dialler::v1 as pb;
-use trunkline_proto::dialler::v1::lead_list_service_server::LeadListService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 

@@ -6,12 +6,12 @@ use std::path::Path;
 use futures::stream::BoxStream;
 use tokio::runtime::Handle;
 use tonic::Status;
+use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_rules::list::remark_text;
 use trunkline_dialler_rules::{Index, ListRecord, RowRecord};
 use trunkline_exports::{Column, Kind, Table, Value};
 use trunkline_model::facts::campaigns::{Campaign, RowFate};
 use trunkline_model::facts::decode_answers;
-use trunkline_proto::dialler::v1 as pb;
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::download::{Download, FilePart};

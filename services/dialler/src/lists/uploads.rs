@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use tonic::Status;
+use trunkline_dialler_api::v1::{UploadListPartRequest, UploadListPartResponse};
 use trunkline_dialler_rules::list::ROW_COUNT_MAX;
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
-use trunkline_proto::dialler::v1::{UploadListPartRequest, UploadListPartResponse};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::{disk_failed, invalid};

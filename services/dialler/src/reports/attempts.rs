@@ -8,12 +8,12 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use tokio::runtime::Handle;
 use tonic::Status;
+use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_rules::compliance::ComplianceTally;
 use trunkline_dialler_rules::{AttemptRecord, Settlement};
 use trunkline_exports::{Column, Kind, Table, Value};
 use trunkline_model::facts::campaigns::{AttemptOutcome, Campaign};
 use trunkline_model::vocabulary::{CampaignId, Millis, Timestamp};
-use trunkline_proto::dialler::v1 as pb;
 
 use super::Counts;
 use crate::api::invalid;

@@ -1,7 +1,7 @@
 //! From the rows of a campaign's lists to its results.
 
+use trunkline_dialler_api::v1 as pb;
 use trunkline_dialler_rules::{LeadTally, ListRecord};
-use trunkline_proto::dialler::v1 as pb;
 
 use super::Counts;
 

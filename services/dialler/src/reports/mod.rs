@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use futures::stream::BoxStream;
 use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};
+use trunkline_dialler_api::v1 as pb;
+use trunkline_dialler_api::v1::campaign_report_service_server::CampaignReportService;
 use trunkline_model::facts::campaigns::Campaign;
-use trunkline_proto::dialler::v1 as pb;
-use trunkline_proto::dialler::v1::campaign_report_service_server::CampaignReportService;
 
 use self::attempts::Attempts;
 use crate::api::DiallerApi;

@@ -5,10 +5,10 @@ use trunkline_model::facts::{ActionAudited, AuditEntry, AuditFact};
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::audit::v1::{ListAuditEntriesRequest, ListAuditEntriesResponse};
 use trunkline_proto::convert::action_audited;
-use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
 use super::register::Chunk;
 use super::{AuditDoor, CELL};

@@ -4,8 +4,8 @@ use tonic::{Request, Response, Status};
 use trunkline_proto::audit::v1 as pb;
 use trunkline_proto::audit::v1::audit_service_server::AuditService;
 use trunkline_proto::convert::read_audit_entry;
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_log::SharedLog;
 
 use super::{AuditDoor, search};
 

@@ -6,12 +6,12 @@ use parking_lot::RwLock;
 use tonic::Status;
 use trunkline_model::facts::{AuditEntry, AuditFact, LogFact, Meta, Outcome, Recorded};
 use trunkline_model::vocabulary::{Epoch, EventId, Millis, Timestamp};
-use trunkline_runtime_log::{LogError, ReadFrom};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{LogError, ReadFrom};
 
 use super::{AuditDoor, Batch, CELL, LANE, Register};
 use crate::service::OwnerHandle;

@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value};
+use trunkline_directory_api::v1 as pb;
 use trunkline_directory_rules::{ApplyRevision, DesiredState, Problem, Rejection, notices};
 use trunkline_model::facts::{DefinitionKind, DirectoryFact, Person, Role};
 use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
-use trunkline_proto::directory::v1 as pb;
 
 use super::Snapshot;
 use super::history::{Subject, Transition, subject_of};

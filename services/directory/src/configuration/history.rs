@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde_json::Value;
+use trunkline_directory_api::v1 as pb;
 use trunkline_directory_rules::{Change, Directory};
 use trunkline_model::facts::{DefinitionKind, DirectoryFact, Outcome};
 use trunkline_model::kernel::replay;
 use trunkline_model::vocabulary::{ContractId, Timestamp};
-use trunkline_proto::directory::v1 as pb;
 
 use crate::service::change;
 use trunkline_directory_document::{company_of, fields};

@@ -7,10 +7,10 @@ mod sheet;
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Map, Value, json};
+use trunkline_directory_api::v1 as pb;
 use trunkline_directory_rules::DesiredState;
 use trunkline_model::facts::{Agent, DirectoryFact, Person};
 use trunkline_model::vocabulary::{AgentId, LEVEL_MAX, SiteId};
-use trunkline_proto::directory::v1 as pb;
 
 use names::{Catalogue, slug};
 use sheet::{FIELDS, Sheet, field_of, folded};

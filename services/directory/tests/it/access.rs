@@ -3,15 +3,15 @@
 use http::header::AUTHORIZATION;
 use http::{HeaderMap, HeaderValue};
 use tonic::Code;
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::access_service_client::AccessServiceClient;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::access_service_client::AccessServiceClient;
-use trunkline_runtime_log::ReadFrom;
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc;
 use trunkline_runtime_host::keys::Keys;
 use trunkline_runtime_host::session_token::PassKind;
+use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_log::facts::FactReader;
 
 use crate::common::GOOD;
 use crate::common::world::{NOW, Process, World, told};

@@ -2,8 +2,8 @@
 
 use expect_test::expect;
 use serde_json::json;
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::approval_service_client::ApprovalServiceClient;
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::approval_service_client::ApprovalServiceClient;
 use trunkline_runtime::grpc::{self, reason_of};
 
 use crate::common::portal::change;

@@ -4,9 +4,9 @@ use trunkline_model::facts::{ActionAudited, AuditChain, AuditFact};
 use trunkline_model::vocabulary::{Cell, Millis};
 use trunkline_proto::audit::v1 as pb;
 use trunkline_proto::audit::v1::audit_service_client::AuditServiceClient;
+use trunkline_runtime::grpc;
 use trunkline_runtime_log::ReadFrom;
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime::grpc;
 
 use crate::common::GOOD;
 use crate::common::world::{NOW, PATIENCE, Process, World};

@@ -2,8 +2,8 @@
 
 use expect_test::expect;
 use serde_json::json;
+use trunkline_directory_api::v1 as pb;
 use trunkline_model::vocabulary::Millis;
-use trunkline_proto::directory::v1 as pb;
 use trunkline_runtime::grpc::reason_of;
 
 use crate::common::GOOD;

@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 use serde_json::json;
-use trunkline_proto::directory::v1 as pb;
+use trunkline_directory_api::v1 as pb;
 
 use crate::common::GOOD;
 use crate::common::portal::add;

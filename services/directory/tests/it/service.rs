@@ -1,12 +1,12 @@
 //! The service over gRPC: plan, apply, restart, and what it refuses.
 
 use tonic::Code;
+use trunkline_directory_api::v1 as pb;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis};
-use trunkline_proto::directory::v1 as pb;
-use trunkline_runtime_log::{EventLog, ReadFrom, Record};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc;
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{EventLog, ReadFrom, Record};
 
 use crate::common::GOOD;
 use crate::common::world::{NOW, PATIENCE, World, told};

@@ -6,11 +6,11 @@ use parking_lot::Mutex;
 use prost::Message;
 use prost_reflect::DynamicMessage;
 use tonic::Status;
+use trunkline_directory_api::v1 as pb;
 use trunkline_directory_rules::Names;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
 use trunkline_proto::common::v1::Channel;
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::reporting::v1::GetReportRequest;
+use trunkline_reporting_api::v1::GetReportRequest;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
 

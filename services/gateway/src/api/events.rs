@@ -113,7 +113,7 @@ mod tests {
     use super::*;
 
     fn message(name: &str) -> DynamicMessage {
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         DynamicMessage::new(pool.get_message_by_name(&format!("trunkline.{name}")).unwrap())
     }
 

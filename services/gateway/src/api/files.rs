@@ -119,7 +119,7 @@ mod tests {
 
     #[test]
     fn what_a_service_says_of_a_file_cannot_become_another_header() {
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         let message = pool.get_message_by_name("trunkline.reporting.v1.GetExportFileResponse").unwrap();
         let said = |name: &str, kind: &str| {
             let mut first = DynamicMessage::new(message.clone());

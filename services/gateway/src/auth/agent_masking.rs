@@ -121,7 +121,7 @@ mod tests {
 
     /// What a company reads of a contact that agt_anna served.
     fn read(keys: &Keys) -> serde_json::Value {
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         let answer = pool.get_message_by_name("trunkline.reporting.v1.GetContactResponse").unwrap();
         let told = serde_json::json!({
             "contact": {"agentId": "agt_anna", "queueId": "que_aurora"},
@@ -152,7 +152,7 @@ mod tests {
         let told = read(&keys);
         assert_eq!(told["contact"]["agentId"], "agt_no-2");
         assert!(!told.to_string().contains("anna"), "{told}");
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         let request = pool.get_message_by_name("trunkline.reporting.v1.ListCallbacksRequest").unwrap();
         let mut request =
             DynamicMessage::deserialize(request, serde_json::json!({"agentId": "agt_no-2"})).unwrap();
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn a_company_pages_through_agents_by_their_numbers() {
-        let (keys, pool) = (keys(false), DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap());
+        let (keys, pool) = (keys(false), DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap());
         let message = |name: &str, json: serde_json::Value| {
             let descriptor =
                 pool.get_message_by_name(&format!("trunkline.directory.v1.ListCertifications{name}"));

@@ -17,7 +17,7 @@ const AUTHOR: &str = "author";
 
 /// The fields with personal data, by full name.
 static PERSONAL: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
-    let Ok(pool) = DescriptorPool::decode(trunkline_proto::DESCRIPTOR) else { return BTreeSet::new() };
+    let Ok(pool) = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR) else { return BTreeSet::new() };
     let Some(sensitivity) = pool.get_extension_by_name("trunkline.common.v1.sensitivity") else {
         return BTreeSet::new();
     };
@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     fn message(name: &str, told: serde_json::Value) -> DynamicMessage {
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         let descriptor = pool.get_message_by_name(&format!("trunkline.{name}")).unwrap();
         DynamicMessage::deserialize(descriptor, told).unwrap()
     }

@@ -8,8 +8,8 @@ use axum::response::{IntoResponse, Response};
 use http::header::{CACHE_CONTROL, LOCATION, REFERRER_POLICY, SET_COOKIE};
 use http::{Extensions, HeaderMap, HeaderValue, StatusCode};
 use serde::Deserialize;
+use trunkline_directory_api::v1::AdmitPersonRequest;
 use trunkline_model::vocabulary::Millis;
-use trunkline_proto::directory::v1::AdmitPersonRequest;
 
 use crate::Gateway;
 use crate::auth::audit::Actor;

@@ -3,8 +3,8 @@
 
 use prost_reflect::{DynamicMessage, Value};
 use tonic::Status;
-use trunkline_runtime_host::keys::Keys;
 use trunkline_runtime::paging::malformed_token;
+use trunkline_runtime_host::keys::Keys;
 
 use crate::surface::Route;
 

@@ -241,7 +241,7 @@ mod tests {
 
     #[test]
     fn lists_lose_the_agents_queues_and_contacts_of_others() {
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         let (anna, bert) = (json!({"agentId": "agt_anna"}), json!({"agentId": "agt_bert"}));
         let (aurora, boreal) = (json!({"companyId": "cmp_aurora"}), json!({"companyId": "cmp_boreal"}));
         let contact =

@@ -4,18 +4,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tonic::Status;
+use trunkline_agent_state_api::v1::{self as agent_state, AgentView};
+use trunkline_channels_api::v1::FailingInbox;
+use trunkline_gateway_api::v1 as pb;
 use trunkline_gateway_rules::{
     AgentActivity, AgentStatus, Alert, AlertRules, AlertSubject, Breach, QueueLevel, QueueStatus, Roster,
     SupervisorScope, group,
 };
 use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, SiteId, TeamId, Timestamp};
-use trunkline_proto::agent_state::v1::{self as agent_state, AgentView};
-use trunkline_proto::channels::v1::FailingInbox;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::alert_kind_number;
-use trunkline_proto::floor::v1 as pb;
-use trunkline_proto::reporting::v1::{QueueToday, ServiceLevelRatio};
-use trunkline_proto::routing::v1::QueueView;
+use trunkline_reporting_api::v1::{QueueToday, ServiceLevelRatio};
+use trunkline_routing_api::v1::QueueView;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::{figures, roster, text};

@@ -75,11 +75,11 @@ mod tests {
     use super::*;
     use crate::upstream::dynamic;
     use prost_reflect::DescriptorPool;
-    use trunkline_proto::quality::v1::{Kpi, ListKpisRequest, ListKpisResponse};
+    use trunkline_quality_api::v1::{Kpi, ListKpisRequest, ListKpisResponse};
     const CELLS: [&[&str]; 3] = [&["agt_c", "agt_d", "agt_e"], &[], &["agt_a", "agt_b"]];
 
     async fn page(page_size: u32, page_token: &str) -> Result<ListKpisResponse, Status> {
-        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        let pool = DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap();
         let message = |name: &str| pool.get_message_by_name(&format!("trunkline.quality.v1.{name}")).unwrap();
         let ask = |cell: Cell, request: DynamicMessage| {
             let request: ListKpisRequest = request.transcode_to().unwrap();

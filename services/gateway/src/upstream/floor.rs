@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use tonic::transport::Channel;
 use tonic::{Code, Status};
-use trunkline_proto::agent_state::v1::{AgentView, ListAgentsRequest};
-use trunkline_proto::reporting::v1::intraday_service_client::IntradayServiceClient;
-use trunkline_proto::reporting::v1::{
+use trunkline_agent_state_api::v1::{AgentView, ListAgentsRequest};
+use trunkline_reporting_api::v1::intraday_service_client::IntradayServiceClient;
+use trunkline_reporting_api::v1::{
     GetContactPartiesRequest, GetContactPartiesResponse, GetTodayFiguresRequest, GetTodayFiguresResponse,
 };
-use trunkline_proto::routing::v1::{ListQueuesRequest, QueueView};
+use trunkline_routing_api::v1::{ListQueuesRequest, QueueView};
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
 use super::Upstreams;

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use tonic::Status;
 use tonic::transport::Channel;
-use trunkline_proto::channels::v1::inbox_service_client::InboxServiceClient;
-use trunkline_proto::channels::v1::{
+use trunkline_channels_api::v1::inbox_service_client::InboxServiceClient;
+use trunkline_channels_api::v1::{
     FailingInbox, ListFailingInboxesRequest, ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
 };
 

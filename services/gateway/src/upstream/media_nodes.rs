@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
-use trunkline_proto::agent_state::v1::{LeaseView, ListLeasesRequest};
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_agent_state_api::v1::{LeaseView, ListLeasesRequest};
 use trunkline_runtime::grpc::{self, reason_of};
-use trunkline_runtime_host::owners::NOT_OWNED;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::owners::NOT_OWNED;
 
 /// How long the list of nodes is cached. An empty list is not, because a node may be starting.
 const KNOWN_FOR: Duration = Duration::from_secs(2);

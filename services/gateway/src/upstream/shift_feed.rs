@@ -5,8 +5,8 @@ use std::time::Duration;
 use tonic::Status;
 use tonic::transport::Channel;
 use trunkline_model::vocabulary::Cell;
-use trunkline_proto::workforce::v1::GetCalendarFeedRequest;
-use trunkline_proto::workforce::v1::shift_request_service_client::ShiftRequestServiceClient;
+use trunkline_workforce_api::v1::GetCalendarFeedRequest;
+use trunkline_workforce_api::v1::shift_request_service_client::ShiftRequestServiceClient;
 
 use super::Upstreams;
 use crate::surface::Service;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tonic::transport::Channel;
 use tonic::{Response, Status};
-use trunkline_proto::channels::v1::visitor_service_client::VisitorServiceClient;
+use trunkline_channels_api::v1::visitor_service_client::VisitorServiceClient;
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
 use super::Upstreams;

@@ -12,7 +12,7 @@ use http::request::Parts;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
-use trunkline_proto::channels::v1::{
+use trunkline_channels_api::v1::{
     FileInfo, Message, ThreadState, WatchVisitorThreadRequest, WatchVisitorThreadResponse,
 };
 use trunkline_proto::threads::v1::MessageKind;
@@ -114,7 +114,7 @@ fn message(message: &Message) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_proto::channels::v1::MessageContent;
+    use trunkline_channels_api::v1::MessageContent;
 
     use super::*;
 

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use http::StatusCode;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use trunkline_channels_api::v1::Visitor;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::channels::v1::Visitor;
 
 use crate::auth::rate_limit::Rates;
 use crate::problem::Problem;

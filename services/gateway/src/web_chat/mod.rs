@@ -25,12 +25,12 @@ use serde::de::DeserializeOwned;
 use serde_json::json;
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::{Code, Status};
-use trunkline_model::facts::{Inbox, InboxTransport, WebChatInbox};
-use trunkline_model::vocabulary::InboxId;
-use trunkline_proto::channels::v1::{
+use trunkline_channels_api::v1::{
     DescribeChatRequest, FileUpload, GetVisitorFileRequest, SendVisitorMessageRequest, SignalVisitorRequest,
     Visitor,
 };
+use trunkline_model::facts::{Inbox, InboxTransport, WebChatInbox};
+use trunkline_model::vocabulary::InboxId;
 
 pub(crate) use limits::VisitorLimits;
 

@@ -8,8 +8,8 @@ use http::header::{ACCESS_CONTROL_ALLOW_ORIGIN, CACHE_CONTROL, CONTENT_SECURITY_
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue};
 use serde_json::json;
+use trunkline_channels_api::v1::GetCaseStatusRequest;
 use trunkline_model::vocabulary::CompanyId;
-use trunkline_proto::channels::v1::GetCaseStatusRequest;
 use trunkline_proto::threads::v1::CaseStatus;
 
 use super::{count, read_inbox, refusal};

@@ -3,8 +3,8 @@
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tonic::codegen::BoxStream;
 use tonic::{Request, Response, Status};
-use trunkline_proto::reporting::v1::export_service_server::ExportService;
-use trunkline_proto::reporting::v1::*;
+use trunkline_reporting_api::v1::export_service_server::ExportService;
+use trunkline_reporting_api::v1::*;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::support::{AURORA, BOREAL, OPERATOR, PATIENCE, Scene};

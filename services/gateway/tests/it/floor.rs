@@ -6,8 +6,8 @@ use trunkline_gateway::Surface;
 use trunkline_model::facts::{Agent, DirectoryFact, Person, Queue, Role};
 use trunkline_model::samples::{self, id, revision};
 use trunkline_model::vocabulary::{AlertKind, Clause, Timestamp};
-use trunkline_proto::reporting::v1 as pb;
-use trunkline_proto::reporting::v1::intraday_service_server::IntradayService;
+use trunkline_reporting_api::v1 as pb;
+use trunkline_reporting_api::v1::intraday_service_server::IntradayService;
 
 use crate::session::{PASSWORD, cookie, head, portal, sign_in};
 use crate::support::{OPERATOR, PATIENCE, Scene};

@@ -5,12 +5,12 @@ use support::{AURORA, OPERATOR, PATIENCE, Scene};
 use tonic::metadata::MetadataValue;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status};
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
-use trunkline_proto::agent_state::v1::{ReserveAgentsRequest, SignInRequest};
-use trunkline_proto::billing::v1::GetRunningInvoiceRequest;
-use trunkline_proto::billing::v1::billing_service_client::BillingServiceClient;
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_proto::reporting::v1::{
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_agent_state_api::v1::{ReserveAgentsRequest, SignInRequest};
+use trunkline_billing_api::v1::GetRunningInvoiceRequest;
+use trunkline_billing_api::v1::billing_service_client::BillingServiceClient;
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_reporting_api::v1::{
     GetContactRequest, GetLiveBoardRequest, ListTimesheetsRequest, WatchLiveRequest,
 };
 use trunkline_runtime::grpc;

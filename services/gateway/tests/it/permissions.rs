@@ -5,11 +5,11 @@ use serde_json::{Value, json};
 use support::{AURORA, OPERATOR, PATIENCE, Scene};
 use tonic::{Code, Request};
 use trunkline_gateway::GatewayConfig;
+use trunkline_media_api::v1::GetVoicemailRequest;
+use trunkline_media_api::v1::voicemail_service_client::VoicemailServiceClient;
 use trunkline_model::facts::{DefinitionKind, DirectoryFact, Queue};
 use trunkline_model::samples::{agent, id, queue, revision};
 use trunkline_model::vocabulary::Clause;
-use trunkline_proto::media::v1::GetVoicemailRequest;
-use trunkline_proto::media::v1::voicemail_service_client::VoicemailServiceClient;
 use trunkline_runtime::grpc;
 
 use crate::session::{PASSWORD, cookie, head, portal, sign_in};

@@ -7,10 +7,10 @@ use crate::session::{PASSWORD, cookie, head, portal, sign_in};
 use support::{PATIENCE, QUIET, Scene};
 use tonic::metadata::MetadataValue;
 use tonic::{Code, Request};
+use trunkline_agent_state_api::v1::WatchAgentsRequest;
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_model::facts::{DefinitionKind, DirectoryFact, Role};
 use trunkline_model::samples::{person, revision};
-use trunkline_proto::agent_state::v1::WatchAgentsRequest;
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::grpc;
 
 /// Opens an idle stream of events; returns its response when it has ended.

@@ -61,7 +61,7 @@ fn over_rest(rpc: &MethodDescriptor) -> (String, String, String) {
 /// Every public RPC that a client must be refused, when it names others. Staff with limits may call those that name none.
 fn rpcs_for(client: &str) -> Vec<MethodDescriptor> {
     let (surface, pool) =
-        (Surface::of_schemas().unwrap(), DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap());
+        (Surface::of_schemas().unwrap(), DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap());
     let rpcs = surface.rpcs().map(|path| {
         let (service, rpc) = path.trim_start_matches('/').split_once('/').unwrap();
         pool.get_service_by_name(service).unwrap().methods().find(|it| it.name() == rpc).unwrap()

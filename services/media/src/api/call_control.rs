@@ -5,11 +5,11 @@ use std::sync::Arc;
 use futures::StreamExt;
 use tonic::codegen::BoxStream;
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1 as api;
+use trunkline_media_api::v1::call_service_server::CallService;
 use trunkline_media_rules::{CallControl, CallFor, DialRefusal, RecordingAction, Target, queues_to_call_for};
 use trunkline_model::vocabulary::{AgentId, Key, MonitorMode, PhoneNumber};
 use trunkline_proto::contacts::v1 as wire;
-use trunkline_proto::media::v1 as api;
-use trunkline_proto::media::v1::call_service_server::CallService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry;
 

@@ -2,10 +2,10 @@
 
 use tokio::sync::watch;
 use tonic::Status;
+use trunkline_media_api::v1 as api;
 use trunkline_media_rules::{CallPhase, CallRole, ConsultationPhase, ConsultationView, RecordingAction};
 use trunkline_model::vocabulary::{AgentId, MonitorMode};
 use trunkline_proto::contacts::v1::Listening;
-use trunkline_proto::media::v1 as api;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::api::offers::id;

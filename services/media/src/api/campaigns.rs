@@ -5,11 +5,11 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1 as pb;
+use trunkline_media_api::v1::campaign_call_service_server::CampaignCallService;
 use trunkline_media_rules::{PermitRefusal, PoolState};
 use trunkline_model::vocabulary::{AttemptId, CampaignId, ContactId, Epoch, Millis, PhoneNumber, Timestamp};
 use trunkline_proto::convert::read_attempt_mode;
-use trunkline_proto::media::v1 as pb;
-use trunkline_proto::media::v1::campaign_call_service_server::CampaignCallService;
 use trunkline_runtime::telemetry;
 
 use super::offers::id;

@@ -3,17 +3,17 @@
 use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1 as api;
+use trunkline_media_api::v1::contact_service_server::ContactService;
 use trunkline_media_rules::{CallControl, CallRefusal, serves};
 use trunkline_model::facts::About;
 use trunkline_model::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, CompanyId, ContactId, Millis, Owner,
     PhoneNumber, QueueId, Timestamp,
 };
-use trunkline_proto::media::v1 as api;
-use trunkline_proto::media::v1::contact_service_server::ContactService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::guard::may_ask_about;
 use trunkline_runtime::telemetry;
+use trunkline_runtime_host::guard::may_ask_about;
 
 use crate::api::offers::{gone, id};
 use crate::intake::opening::{NotOpened, OpenRequest, ScheduledCallback};

@@ -3,17 +3,17 @@
 use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1::media_service_server::MediaService;
+use trunkline_media_api::v1::{
+    CancelOfferRequest, CancelOfferResponse, DescribeNodeRequest, DescribeNodeResponse, OfferContactRequest,
+    OfferContactResponse, TurnAwayContactRequest, TurnAwayContactResponse,
+};
 use trunkline_media_rules::Offer;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, Cell, ContactId, Destination, Epoch, OfferId, Timestamp};
 use trunkline_proto::common::v1::Destination as WireDestination;
 use trunkline_proto::contacts::v1::FlowOutReason as WireReason;
 use trunkline_proto::convert::read_destination;
-use trunkline_proto::media::v1::media_service_server::MediaService;
-use trunkline_proto::media::v1::{
-    CancelOfferRequest, CancelOfferResponse, DescribeNodeRequest, DescribeNodeResponse, OfferContactRequest,
-    OfferContactResponse, TurnAwayContactRequest, TurnAwayContactResponse,
-};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry;
 

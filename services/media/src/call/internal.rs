@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 use tracing::{info, warn};
+use trunkline_agent_state_api::v1::ReportInternalCallRequest;
 use trunkline_media_rules::InternalParty::{Callee, Caller};
 use trunkline_media_rules::{
     AgentCall, CallControl, CallRefusal, DialRefusal, HangUpCause, InternalCall, InternalInput,
@@ -13,7 +14,6 @@ use trunkline_media_rules::{
 };
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{AgentId, ContactId, Millis};
-use trunkline_proto::agent_state::v1::ReportInternalCallRequest;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
 use super::audio::Audio;

@@ -9,13 +9,14 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tonic::Status;
 use tracing::info;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{AgentId, ContactId, Epoch, NodeId, OfferId};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
+use trunkline_proto::convert::release_outcome_number;
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::retry::Backoff;
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, undecided};
 
 use crate::node::Node;
 use crate::node::inbox::{CallMessage, Inbox};
@@ -149,7 +150,7 @@ impl Reservations {
                         agent_id: agent_id.to_string(),
                         offer_id: offer_id.to_string(),
                         token,
-                        outcome: api::ReservationOutcome::from(outcome).into(),
+                        outcome: release_outcome_number(outcome),
                         node_id: node_id.clone(),
                         epoch: epoch.0,
                     };

@@ -11,12 +11,12 @@ use tokio::sync::watch;
 use tracing::info;
 use trunkline_model::facts::{AgentFact, ContactFact, Outcome, ReleaseOutcome};
 use trunkline_model::vocabulary::{Cell, ContactId, LogName};
-use trunkline_runtime_log::LogError;
-use trunkline_runtime_host::sources::Marks;
+use trunkline_runtime::telemetry::names::span;
 use trunkline_runtime_host::lease::Lease;
 use trunkline_runtime_host::snapshots;
+use trunkline_runtime_host::sources::Marks;
+use trunkline_runtime_log::LogError;
 use trunkline_runtime_log::spool::{SpoolError, SpooledWriter};
-use trunkline_runtime::telemetry::names::span;
 
 use crate::call::CallStart;
 use crate::call::fact_stream::FactStream;

@@ -12,12 +12,12 @@ use trunkline_media_rules::LiveContacts;
 use trunkline_model::facts::{ContactFact, Delivered};
 use trunkline_model::vocabulary::{Cell, Epoch};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::{LogError, Pace, retrying};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
-use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime_host::snapshots;
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{LogError, Pace, retrying};
 
 use crate::failover::recovery::lane;
 use crate::node::Node;

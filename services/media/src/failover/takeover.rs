@@ -16,10 +16,10 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tracing::info;
+use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_model::vocabulary::{Millis, NodeId};
-use trunkline_proto::agent_state::v1::ListLeasesRequest;
-use trunkline_runtime_host::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
 use trunkline_runtime::retry::Backoff;
+use trunkline_runtime_host::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
 
 use crate::call;
 use crate::call::fact_stream::FactStream;

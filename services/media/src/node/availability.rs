@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use trunkline_agent_state_api::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_media_rules::Availability;
 use trunkline_model::vocabulary::AgentId;
-use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_proto::common::v1::Channel;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use tracing::warn;
+use trunkline_media_api::v1::CloseOpenLineRequest;
+use trunkline_media_api::v1::campaign_call_service_client::CampaignCallServiceClient;
 use trunkline_media_rules::TrunkShare;
 use trunkline_model::facts::{AgentFact, Recorded, Trunk};
 use trunkline_model::vocabulary::AgentId;
-use trunkline_proto::media::v1::CloseOpenLineRequest;
-use trunkline_proto::media::v1::campaign_call_service_client::CampaignCallServiceClient;
 use trunkline_runtime::grpc::channel_to;
 use trunkline_runtime::tls::Identity;
 

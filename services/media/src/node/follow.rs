@@ -7,13 +7,13 @@ use tokio::sync::mpsc;
 use trunkline_model::facts::{AgentFact, DirectoryFact, Outcome};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, NodeId};
-use trunkline_runtime_log::{LogError, Pace, ReadFrom, retrying};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::health::Component;
-use trunkline_runtime_host::cells::each_added_cell;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::cells::each_added_cell;
 use trunkline_runtime_host::snapshots;
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::spool::SpoolState;
+use trunkline_runtime_log::{LogError, Pace, ReadFrom, retrying};
 
 use crate::node::Node;
 use crate::node::browsers::BROWSER_GONE;

@@ -7,9 +7,9 @@ use trunkline_model::facts::{AgentFact, ContactFact, Delivered, Outcome};
 use trunkline_model::kernel::Projection;
 use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{Cell, ContactId, LogName, NodeId};
-use trunkline_runtime_log::SharedLog;
-use trunkline_runtime_host::sources::{Input, Sources};
 use trunkline_runtime_host::snapshots::Fold;
+use trunkline_runtime_host::sources::{Input, Sources};
+use trunkline_runtime_log::SharedLog;
 
 /// Where the agents of all cells are called, which reservations are live, and which owner of routing media obeys.
 #[derive(Default)]

@@ -34,11 +34,11 @@ use trunkline_media_rules::{
 };
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
+use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owners::Owners;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::spool::{Spool, SpoolOptions};
-use trunkline_runtime::telemetry::names;
 
 use crate::config::MediaConfig;
 use crate::node::agent_calls::AgentCalls;

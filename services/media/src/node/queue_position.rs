@@ -5,12 +5,12 @@ use std::time::Duration;
 use tonic::Request;
 use tonic::transport::Channel;
 use trunkline_model::vocabulary::{Cell, ContactId, Millis};
-use trunkline_proto::routing::v1::ExplainContactRequest;
-use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
+use trunkline_routing_api::v1::ExplainContactRequest;
+use trunkline_routing_api::v1::routing_service_client::RoutingServiceClient;
+use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owners::{Owners, select_cell};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
 
 use crate::node::Node;
 

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
+use trunkline_agent_state_api::v1::ListLeasesRequest;
+use trunkline_media_api::v1::media_service_client::MediaServiceClient;
+use trunkline_media_api::v1::{DescribeNodeRequest, DescribeNodeResponse};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
-use trunkline_proto::agent_state::v1::ListLeasesRequest;
-use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
-use trunkline_proto::media::v1::{DescribeNodeRequest, DescribeNodeResponse};
 use trunkline_runtime::grpc::channel_to;
 use trunkline_runtime::tls::Identity;
 

@@ -14,8 +14,8 @@ use tracing::error;
 use trunkline_model::facts::{ContactFact, Outcome, Recorded};
 use trunkline_model::vocabulary::{Cell, ContactId, Epoch, LogName};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::LogError;
 use trunkline_runtime_host::lease::{Lease, Tenure};
+use trunkline_runtime_log::LogError;
 use trunkline_runtime_log::spool::{SpoolError, SpooledWriter};
 
 /// How long deferrable facts wait for others, so that they share a record. A record with one fact costs the log and

@@ -4,9 +4,9 @@ use std::fmt::Display;
 
 use bytes::Bytes;
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1 as api;
+use trunkline_media_api::v1::recording_file_service_server::RecordingFileService;
 use trunkline_model::vocabulary::ContactId;
-use trunkline_proto::media::v1 as api;
-use trunkline_proto::media::v1::recording_file_service_server::RecordingFileService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::encryption::{decrypt, encrypt};

@@ -6,12 +6,12 @@ use futures::Stream;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
 use tracing::error;
-use trunkline_model::vocabulary::{CompanyId, ContactId, IdError};
-use trunkline_proto::media::v1::recording_service_server::RecordingService;
-use trunkline_proto::media::v1::voicemail_service_server::VoicemailService;
-use trunkline_proto::media::v1::{
+use trunkline_media_api::v1::recording_service_server::RecordingService;
+use trunkline_media_api::v1::voicemail_service_server::VoicemailService;
+use trunkline_media_api::v1::{
     GetRecordingRequest, GetRecordingResponse, GetVoicemailRequest, GetVoicemailResponse,
 };
+use trunkline_model::vocabulary::{CompanyId, ContactId, IdError};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime_host::key_store::KeyStore;

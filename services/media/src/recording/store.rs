@@ -15,11 +15,11 @@ use tracing::{info, warn};
 use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{CompanyId, ContactId, Timestamp};
 use trunkline_runtime::config::Secret;
-use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
-use trunkline_runtime_log::settings::{BucketKey, place};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
+use trunkline_runtime_log::settings::{BucketKey, place};
 
 use super::encryption::{EncryptingWriter, MasterKey, RecordingKey};
 use super::on_disk;

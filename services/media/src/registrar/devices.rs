@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use futures::StreamExt as _;
 use tracing::{info, warn};
+use trunkline_agent_state_api::v1 as api;
 use trunkline_media_rules::{FLOW_LOST, HomeDevice};
 use trunkline_model::vocabulary::{AgentId, DeviceId, NodeId, Phone, Timestamp};
-use trunkline_proto::agent_state::v1 as api;
 
 use crate::node::Node;
 use crate::node::sites::{ANSWER_TIME_MAX, describe_node};

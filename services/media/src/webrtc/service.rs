@@ -6,10 +6,10 @@ use std::sync::atomic::Ordering;
 
 use tokio::sync::{mpsc, oneshot};
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1 as api;
+use trunkline_media_api::v1::phone_service_server::PhoneService;
 use trunkline_media_rules::browser::VisitorRefusal;
 use trunkline_model::vocabulary::{AgentId, FlowId};
-use trunkline_proto::media::v1 as api;
-use trunkline_proto::media::v1::phone_service_server::PhoneService;
 use trunkline_runtime::grpc::RejectionKind::{
     self, FailedPrecondition, InvalidArgument, NotFound, ResourceExhausted, Unavailable,
 };

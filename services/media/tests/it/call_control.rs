@@ -8,8 +8,8 @@ use support::rtp::Rtp;
 use support::*;
 use tonic::Code;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media_api::v1::*;
 use trunkline_model::facts::*;
-use trunkline_proto::media::v1::*;
 
 /// A request of Anna about the centre's contact.
 macro_rules! by_anna {

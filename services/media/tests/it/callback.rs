@@ -8,10 +8,10 @@ use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media_api::v1::ScheduleCallbackRequest;
 use trunkline_model::facts::*;
 use trunkline_model::samples;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::media::v1::ScheduleCallbackRequest;
 use trunkline_runtime::grpc::reason_of;
 
 const CALLER: &str = "4930111111";

@@ -8,12 +8,12 @@ use std::time::Duration;
 use support::phone::{offer, offer_until_it_rings, phone};
 use support::ua::Ua;
 use support::*;
+use trunkline_agent_state_api::v1::ReservationOutcome;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media_api::v1::*;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::agent_state::v1::ReservationOutcome;
 use trunkline_proto::contacts::v1::FlowOutReason as WireReason;
-use trunkline_proto::media::v1::*;
 use trunkline_runtime::telemetry::names as metrics;
 
 async fn waiting(world: &World) -> ContactId {

@@ -3,14 +3,12 @@
 use std::time::{Duration, SystemTime};
 
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media_api::v1::campaign_call_service_client::CampaignCallServiceClient;
+use trunkline_media_api::v1::{DescribePoolsRequest, DescribePoolsResponse, DialLeadRequest, PermitRefusal};
 use trunkline_model::facts::*;
 use trunkline_model::samples;
 use trunkline_model::vocabulary::*;
 use trunkline_proto::contacts::v1::AttemptMode as Mode;
-use trunkline_proto::media::v1::campaign_call_service_client::CampaignCallServiceClient;
-use trunkline_proto::media::v1::{
-    DescribePoolsRequest, DescribePoolsResponse, DialLeadRequest, PermitRefusal,
-};
 
 use crate::support::rtp::Rtp;
 use crate::support::ua::Ua;

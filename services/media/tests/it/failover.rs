@@ -8,11 +8,11 @@ use support::phone::{offer_until_it_rings, phone};
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
+use trunkline_agent_state_api::v1::ReservationOutcome;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_model::facts::*;
 use trunkline_model::samples::{Call, call};
 use trunkline_model::vocabulary::*;
-use trunkline_proto::agent_state::v1::ReservationOutcome;
 use trunkline_runtime::telemetry::names as metrics;
 
 /// What each side says, in µ-law.

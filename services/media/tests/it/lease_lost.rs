@@ -7,12 +7,12 @@ use std::sync::atomic::Ordering;
 use support::phone::{offer_until_it_rings, phone};
 use support::ua::Ua;
 use support::*;
+use trunkline_agent_state_api::v1::ReservationOutcome;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::Method;
 use trunkline_model::facts::*;
 use trunkline_model::samples::{Call, call};
 use trunkline_model::vocabulary::*;
-use trunkline_proto::agent_state::v1::ReservationOutcome;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_conversation_outlives_a_lost_lease_and_keeps_its_agent() {

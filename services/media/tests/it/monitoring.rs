@@ -9,13 +9,13 @@ use support::ua::Ua;
 use support::*;
 use tonic::Code;
 use trunkline_media::sip::message::{Message, Method};
-use trunkline_model::facts::*;
-use trunkline_model::vocabulary::*;
-use trunkline_proto::contacts::v1::Listening as Heard;
-use trunkline_proto::media::v1::{
+use trunkline_media_api::v1::{
     GetListeningRequest, ListenToCallRequest, OfferContactRequest, StopListeningRequest, TakeOverCallRequest,
     TransferCallRequest,
 };
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
+use trunkline_proto::contacts::v1::Listening as Heard;
 
 const VERA: u8 = 0x59;
 

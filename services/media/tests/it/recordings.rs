@@ -9,10 +9,10 @@ use support::*;
 use tonic::Code;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::wire::wav::STEREO_HEADER_LEN;
+use trunkline_media_api::v1::{GetRecordingRequest, RecordCallRequest, RecordingAction};
 use trunkline_model::facts::*;
 use trunkline_model::samples::revision;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::media::v1::{GetRecordingRequest, RecordCallRequest, RecordingAction};
 
 /// What each side says, and what both say during a pause.
 pub const CALLER: u8 = 0x21;

@@ -4,11 +4,11 @@ use crate::support;
 
 use support::ua::Ua;
 use support::*;
+use trunkline_agent_state_api::v1::ReservationOutcome;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media_api::v1::OfferContactRequest;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::agent_state::v1::ReservationOutcome;
-use trunkline_proto::media::v1::OfferContactRequest;
 
 /// An agent's phone, and the INVITE that it received.
 struct Phone {

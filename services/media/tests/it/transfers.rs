@@ -6,10 +6,10 @@ use support::centre::{ANNA, CALLER, Centre, Desk, OTHER, register};
 use support::rtp::Rtp;
 use support::*;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media_api::v1::*;
 use trunkline_model::facts::*;
 use trunkline_model::samples;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::media::v1::*;
 
 fn join(contact_id: &ContactId) -> JoinCallRequest {
     JoinCallRequest { contact_id: contact_id.to_string(), agent_id: "agt_anna".to_owned() }

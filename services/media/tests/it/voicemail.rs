@@ -11,10 +11,10 @@ use tonic::Code;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::wire::Codec;
 use trunkline_media::wire::wav::{ULAW_HEADER_LEN, samples, ulaw_header};
+use trunkline_media_api::v1::{GetVoicemailRequest, GetVoicemailResponse};
 use trunkline_model::facts::*;
 use trunkline_model::samples::revision;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::media::v1::{GetVoicemailRequest, GetVoicemailResponse};
 
 /// What the caller says: each code for so many packets of 20 ms.
 const SAID: [(u8, usize); 3] = [(0x21, 40), (0x35, 30), (0x90, 20)];

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use tonic::{Request, Response, Status};
 use trunkline_model::vocabulary::{AgentId, ExamId};
-use trunkline_proto::quality::v1 as api;
-use trunkline_proto::quality::v1::exam_service_server::ExamService;
+use trunkline_quality_api::v1 as api;
+use trunkline_quality_api::v1::exam_service_server::ExamService;
 use trunkline_quality_rules::exams::{self, ExamRejection, ExamResult};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};

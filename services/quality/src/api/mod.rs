@@ -10,13 +10,13 @@ use std::str::FromStr;
 
 use tonic::Status;
 use tonic::service::Routes;
-use trunkline_proto::quality::v1::calibration_service_server::CalibrationServiceServer;
-use trunkline_proto::quality::v1::evaluation_service_server::EvaluationServiceServer;
-use trunkline_proto::quality::v1::exam_service_server::ExamServiceServer;
-use trunkline_proto::quality::v1::figure_service_server::FigureServiceServer;
-use trunkline_proto::quality::v1::kpi_service_server::KpiServiceServer;
-use trunkline_proto::quality::v1::speech_service_server::SpeechServiceServer;
-use trunkline_proto::quality::v1::trial_service_server::TrialServiceServer;
+use trunkline_quality_api::v1::calibration_service_server::CalibrationServiceServer;
+use trunkline_quality_api::v1::evaluation_service_server::EvaluationServiceServer;
+use trunkline_quality_api::v1::exam_service_server::ExamServiceServer;
+use trunkline_quality_api::v1::figure_service_server::FigureServiceServer;
+use trunkline_quality_api::v1::kpi_service_server::KpiServiceServer;
+use trunkline_quality_api::v1::speech_service_server::SpeechServiceServer;
+use trunkline_quality_api::v1::trial_service_server::TrialServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::service::Cells;

@@ -8,15 +8,15 @@ use trunkline_model::facts::quality::{DefectExample, DefectStatus};
 use trunkline_model::vocabulary::{CompanyId, DefectId, SEALED_PREFIX, TrialId};
 use trunkline_proto::convert::DecodeError;
 use trunkline_proto::convert::quality::trials as convert;
-use trunkline_proto::quality::v1 as api;
-use trunkline_proto::quality::v1::trial_service_server::TrialService;
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_proto::reporting::v1::{ListTermsRequest, TermState};
+use trunkline_quality_api::v1 as api;
+use trunkline_quality_api::v1::trial_service_server::TrialService;
 use trunkline_quality_rules::figures::QualityFigures;
 use trunkline_quality_rules::trials::{
     self, DecideTrial, Defect, DefectChange, NewDefect, TrialDecision, TrialFigures, TrialRejection,
     TrialState,
 };
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_reporting_api::v1::{ListTermsRequest, TermState};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::{QualityApi, id, invalid, optional_id, text};

@@ -2,11 +2,11 @@
 
 use prost::Message as _;
 use tonic::Status;
+use trunkline_media_api::v1::RecordingFileKind;
 use trunkline_model::facts::quality::{QualityFact, SpeechPart};
 use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
 use trunkline_proto::convert::quality::speech_parts;
-use trunkline_proto::media::v1::RecordingFileKind;
-use trunkline_proto::quality::v1::SpeechAnalysis;
+use trunkline_quality_api::v1::SpeechAnalysis;
 use trunkline_quality_rules::contact;
 use trunkline_quality_rules::speech::RecordingKey;
 use trunkline_speech::spans::{difference, intersection, union};

@@ -5,15 +5,15 @@ use std::time::Duration;
 use bytes::Bytes;
 use prost::Message;
 use tonic::{Code, Status};
-use trunkline_proto::media::v1::recording_file_service_client::RecordingFileServiceClient;
-use trunkline_proto::media::v1::recording_service_client::RecordingServiceClient;
-use trunkline_proto::media::v1::{self as api, RecordingFileKind};
+use trunkline_media_api::v1::recording_file_service_client::RecordingFileServiceClient;
+use trunkline_media_api::v1::recording_service_client::RecordingServiceClient;
+use trunkline_media_api::v1::{self as api, RecordingFileKind};
 use trunkline_quality_rules::speech::RecordingKey;
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
+use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owners::{Owners, addresses};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
 
 /// How long a node may take to read or rewrite a recording, which has up to 230 MB.
 const AUDIO_TIME_MAX: Duration = Duration::from_secs(120);

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tonic::Status;
+use trunkline_media_api::v1::RecordingFileKind;
 use trunkline_model::vocabulary::CompanyId;
-use trunkline_proto::media::v1::RecordingFileKind;
-use trunkline_proto::quality::v1::Transcript;
+use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, transcripts};
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime_host::key_store::Erasure;

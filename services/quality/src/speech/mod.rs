@@ -21,9 +21,9 @@ mod worker;
 
 use std::sync::Arc;
 
+use trunkline_media_api::v1::AudioSpan;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::media::v1::AudioSpan;
-use trunkline_proto::quality::v1::Transcript;
+use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage};
 use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime_host::platform::Platform;

@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use futures::future::try_join_all;
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1::RecordingFileKind;
 use trunkline_model::facts::quality::SpeechPart;
 use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::{CompanyId, IdError, Timestamp};
 use trunkline_proto::convert::quality::speech_parts;
-use trunkline_proto::media::v1::RecordingFileKind;
-use trunkline_proto::quality::v1 as api;
-use trunkline_proto::quality::v1::speech_service_server::SpeechService;
+use trunkline_quality_api::v1 as api;
+use trunkline_quality_api::v1::speech_service_server::SpeechService;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, each_result, waiting};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::time_prefix;

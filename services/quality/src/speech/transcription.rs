@@ -3,11 +3,11 @@
 use prost::Message as _;
 use tonic::Status;
 use trunkline_https::HttpClient;
+use trunkline_media_api::v1::{AudioSpan, RecordingFileKind};
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::facts::{PhraseRule, SpeechSettings};
 use trunkline_proto::convert::quality::read_phrase_results;
-use trunkline_proto::media::v1::{AudioSpan, RecordingFileKind};
-use trunkline_proto::quality::v1::{PhraseResult, SpeechAnalysis, Transcript, TranscriptLine};
+use trunkline_quality_api::v1::{PhraseResult, SpeechAnalysis, Transcript, TranscriptLine};
 use trunkline_quality_rules::evaluations::assign_targeted;
 use trunkline_quality_rules::speech::{PHRASE_TARGET, RecordingKey, may_pick};
 use trunkline_speech::{Audio, Line, Piece, Span, Speaker, find_phrase, mask_card_numbers};

@@ -4,7 +4,7 @@ use prost::Message;
 use serde::{Deserialize, Serialize};
 use trunkline_exports::{Attempts, Format, Frequency, Schedule};
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::reporting::v1::ListContactsRequest;
+use trunkline_reporting_api::v1::ListContactsRequest;
 use trunkline_reporting_rules::{Period, PeriodError, Step, StepSpan};
 
 /// A table that can be exported.

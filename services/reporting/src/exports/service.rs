@@ -11,8 +11,8 @@ use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
 use trunkline_exports::{Format, State, mail_address};
 use trunkline_model::vocabulary::CompanyId;
-use trunkline_proto::reporting::v1::export_service_server::ExportService;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::export_service_server::ExportService;
+use trunkline_reporting_api::v1::{
     CreateExportRequest, CreateExportResponse, CreateScheduleRequest, CreateScheduleResponse,
     DeleteExportRequest, DeleteExportResponse, DeleteScheduleRequest, DeleteScheduleResponse, Export,
     ExportDelivery, GetExportFileRequest, GetExportFileResponse, ListContactsRequest, ListExportsRequest,

@@ -7,8 +7,8 @@ use tokio::runtime::Handle;
 use tonic::{Code, Request, Response, Status};
 use trunkline_directory_rules::AgentNumbers;
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
-use trunkline_proto::reporting::v1::reporting_service_server::ReportingService;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::reporting_service_server::ReportingService;
+use trunkline_reporting_api::v1::{
     ContactRecord, IntervalCell, ListContactsRequest, ListIntervalsRequest, ListTermsRequest,
     ListTimesheetsRequest, TermState, TimesheetLine,
 };

@@ -4,7 +4,7 @@
 use jiff::tz::TimeZone;
 use trunkline_exports::{Column, Kind, Table, Value};
 use trunkline_model::vocabulary::{Channel, ResponseKind};
-use trunkline_proto::reporting::v1::{ContactRecord, IntervalCell, TermState, TermValue, TimesheetLine};
+use trunkline_reporting_api::v1::{ContactRecord, IntervalCell, TermState, TermValue, TimesheetLine};
 
 use super::record::ExportTable;
 

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use tonic::Status;
 use tonic::transport::Channel;
+use trunkline_dialler_api::v1::lead_data_service_client::LeadDataServiceClient;
+use trunkline_dialler_api::v1::{EraseLeadsRequest, ExportLeadsRequest, ExportLeadsResponse};
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::LogName;
-use trunkline_proto::dialler::v1::lead_data_service_client::LeadDataServiceClient;
-use trunkline_proto::dialler::v1::{EraseLeadsRequest, ExportLeadsRequest, ExportLeadsResponse};
-use trunkline_runtime_log::SharedLog;
+use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owners::{Owners, ever_owned};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
+use trunkline_runtime_log::SharedLog;
 
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
 

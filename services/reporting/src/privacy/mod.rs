@@ -12,17 +12,17 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
+use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
+use trunkline_dialler_api::v1::ExportLeadsResponse;
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::{ContactId, PhoneNumber};
-use trunkline_proto::channels::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
-use trunkline_proto::dialler::v1::ExportLeadsResponse;
-use trunkline_proto::quality::v1::ExportCommentsRequest;
-use trunkline_proto::reporting::v1 as api;
-use trunkline_proto::reporting::v1::privacy_service_server::PrivacyService;
+use trunkline_quality_api::v1::ExportCommentsRequest;
+use trunkline_reporting_api::v1 as api;
+use trunkline_reporting_api::v1::privacy_service_server::PrivacyService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::key_store::{ErasedContact, Erasure};
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
+use trunkline_runtime_host::key_store::{ErasedContact, Erasure};
 use trunkline_runtime_host::platform::Platform;
 
 use self::address::Address;

@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use tonic::transport::Channel;
 use tonic::{Request, Status};
+use trunkline_channels_api::v1::customer_data_service_client::CustomerDataServiceClient;
+use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_proto::channels::v1::customer_data_service_client::CustomerDataServiceClient;
-use trunkline_proto::channels::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
+use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owners::{Owners, ever_owned};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
+use trunkline_runtime_log::SharedLog;
 
 /// The deadline of one request. It leaves a third of a long-running request's time for the contacts.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(20);

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use tonic::{Response, Status};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
-use trunkline_proto::reporting::v1::ListContactsRequest;
+use trunkline_reporting_api::v1::ListContactsRequest;
 use trunkline_runtime::health::Component;
 
 use super::PrivacyApi;

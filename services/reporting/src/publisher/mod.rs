@@ -31,14 +31,14 @@ use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, ContactId, Epoch, EventId, LogName, Millis, Position, Timestamp};
 use trunkline_reporting_rules::{Measurement, Span};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Component;
+use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime_host::owner::{ColdStandby, IdleReason};
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
 
 use self::revisions::Mark;
 pub(crate) use self::revisions::Revisions;

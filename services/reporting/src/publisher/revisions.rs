@@ -19,8 +19,8 @@ use trunkline_proto::convert;
 use trunkline_proto::reports::v1 as wire;
 use trunkline_reporting_rules::{Outline, Published};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::FenceState;
 use trunkline_runtime_host::store::{open_database, quarantine};
+use trunkline_runtime_log::FenceState;
 
 use crate::rows::{RowError, WatermarkRow, seal, unseal};
 use crate::store::{StoreError, bad_row, failed};

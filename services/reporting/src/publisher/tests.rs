@@ -7,12 +7,11 @@ use trunkline_model::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
 use trunkline_reporting_rules::RULES_VERSION;
 use trunkline_runtime::clock::{Clock, ManualClock};
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::Endpoints;
 use trunkline_runtime_host::store_admin::ServedStore as _;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
+use trunkline_schemas::DESCRIPTOR;
 
 use super::*;
 use crate::book::ReportState;
@@ -70,17 +69,7 @@ impl World {
         let contacts = LogWriter::open(&log, "media/nod_n").await;
         let health = Health::new();
         let (folded, book) = (health.component("reporting"), SharedBook::new(ReportState::default()));
-        let platform = Platform {
-            log,
-            clock,
-            node_id: mint.node(),
-            mint,
-            telemetry: Telemetry::off(),
-            data_dir: dir.to_owned(),
-            health,
-            endpoints: Endpoints::default(),
-            keys: Default::default(),
-        };
+        let platform = Platform { health, ..Platform::new(log, clock, mint, dir, DESCRIPTOR) };
         let inputs = INPUTS.into_iter().chain([LogName::Directory]).map(|log| (log, Cell(0)));
         let catch_up = CatchUp::new(folded.clone(), inputs);
         let (log, telemetry) = (&platform.log, &platform.telemetry);

@@ -9,9 +9,9 @@ mod folder;
 
 use prost::Message;
 use trunkline_model::vocabulary::{Epoch, Timestamp};
-use trunkline_runtime_log::{FenceState, LaneState};
 pub use trunkline_runtime_host::store::RowError;
 use trunkline_runtime_host::store::Schema;
+use trunkline_runtime_log::{FenceState, LaneState};
 
 pub use self::agent::{QuarterRow, SheetRow};
 pub use self::contact::{ContactRow, party_word};

@@ -9,7 +9,7 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Millis, QueueId, TermPeriod, Timestamp};
-use trunkline_proto::reporting::v1::{self as api, ColleaguePresence};
+use trunkline_reporting_api::v1::{self as api, ColleaguePresence};
 use trunkline_reporting_rules::{Activity, Period, Quarter};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::Pager;

@@ -3,7 +3,7 @@
 use trunkline_model::contact::{AgentSegment, QueueSegment};
 use trunkline_model::vocabulary::{Channel, PhoneNumber, ResponseKind};
 use trunkline_proto::convert;
-use trunkline_proto::reporting::v1 as api;
+use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_rules::{
     ContactHandlings, ContactRecord, Figures, IntervalCell as Cell, LeftVoicemail, ResponseTotals,
     VisitCounts, WAIT_BOUNDS_SECS, Work, response_times, stays_with,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use tonic::Status;
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::{
     self as api, AudioQualityRow, GetAudioQualityRequest, GetAudioQualityResponse, MeasuredLeg,
 };
 use trunkline_reporting_rules::{AudioPeer, AudioRating, AudioTotals, INTERVAL, Mos};

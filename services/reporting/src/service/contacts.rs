@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use tonic::Status;
 use trunkline_model::vocabulary::{ContactId, Timestamp};
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::{
     ListContactsRequest, ListContactsResponse, ListVoicemailsRequest, ListVoicemailsResponse,
 };
 use trunkline_reporting_rules::{ContactRecord, LeftVoicemail};

@@ -3,11 +3,11 @@
 use tonic::{Response, Status};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
 use trunkline_proto::convert::{recording_rule, wrap_up_code};
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::{
     GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
 };
-use trunkline_runtime_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
+use trunkline_runtime_log::LogError;
 
 use super::answers::record_answer;
 use super::scripts::{desk_script, scripts_of};
@@ -145,7 +145,7 @@ impl ReportingApi {
         &self,
         company_id: &CompanyId,
         caller: &PhoneNumber,
-    ) -> Result<Vec<trunkline_proto::reporting::v1::ContactRecord>, Status> {
+    ) -> Result<Vec<trunkline_reporting_api::v1::ContactRecord>, Status> {
         let request = ListContactsRequest {
             company_id: company_id.to_string(),
             page_size: PAST_MAX + 1,

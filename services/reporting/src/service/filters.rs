@@ -6,7 +6,7 @@ use tonic::Status;
 use trunkline_model::contact::Origin;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{Channel, CompanyId, ContactEndCause, Millis, Timestamp};
-use trunkline_proto::reporting::v1::ListContactsRequest;
+use trunkline_reporting_api::v1::ListContactsRequest;
 use trunkline_reporting_rules::{Definitions, DrillDown, DrillTarget, FIGURE_COUNTS, TermMeter, TermPart};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 

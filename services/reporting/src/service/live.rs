@@ -14,7 +14,7 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp, level_of};
-use trunkline_proto::reporting::v1::{GetLiveBoardResponse, LiveQueue, LiveWait, WatchLiveResponse};
+use trunkline_reporting_api::v1::{GetLiveBoardResponse, LiveQueue, LiveWait, WatchLiveResponse};
 use trunkline_reporting_rules::{Activity, Figures, Period, Scope};
 
 use super::ReportingApi;

@@ -24,8 +24,8 @@ use std::pin::Pin;
 use futures::Stream;
 use tonic::{Request, Response, Status};
 use trunkline_model::vocabulary::{CompanyId, ContactId, IdError, QueueId};
-use trunkline_proto::reporting::v1::reporting_service_server::ReportingService;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::reporting_service_server::ReportingService;
+use trunkline_reporting_api::v1::{
     self as api, GetContactRequest, GetContactResponse, GetDeskContactRequest, GetDeskContactResponse,
     GetLiveBoardRequest, GetLiveBoardResponse, GetReportRequest, GetReportResponse, GetReportingStateRequest,
     GetReportingStateResponse, GetStaffingRequest, GetStaffingResponse, ListCallbacksRequest,
@@ -37,11 +37,11 @@ use trunkline_proto::reporting::v1::{
 use trunkline_reporting_rules::{ContactRecord, INTERVAL, PromisedCallback};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime::paging::{PageSizes, Pager};
+use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::SharedLog;
 
 pub use self::answers::record_answer;
 pub use self::audio_quality::measured_leg;

@@ -3,7 +3,7 @@
 use tokio::runtime::Handle;
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, ContactId, PhoneNumber, Timestamp};
-use trunkline_proto::reporting::v1 as api;
+use trunkline_reporting_api::v1 as api;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::key_store::KeyStoreError;
 

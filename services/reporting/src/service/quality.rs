@@ -4,15 +4,15 @@ use std::time::Duration;
 
 use tonic::Status;
 use trunkline_model::vocabulary::{Cell, CompanyId, LogName};
-use trunkline_proto::quality::v1::evaluation_service_client::EvaluationServiceClient;
-use trunkline_proto::quality::v1::figure_service_client::FigureServiceClient;
-use trunkline_proto::quality::v1::{ExportCommentsRequest, GetQualityTalliesRequest};
-use trunkline_proto::reporting::v1::PersonalValue;
+use trunkline_quality_api::v1::evaluation_service_client::EvaluationServiceClient;
+use trunkline_quality_api::v1::figure_service_client::FigureServiceClient;
+use trunkline_quality_api::v1::{ExportCommentsRequest, GetQualityTalliesRequest};
+use trunkline_reporting_api::v1::PersonalValue;
 use trunkline_reporting_rules::TermMeter;
-use trunkline_runtime_log::SharedLog;
+use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owners::{Owners, ever_owned};
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
+use trunkline_runtime_log::SharedLog;
 
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use tonic::Status;
 use trunkline_model::vocabulary::{AgentId, CompanyId, QueueId, Timestamp};
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::{
     GetReportRequest, GetReportResponse, ListIntervalsRequest, ListIntervalsResponse, ReportRow,
 };
 use trunkline_reporting_rules::{

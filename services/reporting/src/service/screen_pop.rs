@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use trunkline_model::facts::{ScreenPop, ScreenPopVariable};
-use trunkline_proto::reporting::v1::ContactRecord;
+use trunkline_reporting_api::v1::ContactRecord;
 
 /// The URL for a contact; empty without a template, and when a value is missing. `steps` has the result of each IVR step by name.
 pub(super) fn url(

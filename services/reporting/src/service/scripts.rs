@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tonic::{Request, Response, Status};
+use trunkline_agent_state_api::v1::RecordScriptAnswersRequest;
 use trunkline_directory_rules::{AnswerProblem, AnswersRejection, follow_script};
 use trunkline_model::facts::{Script, decode_answers, encode_answers};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, QueueId, Timestamp};
-use trunkline_proto::agent_state::v1::RecordScriptAnswersRequest;
 use trunkline_proto::convert::script_page;
-use trunkline_proto::reporting::v1 as api;
-use trunkline_proto::reporting::v1::script_service_server::ScriptService;
+use trunkline_reporting_api::v1 as api;
+use trunkline_reporting_api::v1::script_service_server::ScriptService;
 use trunkline_reporting_rules::{ContactHandlings, SavedAnswers};
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::platform::Platform;
 
 use super::desk::{not_at_desk, place};

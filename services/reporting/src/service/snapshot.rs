@@ -2,7 +2,7 @@
 
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
-use trunkline_proto::reporting::v1 as api;
+use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_rules::{Counted, CountedVisit, Definitions, Scope, stays};
 
 use super::{ReportingApi, unreadable, watermarks};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use tonic::{Request, Response, Status};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
-use trunkline_proto::reporting::v1::activity_span_service_server::ActivitySpanService;
-use trunkline_proto::reporting::v1::{self as api, ListActivitySpansRequest, ListActivitySpansResponse};
+use trunkline_reporting_api::v1::activity_span_service_server::ActivitySpanService;
+use trunkline_reporting_api::v1::{self as api, ListActivitySpansRequest, ListActivitySpansResponse};
 use trunkline_reporting_rules::{Activity, ActivitySpan, INTERVAL};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 

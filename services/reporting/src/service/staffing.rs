@@ -1,7 +1,7 @@
 //! How many agents a load needs.
 
 use tonic::Status;
-use trunkline_proto::reporting::v1::{GetStaffingRequest, GetStaffingResponse};
+use trunkline_reporting_api::v1::{GetStaffingRequest, GetStaffingResponse};
 use trunkline_reporting_rules::{Demand, Goal, staffing};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 

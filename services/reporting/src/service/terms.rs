@@ -2,7 +2,7 @@
 
 use tonic::Status;
 use trunkline_model::vocabulary::{Millis, TermMetric, TermPeriod, Timestamp, Treatment};
-use trunkline_proto::reporting::v1::{self as api, ListTermsRequest, ListTermsResponse};
+use trunkline_reporting_api::v1::{self as api, ListTermsRequest, ListTermsResponse};
 use trunkline_reporting_rules::{Period, TermMeter, TermState, TermValue, Verdict};
 
 use super::ReportingApi;

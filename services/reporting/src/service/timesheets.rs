@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use tonic::Status;
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
-use trunkline_proto::reporting::v1::{ListTimesheetsRequest, ListTimesheetsResponse, TimesheetLine};
+use trunkline_reporting_api::v1::{ListTimesheetsRequest, ListTimesheetsResponse, TimesheetLine};
 use trunkline_reporting_rules::{Account, INTERVAL, Quarter, Timesheet};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};

@@ -21,8 +21,8 @@ use trunkline_reporting_rules::{
     CountedVisit, DrillDown, DrillTarget, FIGURE_COUNTS, Figures, INTERVAL, IntervalCell, Quarter, Reporting,
     Scope, stays,
 };
-use trunkline_runtime_log::FenceState;
 use trunkline_runtime_host::store_admin::StoreSummary;
+use trunkline_runtime_log::FenceState;
 
 use super::*;
 use crate::book::Folded;

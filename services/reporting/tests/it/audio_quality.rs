@@ -4,9 +4,7 @@ use tonic::Code;
 use trunkline_model::facts::{ContactFact, LegQuality};
 use trunkline_model::samples::{Call, id};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, Party};
-use trunkline_proto::reporting::v1::{
-    AudioQualityRow, AudioRating, GetAudioQualityRequest, GetContactRequest,
-};
+use trunkline_reporting_api::v1::{AudioQualityRow, AudioRating, GetAudioQualityRequest, GetContactRequest};
 
 use crate::support::*;
 

@@ -9,11 +9,11 @@ use std::time::Duration;
 use serde_json::json;
 use tonic::transport::Channel;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::reporting::v1::export_service_client::ExportServiceClient;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting::ReportingConfig;
+use trunkline_reporting_api::v1::export_service_client::ExportServiceClient;
+use trunkline_reporting_api::v1::{
     CreateScheduleRequest, ExportDelivery, ListExportsRequest, ListSchedulesRequest, Schedule,
 };
-use trunkline_reporting::ReportingConfig;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
 

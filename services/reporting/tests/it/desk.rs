@@ -9,13 +9,13 @@ use tonic::{Code, Status};
 use trunkline_model::facts::{AgentFact, Company, DirectoryFact, ReleaseOutcome, Script, WrapUpCode};
 use trunkline_model::samples::{self, Call, id};
 use trunkline_model::vocabulary::{AgentId, Owner, Timestamp};
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting::ReportingConfig;
+use trunkline_reporting_api::v1::{
     self as api, GetContactRequest, GetDeskContactRequest, GetDeskContactResponse,
 };
-use trunkline_reporting::ReportingConfig;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc;
+use trunkline_runtime_log::SharedLog;
 
 fn noted(call: &Call, note: &str) -> AgentFact {
     AgentFact::ContactNoted {
@@ -106,7 +106,7 @@ async fn a_desk_shows_the_contact_in_hand_with_scripts_codes_and_earlier_notes()
 async fn a_reloaded_desk_learns_that_the_recording_is_paused_and_a_colleague_rings() {
     use trunkline_model::facts::ContactFact;
     use trunkline_model::vocabulary::Party;
-    use trunkline_proto::reporting::v1::{ConsultationState, RecordingState};
+    use trunkline_reporting_api::v1::{ConsultationState, RecordingState};
 
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());

@@ -12,12 +12,12 @@ use tonic::{Code, Status};
 use trunkline_model::facts::{DirectoryFact, Operator};
 use trunkline_model::samples::{self, revision};
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::reporting::v1::export_service_client::ExportServiceClient;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting::{ExportsConfig, ReportingConfig};
+use trunkline_reporting_api::v1::export_service_client::ExportServiceClient;
+use trunkline_reporting_api::v1::{
     CreateExportRequest, CreateScheduleRequest, DeleteExportRequest, DeleteScheduleRequest, Export,
     GetExportFileRequest, GetExportFileResponse, ListExportsRequest, ListSchedulesRequest, Schedule,
 };
-use trunkline_reporting::{ExportsConfig, ReportingConfig};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
 
@@ -269,7 +269,7 @@ async fn what_cannot_be_exported_or_delivered_is_refused_at_once() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_filtered_export_has_the_contacts_of_the_filtered_list() {
     use trunkline_model::vocabulary::ContactEndCause;
-    use trunkline_proto::reporting::v1::ListContactsRequest;
+    use trunkline_reporting_api::v1::ListContactsRequest;
 
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());

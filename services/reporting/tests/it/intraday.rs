@@ -5,14 +5,14 @@ use crate::support::*;
 use tonic::Code;
 use tonic::transport::Channel;
 use trunkline_model::vocabulary::{ContactEndCause, Timestamp};
-use trunkline_proto::reporting::v1::intraday_service_client::IntradayServiceClient;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting::ReportingConfig;
+use trunkline_reporting_api::v1::intraday_service_client::IntradayServiceClient;
+use trunkline_reporting_api::v1::{
     GetContactPartiesRequest, GetIntradayRequest, GetTodayFiguresRequest, ListAbandonedContactsRequest,
 };
-use trunkline_reporting::ReportingConfig;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::SharedLog;
 use trunkline_runtime::grpc;
+use trunkline_runtime_log::SharedLog;
 
 const MINUTE: i64 = 60_000;
 const WEEK: i64 = 7 * 24 * 60 * MINUTE;

@@ -4,7 +4,7 @@ use crate::support;
 
 use support::*;
 use tonic::Code;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::{
     GetReportRequest, ListContactsRequest, ListTimesheetsRequest, WatchLiveRequest,
 };
 

@@ -11,14 +11,14 @@ use trunkline_invariants::{History, recount};
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::Cell;
 use trunkline_proto::convert::WireFact;
-use trunkline_proto::reporting::v1::report_store_service_client::ReportStoreServiceClient;
-use trunkline_proto::reporting::v1::{GetReportRequest, ListContactsRequest, RebuildReportStoreRequest};
 use trunkline_reporting::{STORE_FILE, summary_of_file};
-use trunkline_runtime_log::archive::{Archive, Folder, Mirror};
-use trunkline_runtime_log::{ReadFrom, SharedLog, WholeLog};
-use trunkline_runtime_log::facts::FactReader;
+use trunkline_reporting_api::v1::report_store_service_client::ReportStoreServiceClient;
+use trunkline_reporting_api::v1::{GetReportRequest, ListContactsRequest, RebuildReportStoreRequest};
 use trunkline_runtime::grpc;
 use trunkline_runtime_host::store_admin::{StoreSummary, fetch_summary};
+use trunkline_runtime_log::archive::{Archive, Folder, Mirror};
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{ReadFrom, SharedLog, WholeLog};
 
 use crate::support::*;
 

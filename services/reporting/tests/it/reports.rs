@@ -5,7 +5,7 @@ use crate::support;
 use support::*;
 use tonic::Code;
 use trunkline_model::facts::ContactFact;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::{
     GetContactRequest, GetLiveBoardRequest, ListContactsRequest, ListIntervalsRequest, ListTimesheetsRequest,
 };
 

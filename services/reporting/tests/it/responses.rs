@@ -7,7 +7,7 @@ use trunkline_model::samples::{self, Call, id, revision};
 use trunkline_model::vocabulary::{
     Channel, ContactEndCause, Millis, ServiceLevel, Term, TermMetric, TermPeriod,
 };
-use trunkline_proto::reporting::v1::{GetReportRequest, ListContactsRequest, ListTermsRequest};
+use trunkline_reporting_api::v1::{GetReportRequest, ListContactsRequest, ListTermsRequest};
 
 use crate::support::*;
 

@@ -3,7 +3,7 @@
 use trunkline_model::facts::{AgentFact, Company, DirectoryFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::samples::{self, Call, id, revision};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, ServiceLevel, Term, TermMetric, TermPeriod};
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::{
     GetContactRequest, GetReportRequest, ListContactsRequest, ListIntervalsRequest, ListTermsRequest,
 };
 use trunkline_runtime_log::SharedLog;

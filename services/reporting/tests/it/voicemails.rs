@@ -7,7 +7,7 @@ use tonic::Code;
 use trunkline_model::facts::ContactFact;
 use trunkline_model::samples::Call;
 use trunkline_model::vocabulary::{ContactEndCause, Millis};
-use trunkline_proto::reporting::v1::{ListVoicemailsRequest, Voicemail};
+use trunkline_reporting_api::v1::{ListVoicemailsRequest, Voicemail};
 
 fn left(n: u32) -> ContactFact {
     let Call { contact_id, company_id, queue_id, node_id, .. } = call(n);

@@ -11,7 +11,7 @@ use support::*;
 use trunkline_model::facts::*;
 use trunkline_model::samples::{Call, id};
 use trunkline_model::vocabulary::*;
-use trunkline_proto::routing::v1::{ListQueuesRequest, QueueView};
+use trunkline_routing_api::v1::{ListQueuesRequest, QueueView};
 
 const WAITING_COUNT: usize = 2_000;
 /// The number of contacts listed per queue.

@@ -6,12 +6,12 @@ use trunkline_model::facts::*;
 use trunkline_model::samples::Call;
 use trunkline_model::vocabulary::*;
 use trunkline_proto::contacts::v1::FlowOutReason;
-use trunkline_proto::routing::v1::{
+use trunkline_routing_api::v1::{
     ExplainContactRequest, ListQueuesRequest, MoveContactRequest, ReplanQueueRequest,
     ReprioritiseContactRequest,
 };
-use trunkline_runtime_log::{EventLog, ReadFrom};
 use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
+use trunkline_runtime_log::{EventLog, ReadFrom};
 
 fn left(name: &'static str) -> impl Fn(&RoutingFact) -> bool {
     move |fact| matches!(fact, RoutingFact::ContactDequeued { contact_id, .. } if *contact_id == contact(name))

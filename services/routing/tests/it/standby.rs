@@ -5,13 +5,13 @@ use std::time::Instant;
 
 use support::*;
 use tonic::Code;
+use trunkline_media_api::v1::OfferContactRequest;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::media::v1::OfferContactRequest;
-use trunkline_proto::routing::v1::ListQueuesRequest;
+use trunkline_routing_api::v1::ListQueuesRequest;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EventLog, ReadFrom};
 use trunkline_runtime::grpc::reason_of;
+use trunkline_runtime_log::{EventLog, ReadFrom};
 
 const STANDS_BY: &str = "stands by: nod_first has routing/0";
 const STANDS_BY_SECOND: &str = "stands by: nod_second has routing/0";

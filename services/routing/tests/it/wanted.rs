@@ -5,7 +5,7 @@ use support::*;
 use trunkline_model::facts::*;
 use trunkline_model::samples::{Call, id};
 use trunkline_model::vocabulary::*;
-use trunkline_proto::routing::v1::{ExplainContactRequest, WantAgentRequest, WantedBecause};
+use trunkline_routing_api::v1::{ExplainContactRequest, WantAgentRequest, WantedBecause};
 use trunkline_runtime::grpc::reason_of;
 
 /// Caller 7 comes to a queue.

@@ -8,7 +8,7 @@ use support::*;
 use tonic::{Code, Streaming};
 use trunkline_model::facts::*;
 use trunkline_proto::contacts::v1::FlowOutReason as Reason;
-use trunkline_proto::routing::v1 as api;
+use trunkline_routing_api::v1 as api;
 use trunkline_runtime::grpc::reason_of;
 
 /// A watching client's view of the queues.

@@ -4,10 +4,10 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use jiff::civil::Date;
+use trunkline_billing_api::v1::{CostEntry, CostRecorded, ListCostsRequest, RecordCostsRequest};
 use trunkline_billing_rules::{CostEntry as Entry, name_costs};
 use trunkline_model::facts::ExchangeRate;
 use trunkline_model::vocabulary::{Currency, Money, Timestamp};
-use trunkline_proto::billing::v1::{CostEntry, CostRecorded, ListCostsRequest, RecordCostsRequest};
 use trunkline_proto::common::v1 as common;
 use trunkline_replay::costs::{Cost, read};
 use trunkline_tables::text::{Text, encoding};

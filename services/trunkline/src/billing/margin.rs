@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use clap::{Args, ValueEnum};
 use jiff::tz::TimeZone;
 use serde_json::json;
+use trunkline_billing_api::v1::{GetMarginRequest, GetMarginResponse};
 use trunkline_model::vocabulary::{Currency, Money};
-use trunkline_proto::billing::v1::{GetMarginRequest, GetMarginResponse};
 
 use crate::billing::invoice::{Billing, Server};
 use crate::live::span;
@@ -132,7 +132,7 @@ fn lines(margin: &GetMarginResponse, by: By) -> String {
 #[cfg(test)]
 mod tests {
     use expect_test::expect;
-    use trunkline_proto::billing::v1::MarginHour;
+    use trunkline_billing_api::v1::MarginHour;
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! `trunkline work`: where the time of a month went, and the work that is suspended until its cause is mended.
 
 use clap::{Args, Subcommand};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     GetWorkBalanceRequest, GetWorkBalanceResponse, ListSuspendedWorkRequest, ReleaseWorkRequest,
     SuspendedWork, WorkFate,
 };
@@ -189,7 +189,7 @@ impl Release {
 #[cfg(test)]
 mod tests {
     use expect_test::expect;
-    use trunkline_proto::billing::v1::WorkPart;
+    use trunkline_billing_api::v1::WorkPart;
 
     use super::*;
 

@@ -8,14 +8,14 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use tonic::Status;
 use tonic::service::interceptor::InterceptedService;
-use trunkline_proto::dialler::v1::lead_list_service_client::LeadListServiceClient;
-use trunkline_proto::dialler::v1::{
+use trunkline_dialler_api::v1::lead_list_service_client::LeadListServiceClient;
+use trunkline_dialler_api::v1::{
     DownloadListResultsRequest, ImportListRequest, LeadList, LeadRow, ListColumn, ListFormat,
     ListLeadListsRequest, ListRowsRequest, PreviewListRequest, UploadListPartRequest,
 };
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
-use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::owners::OwnerChannel;
 
 use crate::billing::invoice::LoginName;
 use crate::endpoints::{DATA_DIR, Target};

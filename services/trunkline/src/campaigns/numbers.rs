@@ -6,15 +6,15 @@ use std::path::PathBuf;
 
 use clap::Args;
 use tonic::service::interceptor::InterceptedService;
-use trunkline_model::facts::calendar::day_start;
-use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
-use trunkline_proto::dialler::v1::lead_service_client::LeadServiceClient;
-use trunkline_proto::dialler::v1::{
+use trunkline_dialler_api::v1::lead_service_client::LeadServiceClient;
+use trunkline_dialler_api::v1::{
     AttemptView, ExplainLeadRequest, LeadExplanation, LoadRegistryRequest, RuleFinding,
 };
+use trunkline_model::facts::calendar::day_start;
+use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
-use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::owners::OwnerChannel;
 
 use super::leads::refused;
 use crate::billing::invoice::LoginName;

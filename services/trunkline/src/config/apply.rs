@@ -9,12 +9,12 @@ use std::path::PathBuf;
 
 use clap::Args;
 use tonic::service::interceptor::InterceptedService;
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_directory_document::{Document, PlacedProblem};
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_runtime::grpc;
-use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::owners::OwnerChannel;
 
 use crate::config::check::{SoundArgs, place, read, unheard};
 use crate::endpoints::{Addresses, DATA_DIR, Target};

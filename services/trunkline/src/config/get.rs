@@ -4,8 +4,8 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::configuration_service_client::ConfigurationServiceClient;
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::configuration_service_client::ConfigurationServiceClient;
 use trunkline_runtime::grpc;
 use trunkline_runtime::tls::Identity;
 

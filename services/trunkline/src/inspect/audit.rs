@@ -4,8 +4,8 @@ use clap::{Args, Subcommand};
 use serde_json::json;
 use trunkline_model::facts::{ActionAudited, AuditChain, AuditEntry, AuditFact, LogFact};
 use trunkline_model::vocabulary::Cell;
-use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
 use crate::{Failure, history, table};
 

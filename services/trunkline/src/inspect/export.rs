@@ -9,9 +9,9 @@ use std::path::PathBuf;
 use clap::Args;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_log::settings::{LOG_DIR, LogSettings};
 use trunkline_runtime_log::{AppendTicket, EventLog, LogError, ReadFrom};
-use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::{Failure, history, logs, table};
 

@@ -12,8 +12,8 @@ use trunkline_model::facts::{
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::prose::prose;
-use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
 use crate::{Failure, history};
 

@@ -7,10 +7,10 @@ use clap::{Args, Subcommand};
 use serde_json::json;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_log::kafka::{Finding, TopicShape, check, create};
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, log_settings};
 use trunkline_runtime_log::{EmbeddedLog, KafkaLog, KafkaOpenError, OpenError, SharedLog, whole};
-use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::endpoints::DATA_DIR;
 use crate::history::open_to_read;

@@ -12,11 +12,11 @@ use serde_json::{Value, json};
 use tonic::service::interceptor::InterceptedService;
 use tonic::{Code, Status};
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::reporting::v1 as api;
-use trunkline_proto::reporting::v1::privacy_service_client::PrivacyServiceClient;
+use trunkline_reporting_api::v1 as api;
+use trunkline_reporting_api::v1::privacy_service_client::PrivacyServiceClient;
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
-use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::owners::OwnerChannel;
 
 use crate::billing::invoice::LoginName;
 use crate::endpoints::{DATA_DIR, Target};
@@ -68,7 +68,7 @@ fn refused(status: Status) -> Failure {
 /// A message of reporting in the JSON form of the REST routes.
 fn to_json(name: &str, message: &impl Message) -> Value {
     let pool =
-        DescriptorPool::decode(trunkline_proto::DESCRIPTOR).expect("the build has written the descriptors");
+        DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).expect("the build has written the descriptors");
     let descriptor = pool
         .get_message_by_name(&format!("trunkline.reporting.v1.{name}"))
         .expect("the schemas have the message");

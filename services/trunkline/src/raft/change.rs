@@ -8,8 +8,8 @@ use serde_json::json;
 use tokio::time::Instant;
 use tonic::Request;
 use tonic::transport::Channel;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::raft_admin_service_client::RaftAdminServiceClient;
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::raft_admin_service_client::RaftAdminServiceClient;
 use trunkline_runtime::grpc::address_error;
 
 use crate::Failure;

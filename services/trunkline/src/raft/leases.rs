@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::json;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::clock::Clock;
 
 use crate::live::span;

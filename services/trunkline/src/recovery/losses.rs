@@ -5,9 +5,9 @@ use std::collections::{BTreeSet, VecDeque};
 use trunkline_agent_state_rules::LoggedState;
 use trunkline_model::facts::{AgentFact, ContactFact};
 use trunkline_model::vocabulary::{AgentId, Cell, ContactId, Millis, OfferId, Timestamp};
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::history::AGENTS_LANE;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 
 /// Conversations that began at most this long before the agents log ends are looked up in it. Clocks differ by far less.
 const LOOK_BACK: Millis = Millis::from_secs(600);

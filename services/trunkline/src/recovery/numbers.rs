@@ -6,9 +6,9 @@ use trunkline_model::facts::{BillingFact, DirectoryFact};
 use trunkline_model::vocabulary::{Cell, LogName, Position, SellerId};
 use trunkline_proto::convert::WireFact as _;
 use trunkline_runtime_log::archive::Archive;
+use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::history::recoveries;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 
 /// The highest number of each seller that is known from outside the log.
 #[derive(Debug, Default)]

@@ -9,16 +9,16 @@ use std::time::Duration;
 
 use clap::Args;
 use trunkline_agent_state::{LOG_MISMATCH, VOTERS_MISMATCH};
+use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
-use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
+use trunkline_runtime::grpc::reason_of;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_log::archive::{Archive, ArchiveStore, RecoveryPoint, record_count};
 use trunkline_runtime_log::history::{Recovery, lane_end, recoveries};
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
 use trunkline_runtime_log::{EmbeddedLog, KafkaLog, OpenError, SharedLog};
-use trunkline_runtime::grpc::reason_of;
-use trunkline_runtime::id_generator::IdGenerator;
 
 use super::losses::Interrupted;
 use super::numbers::{self, UsedNumbers};

@@ -13,10 +13,10 @@ use bytes::Bytes;
 use futures::{StreamExt as _, TryStreamExt as _};
 use trunkline_channels::ChannelsConfig;
 use trunkline_runtime::config::Settings;
-use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
-use trunkline_runtime_log::settings::LogKind;
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime_host::key_store::{KeyStoreConfig, copy_key_store};
+use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
+use trunkline_runtime_log::settings::LogKind;
 
 use super::{failed_at, usage};
 use crate::Failure;

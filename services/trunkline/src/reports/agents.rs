@@ -10,8 +10,8 @@ use clap::Args;
 use serde_json::json;
 use tokio::sync::watch;
 use tonic::Status;
+use trunkline_agent_state_api::v1 as api;
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::common::v1::Channel;
 use trunkline_runtime::clock::Clock;
 
@@ -212,7 +212,7 @@ fn name(activity: api::AgentActivity) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_proto::directory::v1::ChannelRule;
+    use trunkline_directory_api::v1::ChannelRule;
 
     use super::*;
 

@@ -14,11 +14,11 @@ use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, Epoch, EventId, Time
 use trunkline_replay::cdr::{self, Call};
 use trunkline_replay::import::{Definitions, Import, ImportedCalls, Session};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::settings::{LogKind, log_settings};
-use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_host::key_store::{KeyStore, KeyStoreError};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::settings::{LogKind, log_settings};
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
 use crate::endpoints::DATA_DIR;
 use crate::input::{CdrArgs, time_zone};

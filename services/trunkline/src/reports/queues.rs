@@ -13,12 +13,12 @@ use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic::{Request, Status};
 use trunkline_model::vocabulary::{Cell, Timestamp};
-use trunkline_proto::routing::v1 as api;
-use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
+use trunkline_routing_api::v1 as api;
+use trunkline_routing_api::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owners::queues::QueueClient;
 use trunkline_runtime_host::owners::select_cell;
-use trunkline_runtime::tls::Identity;
 
 use self::board::Board;
 use crate::endpoints::{DATA_DIR, Target};

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use serde_json::{Value, json};
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_proto::reporting::v1::{
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_reporting_api::v1::{
     Figures, GetReportRequest, GetReportResponse, ListTermsRequest, Metric, ReportRow, TermState, TermValue,
 };
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;

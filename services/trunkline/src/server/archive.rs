@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_runtime::health::Component;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::telemetry::{Gauge, Telemetry, names};
+use trunkline_runtime_host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
+use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::archive::{Archive, Archiver};
 use trunkline_runtime_log::settings::{LogKind, LogSettings};
 use trunkline_runtime_log::{LogError, SharedLog};
-use trunkline_runtime::health::Component;
-use trunkline_runtime_host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
-use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::{Gauge, Telemetry, names};
 
 use crate::Failure;
 use crate::server::snapshots;

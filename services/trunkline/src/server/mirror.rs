@@ -6,10 +6,10 @@ use std::time::Duration;
 use trunkline_media::{KnownAgents, KnownContacts};
 use trunkline_model::vocabulary::{Cell, LogName, Millis, Position};
 use trunkline_routing::RecoveredRouter;
-use trunkline_runtime_log::SharedLog;
-use trunkline_runtime_log::archive::{Mirror, PlaceError, round_pause};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::snapshots::mirror as mirror_snapshot;
+use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::archive::{Mirror, PlaceError, round_pause};
 
 use crate::settings::Service;
 

@@ -15,15 +15,15 @@ use trunkline_media::Media;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime_log::archive::{Archiver, Mirror};
-use trunkline_runtime_log::settings::LogKind;
-use trunkline_runtime_log::{MeteredLog, SharedLog, WholeLog};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{self, Endpoints, Platform};
 use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
 use trunkline_runtime::tls::expiry;
+use trunkline_runtime_host::platform::{self, Endpoints, Platform};
+use trunkline_runtime_log::archive::{Archiver, Mirror};
+use trunkline_runtime_log::settings::LogKind;
+use trunkline_runtime_log::{MeteredLog, SharedLog, WholeLog};
 
 use crate::endpoints::Addresses;
 use crate::server::disk::Disk;
@@ -179,6 +179,7 @@ pub(crate) async fn run(
 
     let platform = Platform {
         keys,
+        schemas: trunkline_schemas::DESCRIPTOR,
         log: Arc::new(MeteredLog::new(whole, &telemetry)),
         clock,
         mint,

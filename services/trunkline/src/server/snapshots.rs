@@ -7,9 +7,9 @@ use clap::Args;
 use trunkline_media::{KnownAgents, KnownContacts};
 use trunkline_model::vocabulary::Cell;
 use trunkline_routing::RecoveredRouter;
-use trunkline_runtime_log::SharedLog;
-use trunkline_runtime_host::sources::Marks;
 use trunkline_runtime_host::snapshots::{Fold, extend};
+use trunkline_runtime_host::sources::Marks;
+use trunkline_runtime_log::SharedLog;
 
 use crate::{Failure, history, table};
 

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use trunkline_agent_state::{AgentStateError, Config};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::platform::Platform;
 
 use crate::server::disk::Disk;
 

@@ -8,8 +8,10 @@ use trunkline_billing::BillingError;
 use trunkline_invariants::{History, recount};
 use trunkline_reporting::ReportingError;
 use trunkline_runtime::error_chain;
+use trunkline_runtime_host::store_admin::{
+    DayDifference, StoreFailure, StoreSummary, fetch_summary, is_open,
+};
 use trunkline_runtime_log::SharedLog;
-use trunkline_runtime_host::store_admin::{DayDifference, StoreFailure, StoreSummary, fetch_summary, is_open};
 
 use super::processes::{StoreKind, find};
 use crate::endpoints::Addresses;

@@ -5,10 +5,10 @@ use std::time::Duration;
 use clap::Args;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Status};
-use trunkline_proto::billing::v1::RebuildLedgerRequest;
-use trunkline_proto::billing::v1::ledger_service_client::LedgerServiceClient;
-use trunkline_proto::reporting::v1::RebuildReportStoreRequest;
-use trunkline_proto::reporting::v1::report_store_service_client::ReportStoreServiceClient;
+use trunkline_billing_api::v1::RebuildLedgerRequest;
+use trunkline_billing_api::v1::ledger_service_client::LedgerServiceClient;
+use trunkline_reporting_api::v1::RebuildReportStoreRequest;
+use trunkline_reporting_api::v1::report_store_service_client::ReportStoreServiceClient;
 use trunkline_runtime_host::audit::AUTHOR;
 
 use super::processes::{StoreKind, StoreProcess, find};

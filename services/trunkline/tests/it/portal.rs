@@ -10,8 +10,8 @@ use support::cluster::{Cluster, ask, field, list, text, told, trunkline, verify}
 use support::operator::{ALPHA_KEY, DOCUMENT, go_ready, sign_in};
 use support::{hold, now, until};
 use tempfile::TempDir;
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
-use trunkline_proto::agent_state::v1::{ForcePresenceRequest, PresenceWanted};
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_agent_state_api::v1::{ForcePresenceRequest, PresenceWanted};
 use trunkline_runtime::grpc;
 
 /// An e-mail queue with wrap-up, a script, and wrap-up codes for e-mails.

@@ -8,9 +8,9 @@ use tempfile::TempDir;
 use trunkline_model::facts::{AgentFact, AnyFact};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::decode_any;
+use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime_log::ReadFrom;
 use trunkline_runtime_log::settings::log_settings;
-use trunkline_runtime_host::key_store::KeyStore;
 
 use crate::rtp::Rtp;
 use crate::support::cluster::{Cluster, ask, facts, field, int, list, text, told, trunkline, verify};

@@ -2,7 +2,7 @@
 
 use tonic::Status;
 use trunkline_model::vocabulary::{QueueId, Timestamp};
-use trunkline_proto::workforce::v1 as api;
+use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_rules::forecast::{
     Accuracy, CompanyForecaster, ForecastDay, HISTORY_DAY_COUNT_MIN, QUARTER_HOUR, local_slot,
 };

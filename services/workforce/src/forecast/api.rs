@@ -7,10 +7,10 @@ use tonic::{Request, Response, Status};
 use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment};
 use trunkline_model::vocabulary::{AdjustmentId, CompanyId, Millis, QueueId, StaffGroupId, Timestamp};
 use trunkline_proto::convert::workforce::{adjustment_kind, adjustments};
-use trunkline_proto::workforce::v1 as api;
-use trunkline_proto::workforce::v1::forecast_service_server::ForecastService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
+use trunkline_workforce_api::v1 as api;
+use trunkline_workforce_api::v1::forecast_service_server::ForecastService;
 use trunkline_workforce_rules::forecast::{
     AdjustmentRejection, Adjustments, CompanyForecaster, HISTORY_DAY_COUNT_MIN, SCORED_DAY_COUNT,
     SCORED_LEADS, add_days, midnight,

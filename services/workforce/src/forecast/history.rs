@@ -10,8 +10,8 @@ use tonic::{Request, Status};
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::calendar::{parse_date, time_zone};
 use trunkline_model::vocabulary::{CompanyId, QueueId, Timestamp};
-use trunkline_proto::reporting::v1::demand_service_client::DemandServiceClient;
-use trunkline_proto::reporting::v1::{DemandDay, GetDemandRequest};
+use trunkline_reporting_api::v1::demand_service_client::DemandServiceClient;
+use trunkline_reporting_api::v1::{DemandDay, GetDemandRequest};
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
 use trunkline_workforce_rules::forecast::{
     Adjustments, CompanyForecaster, DayDemand, QueueHistory, add_days, days_between, local_slot,

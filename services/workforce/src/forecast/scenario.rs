@@ -8,9 +8,9 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::facts::Agent;
 use trunkline_model::facts::workforce::{PlannedKind, Shift};
 use trunkline_model::vocabulary::{AgentId, Channel, LEVEL_MAX, SkillId, SkillLevel, Timestamp};
-use trunkline_proto::workforce::v1 as api;
 use trunkline_replay::what_if::{Floor, RosteredAgent};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_rules::forecast::{
     QUARTER_HOUR, QuarterNeed, add_days, local_slot, midnight, quarter_hours,
 };

@@ -9,10 +9,10 @@ use tonic::{Request, Response, Status};
 use trunkline_model::facts::workforce::Shift;
 use trunkline_model::facts::{Operator, Queue};
 use trunkline_model::vocabulary::{CompanyId, StaffGroupId};
-use trunkline_proto::workforce::v1 as api;
-use trunkline_proto::workforce::v1::what_if_service_server::WhatIfService;
 use trunkline_replay::what_if::{CompanyMoney, Floor, PriceList, QueueLoad, RosteredAgent, ServiceTally};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_workforce_api::v1 as api;
+use trunkline_workforce_api::v1::what_if_service_server::WhatIfService;
 use trunkline_workforce_rules::forecast::{DayDemand, StaffingRules, add_days, midnight};
 use trunkline_workforce_rules::roster::Rosters;
 

@@ -9,12 +9,12 @@ use trunkline_model::facts::AdherenceRules;
 use trunkline_model::facts::workforce::{PlannedKind, WorkforceFact};
 use trunkline_model::vocabulary::{AgentId, Cell, Millis, StaffGroupId, Timestamp};
 use trunkline_proto::convert::workforce::excuse_reason;
-use trunkline_proto::reporting::v1::activity_span_service_client::ActivitySpanServiceClient;
-use trunkline_proto::reporting::v1::{ActivitySpan, ListActivitySpansRequest};
-use trunkline_proto::workforce::v1::adherence_service_server::AdherenceService;
-use trunkline_proto::workforce::v1::{self as wire, AdherenceState};
+use trunkline_reporting_api::v1::activity_span_service_client::ActivitySpanServiceClient;
+use trunkline_reporting_api::v1::{ActivitySpan, ListActivitySpansRequest};
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
 use trunkline_runtime::paging::{PageSizes, Pager};
+use trunkline_workforce_api::v1::adherence_service_server::AdherenceService;
+use trunkline_workforce_api::v1::{self as wire, AdherenceState};
 use trunkline_workforce_rules::roster::adherence::{
     Actual, ActualSpan, Adherence, AgentPlan, Exception, NEAR_SHIFT, Planned,
 };

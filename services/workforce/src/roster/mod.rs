@@ -12,10 +12,10 @@ use tonic::Status;
 use tonic::service::Routes;
 use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::vocabulary::{IdError, Timestamp};
-use trunkline_proto::workforce::v1::adherence_service_server::AdherenceServiceServer;
-use trunkline_proto::workforce::v1::roster_service_server::RosterServiceServer;
-use trunkline_proto::workforce::v1::shift_request_service_server::ShiftRequestServiceServer;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_workforce_api::v1::adherence_service_server::AdherenceServiceServer;
+use trunkline_workforce_api::v1::roster_service_server::RosterServiceServer;
+use trunkline_workforce_api::v1::shift_request_service_server::ShiftRequestServiceServer;
 use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
 
 use self::solver::SolverRuns;

@@ -7,9 +7,9 @@ use tonic::{Request, Response, Status};
 use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
 use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, StaffGroupId, SwapId, Timestamp};
 use trunkline_proto::convert::workforce::shifts;
-use trunkline_proto::workforce::v1 as wire;
-use trunkline_proto::workforce::v1::shift_request_service_server::ShiftRequestService;
 use trunkline_runtime::paging::{PageSizes, Pager};
+use trunkline_workforce_api::v1 as wire;
+use trunkline_workforce_api::v1::shift_request_service_server::ShiftRequestService;
 use trunkline_workforce_rules::roster::{DAY, Planner, Rejection, RequestId, Week, calendar};
 
 use super::{RosterApi, instant, refused, views};

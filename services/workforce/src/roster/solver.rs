@@ -9,8 +9,8 @@ use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::vocabulary::Cell;
-use trunkline_proto::workforce::v1::{SolverStatus, StartSolverRequest};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_workforce_api::v1::{SolverStatus, StartSolverRequest};
 use trunkline_workforce_rules::roster::{Rejection, SolverInput, Week};
 
 use super::{RosterApi, refused};

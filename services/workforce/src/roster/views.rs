@@ -3,7 +3,7 @@
 use trunkline_model::facts::workforce::Shift;
 use trunkline_model::vocabulary::{AbsenceId, AgentId, SwapId};
 use trunkline_proto::convert::workforce::request_status_number;
-use trunkline_proto::workforce::v1 as wire;
+use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_rules::roster::{
     Absence, Planner, Rule, Shortfall, Swap, SwapTerms, Violation, Week,
 };

@@ -5,10 +5,10 @@ use tonic::{Request, Response, Status};
 use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
 use trunkline_model::vocabulary::{AgentId, StaffGroupId, SwapId};
 use trunkline_proto::convert::workforce::{read_shifts, shifts};
-use trunkline_proto::workforce::v1 as wire;
-use trunkline_proto::workforce::v1::roster_service_server::RosterService;
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_tables::text::{Text, encoding};
+use trunkline_workforce_api::v1 as wire;
+use trunkline_workforce_api::v1::roster_service_server::RosterService;
 use trunkline_workforce_rules::roster::sheet::{self, SheetRow};
 use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
 

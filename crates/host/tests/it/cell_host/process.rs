@@ -16,18 +16,17 @@ use trunkline_model::kernel::rows::{Order, below};
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Timestamp};
 use trunkline_proto::convert::WireFact as _;
-use trunkline_runtime_host::cell_host::{CellPort, Cells, HostSettings, ServiceContext};
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::cell_host::{CellPort, Cells, HostSettings, ServiceContext};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
+use trunkline_runtime_host::store::StoreFile;
+use trunkline_runtime_host::store_host::{StoreHost, StoreSpec};
 use trunkline_runtime_log::Record;
 use trunkline_runtime_log::archive::{Archive, Folder};
 use trunkline_runtime_log::history::fence;
-use trunkline_runtime::health::Health;
-use trunkline_runtime_host::store_host::{StoreHost, StoreSpec};
-use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::store::StoreFile;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_schemas::DESCRIPTOR;
 
 use super::log::{MemoryLog, ProcessLog};
 use super::services::{Book, BookSchema, OTHER_LANE, TRIPWIRE, Tally, shared_facts};
@@ -186,15 +185,15 @@ impl World {
         let tripwire = Arc::new(Tripwire { plan, disk: disk.clone(), ..Tripwire::default() });
         let snapshots = Archive::new(Arc::new(Folder::new(self.dir.path())), "test").snapshots();
         let platform = Platform {
-            log: Arc::new(ProcessLog { log: self.log.clone(), tripwire: Arc::clone(&tripwire), snapshots }),
-            mint: IdGenerator::seeded(self.process_count.into()),
-            clock: Clock::manual(Timestamp(0)).0,
-            telemetry: Telemetry::off(),
-            data_dir: disk.clone(),
             node_id: id(&name),
-            health: Health::new(),
             endpoints: Endpoints { agent_state: vec![self.agent_state.clone()], ..Endpoints::default() },
-            keys: Default::default(),
+            ..Platform::new(
+                Arc::new(ProcessLog { log: self.log.clone(), tripwire: Arc::clone(&tripwire), snapshots }),
+                Clock::manual(Timestamp(0)).0,
+                IdGenerator::seeded(self.process_count.into()),
+                &disk,
+                DESCRIPTOR,
+            )
         };
         let (log, early, (sender, started)) = (self.log.clone(), Arc::clone(&self.early), mpsc::channel());
         let wire = Arc::clone(&tripwire);

@@ -11,12 +11,12 @@ use trunkline_model::facts::{DirectoryFact, Recorded, Skill};
 use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::samples::{id, record};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
-use trunkline_runtime_host::cell_host::{CellPort, CellService, Records, ServiceContext, ServiceSpec, Turn};
-use trunkline_runtime_log::{ReadFrom, SharedLog};
 use trunkline_runtime::health::Component;
+use trunkline_runtime_host::cell_host::{CellPort, CellService, Records, ServiceContext, ServiceSpec, Turn};
 use trunkline_runtime_host::sources::Input;
-use trunkline_runtime_host::store_host::StoreService;
 use trunkline_runtime_host::store::{Schema, StoreError, StoreFile};
+use trunkline_runtime_host::store_host::StoreService;
+use trunkline_runtime_log::{ReadFrom, SharedLog};
 
 use super::log::MemoryLog;
 use super::process::{Step, Tripwire};

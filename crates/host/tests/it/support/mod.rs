@@ -8,15 +8,13 @@ use std::sync::Arc;
 use parking_lot::{Mutex, MutexGuard};
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
-use trunkline_proto::agent_state::v1::agent_state_service_server::{
-    AgentStateService, AgentStateServiceServer,
-};
-use trunkline_proto::agent_state::v1::*;
-use trunkline_runtime_host::agent_state_client::{AgentStateClient, LEADER_KEY};
+use trunkline_agent_state_api::v1::agent_state_service_server::{AgentStateService, AgentStateServiceServer};
+use trunkline_agent_state_api::v1::*;
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::agent_state_client::{AgentStateClient, LEADER_KEY};
 
 /// The state of the fake agent-state, shared by its voters.
 #[derive(Clone, Default)]

@@ -9,22 +9,22 @@ use std::time::Duration;
 use tonic::Status;
 use trunkline_agent_state::raft::{Identity, identify};
 use trunkline_agent_state::{AgentStateError, Config, run_by};
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{Cell, NodeId, Timestamp};
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::{Clock, ManualClock};
-use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
-use trunkline_runtime_log::{ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime::grpc::{channel, reason_of};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
+use trunkline_runtime_log::facts::FactReader;
+use trunkline_runtime_log::{ReadFrom, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 
 pub fn open_log(dir: &Path) -> SharedLog {
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir, "test", 2)).unwrap();
@@ -51,15 +51,9 @@ impl Replica {
         let mint = IdGenerator::system(Clock::system());
         let health = Health::new();
         let platform = Platform {
-            log,
-            clock,
-            mint: mint.clone(),
-            telemetry: Telemetry::off(),
-            data_dir: dir.to_owned(),
             node_id: NodeId::parse("nod_test").unwrap(),
             health: health.clone(),
-            endpoints: Endpoints::default(),
-            keys: Default::default(),
+            ..Platform::new(log, clock, mint.clone(), dir, DESCRIPTOR)
         };
         let shutdown = Shutdown::new();
         let afresh = platform.clock.clone();
@@ -110,7 +104,6 @@ pub struct Group {
     pub peers: Vec<String>,
     /// The highest feature level of each replica.
     pub levels: Vec<u32>,
-    /// The configuration common to all replicas.
     pub config: Config,
     pub replicas: Vec<Option<Replica>>,
     pub client: AgentStateClient,
@@ -203,7 +196,6 @@ impl Group {
         }
     }
 
-    /// Waits until all running replicas are ready.
     pub async fn ready(&mut self) {
         for replica in &mut self.replicas {
             if let Some(running) = replica.take() {
@@ -225,7 +217,6 @@ impl Group {
         .await
     }
 
-    /// The identity of the replica at a position in the group.
     pub async fn identity(&self, place: usize) -> Identity {
         until("answer", async || {
             let time_max = Duration::from_secs(1);

@@ -7,10 +7,10 @@ use openraft::EntryPayload;
 use prost::Message;
 use trunkline_agent_state::convert;
 use trunkline_agent_state::store::raft_types::{Entry, Proposed};
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::logged_command::Action;
 use trunkline_agent_state_rules::Machine;
 use trunkline_model::kernel::Rng;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::logged_command::Action;
 
 const AGENTS: [&str; 3] = ["agt_anna", "agt_ben", "agt_cem"];
 

@@ -3,8 +3,8 @@
 use serde_json::Value;
 use tonic::Status;
 use tonic::transport::Channel;
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::configuration_service_client::ConfigurationServiceClient;
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::configuration_service_client::ConfigurationServiceClient;
 use trunkline_runtime::grpc;
 
 use super::world::Process;

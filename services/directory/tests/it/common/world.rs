@@ -7,22 +7,21 @@ use std::time::Duration;
 use tonic::Status;
 use tonic::transport::Channel;
 use trunkline_directory::DirectoryConfig;
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{DirectoryFact, LogFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, NodeId, Timestamp};
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_runtime::clock::{Clock, ManualClock};
+use trunkline_runtime::grpc;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime_log::ReadFrom;
 use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime::grpc;
-use trunkline_runtime::health::Health;
-use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_schemas::DESCRIPTOR;
 
 use crate::support::Fake;
 
@@ -75,15 +74,15 @@ impl World {
         let endpoints =
             Endpoints { agent_state: vec![self.agent_state_address.clone()], ..Endpoints::default() };
         let platform = Platform {
-            log: log.clone(),
-            clock: self.clock.clone(),
-            mint: IdGenerator::system(Clock::system()),
-            telemetry: Telemetry::off(),
-            data_dir: self.data.path().to_owned(),
             node_id: NodeId::parse(node).unwrap(),
-            health: Health::new(),
             endpoints,
-            keys: Default::default(),
+            ..Platform::new(
+                log.clone(),
+                self.clock.clone(),
+                IdGenerator::system(Clock::system()),
+                self.data.path(),
+                DESCRIPTOR,
+            )
         };
         let shutdown = Shutdown::new();
         let run = trunkline_directory::run(

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
+use trunkline_directory_api::v1::AdmitPersonRequest;
 use trunkline_model::facts::Role;
 use trunkline_model::vocabulary::{AgentId, CompanyId};
 use trunkline_proto::convert::role_number;
-use trunkline_proto::directory::v1::AdmitPersonRequest;
 
 use super::ProviderConfig;
 use super::config::role_of;

@@ -6,14 +6,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 use tonic::{Request, Response, Status};
+use trunkline_directory_api::v1::access_service_server::AccessService;
+use trunkline_directory_api::v1::directory_service_server::DirectoryService;
+use trunkline_directory_api::v1::*;
 use trunkline_model::facts::{ApiKey, DirectoryFact, Person, Role};
 use trunkline_model::samples::{self, FactRecorder, company, person, revision};
 use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, Timestamp};
 use trunkline_proto::audit::v1::audit_service_server::AuditService;
 use trunkline_proto::audit::v1::*;
-use trunkline_proto::directory::v1::access_service_server::AccessService;
-use trunkline_proto::directory::v1::directory_service_server::DirectoryService;
-use trunkline_proto::directory::v1::*;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::facts::FactWriter;
 

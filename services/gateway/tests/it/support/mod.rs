@@ -14,28 +14,26 @@ use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
+use trunkline_agent_state_api::v1::agent_state_service_server::{AgentStateService, AgentStateServiceServer};
+use trunkline_agent_state_api::v1::raft_admin_service_server::{RaftAdminService, RaftAdminServiceServer};
+use trunkline_agent_state_api::v1::*;
+use trunkline_directory_api::v1::access_service_server::AccessServiceServer;
+use trunkline_directory_api::v1::directory_service_server::DirectoryServiceServer;
 use trunkline_gateway::GatewayConfig;
 use trunkline_model::vocabulary::NodeId;
-use trunkline_proto::agent_state::v1::agent_state_service_server::{
-    AgentStateService, AgentStateServiceServer,
-};
-use trunkline_proto::agent_state::v1::raft_admin_service_server::{RaftAdminService, RaftAdminServiceServer};
-use trunkline_proto::agent_state::v1::*;
 use trunkline_proto::audit::v1::audit_service_server::AuditServiceServer;
-use trunkline_proto::directory::v1::access_service_server::AccessServiceServer;
-use trunkline_proto::directory::v1::directory_service_server::DirectoryServiceServer;
-use trunkline_proto::reporting::v1::export_service_server::ExportServiceServer;
-use trunkline_proto::reporting::v1::reporting_service_server::{ReportingService, ReportingServiceServer};
-use trunkline_proto::reporting::v1::*;
-use trunkline_runtime_host::agent_state_client::LEADER_KEY;
+use trunkline_reporting_api::v1::export_service_server::ExportServiceServer;
+use trunkline_reporting_api::v1::reporting_service_server::{ReportingService, ReportingServiceServer};
+use trunkline_reporting_api::v1::*;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::agent_state_client::LEADER_KEY;
+use trunkline_runtime_host::platform::{Endpoints, Platform};
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 
 /// Long enough for any machine; reached only when a test fails.
 pub const PATIENCE: Duration = Duration::from_secs(60);
@@ -158,8 +156,8 @@ impl ReportingService for Reporting {
 
     async fn look_up_contact(
         &self,
-        _: Request<trunkline_proto::reporting::v1::LookUpContactRequest>,
-    ) -> Result<Response<trunkline_proto::reporting::v1::LookUpContactResponse>, Status> {
+        _: Request<trunkline_reporting_api::v1::LookUpContactRequest>,
+    ) -> Result<Response<trunkline_reporting_api::v1::LookUpContactResponse>, Status> {
         Err(Status::unimplemented("the gateway never asks"))
     }
 
@@ -465,15 +463,10 @@ impl Scene {
         };
         let clock = Clock::system();
         let platform = Platform {
-            log,
-            clock: clock.clone(),
-            mint: IdGenerator::system(clock),
-            telemetry: Telemetry::off(),
-            data_dir: data.path().to_owned(),
             node_id: NodeId::parse("nod_a").unwrap(),
             health: health.clone(),
             endpoints,
-            keys: Default::default(),
+            ..Platform::new(log, clock.clone(), IdGenerator::system(clock), data.path(), DESCRIPTOR)
         };
         let address = gateway(&config, &platform, &shutdown);
         Self { address, asked, health, shutdown, directory, config, platform, _data: data }
@@ -516,7 +509,6 @@ impl Scene {
         Self::raw_to(&self.address, request).await
     }
 
-    /// The same, to another gateway.
     pub async fn raw_to(address: &str, request: &str) -> Answer {
         let mut socket = tokio::net::TcpStream::connect(address).await.unwrap();
         // The gateway may answer and close before it has read everything.

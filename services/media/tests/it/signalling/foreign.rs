@@ -297,7 +297,7 @@ async fn sipp_registers_as_a_phone_and_answers_a_sipp_caller() {
     let caller = tokio::spawn(succeeds(caller));
     let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
     for number in 1..100 {
-        let offer = trunkline_proto::media::v1::OfferContactRequest {
+        let offer = trunkline_media_api::v1::OfferContactRequest {
             offer_id: format!("ofr_{number}"),
             contact_id: contact_id.to_string(),
             agent_id: "agt_anna".to_owned(),

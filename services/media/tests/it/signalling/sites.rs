@@ -7,13 +7,13 @@ use support::ua::Ua;
 use support::*;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status};
+use trunkline_agent_state_api::v1::LeaseView;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::Method;
+use trunkline_media_api::v1::media_service_server::{MediaService, MediaServiceServer};
+use trunkline_media_api::v1::*;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::agent_state::v1::LeaseView;
-use trunkline_proto::media::v1::media_service_server::{MediaService, MediaServiceServer};
-use trunkline_proto::media::v1::*;
 
 struct South;
 

@@ -6,16 +6,14 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use tokio::sync::{Mutex, mpsc, watch};
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status};
+use trunkline_agent_state_api::v1::agent_state_service_server::{AgentStateService, AgentStateServiceServer};
+use trunkline_agent_state_api::v1::*;
 use trunkline_model::facts::*;
 use trunkline_model::samples::record;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::agent_state::v1::agent_state_service_server::{
-    AgentStateService, AgentStateServiceServer,
-};
-use trunkline_proto::agent_state::v1::*;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::facts::FactWriter;
-use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 pub struct FakeAgentState {
     writer: Mutex<(FactWriter<AgentFact>, u64)>,

@@ -2,10 +2,10 @@
 
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media_api::v1::*;
 use trunkline_model::facts::*;
 use trunkline_model::samples;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::media::v1::*;
 
 use super::carrier::operator_with;
 use super::phone::offer;

@@ -22,26 +22,27 @@ use agent_state::FakeAgentState;
 use outage::Outage;
 use tempfile::TempDir;
 use trunkline_media::{Media, MediaConfig};
+use trunkline_media_api::v1::call_service_client::CallServiceClient;
+use trunkline_media_api::v1::contact_service_client::ContactServiceClient;
+use trunkline_media_api::v1::media_service_client::MediaServiceClient;
+use trunkline_media_api::v1::recording_service_client::RecordingServiceClient;
+use trunkline_media_api::v1::voicemail_service_client::VoicemailServiceClient;
 use trunkline_model::facts::*;
 use trunkline_model::samples;
 pub use trunkline_model::samples::id;
 use trunkline_model::vocabulary::*;
-use trunkline_proto::media::v1::call_service_client::CallServiceClient;
-use trunkline_proto::media::v1::contact_service_client::ContactServiceClient;
-use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
-use trunkline_proto::media::v1::recording_service_client::RecordingServiceClient;
-use trunkline_proto::media::v1::voicemail_service_client::VoicemailServiceClient;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::archive::Folder;
-use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
-use trunkline_runtime_log::{ReadFrom, SharedLog};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::key_store::KeyStore;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_host::platform::{Endpoints, Platform};
+use trunkline_runtime_log::archive::Folder;
+use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_runtime_log::{ReadFrom, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 
 /// Longer than anything here takes. A test that waits this long fails.
 pub const PATIENCE: Duration = Duration::from_secs(20);
@@ -163,15 +164,18 @@ impl World {
         let health = Health::new();
         let telemetry = Telemetry::off();
         let platform = Platform {
-            log: self.outage.clone(),
-            mint: IdGenerator::system(clock.clone()),
-            clock,
             telemetry: telemetry.clone(),
-            data_dir,
             node_id: node_id.clone(),
             health: health.clone(),
             endpoints: Endpoints { agent_state: vec![self.address.clone()], ..Endpoints::default() },
             keys: self.keys(),
+            ..Platform::new(
+                self.outage.clone(),
+                clock.clone(),
+                IdGenerator::system(clock),
+                &data_dir,
+                DESCRIPTOR,
+            )
         };
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let grpc = listener.local_addr().unwrap().to_string();

@@ -1,9 +1,9 @@
 //! Anna's phone, and offers that ring there.
 
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media_api::v1::OfferContactRequest;
 use trunkline_model::facts::{AgentFact, ContactFact};
 use trunkline_model::vocabulary::{ContactId, Timestamp};
-use trunkline_proto::media::v1::OfferContactRequest;
 
 use super::ua::Ua;
 use super::{Node, World, id};

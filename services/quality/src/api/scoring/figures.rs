@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, VecDeque};
 use tonic::{Request, Response, Status};
 use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::{AgentId, ContactId, QueueId, TermMetric, Timestamp};
-use trunkline_proto::quality::v1::figure_service_server::FigureService;
-use trunkline_proto::quality::v1::*;
+use trunkline_quality_api::v1::figure_service_server::FigureService;
+use trunkline_quality_api::v1::*;
 use trunkline_quality_rules::figures::{
     ContactSelection, QualityFigures, contribution, counts_against, reasons,
 };

@@ -7,13 +7,13 @@ use trunkline_model::facts::quality::{Contest, KpiStatement};
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContestId, Money, Timestamp};
 use trunkline_proto::common::v1 as common;
 use trunkline_proto::convert::quality as convert;
-use trunkline_proto::quality::v1::kpi_service_server::KpiService;
-use trunkline_proto::quality::v1::*;
+use trunkline_quality_api::v1::kpi_service_server::KpiService;
+use trunkline_quality_api::v1::*;
 use trunkline_quality_rules::figures::contests;
 use trunkline_quality_rules::figures::kpis::{self, KpiResult};
 use trunkline_quality_rules::{LocalMonth, evaluations};
-use trunkline_runtime_host::owners::{selected_cell, with_cell_count};
 use trunkline_runtime::paging::{PageSizes, Pager, TextKey};
+use trunkline_runtime_host::owners::{selected_cell, with_cell_count};
 
 use super::{author, refused, views};
 use crate::api::{QualityApi, id, invalid, text};

@@ -10,7 +10,7 @@ use tonic::{Request, Status};
 use trunkline_model::facts::quality::Assessment;
 use trunkline_model::vocabulary::CompanyId;
 use trunkline_proto::convert::quality::read_assessment;
-use trunkline_proto::quality::v1 as api;
+use trunkline_quality_api::v1 as api;
 use trunkline_quality_rules::{LocalMonth, Rejection};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::owners::{not_owned, selected_cell};

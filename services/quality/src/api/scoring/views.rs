@@ -1,11 +1,11 @@
 //! Evaluations and scores as responses have them.
 
 use tonic::Status;
+use trunkline_directory_api::v1 as definitions;
 use trunkline_model::facts::quality::{Assessment, ErrorClass, QuestionAnswer};
 use trunkline_model::vocabulary::ContactId;
 use trunkline_proto::convert::quality as convert;
-use trunkline_proto::directory::v1 as definitions;
-use trunkline_proto::quality::v1 as api;
+use trunkline_quality_api::v1 as api;
 use trunkline_quality_rules::contact;
 use trunkline_quality_rules::evaluations::{self, Evaluation, EvaluationState, Score};
 

@@ -9,28 +9,28 @@ use futures::stream::BoxStream;
 use parking_lot::Mutex;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1 as media;
+use trunkline_media_api::v1::recording_file_service_server::{
+    RecordingFileService, RecordingFileServiceServer,
+};
+use trunkline_media_api::v1::recording_service_server::{RecordingService, RecordingServiceServer};
 use trunkline_model::facts::{Company, ContactFact, DirectoryFact, Outcome};
 use trunkline_model::samples::{self, Call, FactRecorder};
 use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch, Millis, Party, RecordingEnd, Timestamp};
-use trunkline_proto::media::v1 as media;
-use trunkline_proto::media::v1::recording_file_service_server::{
-    RecordingFileService, RecordingFileServiceServer,
-};
-use trunkline_proto::media::v1::recording_service_server::{RecordingService, RecordingServiceServer};
-use trunkline_proto::quality::v1 as api;
-use trunkline_proto::quality::v1::speech_service_server::SpeechService as _;
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_quality_api::v1 as api;
+use trunkline_quality_api::v1::speech_service_server::SpeechService as _;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
-use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
-use trunkline_runtime_host::owner::Grant;
 use trunkline_runtime::id_generator::{IdGenerator, time_prefix};
-use trunkline_runtime_host::lease::{ExpiryPolicy, Tenure};
-use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::agent_state_client::AgentStateClient;
+use trunkline_runtime_host::lease::{ExpiryPolicy, Tenure};
+use trunkline_runtime_host::owner::Grant;
+use trunkline_runtime_host::platform::{Endpoints, Platform};
+use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
+use trunkline_schemas::DESCRIPTOR;
 
 use super::super::{SpeechApi, SpeechConfig};
 use crate::QualityConfig;
@@ -135,20 +135,13 @@ impl World {
         let clock = Clock::manual(NOW).0;
         let mint = IdGenerator::system(clock.clone());
         let platform = Platform {
-            log: Arc::new(log),
-            clock,
-            node_id: mint.node(),
-            mint,
-            telemetry: Telemetry::off(),
-            data_dir: dir.path().to_owned(),
-            health: Health::new(),
             // The media node also stands for agent-state, and refuses its requests at once.
             endpoints: Endpoints {
                 agent_state: vec![address.clone()],
                 media: address,
                 ..Endpoints::default()
             },
-            keys: Default::default(),
+            ..Platform::new(Arc::new(log), clock, mint, dir.path(), DESCRIPTOR)
         };
         let (writer, _) = FactWriter::open(&platform.log, Cell(0), "media/nod_n", Epoch(1)).await.unwrap();
         let (directory, _) = FactWriter::open(&platform.log, Cell(0), "directory/0", Epoch(1)).await.unwrap();

@@ -14,7 +14,7 @@ use trunkline_model::facts::quality::EvaluationForm;
 use trunkline_model::facts::{Company, ContactFact, PhraseRule, SpeechSettings};
 use trunkline_model::samples::{self, Call, id};
 use trunkline_model::vocabulary::{Cell, Party};
-use trunkline_proto::quality::v1::TranscriptState;
+use trunkline_quality_api::v1::TranscriptState;
 use trunkline_quality_rules::evaluations::is_evaluated;
 
 use self::cell::{World, call, until_some};

@@ -4,7 +4,7 @@ use std::net::TcpListener;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
-use trunkline_proto::quality::v1::TranscriptState;
+use trunkline_quality_api::v1::TranscriptState;
 
 use super::cell::{World, call, until_some};
 use super::{SpeechConfig, aurora};

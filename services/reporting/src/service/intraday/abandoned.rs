@@ -2,7 +2,7 @@
 
 use tonic::Status;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_proto::reporting::v1::{AbandonedContact, ListAbandonedContactsResponse, ListContactsRequest};
+use trunkline_reporting_api::v1::{AbandonedContact, ListAbandonedContactsResponse, ListContactsRequest};
 
 use crate::service::ReportingApi;
 use crate::store::ContactFilter;

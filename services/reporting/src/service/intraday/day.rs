@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use tonic::Status;
 use trunkline_model::facts::Queue;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp};
-use trunkline_proto::reporting::v1::{GetIntradayRequest, GetIntradayResponse, IntradayInterval};
+use trunkline_reporting_api::v1::{GetIntradayRequest, GetIntradayResponse, IntradayInterval};
 use trunkline_reporting_rules::{
     IntervalLoad, Period, Quarter, Scope, ServiceCounts, ServiceTarget, Step, StepSpan, time_on_duty,
 };

@@ -12,16 +12,16 @@ use tonic::{Request, Response, Status};
 use trunkline_model::facts::calendar::{parse_date, time_zone};
 use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Millis, QueueId, Timestamp};
 use trunkline_proto::convert::workforce::read_adjustments;
-use trunkline_proto::reporting::v1::demand_service_server::DemandService;
-use trunkline_proto::reporting::v1::{DemandDay, GetDemandRequest, GetDemandResponse};
-use trunkline_proto::workforce::v1::ListAdjustmentsRequest;
-use trunkline_proto::workforce::v1::forecast_service_client::ForecastServiceClient;
+use trunkline_reporting_api::v1::demand_service_server::DemandService;
+use trunkline_reporting_api::v1::{DemandDay, GetDemandRequest, GetDemandResponse};
 use trunkline_reporting_rules::{Scope, VisitExit};
-use trunkline_runtime_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::owners::Owners;
 use trunkline_runtime_host::platform::Platform;
-use trunkline_runtime::tls::Identity;
+use trunkline_runtime_log::LogError;
+use trunkline_workforce_api::v1::ListAdjustmentsRequest;
+use trunkline_workforce_api::v1::forecast_service_client::ForecastServiceClient;
 use trunkline_workforce_rules::forecast::{
     AdjustmentRecord, CompanyForecaster, DayDemand, QueueHistory, add_days, days_between, local_slot,
     midnight,

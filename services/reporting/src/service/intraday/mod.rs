@@ -7,8 +7,8 @@ mod today;
 
 use tonic::{Request, Response, Status};
 use trunkline_model::vocabulary::ContactId;
-use trunkline_proto::reporting::v1 as api;
-use trunkline_proto::reporting::v1::intraday_service_server::IntradayService;
+use trunkline_reporting_api::v1 as api;
+use trunkline_reporting_api::v1::intraday_service_server::IntradayService;
 use trunkline_reporting_rules::ServiceCounts;
 
 use super::{ReportingApi, bad_id, no_such_contact};

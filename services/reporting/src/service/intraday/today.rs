@@ -6,7 +6,7 @@ use std::ops::Range;
 use tonic::Status;
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::{AgentId, QueueId, ServiceLevel, TermPeriod, Timestamp};
-use trunkline_proto::reporting::v1 as api;
+use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_rules::{Period, QueueToday, Scope, ServiceCounts, ServiceTarget, TREND_SPAN};
 
 use super::{counts_answer, ratio_answer};

@@ -15,18 +15,17 @@ use trunkline_model::facts::{
 use trunkline_model::samples::{self, Call, FactRecorder, euros, id, registered, revision, signed_in};
 use trunkline_model::vocabulary::{Cell, CompanyId, ContactEndCause, Epoch, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
-use trunkline_proto::reporting::v1::{GetReportingStateRequest, GetReportingStateResponse};
 use trunkline_reporting::{ReportingConfig, ReportingError, run};
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_reporting_api::v1::{GetReportingStateRequest, GetReportingStateResponse};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
-use trunkline_runtime_log::facts::FactWriter;
 use trunkline_runtime::grpc;
-use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
+use trunkline_schemas::DESCRIPTOR;
 
 pub const START: i64 = 1_767_258_000_000;
 
@@ -38,7 +37,6 @@ pub fn call(n: u32) -> Call {
     samples::call(&format!("c{n}"))
 }
 
-/// Writes one log under one epoch.
 pub struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
@@ -145,17 +143,7 @@ impl Running {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap().to_string();
         let mint = IdGenerator::system(clock.clone());
-        let platform = Platform {
-            log: log.clone(),
-            clock,
-            node_id: mint.node(),
-            mint,
-            telemetry: Telemetry::off(),
-            data_dir: data_dir.to_owned(),
-            health: Health::new(),
-            endpoints: Endpoints::default(),
-            keys: Default::default(),
-        };
+        let platform = Platform::new(log.clone(), clock, mint, data_dir, DESCRIPTOR);
         let health = platform.health.clone();
         let shutdown = Shutdown::new();
         let task = tokio::spawn(run(config, listener, platform, shutdown.clone()));

@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use parking_lot::{Mutex, MutexGuard};
 use tonic::{Request, Response, Status};
+use trunkline_agent_state_api::v1 as api;
+use trunkline_agent_state_api::v1::agent_state_service_server::AgentStateService;
+use trunkline_media_api::v1 as media;
 use trunkline_model::facts::*;
 use trunkline_model::samples::{Call, registered, signed_in};
 use trunkline_model::vocabulary::*;
-use trunkline_proto::agent_state::v1 as api;
-use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateService;
-use trunkline_proto::media::v1 as media;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime_host::lease::{LEASE_HELD, tell_holder};

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
+use trunkline_media_api::v1 as media;
+use trunkline_media_api::v1::media_service_server::MediaService;
 use trunkline_proto::common::v1::destination::Place;
-use trunkline_proto::media::v1 as media;
-use trunkline_proto::media::v1::media_service_server::MediaService;
 
 /// A media node that records its requests.
 #[derive(Clone)]

@@ -14,25 +14,26 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tonic::service::Routes;
 use tonic::transport::Channel;
+use trunkline_agent_state_api::v1::agent_state_service_server::AgentStateServiceServer;
+use trunkline_media_api::v1::OfferContactRequest;
+use trunkline_media_api::v1::media_service_server::MediaServiceServer;
 use trunkline_model::facts::*;
 use trunkline_model::samples::{self, Call, FactRecorder, leased, revision};
 use trunkline_model::vocabulary::*;
-use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServiceServer;
 use trunkline_proto::convert::WireFact;
-use trunkline_proto::media::v1::OfferContactRequest;
-use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
-use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
 use trunkline_routing::RoutingConfig;
+use trunkline_routing_api::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::clock::{Clock, ManualClock};
-use trunkline_runtime_log::ReadFrom;
-use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
-use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, TelemetryConfig};
+use trunkline_runtime_host::platform::{Endpoints, Platform};
+use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
+use trunkline_schemas::DESCRIPTOR;
 
 pub use agent_state::Fake;
 pub use media::FakeMedia;
@@ -159,15 +160,17 @@ impl Floor {
         let endpoints =
             Endpoints { agent_state: vec![self.agent_state_address.clone()], ..Endpoints::default() };
         Platform {
-            log: self.log.clone(),
-            clock: clock.clone(),
-            mint: IdGenerator::system(Clock::system()),
             telemetry: Telemetry::start(&TelemetryConfig::default(), "routing", name).unwrap(),
-            data_dir: self.data.path().to_owned(),
             node_id: node(name),
             health: health.clone(),
             endpoints,
-            keys: Default::default(),
+            ..Platform::new(
+                self.log.clone(),
+                clock.clone(),
+                IdGenerator::system(Clock::system()),
+                self.data.path(),
+                DESCRIPTOR,
+            )
         }
     }
 

@@ -1,11 +1,11 @@
 //! What an operator does with invoices.
 
 use clap::Args;
-use trunkline_billing_rules::credit_request_key;
-use trunkline_model::vocabulary::{Currency, Money};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     CancelInvoiceRequest, CreditInvoiceRequest, Invoice, IssueInvoiceRequest, LineCredit,
 };
+use trunkline_billing_rules::credit_request_key;
+use trunkline_model::vocabulary::{Currency, Money};
 
 use super::{Billing, Server, show};
 use crate::Failure;

@@ -3,7 +3,7 @@
 use std::io::{IsTerminal as _, Write as _};
 use std::path::Path;
 
-use trunkline_proto::billing::v1::{DownloadInvoiceRequest, InvoiceFormat};
+use trunkline_billing_api::v1::{DownloadInvoiceRequest, InvoiceFormat};
 
 use super::Billing;
 use crate::Failure;

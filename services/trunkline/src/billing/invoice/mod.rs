@@ -10,15 +10,15 @@ use clap::{Args, Subcommand};
 use tonic::metadata::MetadataValue;
 use tonic::service::Interceptor;
 use tonic::service::interceptor::InterceptedService;
-use trunkline_proto::billing::v1::billing_service_client::BillingServiceClient;
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::billing_service_client::BillingServiceClient;
+use trunkline_billing_api::v1::{
     GetInvoiceRequest, GetRunningInvoiceRequest, Invoice, InvoiceFormat, InvoiceKind, InvoiceState,
     ListInvoicesRequest,
 };
-use trunkline_runtime_host::audit::AUTHOR;
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
-use trunkline_runtime_host::owners::OwnerChannel;
 use trunkline_runtime::tls::Identity;
+use trunkline_runtime_host::audit::AUTHOR;
+use trunkline_runtime_host::owners::OwnerChannel;
 
 use crate::Failure;
 use crate::endpoints::{DATA_DIR, Target};

@@ -1,10 +1,10 @@
 //! Invoices as tables and JSON.
 
 use serde_json::{Value, json};
-use trunkline_model::vocabulary::{Currency, Money, percent};
-use trunkline_proto::billing::v1::{
+use trunkline_billing_api::v1::{
     GetRunningInvoiceResponse, Invoice, InvoiceKind, InvoiceLine, InvoiceState, LineUnit,
 };
+use trunkline_model::vocabulary::{Currency, Money, percent};
 
 use crate::live::span;
 use crate::table;
@@ -167,7 +167,7 @@ pub(super) fn issued_json(it: &Invoice) -> Value {
 #[cfg(test)]
 mod tests {
     use expect_test::expect;
-    use trunkline_proto::billing::v1::VatSum;
+    use trunkline_billing_api::v1::VatSum;
 
     use super::*;
 

@@ -3,9 +3,9 @@
 
 use std::path::Path;
 
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::reporting::v1::ListCallbacksRequest;
-use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_directory_api::v1 as pb;
+use trunkline_reporting_api::v1::ListCallbacksRequest;
+use trunkline_reporting_api::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_runtime::grpc::DEADLINE_DEFAULT;
 use trunkline_runtime::tls::Identity;
 

@@ -2,8 +2,8 @@
 
 use std::io::IsTerminal;
 
-use trunkline_proto::directory::v1 as pb;
-use trunkline_proto::directory::v1::configuration_service_client::ConfigurationServiceClient;
+use trunkline_directory_api::v1 as pb;
+use trunkline_directory_api::v1::configuration_service_client::ConfigurationServiceClient;
 
 use super::{ApplyArgs, Cluster, ask, refuse_removals, refused, say};
 use crate::Failure;

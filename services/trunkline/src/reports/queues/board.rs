@@ -8,7 +8,7 @@ use futures::StreamExt;
 use futures::stream::BoxStream;
 use tokio::sync::watch;
 use tonic::Status;
-use trunkline_proto::routing::v1 as api;
+use trunkline_routing_api::v1 as api;
 use trunkline_runtime_host::owners::queues::QueueClient;
 
 /// The delay before a broken stream is reopened.

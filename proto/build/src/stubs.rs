@@ -16,7 +16,7 @@ impl ServiceGenerator for Stubs {
         for method in &service.methods {
             let Method { name: function, proto_name: rpc, input_type, output_type, .. } = method;
             let (path, docs) = (format!("/{package}.{proto_name}/{rpc}"), docs(&method.comments));
-            let (question, answer) = (format!("super::{input_type}"), format!("super::{output_type}"));
+            let (question, answer) = (in_parent(input_type), in_parent(output_type));
             let (kind, sent, received) = match (method.client_streaming, method.server_streaming) {
                 (false, false) => ("unary", format!("IntoRequest<{question}>"), question),
                 (false, true) => ("server_streaming", format!("IntoRequest<{question}>"), question),
@@ -68,6 +68,11 @@ impl ServiceGenerator for Stubs {
             }}"
         );
     }
+}
+
+/// A type as a stub's module names it. That of another crate has an absolute path.
+fn in_parent(path: &str) -> String {
+    if path.starts_with("::") { path.to_owned() } else { format!("super::{path}") }
 }
 
 fn docs(comments: &Comments) -> String {

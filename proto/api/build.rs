@@ -1,0 +1,3 @@
+fn main() -> trunkline_proto_build::Result {
+    trunkline_proto_build::api()
+}
