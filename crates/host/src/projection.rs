@@ -12,7 +12,8 @@ use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_log::{LogError, SharedLog};
 
-use super::sources::{Input, Marks, Sources};
+use crate::snapshots::begin_directory;
+use crate::sources::{Input, Marks, Sources};
 
 /// The pause after a transient error.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
@@ -67,7 +68,7 @@ pub struct ProjectionHost<P> {
 
 impl<P> ProjectionHost<P>
 where
-    P: Projection<Event = Input> + Send + Sync + 'static,
+    P: Projection<Event = Input> + Default + Send + Sync + 'static,
 {
     /// Catches up with the logs, turns ready, and follows them until shutdown begins.
     ///
@@ -104,7 +105,7 @@ where
         let mut sources = tokio::select! {
             biased;
             () = self.shutdown.begun() => return Ok(()),
-            opened = Sources::open(&self.log, &self.sources, marks) => opened?,
+            opened = Box::pin(self.open(marks)) => opened?,
         };
         let ended = tokio::select! {
             biased;
@@ -113,6 +114,17 @@ where
         };
         *marks = sources.marks();
         ended
+    }
+
+    async fn open(&self, marks: &mut Marks) -> Result<Sources, LogError> {
+        if marks.0.is_empty() && self.sources.contains(&(LogName::Directory, Cell(0))) {
+            let mut begun = P::default();
+            *marks = begin_directory(&self.log, &mut |it| begun.fold(&Input::Directory(Cell(0), it))).await?;
+            if !marks.0.is_empty() {
+                self.state.change(|state| *state = begun);
+            }
+        }
+        Sources::open(&self.log, &self.sources, marks).await
     }
 
     async fn fold(&self, sources: &mut Sources) -> Result<(), LogError> {

@@ -12,9 +12,8 @@ use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName, Timestamp, WebhookId};
 use trunkline_runtime::health::Vital;
 use trunkline_runtime_host::lease::Tenure;
+use trunkline_runtime_host::snapshots::read_directory;
 use trunkline_runtime_host::sources::Marks;
-use trunkline_runtime_log::ReadFrom;
-use trunkline_runtime_log::facts::FactReader;
 use trunkline_webhooks_rules::Endpoints;
 
 use crate::checkpoints::Checkpoints;
@@ -85,9 +84,8 @@ impl CellHost {
 
     async fn supervise(self: &Arc<Self>) -> Result<Infallible, TaskError> {
         let log = &self.context.platform.log;
-        let mut directory = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
         let mut known = Endpoints::default();
-        directory.fold_to_end(|record| fold(&mut known, &record)).await?;
+        let mut directory = read_directory(log, |record| fold(&mut known, &record)).await?;
         *self.definitions.lock() = Some(known);
         // Dropping the set ends the tasks.
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());

@@ -7,15 +7,14 @@ use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::logged_command::Action as Logged;
 use trunkline_agent_state_rules::Reply;
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::DirectoryFact;
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{AgentId, Cell, Epoch, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Epoch, Timestamp};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_host::cells;
-use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
+use trunkline_runtime_host::snapshots::read_directory;
+use trunkline_runtime_log::{LogError, SharedLog};
 
 use crate::codes::Codes;
 use crate::history::Gate;
@@ -36,13 +35,10 @@ pub struct Leading {
     pub consensus: Consensus,
     pub term: u64,
     pub log: SharedLog,
-    /// The wrap-up codes, for request validation.
     pub codes: Codes,
     /// Ids for the leader's own commands.
     pub mint: IdGenerator,
-    /// The health of the leader's duties.
     pub health: Component,
-    /// Whether the state continues the log.
     pub gate: Gate,
     pub address: String,
     /// See [`crate::Config::lane_epoch_every`].
@@ -74,10 +70,6 @@ impl Leading {
         }
     }
 
-    /// Proposes a command of the leader's own.
-    ///
-    /// # Errors
-    /// See [`ProposeError`].
     pub async fn propose(&self, action: Logged) -> Result<Reply, ProposeError> {
         self.propose_at(action).await.map(|(_, reply)| reply)
     }
@@ -204,9 +196,6 @@ impl Leading {
 
     /// A new epoch for the lane; each is used once. The index of a committed entry is higher than any epoch that a leader has
     /// used, this one included, even after a restart within one term.
-    ///
-    /// # Errors
-    /// When the entry is not committed.
     pub async fn new_epoch(&self) -> Result<Epoch, ProposeError> {
         let tick = Logged::DeadlineTick(api::DeadlineTick { command_id: self.command_id() });
         let (index, _) = self.propose_at(tick).await?;
@@ -222,11 +211,9 @@ impl Leading {
     }
 
     async fn follow(&self) -> Result<(), LogError> {
-        let mut reader = FactReader::<DirectoryFact>::open(&self.log, Cell(0), ReadFrom::Start).await?;
         let mut directory = Directory::default();
-        reader
-            .fold_to_end(|delivered| delivered.outcome.facts.iter().for_each(|fact| directory.fold(fact)))
-            .await?;
+        let mut reader =
+            read_directory(&self.log, |it| it.outcome.facts.iter().for_each(|it| directory.fold(it))).await?;
         let mut lines = DeviceOwners::default();
         loop {
             let (now, cell_count) = (self.consensus.clocks().now(), self.log.cell_count());

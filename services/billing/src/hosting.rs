@@ -8,13 +8,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use trunkline_billing_rules::{Terms, Work, rate};
-use trunkline_model::facts::{BillingFact, DirectoryFact, LogFact as _};
+use trunkline_model::facts::{BillingFact, LogFact as _};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::snapshots::read_directory;
 use trunkline_runtime_host::store::StoreFile;
 use trunkline_runtime_host::store_admin::{
     ServedStore, StoreFailure, StoreSummary, is_rebuilding, request_rebuild,
@@ -22,13 +23,12 @@ use trunkline_runtime_host::store_admin::{
 use trunkline_runtime_host::store_host::{StoreHost, StoreService, StoreSpec};
 
 use crate::figures::Figures;
-use crate::inputs::{DIRECTORY, Inputs, WORK_COUNT_MAX, reader};
+use crate::inputs::{Inputs, WORK_COUNT_MAX};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::price::waiting_of;
 use crate::store::{LedgerSchema, OpenWork, Store, StoreError};
 use crate::view::SharedView;
 
-/// The name of the store's copies in the archive.
 pub(crate) const COPY_NAME: &str = "billing";
 /// The store is copied after so many new records.
 const COPY_EVERY_COUNT: u64 = 100_000;
@@ -51,7 +51,6 @@ pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf
 pub(crate) struct HostedLedger {
     platform: Platform,
     view: SharedView,
-    /// The records of the stores that were replaced.
     replaced_count: AtomicU64,
 }
 
@@ -146,10 +145,8 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
     if let Some(end) = log.end(BillingFact::LOG, cell).await? {
         ledger.read_to(end, |_| {}).await?;
     }
-    let mut directory = reader::<DirectoryFact>(log, DIRECTORY, None).await?;
     let mut terms = Terms::default();
-    let fold = |terms: &mut Terms, facts: &[_]| facts.iter().for_each(|it| terms.fold(it));
-    directory.fold_to_end(|it| fold(&mut terms, &it.outcome.facts)).await?;
+    let directory = read_directory(log, |it| it.outcome.facts.iter().for_each(|it| terms.fold(it))).await?;
     let mut inputs = Inputs::open(log, cell, OpenWork::default()).await?;
     if let Some(decided) = ledger.consumed(LogName::Contacts) {
         while let Some(next) = inputs.contacts.next_to(decided).await? {

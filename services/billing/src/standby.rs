@@ -15,18 +15,18 @@ use trunkline_model::facts::{BillingFact, DirectoryFact};
 use trunkline_model::vocabulary::{Cell, CompanyId, ItemId, LogName, Millis, Position};
 use trunkline_runtime_host::owner::Standby;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::snapshots::read_directory;
 use trunkline_runtime_log::Pace;
 use trunkline_runtime_log::facts::FactReader;
 
 use crate::figures::Figures;
-use crate::inputs::{DIRECTORY, Inputs, attempts, reader};
+use crate::inputs::{Inputs, attempts};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::owner::{KEPT_EVERY, LookBacks, WAITING_COUNT, fold_directory, reopen_after};
 use crate::price::waiting_of;
 use crate::store::{Place, Store};
 use crate::view::SharedView;
 
-/// The pause between two batches.
 const BATCH_EVERY: Duration = Duration::from_secs(1);
 /// The most work that waits for the owner's items. At this limit the standby reads no further inputs.
 const PENDING_COUNT_MAX: usize = 8_192;
@@ -80,9 +80,9 @@ impl LedgerStandby {
             let log = &platform.log;
             let ledger = LedgerLog::open(log, cell, &store, "ledger").await?;
             let open_work = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default();
-            let mut directory = reader(log, DIRECTORY, None).await?;
             let (mut terms, mut look_backs) = (Terms::default(), LookBacks::after(&open_work));
-            directory.fold_to_end(|it| fold_directory(&mut terms, &mut look_backs, &it)).await?;
+            let directory =
+                read_directory(log, |it| fold_directory(&mut terms, &mut look_backs, &it)).await?;
             view.lock().learn(&terms);
             let mut standby = Box::new(Self {
                 platform: platform.clone(),

@@ -16,8 +16,9 @@ use trunkline_runtime_host::keys::Keys;
 use trunkline_runtime_host::owner::{Grant, IdleReason, OwnerSpec, Standby, hold};
 use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_host::session_token::PassKind;
+use trunkline_runtime_host::snapshots::read_directory;
+use trunkline_runtime_log::LogError;
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
-use trunkline_runtime_log::{LogError, ReadFrom};
 
 use crate::access::{AccessRequest, link_void, refused};
 use crate::configuration::history::History;
@@ -62,9 +63,8 @@ struct DirectoryStandby {
 
 impl DirectoryStandby {
     async fn begin(platform: &Platform) -> Result<Self, LogError> {
-        let mut reader = FactReader::open(&platform.log, CELL, ReadFrom::Start).await?;
         let mut state = Box::<State>::default();
-        reader.fold_to_end(|delivered| state.fold(&delivered.outcome)).await?;
+        let reader = read_directory(&platform.log, |delivered| state.fold(&delivered.outcome)).await?;
         Ok(Self { reader, state })
     }
 }
@@ -444,7 +444,6 @@ fn sign_outs(facts: &[DirectoryFact], now: Timestamp) -> Vec<DirectoryFact> {
     facts.iter().filter_map(of).collect()
 }
 
-/// The status of a revision that is refused.
 pub(crate) fn rejected(rejection: &Rejection) -> Status {
     grpc::refuse(&Refused(rejection))
 }

@@ -8,14 +8,15 @@ use tokio::sync::Notify;
 use trunkline_model::facts::{
     AgentFact, BillingFact, ContactFact, DirectoryFact, LogFact, Outcome, Recorded, RoutingFact,
 };
-use trunkline_model::vocabulary::{Cell, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_reporting_rules::INTERVAL;
 use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
+use trunkline_runtime_host::snapshots::begin_directory;
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
+use trunkline_runtime_log::{FenceState, LogError, Pace, ReadFrom, SharedLog};
 
-use crate::book::{Folded, ReportState};
+use crate::book::{Folded, Partition, ReportState};
 use crate::catch_up::CatchUp;
 
 /// The pause before a partition that could not be read is read again.
@@ -41,7 +42,6 @@ struct Shared {
 }
 
 impl SharedBook {
-    /// A book that others can use.
     pub fn new(book: ReportState) -> Self {
         Self(Arc::new(Shared { book: Mutex::new(book), ..Shared::default() }))
     }
@@ -110,6 +110,9 @@ async fn read<F: Folded + Traced>(
     telemetry: &Telemetry,
 ) -> Result<(), LogError> {
     let partition = (F::LOG, cell);
+    if F::LOG == LogName::Directory && !book.lock().watermarks.contains_key(&partition) {
+        Box::pin(begin_with_snapshot(log, partition, book)).await?;
+    }
     let saved = book.lock().watermarks.get(&partition).map(|it| (it.position, it.fence.clone()));
     let mut reader = match saved {
         Some((position, fence)) => FactReader::<F>::open_at(log, cell, position, fence).await?,
@@ -161,6 +164,27 @@ async fn read<F: Folded + Traced>(
         }
         folded.add(delivered.outcome.facts.len() as u64);
     }
+}
+
+/// Folds the directory's snapshot into a book of its own, so that `book` never holds a part of it.
+async fn begin_with_snapshot(
+    log: &SharedLog,
+    partition: Partition,
+    book: &SharedBook,
+) -> Result<(), LogError> {
+    let (mut begun, mut fact_count) = (ReportState::default(), 0);
+    let marks = begin_directory(log, &mut |record| {
+        // The directory is one stream, so a fact's number also counts the expired facts before it.
+        fact_count = record.outcome.facts.last().map_or(fact_count, |it| it.meta.sequence);
+        begun.take(partition.1, &record, &FenceState::new());
+    })
+    .await?;
+    if let (Some(mark), Some(watermark)) = (marks.0.get(&partition), begun.watermarks.get_mut(&partition)) {
+        (watermark.position, watermark.fence) = (mark.position, mark.fence.clone());
+        watermark.fact_count = fact_count;
+        book.lock().take_definitions(&mut begun);
+    }
+    Ok(())
 }
 
 /// Waits until the facts that precede a moved agent's sign-in are folded from the former cell: a timesheet drops facts that come

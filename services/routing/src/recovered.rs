@@ -21,7 +21,6 @@ pub struct RecoveredRouter {
 saved_records!(RecoveredRouter { router, contexts });
 
 impl RecoveredRouter {
-    /// Folds a record of routing's own log.
     pub(crate) fn own(&mut self, now: Timestamp, outcome: Outcome<RoutingFact>) {
         outcome.facts.iter().for_each(|fact| self.contexts.fold(fact));
         self.router.handle(now, Input::Own(outcome));
@@ -40,7 +39,7 @@ impl RecoveredRouter {
     }
 }
 
-/// A snapshot has no directory: that log is short, and is read from its beginning.
+/// A snapshot has no directory: that log has a snapshot of its own.
 impl Fold for RecoveredRouter {
     const NAME: &'static str = "routing";
     const VERSION: u32 = 1;

@@ -118,8 +118,10 @@ impl WarmStandby {
         let others: Vec<_> =
             [(LogName::Directory, Cell(0))].into_iter().chain(agents_partitions(cell)).collect();
         let (known, marks) = snapshots::begin::<RecoveredRouter>(log, cell).await;
-        let (known, marks, backlog) =
+        let (mut known, mut marks, backlog) =
             last.unless_older(cell, &marks).unwrap_or((known, marks, VecDeque::new()));
+        let mut define = |it| known.other(platform.clock.now(), Source::Directory(Cell(0), it));
+        marks.0.extend(snapshots::begin_directory(log, &mut define).await?.0);
         let mut warm = Self {
             clock: platform.clock.clone(),
             telemetry: platform.telemetry.clone(),

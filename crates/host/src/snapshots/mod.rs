@@ -9,12 +9,14 @@
 //! <place>/<cluster>/snapshots/<fold>-<cell>.v<version>
 //! ```
 
+mod directory;
 mod state;
 
 use trunkline_model::kernel::Saved;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime_log::SharedLog;
 
+pub use self::directory::{DirectoryRecords, begin_directory, read_directory};
 pub use self::state::{begin, extend, mirror};
 use crate::sources::Input;
 

@@ -31,7 +31,7 @@ use trunkline_schemas::DESCRIPTOR;
 /// Long enough for any machine; reached only when a test fails.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
-fn log(data: &std::path::Path) -> SharedLog {
+pub fn log(data: &std::path::Path) -> SharedLog {
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(data, "test", 1)).unwrap();
     Arc::new(log)
 }

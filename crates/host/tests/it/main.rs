@@ -2,6 +2,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod cell_host;
+mod directory_snapshot;
 mod host;
 mod lease;
 mod owners;

@@ -31,8 +31,7 @@ pub(crate) async fn logs(
     gone: &mpsc::UnboundedSender<NodeId>,
 ) -> Result<(), LogError> {
     let log = &retrying(node.platform.log.clone(), node.platform.health.component("media logs"));
-    let mut directory = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
-    directory.fold_to_end(|delivered| fold_directory(node, &delivered.outcome)).await?;
+    let directory = snapshots::read_directory(log, |it| fold_directory(node, &it.outcome)).await?;
     let known = Arc::downgrade(node);
     node.plane.uploads().resolve_with(move |name| {
         let node = known.upgrade()?;
@@ -80,7 +79,6 @@ fn fold_directory(node: &Node, outcome: &Outcome<DirectoryFact>) {
     }
 }
 
-/// Folds the directory log into the node as it grows.
 async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>, shutdown: Shutdown) {
     loop {
         let delivered = tokio::select! {
@@ -123,7 +121,6 @@ fn fold_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
     gone
 }
 
-/// Folds one cell of the agents log into the node as it grows.
 async fn follow_agents(
     node: Arc<Node>,
     mut reader: FactReader<AgentFact>,

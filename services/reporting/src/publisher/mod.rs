@@ -37,6 +37,7 @@ use trunkline_runtime_host::cells::each_cell;
 use trunkline_runtime_host::owner::{ColdStandby, IdleReason};
 use trunkline_runtime_host::placement::Placement;
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::snapshots::read_directory;
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
 
@@ -48,8 +49,6 @@ use self::tail::TailReader;
 use crate::ReportingConfig;
 use crate::store::StoreError;
 
-/// The whole directory log is in this partition.
-const DIRECTORY: Cell = Cell(0);
 /// How long the lease lasts without renewal. No request waits for a publication.
 const LEASE_TTL: Millis = Millis::from_secs(15);
 /// How often an owner checks whether something is due.
@@ -68,7 +67,6 @@ const SPAN_COUNT_MAX: usize = 31;
 pub(crate) enum Stopped {
     #[error("could not go on with a log")]
     Log(#[from] LogError),
-    /// The figures cannot be stored or read.
     #[error("could not keep published figures")]
     Store(#[from] StoreError),
 }
@@ -202,7 +200,6 @@ fn lane_of(cell: Cell) -> String {
     format!("reports/{cell}")
 }
 
-/// Publishes the figures of one cell.
 #[derive(Clone)]
 struct Publisher {
     platform: Platform,
@@ -247,8 +244,9 @@ impl Publisher {
             let reached = now.iter().find(|it| it.log == name).map(|it| it.position);
             news.push(TailReader::open(log, name, self.cell, before.or(last).or(reached)).await?);
         }
-        let directory = FactReader::open(log, DIRECTORY, ReadFrom::Start).await?;
-        let (definitions, touched, search) = (Directory::default(), BTreeMap::new(), Search::default());
+        let (mut definitions, touched, search) = (Directory::default(), BTreeMap::new(), Search::default());
+        let directory =
+            read_directory(log, |it| it.outcome.facts.iter().for_each(|it| definitions.fold(it))).await?;
         let earlier = self.published.published().under_earlier_rules().collect();
         let mut owner = Owner {
             of: self,
@@ -294,7 +292,6 @@ impl Publisher {
     }
 }
 
-/// A publisher that holds the lease.
 struct Owner<'a> {
     of: &'a Publisher,
     writer: FactWriter<ReportFact>,

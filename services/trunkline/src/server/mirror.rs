@@ -7,7 +7,7 @@ use trunkline_media::{KnownAgents, KnownContacts};
 use trunkline_model::vocabulary::{Cell, LogName, Millis, Position};
 use trunkline_routing::RecoveredRouter;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::snapshots::mirror as mirror_snapshot;
+use trunkline_runtime_host::snapshots::{DirectoryRecords, mirror as mirror_snapshot};
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::{Mirror, PlaceError, round_pause};
 
@@ -46,7 +46,8 @@ pub(crate) async fn run(
 }
 
 async fn update(mirror: &Mirror, log: &SharedLog, services: &[Service]) -> Result<(), PlaceError> {
-    // Every service folds the whole configuration.
+    // Every service folds the configuration. Its snapshot leaves uploaded audio in the log, at any position.
+    mirror_snapshot::<DirectoryRecords>(mirror, log, Cell(0)).await?;
     let mut needed = vec![(LogName::Directory, Cell(0), Position(0))];
     if services.contains(&Service::Media) {
         needed.extend(mirror_snapshot::<KnownAgents>(mirror, log, Cell(0)).await?);

@@ -7,7 +7,7 @@ use clap::Args;
 use trunkline_media::{KnownAgents, KnownContacts};
 use trunkline_model::vocabulary::Cell;
 use trunkline_routing::RecoveredRouter;
-use trunkline_runtime_host::snapshots::{Fold, extend};
+use trunkline_runtime_host::snapshots::{DirectoryRecords, Fold, extend};
 use trunkline_runtime_host::sources::Marks;
 use trunkline_runtime_log::SharedLog;
 
@@ -30,7 +30,7 @@ pub(crate) async fn run(args: SnapshotArgs) -> Result<(), Failure> {
             "snapshots are kept beside the archive, and `log.archive` names none".to_owned(),
         ));
     }
-    let mut taken = SnapshotProgress::new(&log);
+    let mut taken = SnapshotProgress::default();
     let mut rows = Vec::new();
     for (name, outcome) in taken.round(&log, 1).await {
         let count = outcome.map_err(|reason| Failure::world(format!("snapshot {name}: {reason}")))?;
@@ -42,7 +42,7 @@ pub(crate) async fn run(args: SnapshotArgs) -> Result<(), Failure> {
 
 /// Takes snapshots whenever the logs have `count` new records; never ends. What goes wrong is logged when it begins.
 pub(crate) async fn keep(log: &SharedLog, count: u64) -> Infallible {
-    let mut taken = SnapshotProgress::new(log);
+    let mut taken = SnapshotProgress::default();
     let mut failing = None;
     loop {
         let outcomes = taken.round(log, count).await;
@@ -56,7 +56,9 @@ pub(crate) async fn keep(log: &SharedLog, count: u64) -> Infallible {
 }
 
 /// How far the last snapshots came.
+#[derive(Default)]
 struct SnapshotProgress {
+    directory: Option<Marks>,
     agents: Option<Marks>,
     cells: Vec<[Option<Marks>; 2]>,
 }
@@ -64,10 +66,6 @@ struct SnapshotProgress {
 type Outcome = (String, Result<Option<u64>, String>);
 
 impl SnapshotProgress {
-    fn new(log: &SharedLog) -> Self {
-        Self { agents: None, cells: (0..log.cell_count()).map(|_| [None, None]).collect() }
-    }
-
     /// Takes every snapshot that is due; one after the other, so that one state at a time is in memory.
     async fn round(&mut self, log: &SharedLog, count: u64) -> Vec<Outcome> {
         self.cells.resize_with(log.cell_count() as usize, Default::default);
@@ -76,6 +74,7 @@ impl SnapshotProgress {
             outcomes.push(one::<RecoveredRouter>(log, cell, routing, count).await);
             outcomes.push(one::<KnownContacts>(log, cell, contacts, count).await);
         }
+        outcomes.push(one::<DirectoryRecords>(log, Cell(0), &mut self.directory, count).await);
         outcomes
     }
 }

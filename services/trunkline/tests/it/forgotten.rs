@@ -7,25 +7,22 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use support::cluster::{Cluster, ask, facts, field, int, list, replay, text, told, trunkline, verify};
-use support::operator::{ALPHA, ALPHA_KEY, Answer, DOCUMENT, at_work};
+use support::operator::{ALPHA, ALPHA_KEY, Answer, at_work, document_with};
 use support::sipp::{Sipp, call};
 use support::{hold, until};
 use tempfile::TempDir;
 use trunkline_rig::Brokers;
 
+const FOLDS: [&str; 4] =
+    ["fold=\"routing\"", "fold=\"media-agents\"", "fold=\"media-contacts\"", "fold=\"directory\""];
+
 /// The tests' operator with an e-mail queue that no agent serves, and a trunk for callbacks.
 fn operate(cluster: &Cluster, dir: &Path) {
-    let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
     let letters = "      - { id: que_letters, name: Letters, channel: email, offer_timeout: 60s }\n    flows:\n      - { id: flw_alpha,";
     let trunk = "operator:\n  trunks: [{ id: trk_carrier, address: \"127.0.0.1:9\" }]\n";
-    for (before, after) in [("    flows:\n      - { id: flw_alpha,", letters), ("operator:\n", trunk)] {
-        assert_eq!(document.matches(before).count(), 1, "{before} in {DOCUMENT}");
-        document = document.replace(before, after);
-    }
-    let changed = dir.join("changed.yaml");
-    std::fs::write(&changed, document).unwrap();
-    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    let document =
+        document_with(&[("    flows:\n      - { id: flw_alpha,", letters), ("operator:\n", trunk)]);
+    cluster.apply_text(dir, &document);
 }
 
 /// Opens something for Alpha with its own key; gives the contact.
@@ -125,6 +122,11 @@ fn on_an_empty_disk_and_a_cut_log_everything_goes_on_from_snapshots_in_a_bucket(
     assert_eq!(place.run(data, &["topics", "create", "--replicas", "1"]).0, Some(0));
     let cluster = Cluster::with_operator(data, &[]);
     operate(&cluster, place.dir.path());
+    // Only a long directory log is read from its snapshot.
+    let alerts = json!({"kind": "ALERT_KIND_LONG_WAIT", "queueIds": ["que_alpha"], "author": "ada"});
+    for _ in 0..260 {
+        cluster.post("/v1/floor/alerts:acknowledge", &alerts).unwrap();
+    }
     let letter = open(&cluster, "contacts", &json!({ "queueId": "que_letters", "author": "desk" }));
     let tomorrow_ms = std::time::SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis() + 86_400_000;
     let callback = json!({
@@ -148,8 +150,7 @@ fn on_an_empty_disk_and_a_cut_log_everything_goes_on_from_snapshots_in_a_bucket(
     });
     until("a snapshot of each state, and a copy of the reports", || {
         let logged = cluster.logged();
-        let taken = ["fold=\"routing\"", "fold=\"media-agents\"", "fold=\"media-contacts\""];
-        let all = taken
+        let all = FOLDS
             .iter()
             .all(|fold| logged.lines().any(|it| it.contains("took a snapshot") && it.contains(fold)));
         hold(all && logged.contains("copied a store"), logged.lines().count())
@@ -170,8 +171,7 @@ fn on_an_empty_disk_and_a_cut_log_everything_goes_on_from_snapshots_in_a_bucket(
     });
     cluster.equals_replay();
     let logged = cluster.logged();
-    for begun in ["fold=\"routing\"", "fold=\"media-agents\"", "fold=\"media-contacts\"", "name=\"reporting"]
-    {
+    for begun in FOLDS.into_iter().chain(["name=\"reporting"]) {
         let began = ["began with a snapshot", "store begins with a copy"];
         let said = |line: &str| line.contains(begun) && began.iter().any(|it| line.contains(it));
         assert!(logged.lines().any(said), "{begun}: {logged}");
