@@ -202,9 +202,6 @@ impl AgentStateClient {
 
     /// Sends one RPC to the current leader, in as many attempts as it takes: `attempt` is given a connection and how long it may
     /// take, and must send the same command each time.
-    ///
-    /// # Errors
-    /// The same as for the other calls.
     pub async fn follow<A, F>(&self, attempt: impl Fn(Channel, Duration) -> F) -> Result<A, Status>
     where
         F: Future<Output = Result<Response<A>, Status>>,

@@ -85,9 +85,6 @@ struct Guard {
 
 impl Platform {
     /// As [`grpc::serve`]. Users on other machines need an operator's key for every mutating RPC.
-    ///
-    /// # Errors
-    /// As of [`grpc::serve`].
     pub async fn serve(
         &self,
         listener: TcpListener,

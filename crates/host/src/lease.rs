@@ -351,9 +351,6 @@ impl Tenure {
 impl Lease {
     /// Takes the ownership of `resource`; waits while another process holds it or agent-state cannot be reached. `address` is
     /// where the holder answers gRPC, empty when it serves nothing. `ttl` is at least 30 ms.
-    ///
-    /// # Errors
-    /// As of [`Candidate::wait`].
     #[allow(clippy::too_many_arguments, reason = "each is a different type and all are needed")]
     pub async fn acquire(
         client: &AgentStateClient,

@@ -22,27 +22,16 @@ use trunkline_runtime_log::{FenceState, LaneState, LogError, Pace, ReadFrom, Sha
 #[derive(Debug, Clone, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "passed on one at a time")]
 pub enum Input {
-    /// A record of the directory log.
     Directory(Cell, Delivered<DirectoryFact>),
-    /// A record of the contacts log.
     Contacts(Cell, Delivered<ContactFact>),
-    /// A record of the routing log.
     Routing(Cell, Delivered<RoutingFact>),
-    /// A record of the agents log.
     Agents(Cell, Delivered<AgentFact>),
-    /// A record of the billing log.
     Billing(Cell, Delivered<BillingFact>),
-    /// A record of the reports log.
     Reports(Cell, Delivered<ReportFact>),
-    /// A record of the audit log.
     Audit(Cell, Delivered<AuditFact>),
-    /// A record of the threads log.
     Threads(Cell, Delivered<ThreadFact>),
-    /// A record of the campaigns log.
     Campaigns(Cell, Delivered<CampaignFact>),
-    /// A record of the quality log.
     Quality(Cell, Delivered<QualityFact>),
-    /// A record of the workforce log.
     Workforce(Cell, Delivered<WorkforceFact>),
 }
 
@@ -104,9 +93,6 @@ impl Marks {
     }
 
     /// A reader of one partition that resumes after its mark, or starts at the beginning without one.
-    ///
-    /// # Errors
-    /// As of [`Sources::open`].
     pub async fn reader<F: WireFact>(&self, log: &SharedLog, cell: Cell) -> Result<FactReader<F>, LogError> {
         match self.0.get(&(F::LOG, cell)) {
             Some(mark) => FactReader::open_at(log, cell, mark.position, mark.fence.clone()).await,
@@ -201,9 +187,6 @@ impl Sources {
     }
 
     /// Adds the records that have arrived, without waiting, until `inputs` has `count_max`.
-    ///
-    /// # Errors
-    /// As of [`Sources::next`].
     pub fn take_ready(&mut self, inputs: &mut Vec<Input>, count_max: usize) -> Result<(), LogError> {
         for reader in &mut self.readers {
             while inputs.len() < count_max
@@ -216,9 +199,6 @@ impl Sources {
     }
 
     /// Folds everything up to the ends as they are now.
-    ///
-    /// # Errors
-    /// As of [`Sources::next`].
     pub async fn catch_up(&mut self, mut fold: impl FnMut(Input)) -> Result<(), LogError> {
         for place in 0..self.readers.len() {
             self.catch_up_one(place, None, &mut fold).await?;
@@ -227,9 +207,6 @@ impl Sources {
     }
 
     /// Folds one partition, by its place in the list, up to its end as it is now, and not beyond `until`.
-    ///
-    /// # Errors
-    /// As of [`Sources::next`].
     pub(crate) async fn catch_up_one(
         &mut self,
         place: usize,
@@ -270,52 +247,15 @@ impl Sources {
 
 /// Expands to one match arm per log, each with the same expression.
 macro_rules! each {
-    ($reader:expr, ($cell:ident, $of:ident, $input:ident) => $body:expr) => {
+    ($reader:expr, $names:tt => $body:expr) => {
+        each!($reader, $names => $body; Directory Contacts Routing Agents Billing Reports Audit Threads Campaigns Quality Workforce)
+    };
+    ($reader:expr, ($cell:ident, $of:ident, $input:ident) => $body:expr; $($log:ident)*) => {
         match $reader {
-            Reader::Directory($cell, $of) => {
-                let $input = Input::Directory;
+            $(Reader::$log($cell, $of) => {
+                let $input = Input::$log;
                 $body
-            }
-            Reader::Contacts($cell, $of) => {
-                let $input = Input::Contacts;
-                $body
-            }
-            Reader::Routing($cell, $of) => {
-                let $input = Input::Routing;
-                $body
-            }
-            Reader::Agents($cell, $of) => {
-                let $input = Input::Agents;
-                $body
-            }
-            Reader::Billing($cell, $of) => {
-                let $input = Input::Billing;
-                $body
-            }
-            Reader::Reports($cell, $of) => {
-                let $input = Input::Reports;
-                $body
-            }
-            Reader::Audit($cell, $of) => {
-                let $input = Input::Audit;
-                $body
-            }
-            Reader::Threads($cell, $of) => {
-                let $input = Input::Threads;
-                $body
-            }
-            Reader::Campaigns($cell, $of) => {
-                let $input = Input::Campaigns;
-                $body
-            }
-            Reader::Quality($cell, $of) => {
-                let $input = Input::Quality;
-                $body
-            }
-            Reader::Workforce($cell, $of) => {
-                let $input = Input::Workforce;
-                $body
-            }
+            })*
         }
     };
 }
@@ -334,19 +274,10 @@ impl Reader {
     }
 
     fn partition(&self) -> (LogName, Cell) {
-        match self {
-            Reader::Directory(cell, _) => (LogName::Directory, *cell),
-            Reader::Contacts(cell, _) => (LogName::Contacts, *cell),
-            Reader::Routing(cell, _) => (LogName::Routing, *cell),
-            Reader::Agents(cell, _) => (LogName::Agents, *cell),
-            Reader::Billing(cell, _) => (LogName::Billing, *cell),
-            Reader::Reports(cell, _) => (LogName::Reports, *cell),
-            Reader::Audit(cell, _) => (LogName::Audit, *cell),
-            Reader::Threads(cell, _) => (LogName::Threads, *cell),
-            Reader::Campaigns(cell, _) => (LogName::Campaigns, *cell),
-            Reader::Quality(cell, _) => (LogName::Quality, *cell),
-            Reader::Workforce(cell, _) => (LogName::Workforce, *cell),
+        fn log_of<F: WireFact>(_: &FactReader<F>) -> LogName {
+            F::LOG
         }
+        each!(self, (cell, of, _input) => (log_of(of), *cell))
     }
 
     fn mark(&self) -> Option<Mark> {

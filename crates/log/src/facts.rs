@@ -127,9 +127,6 @@ impl<F: WireFact> FactWriter<F> {
     ///
     /// The epoch must be one this lane has never had: a fence record of an epoch that was already begun is a duplicate,
     /// which [`FactReader::catch_up`] reports as [`LogError::Fenced`].
-    ///
-    /// # Errors
-    /// When the fence record cannot be appended.
     pub async fn open(
         log: &SharedLog,
         cell: Cell,
@@ -140,9 +137,6 @@ impl<F: WireFact> FactWriter<F> {
     }
 
     /// As [`FactWriter::open`], with a fence record that may have headers.
-    ///
-    /// # Errors
-    /// When the fence record cannot be appended.
     pub async fn open_with(log: &SharedLog, cell: Cell, fence: Record) -> Result<(Self, Position), LogError> {
         let (writer, position) = LaneWriter::open(log, F::LOG, cell, fence).await?;
         Ok((Self(writer, PhantomData), position))
@@ -204,9 +198,6 @@ impl<F: WireFact> FactReader<F> {
     }
 
     /// A reader that resumes after `position`, with the [`FenceState`] saved at that position.
-    ///
-    /// # Errors
-    /// As of [`crate::EventLog::read`].
     pub async fn open_at(
         log: &SharedLog,
         cell: Cell,
@@ -251,9 +242,6 @@ impl<F: WireFact> FactReader<F> {
 
     /// The next record that counts up to and including `end`, which must be in the log or still come; `None` when `end`
     /// was read. Cancel-safe.
-    ///
-    /// # Errors
-    /// As of [`FactReader::next`].
     pub async fn next_to(&mut self, end: Position) -> Result<Option<Delivered<F>>, LogError> {
         while self.position < Some(end) {
             if let Some(delivered) = self.step().await? {
@@ -264,9 +252,6 @@ impl<F: WireFact> FactReader<F> {
     }
 
     /// Folds everything that counts up to and including `position`, which must be in the log or still come.
-    ///
-    /// # Errors
-    /// As of [`FactReader::next`].
     pub async fn fold_to(
         &mut self,
         position: Position,
@@ -281,9 +266,6 @@ impl<F: WireFact> FactReader<F> {
     }
 
     /// Folds everything that counts up to the present end; returns where that is.
-    ///
-    /// # Errors
-    /// As of [`FactReader::next`] and [`crate::EventLog::end`].
     pub async fn fold_to_end(
         &mut self,
         fold: impl FnMut(Delivered<F>),

@@ -172,9 +172,6 @@ impl Recovery {
 }
 
 /// Every recovery of a log, oldest first.
-///
-/// # Errors
-/// When the directory log cannot be read.
 pub async fn recoveries(log: &SharedLog) -> Result<Vec<Recovery>, LogError> {
     let (name, cell, mut found) = (LogName::Directory, Cell(0), Vec::new());
     let Some(end) = log.end(name, cell).await? else { return Ok(found) };

@@ -122,9 +122,6 @@ pub trait EventLog: Send + Sync + 'static {
 
     /// The first retained record, when older ones were deleted; `None` while the partition is complete. A log that never deletes
     /// can use the default.
-    ///
-    /// # Errors
-    /// As of [`EventLog::end`].
     async fn cut(&self, _: LogName, _: Cell) -> Result<Option<Position>, LogError> {
         Ok(None)
     }

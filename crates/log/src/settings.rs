@@ -143,9 +143,6 @@ impl LogSettings {
     }
 
     /// As [`LogSettings::check`], for a writing process, which must also know its cluster id.
-    ///
-    /// # Errors
-    /// Likewise.
     pub fn check_to_write(&self) -> Result<(), String> {
         self.check()?;
         if self.kind == LogKind::Kafka && self.cluster.is_empty() {

@@ -49,9 +49,6 @@ pub async fn last(log: &SharedLog, fenced: Fenced<'_>) -> Result<Option<Stored>,
 }
 
 /// The same for an owner that continues under a new epoch: `before` is the position of its last record, with its lane's state there.
-///
-/// # Errors
-/// As of [`last`].
 pub async fn went_on(
     log: &SharedLog,
     fenced: Fenced<'_>,

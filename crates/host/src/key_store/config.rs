@@ -84,9 +84,6 @@ impl KeyStoreConfig {
 
 impl KeyStore {
     /// The key store in a data directory. Its folder and its master key are made when they are missing.
-    ///
-    /// # Errors
-    /// When they cannot be made.
     pub fn local(data_dir: &Path) -> Result<Self, KeyStoreError> {
         let (folder, master) =
             (data_dir.join(KEYS_DIR).join("store"), data_dir.join(KEYS_DIR).join("master.key"));

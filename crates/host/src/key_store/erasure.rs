@@ -158,9 +158,6 @@ impl KeyStore {
     }
 
     /// Destroys those keys of an erasure that still exist: after an interruption, a late upload or a restored backup.
-    ///
-    /// # Errors
-    /// When the key store cannot be written.
     pub async fn complete(&self, erasure: &Erasure) -> Result<(), KeyStoreError> {
         let inner = self.inner()?;
         if inner.destroy(erasure).await? { inner.publish(&erasure.company_id).await } else { Ok(()) }
@@ -168,9 +165,6 @@ impl KeyStore {
 
     /// Destroys a company's keys of the days before `first_kept`, except those of `kept` contacts. Without a company, those of
     /// calls to unknown numbers.
-    ///
-    /// # Errors
-    /// When the key store cannot be written.
     pub async fn expire(
         &self,
         company_id: Option<&CompanyId>,

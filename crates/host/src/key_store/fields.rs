@@ -193,17 +193,11 @@ impl KeyStore {
     }
 
     /// Opens the personal fields of a fact.
-    ///
-    /// # Errors
-    /// As of [`KeyStore::open_all`].
     pub async fn open_fact(&self, fact: &mut ContactFact) -> Result<(), KeyStoreError> {
         if fact.has_sealed_value() { self.open_all(fact, ContactFact::map_personal).await } else { Ok(()) }
     }
 
     /// Opens the personal fields of a fact of any log.
-    ///
-    /// # Errors
-    /// As of [`KeyStore::open_all`].
     pub async fn open_any(&self, fact: &mut AnyFact) -> Result<(), KeyStoreError> {
         match fact {
             AnyFact::Contacts(fact) => self.open_fact(fact).await,
@@ -219,9 +213,6 @@ impl KeyStore {
     }
 
     /// Opens a number; `None` when it is erased.
-    ///
-    /// # Errors
-    /// As of [`KeyStore::open`].
     pub async fn open_number(&self, number: &PhoneNumber) -> Result<Option<PhoneNumber>, KeyStoreError> {
         let mut number = Some(number.clone());
         self.open_all(&mut number, |number, map| map_number("caller", number, map)).await?;

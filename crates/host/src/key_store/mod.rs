@@ -204,9 +204,6 @@ impl KeyStore {
     }
 
     /// Stores the trees that this process has generated or prepared. Makes no request when there are none.
-    ///
-    /// # Errors
-    /// When the key store cannot be written.
     pub async fn flush(&self) -> Result<(), KeyStoreError> {
         match &self.0 {
             Some(inner) => inner.sync(false).await,
@@ -215,17 +212,11 @@ impl KeyStore {
     }
 
     /// Reads the erasures and the changed trees now.
-    ///
-    /// # Errors
-    /// When the key store cannot be read.
     pub async fn refresh(&self) -> Result<(), KeyStoreError> {
         self.inner()?.sync(true).await
     }
 
     /// Reads a company's trees of a period, so that [`KeyStore::open_cached`] opens its values.
-    ///
-    /// # Errors
-    /// When the key store cannot be read.
     pub async fn load(
         &self,
         company_id: &CompanyId,
@@ -258,9 +249,6 @@ impl KeyStore {
 
     /// Stores a random key for one thing, such as a thread. Returns the existing key if there is one.
     ///
-    /// # Errors
-    /// When the key store cannot be written.
-    ///
     /// # Panics
     /// When `kind` or `id` has other characters than letters, digits, `_` and `-`.
     pub async fn create_key(
@@ -274,9 +262,6 @@ impl KeyStore {
     }
 
     /// The key that [`KeyStore::create_key`] stored; `None` when it was destroyed or never created.
-    ///
-    /// # Errors
-    /// When the key store cannot be read.
     pub async fn key(
         &self,
         company_id: &CompanyId,
@@ -288,9 +273,6 @@ impl KeyStore {
     }
 
     /// Destroys a key. Does nothing when there is none.
-    ///
-    /// # Errors
-    /// When the key store cannot be written.
     pub async fn destroy_key(
         &self,
         company_id: &CompanyId,
@@ -302,9 +284,6 @@ impl KeyStore {
     }
 
     /// The company's key for digests. Only the first call for a company reads the store.
-    ///
-    /// # Errors
-    /// When the key store cannot be read.
     pub async fn digest_key(&self, company_id: &CompanyId) -> Result<DigestKey, KeyStoreError> {
         let inner = self.inner()?;
         Ok(inner.company(company_id.as_str()).key(&inner.objects).await?.digest_key())

@@ -64,9 +64,6 @@ pub fn select_cell<T>(request: &mut Request<T>, cell: Cell) {
 }
 
 /// Whether the service that writes a log has ever owned the cell. A cluster need not run every service.
-///
-/// # Errors
-/// When the log cannot be read.
 pub async fn ever_owned(log: &SharedLog, name: LogName, cell: Cell) -> Result<bool, Status> {
     match log.end(name, cell).await {
         Ok(end) => Ok(end.is_some()),
@@ -80,9 +77,6 @@ pub fn selected_cell<T>(request: &Request<T>) -> Option<Cell> {
 }
 
 /// Adds the number of cells to an answer, so that a client can ask each of them.
-///
-/// # Errors
-/// The answer's own.
 pub fn with_cell_count<T>(answer: Result<T, Status>, cell_count: u32) -> Result<Response<T>, Status> {
     let mut answer = answer.map(Response::new);
     let metadata = match &mut answer {

@@ -85,9 +85,6 @@ async fn read<F: Fold>(
 }
 
 /// Copies the newest snapshot to this disk. Returns the position of each partition from which a start then reads.
-///
-/// # Errors
-/// When the archive cannot be read or the disk not be written.
 pub async fn mirror<F: Fold>(
     mirror: &Mirror,
     log: &SharedLog,
@@ -167,9 +164,6 @@ async fn sealed(
 
 /// Takes a snapshot when the logs have `count` records beyond the last one, and returns how many it read. `taken` holds the
 /// marks of the last snapshot that this process took or tried to store.
-///
-/// # Errors
-/// When a log cannot be read, or a message when the snapshot cannot be stored.
 pub async fn extend<F: Fold>(
     log: &SharedLog,
     cell: Cell,

@@ -76,16 +76,10 @@ pub trait ServedStore: Send + Sync + 'static {
     fn summary(&self) -> Result<StoreSummary, StoreFailure>;
 
     /// Calls [`request_rebuild`] with its present file.
-    ///
-    /// # Errors
-    /// Those of that function.
     fn request_rebuild(&self) -> Result<(), String>;
 }
 
 /// Asks for a rebuild unless one is under way. The new store's file is made at once, so that the request outlasts a restart.
-///
-/// # Errors
-/// A message, when that file cannot be made.
 pub fn request_rebuild<S: Schema>(file: &StoreFile<S>) -> Result<(), String> {
     let path = rebuild_path(file.path());
     match File::create_new(&path) {
@@ -107,9 +101,6 @@ pub fn is_open(path: &Path) -> bool {
 }
 
 /// Asks a process for the summary of its store.
-///
-/// # Errors
-/// The status of the call.
 pub async fn fetch_summary(channel: Channel) -> Result<StoreSummary, Status> {
     let mut parts =
         StoreServiceClient::new(channel).list_store_totals(ListStoreTotalsRequest {}).await?.into_inner();

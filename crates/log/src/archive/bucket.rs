@@ -22,9 +22,6 @@ pub struct Bucket {
 
 impl Bucket {
     /// Builds a bucket client; no request is made.
-    ///
-    /// # Errors
-    /// When a setting is missing or wrong.
     pub fn new(settings: BucketSettings<'_>) -> Result<Self, SettingsError> {
         Ok(Self { store: connect(settings)?, folder: Path::from(settings.folder) })
     }

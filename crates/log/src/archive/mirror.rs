@@ -56,9 +56,6 @@ impl Mirror {
     }
 
     /// Copies the pieces of a partition from the one with `from` on, and deletes the copies of earlier ones.
-    ///
-    /// # Errors
-    /// When the archive cannot be read or the disk not be written.
     pub async fn keep_pieces(&self, log: LogName, cell: Cell, from: Position) -> Result<(), PlaceError> {
         let Shared { remote, local, dir, .. } = &*self.0;
         let folder = remote.folder(log, cell);

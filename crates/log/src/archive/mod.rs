@@ -54,15 +54,9 @@ const BACKOFF: Backoff = Backoff::doubling(Duration::from_millis(100), Duration:
 #[async_trait]
 pub trait ArchiveStore: Send + Sync + 'static {
     /// The names of everything in a folder; none when there is no such folder.
-    ///
-    /// # Errors
-    /// When the place cannot be read.
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError>;
 
     /// At most `count_max` of the names in a folder that are within `range`, in no order. For folders too large to list whole.
-    ///
-    /// # Errors
-    /// When the place cannot be read.
     async fn list_range(
         &self,
         folder: &str,
@@ -93,15 +87,9 @@ pub trait ArchiveStore: Send + Sync + 'static {
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError>;
 
     /// Writes a file atomically, replacing one of that name. For data that can be made again, never for a piece.
-    ///
-    /// # Errors
-    /// When the write fails.
     async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError>;
 
     /// Deletes a file. Does nothing when there is none. A piece is deleted only when a recovery has moved it.
-    ///
-    /// # Errors
-    /// When the deletion fails.
     async fn remove(&self, path: &str) -> Result<(), PlaceError>;
 }
 

@@ -108,9 +108,6 @@ pub struct Piece {
 
 impl Piece {
     /// Reads a file and checks everything in it. `first` is the position in its name, if that has one.
-    ///
-    /// # Errors
-    /// The mismatch.
     pub fn read(
         file: &Bytes,
         cluster: &str,

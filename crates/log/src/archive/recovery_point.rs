@@ -50,9 +50,6 @@ pub(super) fn digest(record: &Record) -> String {
 }
 
 /// How many records a partition has had, deleted ones included.
-///
-/// # Errors
-/// As [`crate::EventLog::end`].
 pub async fn record_count(log: &SharedLog, name: LogName, cell: Cell) -> Result<u64, LogError> {
     match log.end(name, cell).await? {
         Some(end) => Ok(end.0 + 1),
@@ -61,9 +58,6 @@ pub async fn record_count(log: &SharedLog, name: LogName, cell: Cell) -> Result<
 }
 
 /// The record at a position that the log has had; `None` when it was deleted since.
-///
-/// # Errors
-/// As [`crate::EventLog::read`].
 pub async fn record_at(
     log: &SharedLog,
     name: LogName,
@@ -121,9 +115,6 @@ impl Archive {
     }
 
     /// The recovery point; `None` when none was written, as by older releases.
-    ///
-    /// # Errors
-    /// When it cannot be read or is damaged.
     pub async fn recovery_point(&self) -> Result<Option<RecoveryPoint>, PlaceError> {
         match self.place.get(&self.point_path()).await {
             Ok(file) => serde_json::from_slice(&file)
@@ -134,9 +125,6 @@ impl Archive {
     }
 
     /// Replaces the recovery point.
-    ///
-    /// # Errors
-    /// When it cannot be written.
     pub async fn set_recovery_point(&self, point: &RecoveryPoint) -> Result<(), PlaceError> {
         let file = serde_json::to_vec_pretty(point).expect("texts and whole numbers are always JSON");
         self.place.replace(&self.point_path(), Bytes::from(file)).await

@@ -23,9 +23,6 @@ pub struct ArchiveReader {
 
 impl ArchiveReader {
     /// The next records, in order; `None` at the end.
-    ///
-    /// # Errors
-    /// When a piece is missing, damaged or cannot be read.
     pub async fn next(&mut self) -> Result<Option<Vec<Stored>>, LogError> {
         let (log, cell) = (self.log, self.cell);
         let piece = match self.pieces.pop_front() {
@@ -51,9 +48,6 @@ impl ArchiveReader {
     }
 
     /// The first record; `None` when the archive ends before it.
-    ///
-    /// # Errors
-    /// As [`ArchiveReader::next`].
     pub async fn first(mut self) -> Result<Option<Stored>, LogError> {
         while let Some(records) = self.next().await? {
             if let Some(first) = records.into_iter().next() {
@@ -66,9 +60,6 @@ impl ArchiveReader {
 
 impl Archive {
     /// A reader of everything that the archive has of a partition, from a position on.
-    ///
-    /// # Errors
-    /// When the pieces cannot be listed.
     pub async fn reader(&self, log: LogName, cell: Cell, from: Position) -> Result<ArchiveReader, LogError> {
         let mut pieces = self.pieces(log, cell).await?;
         let skipped = pieces.partition_point(|first| *first <= from.0).saturating_sub(1);
@@ -77,9 +68,6 @@ impl Archive {
     }
 
     /// How many records of a partition the archive has.
-    ///
-    /// # Errors
-    /// When its last files cannot be read.
     pub async fn record_count(&self, log: LogName, cell: Cell) -> Result<u64, LogError> {
         let piece = match self.pieces(log, cell).await?.last() {
             Some(first) => Some(self.get(log, cell, *first).await?),
@@ -146,18 +134,12 @@ impl Archive {
     }
 
     /// Notes that a seller's invoice number is about to be used. The log may lose the document; its number stays taken.
-    ///
-    /// # Errors
-    /// When the note cannot be written.
     pub async fn reserve_number(&self, seller: &str, number: u64) -> Result<(), PlaceError> {
         let path = format!("{}/numbers/{seller}.{number:020}", self.root());
         self.place.put_new(&path, Bytes::from(number.to_string())).await.map(drop)
     }
 
     /// The highest reserved invoice number of each seller.
-    ///
-    /// # Errors
-    /// When they cannot be listed.
     pub async fn reserved_numbers(&self) -> Result<BTreeMap<String, u64>, PlaceError> {
         let folder = format!("{}/numbers", self.root());
         let mut highest = BTreeMap::new();

@@ -170,17 +170,11 @@ impl EmbeddedLog {
     }
 
     /// The cluster a directory belongs to; `None` when there is no log in it yet.
-    ///
-    /// # Errors
-    /// When that cannot be read.
     pub fn cluster_of(dir: &Path) -> Result<Option<String>, OpenError> {
         Ok(Identity::read(dir)?.map(|identity| identity.cluster))
     }
 
     /// The number of cells in a directory; `None` when there is no log in it yet.
-    ///
-    /// # Errors
-    /// When that cannot be read.
     pub fn cells_of(dir: &Path) -> Result<Option<u32>, OpenError> {
         Ok(Identity::read(dir)?.map(|identity| identity.cells))
     }
@@ -191,9 +185,6 @@ impl EmbeddedLog {
     }
 
     /// Asks the process that writes a directory to have so many cells; see [`EmbeddedLog::add_requested_cells`].
-    ///
-    /// # Errors
-    /// When the request cannot be written.
     pub fn request_cells(dir: &Path, cells: u32) -> Result<(), OpenError> {
         let path = dir.join(CELLS_REQUESTED);
         trunkline_runtime::files::write_atomically(&path, format!("{cells}\n"))

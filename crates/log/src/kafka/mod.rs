@@ -171,9 +171,6 @@ impl KafkaLog {
     }
 
     /// The cluster that the topics belong to, for read-only tools that are not told its id.
-    ///
-    /// # Errors
-    /// As of [`KafkaLog::open`].
     pub async fn cluster_of(options: &KafkaOptions) -> Result<String, KafkaOpenError> {
         let asker = MetadataClient::new(options)?;
         asker.metadata(options).await?;

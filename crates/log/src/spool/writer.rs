@@ -93,9 +93,6 @@ impl<F: WireFact> SpooledWriter<F> {
 
     /// The same, but returns as soon as the outcome is queued: later sends are ordered after it.
     ///
-    /// # Errors
-    /// As of [`SpooledWriter::append`].
-    ///
     /// # Panics
     /// As [`SpooledWriter::append`].
     pub async fn send(&self, outcome: &Outcome<F>) -> Result<UnderWay, SpoolError> {
@@ -143,9 +140,6 @@ pub struct UnderWay {
 
 impl UnderWay {
     /// Returns when the outcome is durable, and with it every one before it.
-    ///
-    /// # Errors
-    /// As of [`SpooledWriter::append`].
     pub async fn durable(self) -> Result<(), SpoolError> {
         self.told.await.unwrap_or(Err(self.over))
     }
