@@ -166,7 +166,7 @@ parts! {
         id: Text = NEEDED, "`rpl_…`";
         /// The title in the agents' list.
         title: Text = NEEDED, "text";
-        /// The word that inserts it after a slash.
+        /// The word that inserts it after `#`.
         shortcut: Option<Text> = NOTHING, "word";
         /// Its language.
         language: Option<Text> = NOTHING, "`de`";
