@@ -41,20 +41,15 @@ message!(AuditEntry {
     source, note_number, action, actor_kind, actor, role, address, company_id, subject, detail | at as at_ms
 });
 
-/// Converts an entry for responses.
 pub fn action_audited(it: &ActionAudited) -> Option<wire::ActionAudited> {
     it.to_wire()
 }
 
-/// Converts an entry for a write request.
 pub fn audit_entry(it: &AuditEntry) -> Option<wire::AuditEntry> {
     it.to_wire()
 }
 
 /// Reads what [`audit_entry`] made.
-///
-/// # Errors
-/// When a field is invalid.
 pub fn read_audit_entry(wire: wire::AuditEntry) -> Result<AuditEntry, DecodeError> {
     Field::from_wire(Some(wire), "audit_entry")
 }

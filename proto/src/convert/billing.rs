@@ -116,17 +116,7 @@ message!(IssuedDocument {
     cancelling
 });
 
-impl Field for Option<Box<IssuedDocument>> {
-    type Wire = Option<wire::IssuedDocument>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_deref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field).map(Box::new)).transpose()
-    }
-}
+optional_boxed!(IssuedDocument);
 
 message!(PassedCost { price_name, reference, description, amount, exchange });
 message!(ExchangeRate { currency, billionths, date });
@@ -143,17 +133,7 @@ impl Field for Box<PassedCost> {
     }
 }
 
-impl Field for Option<ExchangeRate> {
-    type Wire = Option<wire::ExchangeRate>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
+optional!(ExchangeRate);
 
 message!(InvoiceLine {
     line_id,
@@ -201,29 +181,9 @@ message!(ServiceCredit {
     applied_billionths
 });
 
-impl Field for Option<Box<LineDetails>> {
-    type Wire = Option<wire::LineDetails>;
+optional_boxed!(LineDetails);
 
-    fn to_wire(&self) -> Self::Wire {
-        self.as_deref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field).map(Box::new)).transpose()
-    }
-}
-
-impl Field for Option<ServiceCredit> {
-    type Wire = Option<wire::ServiceCredit>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
+optional!(ServiceCredit);
 
 values!(InvoiceLineKind as wire::InvoiceLineKind [Time, Pieces, Passed, Flat, Fee, Minimum, Credit, Bonus]);
 message!(VatSum { category, rate_milli_percent, taxable_micros, tax_micros, reason });

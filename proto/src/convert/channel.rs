@@ -56,14 +56,10 @@ impl Field for BTreeSet<Channel> {
 }
 
 /// The channel for the number in a request.
-///
-/// # Errors
-/// When it is not a known channel.
 pub fn channel(number: i32) -> Result<Channel, DecodeError> {
     Field::from_wire(number, "channel")
 }
 
-/// The rules of an agent's channels, as in a message.
 pub fn channel_rules<'a>(rules: impl IntoIterator<Item = &'a ChannelRule>) -> Vec<WireRule> {
     rules.into_iter().filter_map(Field::to_wire).collect()
 }

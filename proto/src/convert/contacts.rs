@@ -172,17 +172,7 @@ message!(LegQuality {
 });
 message!(Owner { agent_id | until as until_ms });
 
-impl Field for Option<Owner> {
-    type Wire = Option<wire::Owner>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
+optional!(Owner);
 
 message!(SipDialog {
     call_id,
@@ -199,18 +189,8 @@ message!(SipDialog {
     withheld
 });
 
-/// Written under every version: an older reader ignores it and merely takes no calls over.
-impl Field for Option<Box<SipDialog>> {
-    type Wire = Option<wire::SipDialog>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(|it| it.as_ref().to_wire())
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field).map(Box::new)).transpose()
-    }
-}
+// Written under every version: an older reader ignores it and merely takes no calls over.
+optional_boxed!(SipDialog);
 
 values!(MessageAuthor as crate::common::v1::MessageAuthor [Customer, Agent, Bot]);
 values!(Party as wire::Party [Caller, Agent, System, Outside]);
@@ -234,11 +214,6 @@ values!(AttemptOutcome as wire::AttemptOutcome [
 ]);
 values!(AbandonCause as wire::AbandonCause [NoAgent, HungUp, AgentLost, NodeStopped]);
 
-/// The mode of an attempt, as a number in a message.
-pub fn attempt_mode(mode: AttemptMode) -> i32 {
-    mode.to_wire()
-}
-
 /// Decodes the mode of an attempt.
 ///
 /// # Errors
@@ -252,7 +227,6 @@ pub fn flow_out_reason(reason: FlowOutReason) -> i32 {
     reason.to_wire()
 }
 
-/// Encodes a contact's subject.
 pub fn about(about: &About) -> Option<wire::About> {
     about.to_wire()
 }

@@ -242,17 +242,7 @@ message!(Trunk {
 repeated!(Trunk);
 message!(NumberPlan { country, national_prefix, international_prefix, national, incoming, outgoing });
 
-impl Field for Option<NumberPlan> {
-    type Wire = Option<wire::NumberPlan>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
+optional!(NumberPlan);
 
 message!(Rewrite { from, to });
 repeated!(Rewrite);
@@ -292,17 +282,7 @@ message!(Bitrix24 { default_user_number, users, creates_leads });
 message!(Bitrix24User { agent_id, user_number });
 repeated!(Bitrix24User);
 
-impl Field for Option<Bitrix24> {
-    type Wire = Option<wire::Bitrix24>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
+optional!(Bitrix24);
 
 message!(WrapUpCode { code, meaning });
 repeated!(WrapUpCode);
@@ -380,17 +360,7 @@ message!(Flow {
 });
 message!(CallButton { origins, call_count_max, external });
 
-impl Field for Option<CallButton> {
-    type Wire = Option<wire::CallButton>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
+optional!(CallButton);
 
 message!(Number { number, company_id, flow_id });
 message!(Agent {
@@ -463,9 +433,6 @@ pub fn role_number(role: Role) -> i32 {
 }
 
 /// The role of a number in a request.
-///
-/// # Errors
-/// When it is not a known role.
 pub fn role(number: i32) -> Result<Role, DecodeError> {
     Field::from_wire(number, "role")
 }
@@ -548,9 +515,6 @@ impl From<WrapUpMode> for wire::WrapUpMode {
 }
 
 /// The wrap-up mode, from the number in a queue's policy.
-///
-/// # Errors
-/// When it is not a known mode.
 pub fn wrap_up_mode(number: i32) -> Result<WrapUpMode, DecodeError> {
     Field::from_wire(number, "RosterQueue.wrap_up_mode")
 }

@@ -5,11 +5,9 @@ use trunkline_model::vocabulary::{IdError, LogName, MoneyError, PhoneNumberError
 /// Why a record, or a field of it, cannot be read. `field` is `Message.field`, as in the schema.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DecodeError {
-    /// The bytes are not a message of the expected shape.
     #[error("could not parse {message}")]
     Malformed {
         message: &'static str,
-        /// What does not fit.
         #[source]
         source: prost::DecodeError,
     },
@@ -17,7 +15,6 @@ pub enum DecodeError {
     #[error("record of log {log} has schema version {found}, this program knows up to {known}")]
     FutureSchema {
         log: LogName,
-        /// The record's schema version.
         found: u32,
         /// The highest known.
         known: u32,
@@ -30,23 +27,18 @@ pub enum DecodeError {
         /// The oneof.
         field: &'static str,
     },
-    /// The number is not one of the enum's values.
     #[error("{field} has the unknown value {value}")]
     UnknownValue { field: &'static str, value: i32 },
-    /// A required field is not there.
     #[error("{field} is missing")]
     Missing { field: &'static str },
-    /// A text is not a DTMF key.
     #[error("{field} is no key of a telephone")]
     BadKey { field: &'static str },
-    /// A text is not an id of the wanted kind.
     #[error("{field} is not a valid id")]
     BadId {
         field: &'static str,
         #[source]
         source: IdError,
     },
-    /// A text is neither a skill nor a clause.
     #[error("{field} does not say what an agent can do")]
     BadSkill {
         field: &'static str,
@@ -66,7 +58,6 @@ pub enum DecodeError {
         #[source]
         source: MoneyError,
     },
-    /// A number is outside the range of its core type.
     #[error("{field} is out of range: {value}")]
     OutOfRange { field: &'static str, value: u64 },
 }

@@ -141,17 +141,7 @@ impl Field for Destination {
     }
 }
 
-impl Field for Option<Destination> {
-    type Wire = Option<wire::Destination>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|to| Field::from_wire(Some(to), field)).transpose()
-    }
-}
+optional!(Destination);
 
 pub fn destination(to: &Destination) -> Option<wire::Destination> {
     to.to_wire()

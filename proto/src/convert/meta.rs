@@ -21,7 +21,6 @@ pub trait FactBody: LogFact {
     fn from_body(body: Body) -> Result<Self, DecodeError>;
 }
 
-/// The error for a fact of another log than its record's.
 pub(super) fn wrong_body<F: LogFact>(body: &Body) -> DecodeError {
     let found = match body {
         Body::Directory(_) => LogName::Directory,

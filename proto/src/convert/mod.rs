@@ -42,8 +42,7 @@ pub use agents::{release_outcome, release_outcome_number};
 pub use audit::{action_audited, audit_entry, read_audit_entry};
 pub use billing::{counted_span, invoice_lines, rated_items, recorded_cost, vat_sums, work_parts};
 pub use channel::{channel, channel_rules, read_channel_rules};
-pub use contacts::{about, attempt_mode, flow_out_reason, read_about, read_attempt_mode};
-pub use directory::inbox::inbox_kind_number;
+pub use contacts::{about, flow_out_reason, read_about, read_attempt_mode};
 pub use directory::oversight::{approval_scope_number, proposal_outcome_number};
 pub use directory::script::script_page;
 pub use directory::{
@@ -129,9 +128,6 @@ fn check_header(bytes: &[u8], log: LogName, known: u32) -> Result<(), DecodeErro
 pub type AnyOutcome = Outcome<AnyFact>;
 
 /// The outcome a record of `log` holds.
-///
-/// # Errors
-/// As [`WireFact::decode_outcome`].
 pub fn decode_any(log: LogName, bytes: &[u8]) -> Result<AnyOutcome, DecodeError> {
     fn read<F: WireFact>(bytes: &[u8], arm: fn(F) -> AnyFact) -> Result<AnyOutcome, DecodeError> {
         let Outcome { epoch, consumed, facts } = F::decode_outcome(bytes)?;

@@ -2,7 +2,6 @@
 
 use trunkline_model::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};
 
-use super::{DecodeError, Field};
 use crate::common::v1 as wire;
 
 message!(Seller { seller_id, party, account, number_prefix });
@@ -38,18 +37,8 @@ message!(Invoicing {
 });
 since_ever!(InvoiceProfile as wire::InvoiceProfile: En16931, Peppol, Xrechnung);
 
-/// A company without it cannot be invoiced.
-impl Field for Option<Box<Invoicing>> {
-    type Wire = Option<wire::Invoicing>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(|it| it.as_ref().to_wire())
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Invoicing::from_wire(Some(it), field).map(Box::new)).transpose()
-    }
-}
+// A company without it cannot be invoiced.
+optional_boxed!(Invoicing);
 
 /// Whether a company is invoiced in a way that needs version 15 of the directory log, or version 5 of the billing log.
 pub(super) fn has_profile_or_category_o(invoicing: &Invoicing) -> bool {

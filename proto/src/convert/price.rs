@@ -6,7 +6,7 @@ use trunkline_model::facts::{
     Tariff,
 };
 
-use super::{DecodeError, Field};
+use super::Field;
 use crate::common::v1 as common;
 use crate::directory::v1 as wire;
 
@@ -86,42 +86,12 @@ since_ever!(PaidTime as wire::PaidTime: SignedIn, Productive);
 since_ever!(Combined as wire::Combined: Highest, Added);
 since_ever!(MinimumPeriod as wire::MinimumPeriod: Month, Quarter);
 
-impl Field for Vec<Activity> {
-    type Wire = Vec<i32>;
+repeated_values!(Activity);
 
-    fn to_wire(&self) -> Vec<i32> {
-        self.iter().map(Field::to_wire).collect()
-    }
+optional!(Minimum);
 
-    fn from_wire(wire: Vec<i32>, field: &'static str) -> Result<Self, DecodeError> {
-        wire.into_iter().map(|it| Field::from_wire(it, field)).collect()
-    }
-}
-
-impl Field for Option<Minimum> {
-    type Wire = Option<wire::Minimum>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
-
-/// A single-price contract has no tariff message, as in records from before tariffs existed.
-impl Field for Option<Box<Tariff>> {
-    type Wire = Option<wire::Tariff>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_deref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field).map(Box::new)).transpose()
-    }
-}
+// A single-price contract has no tariff message, as in records from before tariffs existed.
+optional_boxed!(Tariff);
 
 pub fn tariff(tariff: &Tariff) -> Option<wire::Tariff> {
     tariff.to_wire()

@@ -46,9 +46,6 @@ pub fn figures_published(it: &FiguresPublished) -> Option<wire::FiguresPublished
 }
 
 /// Reads what [`figures_published`] made.
-///
-/// # Errors
-/// When a field is invalid.
 pub fn read_figures_published(wire: wire::FiguresPublished) -> Result<FiguresPublished, DecodeError> {
     Field::from_wire(Some(wire), "figures_published")
 }

@@ -104,17 +104,7 @@ message!(PassedOver { agent_id, reason });
 repeated!(PassedOver);
 message!(WantedAgent { agent_id, because, wait_if_busy | until as until_ms });
 
-impl Field for Option<WantedAgent> {
-    type Wire = Option<wire::WantedAgent>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
+optional!(WantedAgent);
 
 values!(PassedOverReason as wire::PassedOverReason [
     IdleLessLong, LacksSkill, NotReady, Busy, MissedThisContact, NoDevice, RanksBehind, AnotherWanted, NotLent, NotCertified

@@ -117,6 +117,57 @@ macro_rules! repeated {
     };
 }
 
+/// Such structs in fields that may be absent.
+macro_rules! optional {
+    ($($core:ident),*) => {$(
+        impl $crate::convert::Field for Option<$core> {
+            type Wire = Option<wire::$core>;
+
+            fn to_wire(&self) -> Self::Wire {
+                self.as_ref().and_then($crate::convert::Field::to_wire)
+            }
+
+            fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, $crate::convert::DecodeError> {
+                wire.map(|it| $crate::convert::Field::from_wire(Some(it), field)).transpose()
+            }
+        }
+    )*};
+}
+
+/// As `optional!`, for structs that the core keeps in a box.
+macro_rules! optional_boxed {
+    ($($core:ident),*) => {$(
+        impl $crate::convert::Field for Option<Box<$core>> {
+            type Wire = Option<wire::$core>;
+
+            fn to_wire(&self) -> Self::Wire {
+                self.as_deref().and_then($crate::convert::Field::to_wire)
+            }
+
+            fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, $crate::convert::DecodeError> {
+                wire.map(|it| <$core as $crate::convert::Field>::from_wire(Some(it), field).map(Box::new)).transpose()
+            }
+        }
+    )*};
+}
+
+/// Lists of enum values.
+macro_rules! repeated_values {
+    ($($core:ident),*) => {$(
+        impl $crate::convert::Field for Vec<$core> {
+            type Wire = Vec<i32>;
+
+            fn to_wire(&self) -> Self::Wire {
+                self.iter().map($crate::convert::Field::to_wire).collect()
+            }
+
+            fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, $crate::convert::DecodeError> {
+                wire.into_iter().map(|it| $crate::convert::Field::from_wire(it, field)).collect()
+            }
+        }
+    )*};
+}
+
 /// One core enum without data that is a wire enum with the same values, besides its zero.
 macro_rules! values {
     ($core:ident as $wire:path [$($value:ident),*]) => {

@@ -14,7 +14,6 @@ use trunkline_proto::convert::{DecodeError, WireFact, decode_any, release_outcom
 use trunkline_proto::envelope::v1::{Outcome, fact::Body};
 use trunkline_proto::routing::v1::routing_fact::Fact as RoutingArm;
 
-/// The record of one sample, to be corrupted.
 fn record<F: WireFact>(samples: Vec<samples::Sample<F>>, name: &str) -> Outcome {
     let sample = samples.into_iter().find(|(_, fact, _)| fact.name() == name).unwrap();
     Outcome::decode(F::encode_outcome(&outcome(&sample))).unwrap()

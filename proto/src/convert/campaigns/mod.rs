@@ -61,7 +61,6 @@ values!(CloseReason as wire::CloseReason [
 ]);
 values!(SuppressionSource as wire::SuppressionSource [Client, Agent, OptOut, Network]);
 
-/// The wire form of a permit's evidence.
 pub fn permit_evidence(evidence: &PermitEvidence) -> Option<wire::PermitEvidence> {
     super::Field::to_wire(evidence)
 }
@@ -78,7 +77,6 @@ pub fn outcome_number(it: AttemptOutcome) -> i32 {
     super::Field::to_wire(&it)
 }
 
-/// The wire number of a reason for closing a lead.
 pub fn close_reason_number(it: CloseReason) -> i32 {
     super::Field::to_wire(&it)
 }

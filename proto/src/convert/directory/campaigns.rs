@@ -4,7 +4,6 @@ use trunkline_model::facts::campaigns::{
     CallLimit, Campaign, CampaignPurpose, DialMode, LimitScope, LimitedEvent, RetryDelays, RuleSet,
 };
 
-use crate::convert::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 message!(Campaign {
@@ -78,21 +77,5 @@ repeated!(CallLimit);
 values!(CampaignPurpose as wire::CampaignPurpose [Sales, Survey, Notice, Debt]);
 values!(LimitedEvent as wire::LimitedEvent [Attempts, Conversations, Messages, Refusals]);
 values!(LimitScope as wire::LimitScope [Person, Lead]);
-
-macro_rules! repeated_values {
-    ($($core:ident),*) => {$(
-        impl Field for Vec<$core> {
-            type Wire = Vec<i32>;
-
-            fn to_wire(&self) -> Vec<i32> {
-                self.iter().map(Field::to_wire).collect()
-            }
-
-            fn from_wire(wire: Vec<i32>, field: &'static str) -> Result<Self, DecodeError> {
-                wire.into_iter().map(|it| Field::from_wire(it, field)).collect()
-            }
-        }
-    )*};
-}
 
 repeated_values!(CampaignPurpose, DialMode);

@@ -46,26 +46,6 @@ message!(ApiInbox { url, files, window_ms | text_length_max as character_count_m
 message!(CannedReply { reply_id, company_id, title, shortcut, language, queues, text });
 values!(InboxKind as wire::InboxKind [WebChat, Email, Telegram, WhatsApp, Sms, Api]);
 
-pub fn inbox_kind_number(kind: InboxKind) -> i32 {
-    kind.to_wire()
-}
-
-macro_rules! optional {
-    ($($core:ident),*) => {$(
-        impl Field for Option<$core> {
-            type Wire = Option<wire::$core>;
-
-            fn to_wire(&self) -> Self::Wire {
-                self.as_ref().and_then(Field::to_wire)
-            }
-
-            fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-                wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-            }
-        }
-    )*};
-}
-
 optional!(InboxBot, MailOauth);
 
 impl Field for InboxTransport {

@@ -37,35 +37,9 @@ message!(Trial { trial_id, first_date, last_date, terms, evaluation_count_min })
 values!(ApprovalScope as wire::ApprovalScope [Scripts, Hours, WrapUpCodes, Forms, Approvals]);
 values!(ProposalOutcome as wire::ProposalOutcome [Approved, Rejected, Overridden, Withdrawn, Superseded]);
 
-macro_rules! boxed {
-    ($($core:ident),*) => {$(
-        impl Field for Option<Box<$core>> {
-            type Wire = Option<wire::$core>;
+optional_boxed!(Exam, Trial);
 
-            fn to_wire(&self) -> Self::Wire {
-                self.as_deref().and_then(Field::to_wire)
-            }
-
-            fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-                wire.map(|it| $core::from_wire(Some(it), field).map(Box::new)).transpose()
-            }
-        }
-    )*};
-}
-
-boxed!(Exam, Trial);
-
-impl Field for Vec<ApprovalScope> {
-    type Wire = Vec<i32>;
-
-    fn to_wire(&self) -> Vec<i32> {
-        self.iter().map(Field::to_wire).collect()
-    }
-
-    fn from_wire(wire: Vec<i32>, field: &'static str) -> Result<Self, DecodeError> {
-        wire.into_iter().map(|it| Field::from_wire(it, field)).collect()
-    }
-}
+repeated_values!(ApprovalScope);
 
 impl Field for Vec<DirectoryFact> {
     type Wire = Vec<wire::DirectoryFact>;
@@ -87,7 +61,6 @@ pub fn approval_scope_number(scope: ApprovalScope) -> i32 {
     scope.to_wire()
 }
 
-/// The wire number of a proposal's outcome, for responses.
 pub fn proposal_outcome_number(outcome: ProposalOutcome) -> i32 {
     outcome.to_wire()
 }

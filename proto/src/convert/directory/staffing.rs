@@ -4,7 +4,6 @@ use trunkline_model::facts::{
     Activity, ClientCentre, DirectoryFact, Lending, Measure, OverflowDirection, Price, SpecialDay, StaffGroup,
 };
 
-use crate::convert::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 /// Whether a definition has any of these, or a price of overflow.
@@ -47,26 +46,6 @@ message!(ClientCentre {
 });
 values!(OverflowDirection as wire::OverflowDirection [ToClient, FromClient]);
 
-impl Field for Option<Lending> {
-    type Wire = Option<wire::Lending>;
+optional!(Lending);
 
-    fn to_wire(&self) -> Self::Wire {
-        self.as_ref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
-    }
-}
-
-impl Field for Option<Box<ClientCentre>> {
-    type Wire = Option<wire::ClientCentre>;
-
-    fn to_wire(&self) -> Self::Wire {
-        self.as_deref().and_then(Field::to_wire)
-    }
-
-    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
-        wire.map(|it| ClientCentre::from_wire(Some(it), field).map(Box::new)).transpose()
-    }
-}
+optional_boxed!(ClientCentre);

@@ -198,7 +198,6 @@ pub fn carriers() -> Vec<Sample<DirectoryFact>> {
     ]
 }
 
-/// The facts of a campaign's call.
 pub fn attempts() -> Vec<Sample<ContactFact>> {
     use trunkline_model::facts::{AbandonCause, AttemptMode, AttemptOutcome};
     let begun = ContactFact::AttemptBegun {
@@ -244,7 +243,6 @@ pub fn attempts() -> Vec<Sample<ContactFact>> {
     ]
 }
 
-/// The facts of an agent that stands by for a campaign.
 pub fn stand_bys() -> Vec<Sample<trunkline_model::facts::AgentFact>> {
     use trunkline_model::facts::{AgentFact, ReleaseOutcome};
     let stood_by = AgentFact::AgentStoodBy {

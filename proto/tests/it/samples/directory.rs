@@ -538,7 +538,6 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
     ]
 }
 
-/// A queue with defaults and this plan.
 fn served_by(plan: QueuePlan) -> DirectoryFact {
     DirectoryFact::QueueDefined(Queue {
         company_id: id("cmp_cobalt"),
@@ -561,7 +560,6 @@ fn telling() -> DirectoryFact {
     DirectoryFact::QueueDefined(Queue { announcements, ..queue })
 }
 
-/// A party with something in every field.
 fn party(name: &str) -> LegalParty {
     LegalParty {
         name: name.to_owned(),

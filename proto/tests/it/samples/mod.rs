@@ -120,7 +120,6 @@ pub fn plan() -> QueuePlan {
     }
 }
 
-/// A plan with exits to destinations other than queues.
 pub fn exits() -> QueuePlan {
     let exit = |unserved, after_ms, to| {
         let when = ExitCause::Unserved(unserved);
@@ -184,7 +183,6 @@ pub fn voicemail() -> Destination {
     Destination::Voicemail(Box::new(VoicemailTerms { prompt, length_ms_max: Millis(180_000) }))
 }
 
-/// A plan with a voicemail key.
 pub fn leaving_a_message() -> QueuePlan {
     let exit = Exit { when: ExitCause::Key(id("3")), after_ms: Millis::ZERO, to: voicemail() };
     QueuePlan { exits: vec![exit], ..QueuePlan::default() }
@@ -201,7 +199,6 @@ pub fn plan_with_last_agent() -> QueuePlan {
     QueuePlan { last_agent: Some(last_agent), ..QueuePlan::default() }
 }
 
-/// A plan for e-mails.
 pub fn letters() -> QueuePlan {
     QueuePlan { tier: 1, channel: Channel::Email, ..QueuePlan::default() }
 }

@@ -28,7 +28,6 @@ pub fn contract_with_terms() -> Sample<DirectoryFact> {
     ("terms", DirectoryFact::ContractDefined(Contract { priced_per: PricedPer::Segment, ..terms }), PROSE)
 }
 
-/// A tariff with something in every field.
 fn tariff() -> Tariff {
     let queue = id("que_aurora");
     let calls = Price {

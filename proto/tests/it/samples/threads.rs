@@ -95,7 +95,6 @@ pub fn threads() -> Vec<Sample<ThreadFact>> {
     ]
 }
 
-/// The facts of the contacts log that name threads.
 pub fn assigned() -> Vec<Sample<ContactFact>> {
     let assigned = ContactFact::ContactThreadAssigned {
         contact_id: id("ctc_one"),
