@@ -8,8 +8,7 @@ use crate::term_results::TermResults;
 use trunkline_model::facts::{BillingFact, Recorded, ReportFact, UsageUnit};
 use trunkline_model::kernel::{Canonical, Projection, SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
-    AgentId, CompanyId, ContactId, ContractId, EventId, Exact, ItemId, Millis, Money, Month, SessionId,
-    Timestamp,
+    AgentId, CompanyId, ContactId, ContractId, EventId, Exact, ItemId, Millis, Money, SessionId, Timestamp,
 };
 
 /// A rated piece of work.
@@ -78,7 +77,6 @@ pub struct Ledger {
     by_company: BTreeMap<CompanyId, BTreeSet<(Timestamp, ItemId)>>,
     measured: BTreeMap<ItemId, MeasuredWork>,
     measured_by_company: BTreeMap<CompanyId, BTreeSet<(Timestamp, ItemId)>>,
-    /// The end time of each unrated item.
     unrated_at: BTreeMap<ItemId, Timestamp>,
     released: BTreeMap<ItemId, Released>,
     /// Results from the reports log, for credits and bonuses. Not part of the digest.
@@ -206,7 +204,6 @@ impl Ledger {
         }
     }
 
-    /// Applies a fact that reporting published.
     pub fn learn(&mut self, fact: &ReportFact) {
         self.reached.fold(fact);
     }
@@ -252,7 +249,6 @@ impl Ledger {
         ended.filter_map(|(_, item_id)| self.measured.get(item_id)).filter(move |it| it.began_at < to)
     }
 
-    /// The sequence that the next fact of a stream gets.
     pub fn next_sequence(&self, stream: &str) -> u64 {
         self.sequences.get(stream).copied().unwrap_or_default() + 1
     }
@@ -271,12 +267,6 @@ impl Ledger {
             .skip_while(move |(at, _)| *at < from)
             .take_while(move |(at, _)| *at < to)
             .filter_map(|(_, item_id)| self.items.get(item_id))
-    }
-
-    /// The items of a company in a month of a zone; `None` when the zone is unknown or the month has no bounds.
-    pub fn items_in(&self, company_id: &CompanyId, month: Month, zone: &str) -> Option<Vec<&Item>> {
-        let (from, to) = month.bounds(zone)?;
-        Some(self.items_of(company_id, from, to).collect())
     }
 
     pub fn items(&self) -> impl Iterator<Item = &Item> {

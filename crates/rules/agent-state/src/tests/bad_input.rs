@@ -4,13 +4,8 @@ use super::*;
 
 #[test]
 fn what_cannot_be_is_rejected_and_changes_nothing() {
-    let mut world = World::new();
-    for (now, action) in talking() {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
-    world.now = 3_000;
-    world.apply(Action::Expire).unwrap();
+    let mut world = World::after(&talking());
+    world.at(3_000, Action::Expire).unwrap();
     let many = |count: usize| {
         (0..count).map(|it| wish("ben", &format!("c{it}"), "main", 20_000)).collect::<Vec<_>>()
     };
@@ -47,11 +42,7 @@ fn what_cannot_be_is_rejected_and_changes_nothing() {
 
 #[test]
 fn a_wish_with_a_deadline_that_cannot_be_is_refused_alone() {
-    let mut world = World::new();
-    for (now, action) in [(100, sign_in("ben")), (200, go_ready("ben"))] {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    let mut world = World::after(&[(100, sign_in("ben")), (200, go_ready("ben"))]);
     for (expires_at, code) in [
         (-1, "DEADLINE_PASSED"),
         (i64::MIN, "DEADLINE_PASSED"),

@@ -154,7 +154,6 @@ fn the_table_of_rejections_is_what_the_machine_says() {
     same("Agent: why not", &table(&states(), &commands(), cell));
 }
 
-/// The resource whose lease is tested.
 const RESOURCE: &str = "billing/0";
 
 /// The states a lease can be in for the requesting node, `nod_x`; its epoch is 4, and its deadline before all others.

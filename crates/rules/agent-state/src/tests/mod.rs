@@ -88,14 +88,8 @@ type Step = (i64, Action);
 /// Applies `given`, then `when`; the reply and the facts must match `then`.
 #[track_caller]
 fn check(given: &[Step], when: Step, then: expect_test::Expect) {
-    let mut world = World::new();
-    for (now, action) in given {
-        world.now = *now;
-        let reply = world.apply(action.clone());
-        assert!(reply.is_ok(), "given {action:?}: {reply:?}");
-    }
-    world.now = when.0;
-    let reply = world.apply(when.1);
+    let mut world = World::after(given);
+    let reply = world.at(when.0, when.1);
     then.assert_eq(&story(&world, &reply));
 }
 
@@ -220,7 +214,6 @@ fn sign_in_for(name: &str, lease: i64) -> Action {
     sign_in_as(name, name, lease)
 }
 
-/// Signs in with a lease and the given session name.
 fn sign_in_as(name: &str, session: &str, lease: i64) -> Action {
     let (session_id, lease) = (SessionId::from_name(session).unwrap(), Millis(lease));
     Action::SignIn { agent_id: agent(name), session_id, site_id: None, lease }

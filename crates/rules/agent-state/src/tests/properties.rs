@@ -156,16 +156,12 @@ fn run(moves: &[Move]) -> (World, Vec<(u64, Command)>) {
 
 /// As [`run`], beginning with Anna in a conversation of a queue, in a session with a lease.
 fn run_from_talk(queue: &str, lease: i64, moves: &[Move]) -> World {
-    let mut world = World::new();
-    for (now, action) in [
+    let world = World::after(&[
         (100, sign_in_for("anna", lease)),
         (200, go_ready("anna")),
         (300, reserve(&[wish("anna", "c", queue, 20_000)])),
         (400, accept("anna", "c", 6144)),
-    ] {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    ]);
     run_from(world, moves).0
 }
 

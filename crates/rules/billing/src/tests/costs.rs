@@ -11,7 +11,7 @@ fn dollars(amount: &str) -> Money {
     Money::parse(Currency::parse("USD").unwrap(), amount).unwrap()
 }
 
-fn paying(prices: Vec<Price>) -> Terms {
+pub(super) fn paying(prices: Vec<Price>) -> Terms {
     let tariff = Tariff { prices, ..Tariff::default() };
     defined([(0, Contract { tariff: Some(Box::new(tariff)), ..samples::contract("aurora") })]).0
 }

@@ -1,9 +1,10 @@
 //! Prices per message and per conversation.
 
+use crate::tests::costs::paying;
 use crate::tests::{DAY, call, charge, company, defined};
 use crate::*;
 use trunkline_model::facts::MessageAuthor::{self, Agent, Bot, Customer};
-use trunkline_model::facts::{ContactFact, Contract, Measure, Price, Tariff};
+use trunkline_model::facts::{ContactFact, Measure, Price};
 use trunkline_model::samples::{self, Call, FactRecorder, euros, id};
 use trunkline_model::vocabulary::Channel;
 
@@ -35,11 +36,6 @@ fn thread() -> Vec<Work> {
     ];
     let (mut recorder, mut talks) = (FactRecorder::default(), Talks::default());
     facts.into_iter().flat_map(|(day, fact)| talks.fold(&recorder.write(day * DAY, fact))).collect()
-}
-
-fn paying(prices: Vec<Price>) -> Terms {
-    let tariff = Tariff { prices, ..Tariff::default() };
-    defined([(0, Contract { tariff: Some(Box::new(tariff)), ..samples::contract("aurora") })]).0
 }
 
 /// Each line's name, pieces and cents.

@@ -89,8 +89,8 @@ pub(super) fn charge(terms: &Terms, work: impl IntoIterator<Item = Work>) -> Led
 
 fn invoice(terms: &Terms, ledger: &Ledger, month: &str) -> Invoice {
     let month = Month::parse(month).unwrap();
-    let items = ledger.items_in(&company(), month, terms.time_zone()).unwrap();
-    running_invoice(terms, items, &company(), month).unwrap()
+    let (from, to) = month.bounds(terms.time_zone()).unwrap();
+    running_invoice(terms, ledger.items_of(&company(), from, to), &company(), month).unwrap()
 }
 
 /// Conversations of these lengths in milliseconds, all in January 1970.

@@ -2,7 +2,7 @@
 
 use expect_test::{Expect, expect};
 
-use crate::tests::{answered, granted, id, line, offer, service};
+use crate::tests::{answered, granted, id, offer, queued_at, service, transcript};
 use crate::*;
 use trunkline_model::facts::{CallFailure, FlowOutReason};
 use trunkline_model::kernel::{Engine, Projection};
@@ -50,18 +50,9 @@ fn offer_in(visit: u32, number: u32, expires_at: i64) -> Input {
 
 /// What comes out after the promise. The contact came to its queue at -5 s and was promised a callback at 0.
 fn story(terms: CallbackTerms, script: &[(i64, Input)]) -> String {
-    let mut contact = Contact::default();
-    let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
-    contact.handle(Timestamp(-5_000), crate::tests::invited(Plan::Serve(Box::new(service))));
-    while contact.poll().is_some() {}
-    let mut text = String::new();
-    for (at, input) in std::iter::once(&(0, promised(terms))).chain(script) {
-        contact.handle(Timestamp(*at), input.clone());
-        while let Some(output) = contact.poll() {
-            text += &(line(&output) + "\n");
-        }
-    }
-    text
+    let mut contact = queued_at(-5_000);
+    let promise = transcript(&mut contact, &[(0, promised(terms))]);
+    promise + &transcript(&mut contact, script)
 }
 
 #[track_caller]

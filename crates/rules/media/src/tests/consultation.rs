@@ -2,10 +2,9 @@
 
 use expect_test::{Expect, expect};
 
-use crate::tests::{invited, line, offer, offer_id, service};
+use crate::tests::{answered, granted, offer, offer_id, queued_at, service, transcript};
 use crate::*;
 use trunkline_model::facts::CallFailure;
-use trunkline_model::kernel::Engine;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::*;
 
@@ -27,26 +26,16 @@ fn check(script: &[(i64, Input)], then: Expect) {
 
 /// Anna has talked to the caller since 1 s. Prints what comes out after that.
 pub(crate) fn story(script: &[(i64, Input)]) -> String {
-    let mut contact = Contact::default();
-    let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
-    contact.handle(Timestamp(0), invited(Plan::Serve(Box::new(service))));
-    for (at, input) in [
-        (0, offer(1, 15_000)),
-        (900, Input::AgentAnswered { offer_id: offer_id(1) }),
-        (1_000, Input::AcceptGranted { offer_id: offer_id(1) }),
-    ] {
-        contact.handle(Timestamp(at), input);
-    }
-    while contact.poll().is_some() {}
-    let mut text = String::new();
-    for (at, input) in script {
-        contact.handle(Timestamp(*at), input.clone());
-        while let Some(output) = contact.poll() {
-            text += &line(&output);
-            text.push('\n');
-        }
-    }
-    text
+    let mut contact = queued_at(0);
+    transcript(&mut contact, &[(0, offer(1, 15_000)), (900, answered(1)), (1_000, granted(1))]);
+    transcript(&mut contact, script)
+}
+
+/// Checks what `script` adds to the outputs of `given`. The test of a cancelled consultation checks those of [`consult_ben`].
+#[track_caller]
+fn check_after(given: &[(i64, Input)], script: &[(i64, Input)], then: Expect) {
+    let whole = story(&[given, script].concat());
+    then.assert_eq(whole.strip_prefix(story(given).as_str()).unwrap());
 }
 
 pub(crate) fn consult_ben() -> Vec<(i64, Input)> {
@@ -130,16 +119,10 @@ fn an_agent_hands_the_caller_on_to_a_queue_a_colleague_or_a_number() {
 #[test]
 fn the_caller_waits_for_the_person_whose_phone_rang_when_the_agent_hung_up() {
     let hangs_up = (12_000, Input::AgentBye { offer_id: offer_id(1) });
-    check(
-        &then(consult_ben()[..3].to_vec(), std::slice::from_ref(&hangs_up)),
+    check_after(
+        &consult_ben()[..3],
+        std::slice::from_ref(&hangs_up),
         expect![[r#"
-            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
-              > Connect([])
-              > Music {class: "default"}
-              > Ringback(Agent(ofr_1))
-              > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
-            @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
               > KeepRinging {offer_id: ofr_2, agent_id: agt_ben}
             @12000 OfferWithdrawn {offer_id: ofr_2, agent_id: agt_ben, by: Agent} + ConsultationEnded {visit: 2, agent_id: Some(agt_ben), talked_ms: 0ms, by: Agent}
               > HangUp {leg: Agent(ofr_2)}
@@ -239,22 +222,10 @@ fn a_colleague_that_rings_at_the_transfer_rings_on_for_four_seconds_without_an_o
 
 #[test]
 fn an_agent_leaves_the_caller_to_the_colleague_it_consulted() {
-    check(
-        &then(consult_ben(), &[(44_000, Input::CompleteTransfer), (60_000, Input::CallerBye)]),
+    check_after(
+        &consult_ben(),
+        &[(44_000, Input::CompleteTransfer), (60_000, Input::CallerBye)],
         expect![[r#"
-            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
-              > Connect([])
-              > Music {class: "default"}
-              > Ringback(Agent(ofr_1))
-              > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
-            @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
-            @14000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
-              > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
-            @14000 ConsultationBegan {visit: 2, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, rang_ms: 4000ms}
-              > Answer(Agent(ofr_2))
-              > Connect([Agent(ofr_1), Agent(ofr_2)])
-              > Consulting {offer_id: ofr_2, agent_id: agt_ben, token: 102}
             @44000 ContactJoined {leg_id: leg_agent-2, offer_id: Some(ofr_2), agent_id: Some(agt_ben)}
               > Connect([Caller, Agent(ofr_1), Agent(ofr_2)])
               > Hold {offer_id: ofr_1, token: 101, on_hold: false}
@@ -275,22 +246,10 @@ fn an_agent_leaves_the_caller_to_the_colleague_it_consulted() {
 #[test]
 fn three_talk_until_one_leaves() {
     let leaves = |who: u32| Input::AgentBye { offer_id: offer_id(who) };
-    check(
-        &then(consult_ben(), &[(44_000, Input::Conference), (60_000, leaves(1))]),
+    check_after(
+        &consult_ben(),
+        &[(44_000, Input::Conference), (60_000, leaves(1))],
         expect![[r#"
-            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
-              > Connect([])
-              > Music {class: "default"}
-              > Ringback(Agent(ofr_1))
-              > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
-            @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
-            @14000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
-              > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
-            @14000 ConsultationBegan {visit: 2, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, rang_ms: 4000ms}
-              > Answer(Agent(ofr_2))
-              > Connect([Agent(ofr_1), Agent(ofr_2)])
-              > Consulting {offer_id: ofr_2, agent_id: agt_ben, token: 102}
             @44000 ContactJoined {leg_id: leg_agent-2, offer_id: Some(ofr_2), agent_id: Some(agt_ben)}
               > Connect([Caller, Agent(ofr_1), Agent(ofr_2)])
               > Hold {offer_id: ofr_1, token: 101, on_hold: false}
@@ -301,22 +260,10 @@ fn three_talk_until_one_leaves() {
               > Connect([Caller, Agent(ofr_2)])
         "#]],
     );
-    check(
-        &then(consult_ben(), &[(44_000, Input::Conference), (60_000, leaves(2))]),
+    check_after(
+        &consult_ben(),
+        &[(44_000, Input::Conference), (60_000, leaves(2))],
         expect![[r#"
-            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
-              > Connect([])
-              > Music {class: "default"}
-              > Ringback(Agent(ofr_1))
-              > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
-            @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
-            @14000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
-              > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
-            @14000 ConsultationBegan {visit: 2, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, rang_ms: 4000ms}
-              > Answer(Agent(ofr_2))
-              > Connect([Agent(ofr_1), Agent(ofr_2)])
-              > Consulting {offer_id: ofr_2, agent_id: agt_ben, token: 102}
             @44000 ContactJoined {leg_id: leg_agent-2, offer_id: Some(ofr_2), agent_id: Some(agt_ben)}
               > Connect([Caller, Agent(ofr_1), Agent(ofr_2)])
               > Hold {offer_id: ofr_1, token: 101, on_hold: false}
@@ -327,22 +274,10 @@ fn three_talk_until_one_leaves() {
               > Connect([Caller, Agent(ofr_1)])
         "#]],
     );
-    check(
-        &then(consult_ben(), &[(44_000, Input::Conference), (60_000, Input::CallerBye)]),
+    check_after(
+        &consult_ben(),
+        &[(44_000, Input::Conference), (60_000, Input::CallerBye)],
         expect![[r#"
-            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
-              > Connect([])
-              > Music {class: "default"}
-              > Ringback(Agent(ofr_1))
-              > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
-            @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
-            @14000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
-              > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
-            @14000 ConsultationBegan {visit: 2, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, rang_ms: 4000ms}
-              > Answer(Agent(ofr_2))
-              > Connect([Agent(ofr_1), Agent(ofr_2)])
-              > Consulting {offer_id: ofr_2, agent_id: agt_ben, token: 102}
             @44000 ContactJoined {leg_id: leg_agent-2, offer_id: Some(ofr_2), agent_id: Some(agt_ben)}
               > Connect([Caller, Agent(ofr_1), Agent(ofr_2)])
               > Hold {offer_id: ofr_1, token: 101, on_hold: false}
@@ -409,16 +344,10 @@ fn a_number_outside_is_consulted_joined_and_left_with_the_caller() {
 #[test]
 fn a_colleague_who_does_not_answer_leaves_the_agent_with_the_caller() {
     let declined = Input::AgentRefused { offer_id: offer_id(2), status: 486 };
-    check(
-        &then(consult_ben()[..3].to_vec(), &[(12_000, declined)]),
+    check_after(
+        &consult_ben()[..3],
+        &[(12_000, declined)],
         expect![[r#"
-            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
-              > Connect([])
-              > Music {class: "default"}
-              > Ringback(Agent(ofr_1))
-              > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
-            @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
             @12000 OfferDeclined {offer_id: ofr_2, agent_id: agt_ben, sip_status: 486}
               > Release {offer_id: ofr_2, agent_id: agt_ben, token: 102, outcome: Declined}
             @12000 ConsultationEnded {visit: 2, agent_id: Some(agt_ben), talked_ms: 0ms, by: System}
@@ -440,16 +369,10 @@ fn a_colleague_who_does_not_answer_leaves_the_agent_with_the_caller() {
         "#]],
     );
     // The caller does not wait for long enough.
-    check(
-        &then(consult_ben()[..3].to_vec(), &[(12_000, Input::CallerBye)]),
+    check_after(
+        &consult_ben()[..3],
+        &[(12_000, Input::CallerBye)],
         expect![[r#"
-            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
-              > Connect([])
-              > Music {class: "default"}
-              > Ringback(Agent(ofr_1))
-              > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
-            @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
             @12000 OfferWithdrawn {offer_id: ofr_2, agent_id: agt_ben, by: Caller} + ConsultationEnded {visit: 2, agent_id: Some(agt_ben), talked_ms: 0ms, by: Caller} + ContactDisconnected {offer_id: ofr_1, talked_ms: 11000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
               > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, agent_id: agt_ben, token: 102, outcome: CallerGone}
@@ -516,22 +439,10 @@ fn a_phone_with_two_lines_goes_from_one_to_the_other() {
     let held = |held| Input::Direction { by: Party::Agent, held };
     let lines =
         [(14_000, Input::SecondLine), (15_000, held(true)), (16_000, held(false)), (17_000, held(true))];
-    check(
-        &then(consult_ben(), &lines),
+    check_after(
+        &consult_ben(),
+        &lines,
         expect![[r#"
-            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
-              > Connect([])
-              > Music {class: "default"}
-              > Ringback(Agent(ofr_1))
-              > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
-            @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
-            @14000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
-              > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
-            @14000 ConsultationBegan {visit: 2, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, rang_ms: 4000ms}
-              > Answer(Agent(ofr_2))
-              > Connect([Agent(ofr_1), Agent(ofr_2)])
-              > Consulting {offer_id: ofr_2, agent_id: agt_ben, token: 102}
             @15000 LegHeld {leg_id: leg_agent-1, by: Agent}
               > Music {class: "default"}
             @16000 LegRetrieved {leg_id: leg_agent-1, by: Agent}

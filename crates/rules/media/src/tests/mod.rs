@@ -117,39 +117,30 @@ fn short(text: &str) -> String {
     text.replace("{ ", "{").replace(" }", "}").replace(", }", "}")
 }
 
+/// Gives the contact each input in turn and prints what comes out.
+fn transcript(contact: &mut Contact, script: &[(i64, Input)]) -> String {
+    scheduled::tell(contact, script).0
+}
+
+/// A contact that came straight to its queue at `at`, with its outputs so far taken.
+fn queued_at(at: i64) -> Contact {
+    let mut contact = Contact::default();
+    let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
+    transcript(&mut contact, &[(at, invited(Plan::Serve(Box::new(service))))]);
+    contact
+}
+
 #[track_caller]
 pub(super) fn check(service: Service, script: &[(i64, Input)], then: Expect) {
     let mut contact = Contact::default();
-    let mut lines = Vec::new();
-    let mut drain = |contact: &mut Contact| {
-        while let Some(output) = contact.poll() {
-            lines.push(line(&output));
-        }
-    };
-    contact.handle(Timestamp(0), invited(Plan::Serve(Box::new(service))));
-    drain(&mut contact);
-    for (at, input) in script {
-        contact.handle(Timestamp(*at), input.clone());
-        drain(&mut contact);
-    }
-    then.assert_eq(&(lines.join("\n") + "\n"));
+    let arrival = transcript(&mut contact, &[(0, invited(Plan::Serve(Box::new(service))))]);
+    then.assert_eq(&(arrival + &transcript(&mut contact, script)));
 }
 
 /// A contact that already waits. Prints only what comes out after that.
 #[track_caller]
 pub(super) fn check_queued(script: &[(i64, Input)], then: Expect) {
-    let mut contact = Contact::default();
-    let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
-    contact.handle(Timestamp(0), invited(Plan::Serve(Box::new(service))));
-    while contact.poll().is_some() {}
-    let mut text = String::new();
-    for (at, input) in script {
-        contact.handle(Timestamp(*at), input.clone());
-        while let Some(output) = contact.poll() {
-            text += &(line(&output) + "\n");
-        }
-    }
-    then.assert_eq(&text);
+    then.assert_eq(&transcript(&mut queued_at(0), script));
 }
 
 fn alerting(n: u32) -> Input {

@@ -212,7 +212,6 @@ pub(crate) struct Story {
     consulting: Option<bool>,
     /// An external number rings (`false`) or talks to the caller (`true`).
     outside: Option<bool>,
-    /// The prompt that is playing.
     said: Option<String>,
     /// Whether the caller left a message.
     message: bool,

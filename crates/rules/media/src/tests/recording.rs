@@ -3,7 +3,7 @@
 use expect_test::{Expect, expect};
 
 use crate::tests::consultation::{offer_in, transfer};
-use crate::tests::{invited, line, offer, offer_id, service};
+use crate::tests::{invited, offer, offer_id, service, transcript};
 use crate::*;
 use trunkline_model::kernel::Engine;
 use trunkline_model::samples::id;
@@ -21,13 +21,8 @@ fn play(rule: RecordingRule, script: &[(i64, Input)]) -> (Contact, String) {
     contact.handle(Timestamp(0), offer(1, 15_000));
     contact.handle(Timestamp(900), Input::AgentAnswered { offer_id: offer_id(1) });
     while contact.poll().is_some() {}
-    let mut text = String::new();
-    for (at, input) in [(1_000, Input::AcceptGranted { offer_id: offer_id(1) })].iter().chain(script) {
-        contact.handle(Timestamp(*at), input.clone());
-        while let Some(output) = contact.poll() {
-            text += &(line(&output) + "\n");
-        }
-    }
+    let answer = transcript(&mut contact, &[(1_000, Input::AcceptGranted { offer_id: offer_id(1) })]);
+    let text = answer + &transcript(&mut contact, script);
     (contact, text)
 }
 

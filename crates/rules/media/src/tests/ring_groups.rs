@@ -2,7 +2,7 @@
 
 use expect_test::{Expect, expect};
 
-use crate::tests::{answered, granted, id, invited, line, offer, offer_id, service};
+use crate::tests::{answered, granted, id, invited, offer, offer_id, queued_at, service, transcript};
 use crate::*;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::kernel::Engine;
@@ -22,19 +22,9 @@ fn ringing() -> Vec<(i64, Input)> {
 /// What comes out once the phones ring.
 #[track_caller]
 fn check(script: &[(i64, Input)], then: Expect) {
-    let mut contact = Contact::default();
-    let plain = Service { hours: None, greeting_prompt: String::new(), ..service() };
-    contact.handle(Timestamp(0), invited(Plan::Serve(Box::new(plain))));
-    ringing().into_iter().for_each(|(at, input)| contact.handle(Timestamp(at), input));
-    while contact.poll().is_some() {}
-    let mut text = String::new();
-    for (at, input) in script {
-        contact.handle(Timestamp(*at), input.clone());
-        while let Some(output) = contact.poll() {
-            text += &(line(&output) + "\n");
-        }
-    }
-    then.assert_eq(&text);
+    let mut contact = queued_at(0);
+    transcript(&mut contact, &ringing());
+    then.assert_eq(&transcript(&mut contact, script));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::{TermPeriod, Timestamp};
 
 const QUARTER_HOUR_MS: i64 = 900_000;
 
-fn at(text: &str) -> Timestamp {
+pub(super) fn at(text: &str) -> Timestamp {
     Timestamp(text.parse::<jiff::Timestamp>().unwrap().as_millisecond())
 }
 

@@ -1,20 +1,14 @@
 use proptest::prelude::*;
 
+use super::company;
+use super::periods::at;
 use crate::publish::{LATE_MS, Measurement, OPEN_MS_MAX, Published, Span};
 use trunkline_model::facts::{Figure, FiguresPublished, LogFact, ReportFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{FactRecorder, id};
-use trunkline_model::vocabulary::{CompanyId, EventId, Millis, Timestamp};
+use trunkline_model::vocabulary::{EventId, Millis, Timestamp};
 
 const HOUR: i64 = 3_600_000;
-
-fn company() -> CompanyId {
-    id("cmp_aurora")
-}
-
-fn at(text: &str) -> Timestamp {
-    Timestamp(text.parse::<jiff::Timestamp>().unwrap().as_millisecond())
-}
 
 /// 24 December in Berlin.
 fn day() -> Span {

@@ -1,6 +1,7 @@
 use expect_test::{Expect, expect};
 use proptest::prelude::*;
 
+use super::periods::at;
 use crate::definitions::Definitions;
 use crate::measured::{Measured, VisitExit};
 use crate::periods::Period;
@@ -15,10 +16,6 @@ use trunkline_model::vocabulary::{
 
 const HOUR: i64 = 3_600_000;
 const DAY: i64 = 24 * HOUR;
-
-fn at(text: &str) -> Timestamp {
-    Timestamp(text.parse::<jiff::Timestamp>().unwrap().as_millisecond())
-}
 
 /// A Wednesday at noon in Berlin.
 fn now() -> Timestamp {

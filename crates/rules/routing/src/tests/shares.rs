@@ -20,7 +20,6 @@ pub(crate) fn sharing(name: &str, share: Share) -> [DirectoryFact; 2] {
     [DirectoryFact::CompanyDefined(company), queue]
 }
 
-/// The same contact as one of this company, in the company's queue.
 pub(crate) fn of(company: &str, mut fact: ContactFact) -> ContactFact {
     if let ContactFact::ContactQueueRequested { company_id, queue_id, .. } = &mut fact {
         *company_id = CompanyId::from_name(company).unwrap();

@@ -24,11 +24,7 @@ fn with(contacts: &[(&str, Channel)]) -> Vec<Step> {
 /// The machine's reply to a reservation for one more contact.
 #[track_caller]
 fn offered(given: &[(&str, Channel)], channel: Channel) -> String {
-    let mut world = World::new();
-    for (now, action) in with(given) {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    let mut world = World::after(&with(given));
     match world.apply(reserve(&[written("ben", "more", channel)])) {
         Ok(CommandResult::Reserved { answers }) => match &answers[0].granted {
             Ok(_) => "granted".to_owned(),

@@ -62,11 +62,7 @@ fn who_may_put_a_contact_on_hold_and_when() {
         ("its node was started anew", again.clone(), by("nod_m", 3), "STALE_EPOCH"),
         ("nobody knows whether it lives", again, by("nod_m", 8), "UNCONFIRMED"),
     ] {
-        let mut world = World::new();
-        for (now, action) in given {
-            world.now = now;
-            world.apply(action).unwrap();
-        }
+        let mut world = World::after(&given);
         let before = world.machine.state().agents.clone();
         assert_eq!(world.apply(when).map_err(|rejection| rejection.code()), Err(code), "{why}");
         assert_eq!(world.machine.state().agents, before, "{why}");
@@ -112,18 +108,14 @@ fn a_contact_on_hold_is_a_conversation_in_every_other_respect() {
 #[test]
 fn who_talks_in_one_contact_and_has_another_on_hold_talks() {
     let chat = |contact| Wish { channel: Channel::Chat, ..wish("ben", contact, "main", 20_000) };
-    let mut world = World::new();
-    for (now, action) in [
+    let mut world = World::after(&[
         (100, sign_in("ben")),
         (200, go_ready("ben")),
         (1_000, reserve(&[chat("a"), wish("ben", "b", "main", 20_000)])),
         (2_000, accept("ben", "a", 6144)),
         (3_000, accept("ben", "b", 6145)),
         (4_000, hold("ben", "b", 6145, true)),
-    ] {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    ]);
     let does = |world: &World| world.machine.state().agents[&agent("ben")].activity();
     assert_eq!(does(&world), Activity::Talking, "in the chat");
     world.apply(release("ben", "a", 6144, ReleaseOutcome::Failed)).unwrap();

@@ -320,10 +320,8 @@ fn a_resource_whose_lease_ended_in_the_entry_that_granted_it_is_not_granted_agai
 fn time_in_which_nobody_led_does_not_count_against_a_lease() {
     let led = |term_of_the_rest: u64| {
         let mut world = World::new();
-        world.now = 10;
-        world.apply(acquire_for("billing/0", "nod_a", 3_000)).unwrap();
-        world.now = 1_010;
-        world.apply(renew("billing/0", "nod_a", 4)).unwrap();
+        world.at(10, acquire_for("billing/0", "nod_a", 3_000)).unwrap();
+        world.at(1_010, renew("billing/0", "nod_a", 4)).unwrap();
         // The leader dies; a new one is elected after an hour, and receives the owner's renewal two seconds later.
         (world.term, world.now) = (term_of_the_rest, 3_601_010);
         world.apply(Action::Expire).unwrap();

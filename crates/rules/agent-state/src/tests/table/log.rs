@@ -29,11 +29,7 @@ fn before_its_feature_level_is_raised_a_rule_does_not_hold() {
 
 #[test]
 fn a_retry_gets_the_first_answer_and_changes_nothing() {
-    let mut world = World::new();
-    for (now, action) in ready() {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    let mut world = World::after(&ready());
     let command = world.command("mine", reserve(&[wish("anna", "c", "main", 20_000)]));
     let first = world.machine.apply(10, 1, command.clone());
     let before = world.machine.state_hash();
@@ -58,11 +54,7 @@ fn answers_are_forgotten_by_index_so_that_the_table_is_bounded() {
 
 #[test]
 fn a_full_outbox_refuses_what_starts_work_and_takes_what_ends_it() {
-    let mut world = World::new();
-    for (now, action) in offered() {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    let mut world = World::after(&offered());
     let mut state = world.machine.state().clone();
     let (key, fact) = state.outbox.iter().next().map(|(key, fact)| (*key, fact.clone())).unwrap();
     state.outbox =

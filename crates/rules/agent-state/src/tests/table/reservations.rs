@@ -32,11 +32,7 @@ fn each_wish_of_a_turn_is_answered_alone() {
         wish("ben", "d", "main", 20_000),
         wish("ben", "d", "main", 20_000),
     ];
-    let mut world = World::new();
-    for (now, action) in given {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    let mut world = World::after(&given);
     world.now = 1_000;
     let Ok(CommandResult::Reserved { answers }) = world.apply(reserve(&wishes)) else {
         panic!("refused as a whole")

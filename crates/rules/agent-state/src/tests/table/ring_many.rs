@@ -76,11 +76,8 @@ fn who_declines_or_leaves_does_not_end_the_ringing_of_the_others() {
 
 #[test]
 fn who_is_rescinded_has_missed_nothing() {
-    let mut world = World::new();
-    for (at, action) in [ringing(), vec![(2_000, accept("ben", "c", FIRST + 1))]].concat() {
-        world.now = at;
-        world.apply(action).unwrap();
-    }
+    let mut world = World::after(&ringing());
+    world.at(2_000, accept("ben", "c", FIRST + 1)).unwrap();
     assert_eq!(world.machine.state().agents[&agent("anna")].missed_count, 0);
 }
 

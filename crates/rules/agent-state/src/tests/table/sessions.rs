@@ -322,10 +322,7 @@ fn a_lost_session_of_an_agent_that_talks_waits_for_the_end_of_the_contact() {
         (1_000, reserve(&[wish("anna", "c", "main", 20_000)])),
         (2_000, accept("anna", "c", 6144)),
     ]);
-    for (now, action) in talking {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    world.go(&talking);
     while world.now < 2 * LOST_SESSION_LEN_MAX.0 {
         world.now += 200_000;
         renew(&mut world);
@@ -397,11 +394,7 @@ fn another_desktop_takes_over_from_a_lost_one_in_which_nothing_is_held() {
 
 #[test]
 fn a_sign_of_life_is_seen_only_when_the_session_was_lost() {
-    let mut world = World::new();
-    for (now, action) in leased() {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    let mut world = World::after(&leased());
     let seen = |world: &mut World, now, action| {
         world.now = now;
         world.machine.take_touched();
@@ -418,17 +411,11 @@ fn a_sign_of_life_is_seen_only_when_the_session_was_lost() {
 /// Without a leader, no heartbeat can be received.
 #[test]
 fn the_time_without_a_leader_does_not_count_against_a_session() {
-    let mut world = World::new();
-    for (now, action) in leased() {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    let mut world = World::after(&leased());
     (world.term, world.now) = (2, 20_200);
     world.apply(Action::Expire).unwrap();
-    world.now = 25_099;
-    world.apply(Action::Expire).unwrap();
+    world.at(25_099, Action::Expire).unwrap();
     assert_eq!(world.machine.state().agents[&agent("anna")].activity(), Activity::Ready);
-    world.now = 25_100;
-    world.apply(Action::Expire).unwrap();
+    world.at(25_100, Action::Expire).unwrap();
     assert_eq!(world.machine.state().agents[&agent("anna")].activity(), Activity::NotReady);
 }

@@ -133,11 +133,7 @@ fn the_last_command_again_changes_nothing_also_when_time_has_changed_something()
         Expired
     "#]],
     );
-    let mut world = World::new();
-    for (now, action) in given {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
+    let world = World::after(&given);
     assert_eq!(world.machine.state().agents[&agent("anna")].activity(), Activity::Ready);
 }
 
@@ -194,11 +190,7 @@ fn a_presence_that_flips_is_told_once_and_again_only_after_a_steady_minute() {
             let action = if n % 2 == 0 { go_not_ready("anna", 0) } else { go_ready("anna") };
             (7_000 + pause + 1_000 * n, action)
         });
-        let mut world = World::new();
-        for (now, action) in flips(7).into_iter().chain(again) {
-            world.now = now;
-            world.apply(action).unwrap();
-        }
+        let world = World::after(&flips(7).into_iter().chain(again).collect::<Vec<_>>());
         let facts = world.machine.state().outbox.values();
         facts.filter(|it| it.fact.name() == "AgentPresenceUnsteady").count()
     };

@@ -48,11 +48,7 @@ fn wrap_up_on_request_begins_only_when_the_agent_asked_while_it_talked() {
     );
     for given in [vec![], vec![(100, sign_in("anna"))], offered(), wrapping_up()] {
         let signed_in = !given.is_empty();
-        let mut world = World::new();
-        for (now, action) in given {
-            world.now = now;
-            world.apply(action).unwrap();
-        }
+        let mut world = World::after(&given);
         let expected = if signed_in { Rejection::NotTalking } else { Rejection::NotSignedIn };
         assert_eq!(world.apply(request_wrap_up("anna")), Err(expected));
     }
@@ -62,11 +58,7 @@ fn wrap_up_on_request_begins_only_when_the_agent_asked_while_it_talked() {
 #[test]
 fn an_agent_that_asked_for_wrap_up_has_it_also_when_the_caller_was_not_reached() {
     let gone = |queue: &str, asked: bool| {
-        let mut world = World::new();
-        for (now, action) in talking_in(queue) {
-            world.now = now;
-            world.apply(action).unwrap();
-        }
+        let mut world = World::after(&talking_in(queue));
         if asked {
             world.apply(request_wrap_up("anna")).unwrap();
         }
@@ -209,13 +201,8 @@ fn who_names_another_offer_than_the_live_one_is_refused() {
         (wrapping_up(), extend("before"), extend("c")),
         (wrapping_up(), finish("before"), finish("c")),
     ] {
-        let mut world = World::new();
-        for (now, action) in given {
-            world.now = now;
-            world.apply(action).unwrap();
-        }
-        world.now = 11_000;
-        assert_eq!(world.apply(wrong), Err(Rejection::WrongOffer { offer_id: offer("c") }));
+        let mut world = World::after(&given);
+        assert_eq!(world.at(11_000, wrong), Err(Rejection::WrongOffer { offer_id: offer("c") }));
         world.apply(right).unwrap();
     }
 }
@@ -265,11 +252,7 @@ fn wrap_up_is_extended_up_to_the_queue_s_limit_altogether() {
 #[test]
 fn wrap_up_without_an_end_is_ended_by_signing_out_and_by_a_supervisor() {
     for action in [sign_out("anna"), force("anna", ForcedState::SignedOut)] {
-        let mut world = World::new();
-        for (now, action) in wrapping_up_in("open") {
-            world.now = now;
-            world.apply(action).unwrap();
-        }
+        let mut world = World::after(&wrapping_up_in("open"));
         world.apply(action).unwrap();
         assert_eq!(world.machine.state().agents[&agent("anna")].activity(), Activity::SignedOut);
     }
@@ -283,13 +266,8 @@ fn after_contact_work_follows_the_rules_that_its_queue_has_at_the_end_of_the_con
     roster.queues.insert(QueueId::from_name("none").unwrap(), forced);
     let mut given = talking_in("none");
     given.push((5_000, Action::DefineRoster(roster)));
-    let mut world = World::new();
-    for (now, action) in given {
-        world.now = now;
-        world.apply(action).unwrap();
-    }
-    world.now = 10_000;
-    let reply = world.apply(release("anna", "c", 6144, ReleaseOutcome::Completed));
+    let mut world = World::after(&given);
+    let reply = world.at(10_000, release("anna", "c", 6144, ReleaseOutcome::Completed));
     let told = story(&world, &reply);
     assert!(told.contains("WrapUpStarted") && told.contains("ends_at: Some(@15000)"), "{told}");
 }

@@ -1,9 +1,10 @@
 //! Queues, companies and cells with room for a limited number of contacts. Each test tells one story.
 
-use expect_test::{Expect, expect};
+use expect_test::expect;
 
 use crate::tests::bench::*;
 use crate::tests::shares::{of, sharing};
+use crate::tests::table::check;
 use trunkline_model::facts::*;
 use trunkline_model::samples::{self, revision};
 use trunkline_model::vocabulary::*;
@@ -20,11 +21,6 @@ fn full() -> RouterFixture {
 /// The caller hangs up and is promised a callback.
 pub(crate) fn promised(name: &str) -> ContactFact {
     call(name).flowed_out(FlowOutReason::CallbackPromised)
-}
-
-#[track_caller]
-fn check(bench: &mut RouterFixture, expected: Expect) {
-    expected.assert_eq(&bench.told());
 }
 
 #[test]

@@ -1,8 +1,9 @@
 //! Queues that no agent serves. Each test tells one story.
 
-use expect_test::{Expect, expect};
+use expect_test::expect;
 
 use crate::tests::bench::*;
+use crate::tests::table::check;
 use crate::tests::{SupervisorAction, SupervisorCommand};
 use trunkline_model::facts::{QueueMode, ReleaseOutcome};
 use trunkline_model::vocabulary::*;
@@ -16,11 +17,6 @@ fn exit(unserved: Unserved, after_s: i64) -> Exit {
 fn bench(exits: Vec<Exit>) -> RouterFixture {
     let plan = QueuePlan { exits, ..QueuePlan::default() };
     RouterFixture::new(1, vec![queue_with(QUEUE, plan), queue("rest"), agent("anna", &["german"])])
-}
-
-#[track_caller]
-fn check(bench: &mut RouterFixture, expected: Expect) {
-    expected.assert_eq(&bench.told());
 }
 
 #[track_caller]
