@@ -15,7 +15,6 @@ use super::lower::{Lower, unplaced};
 use super::scalars;
 use super::schema::{self, Text};
 
-/// The names of the ways to combine surcharges.
 const COMBINED: [(&str, Combined); 2] = [("highest", Combined::Highest), ("added", Combined::Added)];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -400,7 +399,6 @@ impl Lower {
     }
 }
 
-/// A contract with default values.
 fn blank(currency: Currency) -> Contract {
     let stand_in = "no ids are read yet: the caller fills them in";
     Contract {

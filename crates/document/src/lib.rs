@@ -42,7 +42,6 @@ pub use secrets::sip_digests;
 pub use text::decode;
 pub use trunkline_directory_rules::company_of;
 
-/// The largest document accepted, in bytes.
 pub const DOCUMENT_BYTES_MAX: usize = 3 * 1024 * 1024;
 
 /// Every part of a document with its keys, for people who write one.
@@ -144,7 +143,6 @@ impl Places {
     }
 }
 
-/// Parses a text into its schema type.
 fn parse<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Vec<PlacedProblem>> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     if text.len() > DOCUMENT_BYTES_MAX {

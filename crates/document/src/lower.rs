@@ -27,7 +27,6 @@ use super::secrets::{KeptSecrets, sip_digests};
 use super::terms::Retention;
 use super::{Document, PlacedProblem, Places, scalars};
 
-/// What a number is expected to be.
 const COUNT: &str = "a count: 0 or more";
 
 #[derive(Default)]

@@ -8,9 +8,6 @@ const UNITS: [(&str, i64); 5] = [("d", 86_400_000), ("h", 3_600_000), ("m", 60_0
 pub(super) const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 /// Reads `250ms`, `4s`, `2m`, `8h`, `30d`, `1m30s`. Not negative.
-///
-/// # Errors
-/// Why it is no span, in words.
 pub fn span(text: &str) -> Result<Millis, String> {
     let bad = || format!("`{text}` is not a span: expected as 250ms, 4s, 2m or 1m30s");
     let (mut rest, mut sum, mut units) = (text, 0_i64, UNITS.iter());
@@ -31,9 +28,6 @@ pub fn span(text: &str) -> Result<Millis, String> {
 }
 
 /// Reads `80 %`, `80%`, `99.25 %` or `99,25 %`, in hundredths of a percent.
-///
-/// # Errors
-/// Why it is no percentage, in words.
 pub fn percent(text: &str) -> Result<u32, String> {
     let bad = || format!("`{text}` is not a percentage: expected as 80 % or 99.25 %");
     let number = text.strip_suffix('%').ok_or_else(bad)?.trim();

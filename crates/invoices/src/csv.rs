@@ -88,7 +88,6 @@ pub fn lines(document: Checked<'_>) -> String {
 pub struct Item {
     /// Derived from the facts and the price, so that recomputing gives the same id.
     pub id: String,
-    /// The line that it belongs to.
     pub line: String,
     /// The contact or session that it charges for.
     pub contact: String,
@@ -100,13 +99,11 @@ pub struct Item {
     pub queue: String,
     /// The agent, as far as the client may see the name.
     pub agent: String,
-    /// What was measured.
     pub measured: Decimal,
     /// The free part of the measured quantity.
     pub free: Decimal,
     /// The contract term that makes it free.
     pub free_because: String,
-    /// What rounding added.
     pub added: Decimal,
     /// The charged quantity: `measured - free + added`.
     pub charged: Decimal,
@@ -126,9 +123,6 @@ pub struct ItemFile<W> {
 
 impl<W: Write> ItemFile<W> {
     /// Begins a file with its header.
-    ///
-    /// # Errors
-    /// When writing to `to` fails.
     pub fn new(to: W, currency: Currency) -> io::Result<Self> {
         let mut file = Self { to, currency, digest: Sha256::new(), count: 0 };
         file.put(&header(&ITEM_COLUMNS))?;
@@ -136,9 +130,6 @@ impl<W: Write> ItemFile<W> {
     }
 
     /// Adds an item.
-    ///
-    /// # Errors
-    /// When the write fails.
     pub fn push(&mut self, item: &Item) -> io::Result<()> {
         let time = |at: &Zoned| at.strftime("%Y-%m-%dT%H:%M:%S%.f%:z").to_string();
         let mut row = Row::default();
@@ -151,9 +142,6 @@ impl<W: Write> ItemFile<W> {
     }
 
     /// Finishes the file and returns the document's reference to it, with `name` as the file name.
-    ///
-    /// # Errors
-    /// When the last bytes can't be written.
     pub fn finish(mut self, name: &str) -> io::Result<Items> {
         self.to.flush()?;
         Ok(Items { file: name.to_owned(), count: self.count, sha256: self.digest.finalize().into() })

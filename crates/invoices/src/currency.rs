@@ -10,16 +10,12 @@ use crate::codes;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Currency(vocabulary::Currency);
 
-/// The code names no currency.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a currency of ISO 4217")]
 pub struct UnknownCurrency(pub String);
 
 impl Currency {
     /// The currency with this code, in capitals.
-    ///
-    /// # Errors
-    /// When ISO 4217 has no such code.
     pub fn new(code: &str) -> Result<Self, UnknownCurrency> {
         match vocabulary::Currency::parse(code) {
             Ok(currency) if codes::contains(codes::CURRENCIES, code) => Ok(Self(currency)),

@@ -36,7 +36,6 @@ impl Decimal {
         Self::new(number, 0)
     }
 
-    /// The number without its sign.
     #[must_use]
     pub const fn abs(self) -> Self {
         Self { digits: self.digits.saturating_abs(), places: self.places }

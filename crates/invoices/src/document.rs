@@ -119,7 +119,6 @@ pub struct Contact {
     pub name: String,
     /// With the code of the country.
     pub phone: String,
-    /// The e-mail address.
     pub email: String,
 }
 
@@ -254,7 +253,6 @@ pub struct Totals {
     pub payable: Amount,
 }
 
-/// The VAT breakdown for one category and rate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VatTotal {
     pub vat: Vat,

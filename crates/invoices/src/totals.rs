@@ -75,7 +75,6 @@ fn amounts(adjustments: &[Adjustment], effect: Effect) -> impl Iterator<Item = A
 }
 
 impl Effect {
-    /// The amount as it counts in a sum.
     pub(crate) fn signed(self, amount: Amount) -> Amount {
         match self {
             Effect::Allowance => minus(amount),

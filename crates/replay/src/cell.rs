@@ -174,7 +174,6 @@ impl Cell {
         self.router.next_timeout()
     }
 
-    /// Time has passed.
     pub(crate) fn passes(&mut self, at: Timestamp, heard: &mut Vec<AnsweredCall>) {
         self.now = self.now.max(at);
         self.give(Input::Tick, heard);
@@ -251,7 +250,6 @@ impl Cell {
         self.tell_contacts(vec![fact], heard);
     }
 
-    /// The expected wait of a queued call.
     pub(crate) fn expected(&self, call: usize) -> Option<ExpectedWait> {
         self.router.expected_wait(&contact_id(call))
     }

@@ -20,7 +20,6 @@ pub(crate) enum Outcome {
 pub(crate) struct LoggedCall {
     /// The call's id, which its other visits share; empty when the log has none.
     pub call: String,
-    /// The location of one of the visit's lines.
     pub place: Place,
     pub kind: String,
     /// As YYMMDD.

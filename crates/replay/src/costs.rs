@@ -37,7 +37,6 @@ pub struct Cost {
     pub currency: String,
     /// The contract price under which the cost is passed on.
     pub price: String,
-    /// Its unique reference.
     pub reference: String,
     pub description: String,
     /// The exchange rate of one unit of the currency, in billionths.

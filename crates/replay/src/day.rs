@@ -30,7 +30,6 @@ pub struct Shift {
 pub struct Agent {
     /// As the log calls it.
     pub name: String,
-    /// Its skills, by name.
     pub skills: Vec<String>,
     /// Its shifts, in order.
     pub shifts: Vec<Shift>,

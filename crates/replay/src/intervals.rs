@@ -4,7 +4,6 @@ use trunkline_model::vocabulary::Millis;
 
 use crate::day::{Call, End};
 
-/// The service level threshold.
 pub const THRESHOLD: Millis = Millis::from_secs(20);
 
 /// Counts of calls, and sums of their times.
@@ -17,15 +16,10 @@ pub struct Counts {
     pub flowed_out: u64,
     /// The calls that were neither answered nor abandoned.
     pub left: u64,
-    /// The calls answered within [`THRESHOLD`].
     pub answered_in_time: u64,
-    /// The total wait of answered calls.
     pub waited_answered: Millis,
-    /// The total wait of abandoned calls.
     pub waited_abandoned: Millis,
-    /// The total wait of calls that flowed out.
     pub waited_flowed_out: Millis,
-    /// The total talk time.
     pub talked: Millis,
 }
 

@@ -26,7 +26,6 @@ use trunkline_tables::fault::{Fault, Unread};
 use trunkline_tables::notation::Notation;
 use trunkline_tables::text::Text;
 
-/// The product that wrote a log.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Source {
     /// See [`crate::bank`].
@@ -97,9 +96,6 @@ impl Log {
     }
 
     /// As [`Log::read`], for files in a given notation.
-    ///
-    /// # Errors
-    /// As [`Log::read`].
     pub fn read_in(files: &[Text], seed: u64, notation: Notation) -> Result<Self, Fault> {
         let mut all = Files::default();
         for file in files {

@@ -26,7 +26,6 @@ pub struct Strategy {
     pub anybody_after_s: Option<u32>,
 }
 
-/// Why a strategy cannot be read.
 #[derive(Debug, thiserror::Error)]
 #[error("the strategy cannot be read: {0}")]
 pub struct StrategyError(String);
@@ -62,7 +61,6 @@ impl Strategy {
         Preset::named(self.strategy.as_ref()?)
     }
 
-    /// The log's day with this strategy applied.
     pub fn day(&self, log: &Log) -> Day {
         let mut day = log.day.clone();
         for (call, high) in day.calls.iter_mut().zip(&log.high) {

@@ -3,10 +3,8 @@
 use std::fmt;
 use std::sync::Arc;
 
-/// A read error with its location.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub struct Fault {
-    /// The file's name as it was given.
     pub file: String,
     /// From 1, a header included; `None` when the whole file is meant.
     pub line: Option<usize>,
@@ -23,7 +21,6 @@ impl fmt::Display for Fault {
     }
 }
 
-/// A line of a file.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct Place {
     pub file: Arc<str>,
@@ -38,7 +35,6 @@ impl Place {
 
 const CAUSES_MAX: usize = 5;
 
-/// The lines that were skipped.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Unread {
     pub count: usize,

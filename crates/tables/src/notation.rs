@@ -64,7 +64,6 @@ impl Evidence {
         }
     }
 
-    /// Looks at a number.
     pub fn number(&mut self, text: &str) {
         let Some(at) = text.rfind(['.', ',']) else { return };
         let (whole, mark, fraction) = (&text[..at], &text[at..=at], &text[at + 1..]);

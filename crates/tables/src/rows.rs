@@ -9,7 +9,6 @@ use unicode_normalization::UnicodeNormalization;
 /// One field, without the blanks around it.
 pub type Field<'a> = Cow<'a, str>;
 
-/// The supported field separators.
 pub const SEPARATORS: [char; 4] = ['|', '\t', ';', ','];
 /// Maximum number of lines in a quoted field.
 const LINES_MAX: usize = 100;

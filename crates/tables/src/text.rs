@@ -27,7 +27,6 @@ pub const OTHER_KINDS: [(&[u8], &str); 4] = [
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Text {
-    /// The file's name, for messages.
     pub name: String,
     pub text: String,
     /// One of several sheets of a workbook, which need not all hold calls.
@@ -49,9 +48,6 @@ impl Text {
     }
 
     /// Reads a file as [`Text::open`] does, but a workbook gives one text for each sheet.
-    ///
-    /// # Errors
-    /// As [`Text::open`].
     pub fn open_sheets(path: &Path, encoding: Option<&'static Encoding>) -> Result<Vec<Self>, Fault> {
         let name = path.display().to_string();
         match File::open(path).and_then(limited) {
@@ -61,17 +57,11 @@ impl Text {
     }
 
     /// Makes text of a file's bytes, as [`Text::open`] does.
-    ///
-    /// # Errors
-    /// As [`Text::open`].
     pub fn of(name: &str, bytes: &[u8], encoding: Option<&'static Encoding>) -> Result<Self, Fault> {
         Self::only(name, Self::sheets_of(name, bytes, encoding)?)
     }
 
     /// Makes texts of a file's bytes, as [`Text::open_sheets`] does.
-    ///
-    /// # Errors
-    /// As [`Text::open`].
     pub fn sheets_of(
         name: &str,
         bytes: &[u8],

@@ -4,7 +4,6 @@ use trunkline_model::vocabulary::Millis;
 
 use crate::notation::Notation;
 
-/// Why a line is refused.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RowError {
     /// It cannot be read; other lines can.
@@ -75,13 +74,11 @@ pub fn span(what: &str, text: &str, unit_ms: i64, notation: Notation) -> Result<
     Ok(ms.and_then(|it| i64::try_from(it).ok()).filter(|it| *it <= SECONDS_MAX * 1_000).map(Millis))
 }
 
-/// A duration in seconds.
 pub fn seconds(what: &str, text: &str, notation: Notation) -> Result<Millis, RowError> {
     span(what, text, 1_000, notation)?
         .ok_or_else(|| RowError::Unread(format!("{what}: expected seconds, found `{text}`")))
 }
 
-/// A duration in milliseconds.
 pub fn milliseconds(what: &str, text: &str, notation: Notation) -> Result<Millis, RowError> {
     let span = span(what, text, 1, notation)?;
     span.ok_or_else(|| RowError::Unread(format!("{what}: expected milliseconds, found `{text}`")))

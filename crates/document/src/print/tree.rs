@@ -34,7 +34,6 @@ impl Map {
         self
     }
 
-    /// A text that is always written.
     pub(super) fn text(self, key: &'static str, value: impl Display) -> Self {
         self.put(key, Tree::Text(value.to_string()))
     }
@@ -63,7 +62,6 @@ impl Map {
         if set { self.put(key, Tree::True) } else { self }
     }
 
-    /// A number that is always written.
     pub(super) fn number(self, key: &'static str, value: impl Into<i64>) -> Self {
         self.put(key, Tree::Number(value.into()))
     }

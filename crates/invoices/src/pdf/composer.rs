@@ -24,7 +24,6 @@ pub(super) const HAIR: [u8; 3] = [0xc8, 0xd3, 0xd9];
 pub(super) const TINT: [u8; 3] = [0xed, 0xf2, 0xf4];
 pub(super) const BLUE: [u8; 3] = [0x1f, 0x6f, 0x9f];
 
-/// The font size of the lines, in points.
 pub(super) const LINE_SIZE: f32 = 9.0;
 
 pub(super) const fn plain(size: f32) -> Style {
@@ -60,7 +59,6 @@ impl Column {
         Self { x, width, side: Side::Left }
     }
 
-    /// A column that ends at `right`.
     pub(super) const fn right(right: f32, width: f32) -> Self {
         Self { x: right - width, width, side: Side::Right }
     }

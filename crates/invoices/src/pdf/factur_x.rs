@@ -6,7 +6,6 @@
 use std::fmt::Write;
 use std::str::from_utf8;
 
-/// The name that the standard requires of the embedded XML.
 pub(super) const FILE_NAME: &str = "factur-x.xml";
 
 const NAMESPACE: &str = "urn:factur-x:pdfa:CrossIndustryDocument:invoice:1p0#";

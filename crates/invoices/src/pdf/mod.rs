@@ -50,9 +50,6 @@ pub fn write(document: Checked<'_>, settings: Settings<'_>) -> Result<Vec<u8>, P
 }
 
 /// The first character of `text` that neither the built-in fonts nor `fonts` have.
-///
-/// # Errors
-/// When one of `fonts` cannot be read.
 pub fn missing_character(text: &str, fonts: &[&[u8]]) -> Result<Option<char>, PdfError> {
     Ok(FontSet::new(fonts).ok_or(PdfError::Font)?.lacks(&printable(text)))
 }

@@ -125,7 +125,6 @@ impl ContactHistory {
         }
     }
 
-    /// The visit in which the contact waits now.
     pub fn waiting(&self) -> Option<&QueueSegment> {
         self.queues.iter().find(|segment| segment.exit.is_none())
     }

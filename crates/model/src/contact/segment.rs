@@ -21,7 +21,6 @@ impl QueueSegment {
         self.exit.as_ref().map(|exit| exit.at.since(self.entered_at))
     }
 
-    /// The name of the visit's outcome in the API and in exports.
     pub fn outcome_name(&self) -> &'static str {
         match self.exit.as_ref().map(|exit| &exit.outcome) {
             None => "waiting",

@@ -7,7 +7,6 @@ use crate::vocabulary::{
 };
 
 facts! {
-    /// A fact about one agent, or about one lease.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum AgentFact {
         /// A session began; the agent is not ready until it says otherwise.
@@ -69,7 +68,6 @@ facts! {
             token: u64,
             consulting: bool,
         },
-        /// It is no longer on hold.
         ReservationRetrieved { agent_id: AgentId, offer_id: OfferId, contact_id: ContactId, token: u64 },
         ReservationReleased {
             agent_id: AgentId,
@@ -176,14 +174,11 @@ facts! {
     some resource: String;
 }
 
-/// The presence that a supervisor forces on an agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ForcedPresence {
-    /// The agent accepts contacts.
     Ready,
     /// The agent accepts no contacts.
     NotReady,
-    /// The agent's session ends.
     SignedOut,
 }
 
@@ -201,9 +196,7 @@ impl ForcedPresence {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ReleaseOutcome {
     Completed,
-    /// The agent refused the offer.
     Declined,
-    /// The offer was not answered.
     Unanswered,
     /// The caller left before an answer.
     CallerGone,
@@ -214,7 +207,6 @@ pub enum ReleaseOutcome {
     /// The offer could not be carried out.
     Failed,
     MediaLost,
-    /// The agent signed out or was forced out.
     SignedOut,
     /// The agent's desktop was silent for too long, and there is no phone that could end the reservation.
     SessionLost,

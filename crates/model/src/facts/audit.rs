@@ -4,7 +4,7 @@
 use sha2::{Digest, Sha256};
 
 use super::LogFact;
-use crate::vocabulary::{ContactId, LogName, Timestamp};
+use crate::vocabulary::{LogName, Timestamp};
 
 facts! {
     /// A fact about the use of the product.
@@ -88,7 +88,6 @@ pub struct AuditChain {
 }
 
 impl AuditChain {
-    /// Chains `entry` after the last one.
     pub fn next(&self, entry: AuditEntry) -> ActionAudited {
         let number = self.number + 1;
         ActionAudited { digest: entry.digest(&self.digest, number), number, entry }
@@ -114,10 +113,6 @@ impl LogFact for AuditFact {
 
     fn stream(&self) -> String {
         "audit".to_owned()
-    }
-
-    fn contact(&self) -> Option<&ContactId> {
-        None
     }
 }
 

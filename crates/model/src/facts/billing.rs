@@ -183,7 +183,6 @@ facts! {
         },
     }
 
-    /// The company whose account it concerns.
     each company_id: CompanyId;
     some contact_id: ContactId;
     some item_id: ItemId;
@@ -227,7 +226,6 @@ pub struct WorkSpan {
 }
 
 impl WorkSpan {
-    /// A span without concurrent contacts.
     pub fn new(activity: Activity, from: Timestamp, to: Timestamp) -> Self {
         Self { activity, from, to, at_once: 1, place: 0 }
     }

@@ -80,9 +80,6 @@ impl Calendar {
     }
 
     /// How long it is open from one instant to another: the business time between them.
-    ///
-    /// # Errors
-    /// As [`Calendar::open_at`].
     pub fn open_between(&self, from: Timestamp, to: Timestamp) -> Result<Millis, CalendarError> {
         let zone = time_zone(&self.time_zone)?;
         let outside = |_| CalendarError::Date(format!("{} ms", from.0));

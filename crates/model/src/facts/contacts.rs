@@ -60,7 +60,6 @@ facts! {
             /// What another node needs to go on with the line.
             dialog: Option<Box<SipDialog>>,
         },
-        /// A prompt began to play to the caller.
         PromptStarted { contact_id: ContactId, prompt: String },
         /// A prompt ended; `played_ms` is less than its length when it was cut.
         PromptFinished { contact_id: ContactId, prompt: String, played_ms: Millis },
@@ -108,7 +107,6 @@ facts! {
         },
         /// One party put the other on hold (re-INVITE with sendonly or inactive).
         LegHeld { contact_id: ContactId, leg_id: LegId, by: Party },
-        /// The hold ended.
         LegRetrieved { contact_id: ContactId, leg_id: LegId, by: Party },
         /// Caller and agent no longer hear each other. Talk time ends here.
         ContactDisconnected {
@@ -144,7 +142,6 @@ facts! {
             queue_id: QueueId,
             visit: u32,
             offer_id: OfferId,
-            /// The colleague.
             agent_id: AgentId,
             leg_id: LegId,
             rang_ms: Millis,
@@ -153,7 +150,6 @@ facts! {
         ConsultationEnded {
             contact_id: ContactId,
             visit: u32,
-            /// The colleague.
             agent_id: Option<AgentId>,
             /// Zero when the colleague did not answer.
             talked_ms: Millis,
@@ -190,7 +186,6 @@ facts! {
         },
         /// The caller pressed a DTMF key that exits the queue.
         KeyPressed { contact_id: ContactId, queue_id: QueueId, visit: u32, key: Key },
-        /// The contact moves to the start of another flow.
         FlowEntered { contact_id: ContactId, company_id: CompanyId, flow_id: FlowId },
         /// The customer rated the contact in an IVR step.
         ContactRated { contact_id: ContactId, company_id: CompanyId, scale: crate::vocabulary::RatingScale, rating: u8 },
@@ -210,7 +205,6 @@ facts! {
         },
         /// An external number is called for the contact, which has left its queue.
         OutsideCalled { contact_id: ContactId, company_id: CompanyId, leg_id: LegId, number: PhoneNumber },
-        /// The caller is connected to the external number.
         OutsideConnected {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -225,7 +219,6 @@ facts! {
         },
         /// The number was not reached; the contact goes on.
         OutsideFailed { contact_id: ContactId, leg_id: LegId, reason: CallFailure, rang_ms: Millis },
-        /// The caller is disconnected from the external number.
         OutsideDisconnected {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -378,7 +371,6 @@ pub struct About {
     pub reference: String,
     /// What an agent reads before taking it.
     pub subject: String,
-    /// Where the agent works on it.
     pub link: String,
     /// The person or program that opened it.
     pub author: String,

@@ -10,7 +10,6 @@ pub struct Contract {
     pub company_id: CompanyId,
     /// From 1; a version never changes.
     pub version: u32,
-    /// When this version takes effect.
     pub effective_at: Timestamp,
     pub currency: Currency,
     pub unit: UsageUnit,
@@ -207,7 +206,6 @@ impl Measure {
         Self::LeadResults,
     ];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::ContactTime => "contact_time",
@@ -273,11 +271,9 @@ impl Measure {
 /// How a span of time was spent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Activity {
-    /// An agent's phone rang.
     Ring,
     /// Caller and agent heard each other.
     Talk,
-    /// One party put the other on hold.
     Hold,
     /// The agent consulted a colleague or an external number while the caller was on hold.
     Consultation,
@@ -291,7 +287,6 @@ pub enum Activity {
     Lost,
     /// The agent waited for contacts.
     Idle,
-    /// The agent was not ready.
     Paused,
     /// The caller talked to the client's own contact centre, as overflow.
     Overflow,
@@ -316,7 +311,6 @@ impl Activity {
         Self::StandBy,
     ];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Ring => "ring",
@@ -394,9 +388,7 @@ pub enum Seconds {
 /// A different price above a threshold quantity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Band {
-    /// The threshold for a time price.
     pub above_ms: Millis,
-    /// The threshold for a piece price.
     pub above_count: u32,
     /// What one `per_ms` or `per_count` costs in it.
     pub price: Money,
@@ -427,7 +419,6 @@ pub enum Boundary {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fee {
     pub name: String,
-    /// What one costs.
     pub price: Money,
     /// How many: seats, teams, lines.
     pub unit_count: u32,
@@ -454,7 +445,6 @@ pub struct Surcharge {
     pub hours: Vec<SurchargeHours>,
     /// Only on these days, `YYYY-MM-DD`, and on the closed days of the calendar; on any day when there is neither.
     pub dates: Vec<String>,
-    /// The calendar of its holidays.
     pub calendar_id: Option<CalendarId>,
 }
 

@@ -19,7 +19,6 @@ macro_rules! facts {
     };
     (@arm $log:ident { $($(#[$of_arm:meta])* $arm:ident $fields:tt),* $(,)? }) => {
         impl $log {
-            /// Its name, as in the schema.
             fn arm(&self) -> &'static str {
                 match self {
                     $(Self::$arm { .. } => stringify!($arm),)*

@@ -38,7 +38,6 @@ pub struct SipDialog {
     pub session_id: u64,
     /// The payload type of the agreed codec (RFC 3551): 0 for PCMU, 8 for PCMA.
     pub payload_type: u8,
-    /// Whether the party withheld its number.
     pub withheld: bool,
 }
 

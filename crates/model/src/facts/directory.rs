@@ -32,9 +32,9 @@ use super::{
     WrapUpCode,
 };
 use crate::vocabulary::{
-    AgentId, AlertKind, Announcement, CalendarId, Cell, Clause, CompanyId, ContactId, ContractId,
-    Destination, FlowId, FlowStep, LogName, Millis, OperatorId, PhoneNumber, ProposalId, QueueId, QueuePlan,
-    RecordingRule, Share, SkillId, Term, Timestamp,
+    AgentId, AlertKind, Announcement, CalendarId, Cell, Clause, CompanyId, ContractId, Destination, FlowId,
+    FlowStep, LogName, Millis, OperatorId, PhoneNumber, ProposalId, QueueId, QueuePlan, RecordingRule, Share,
+    SkillId, Term, Timestamp,
 };
 
 facts! {
@@ -204,7 +204,6 @@ impl DefinitionKind {
     }
 }
 
-/// The outsourcer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Operator {
     pub operator_id: OperatorId,
@@ -241,7 +240,6 @@ pub struct Operator {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NotReadyReason {
-    /// The word.
     pub reason: String,
     /// The time limit after which an overrun is reported; zero for no limit.
     pub limit_ms: Millis,
@@ -250,7 +248,6 @@ pub struct NotReadyReason {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Company {
     pub company_id: CompanyId,
-    /// Its name, as on invoices.
     pub name: String,
     /// The partition its contacts are in.
     pub cell: Cell,
@@ -281,7 +278,6 @@ pub struct Company {
     /// The allowed wrap-up codes; any code is accepted when empty.
     pub wrap_up_codes: Vec<WrapUpCode>,
     pub campaigns: Vec<super::campaigns::Campaign>,
-    /// The endpoints to which its events are sent.
     pub webhooks: Vec<Webhook>,
     /// What changes only with its approval, sorted.
     pub approvals: Vec<ApprovalScope>,
@@ -305,7 +301,6 @@ pub struct Queue {
     pub required_skills: Vec<Clause>,
     /// Smaller is served first among queues that share agents.
     pub priority: i32,
-    /// How long an offer rings.
     pub offer_timeout_ms: Millis,
     /// How long wrap-up may take; zero for none.
     pub wrap_up_ms: Millis,
@@ -332,7 +327,6 @@ pub struct Queue {
     /// Answered within this counts for the service level; zero for its company's.
     pub service_level_threshold_ms: Millis,
     pub announcements: Vec<Announcement>,
-    /// Whether conversations are recorded.
     pub recording: RecordingRule,
     /// Overflow to or from the client's own contact centre.
     pub client_centre: Option<Box<ClientCentre>>,
@@ -406,7 +400,6 @@ impl WrapUpMode {
     pub const ALL: [WrapUpMode; 5] =
         [Self::Timed, Self::None, Self::TimedForced, Self::Mandatory, Self::OnRequest];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Timed => "timed",
@@ -417,7 +410,6 @@ impl WrapUpMode {
         }
     }
 
-    /// Whether it has a deadline.
     pub const fn timed(self) -> bool {
         matches!(self, Self::Timed | Self::TimedForced | Self::OnRequest)
     }
@@ -552,9 +544,5 @@ impl LogFact for DirectoryFact {
 
     fn stream(&self) -> String {
         "directory".to_owned()
-    }
-
-    fn contact(&self) -> Option<&ContactId> {
-        None
     }
 }

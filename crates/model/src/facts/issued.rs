@@ -3,12 +3,10 @@
 use super::{Activity, Invoicing, Seller};
 use crate::vocabulary::{AgentId, ContactId, EventId, ItemId, Millis, Timestamp};
 
-/// One line of an invoice or credit note.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct InvoiceLine {
     /// Names it within the document: `<contract>/<version>/<unit or price>`. A correction has its month before it: `2026-11/…`.
     pub line_id: String,
-    /// What it sums.
     pub kind: InvoiceLineKind,
     pub description: String,
     /// Items it sums; zero for a minimum, a fee or a credit.
@@ -71,12 +69,10 @@ pub struct LineDetails {
 }
 
 impl LineDetails {
-    /// The details of a line that has only a name.
     pub fn named(subject: &str) -> Self {
         Self { subject: subject.to_owned(), ..Self::default() }
     }
 
-    /// The details of a top-up of `top_up_micros` to a minimum.
     pub fn of_minimum(minimum_micros: i64, top_up_micros: i64) -> Self {
         Self {
             minimum_micros,
@@ -157,7 +153,6 @@ impl InvoiceLineKind {
     ];
 }
 
-/// The VAT of all lines that are taxed alike.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VatSum {
     /// By EN 16931: S, Z, E, AE, G or O.
@@ -185,11 +180,9 @@ pub struct ChargedDay {
 pub struct IssuedDocument {
     /// The number that the company sees, as `BB-000117`.
     pub printed_number: String,
-    /// The legal entity, as it was.
     pub seller: Seller,
     /// The company's address and terms, as they were.
     pub invoicing: Invoicing,
-    /// What the operator calls the company.
     pub company_name: String,
     /// The month, `YYYY-MM`.
     pub month: String,
@@ -215,7 +208,6 @@ pub struct IssuedDocument {
     pub balance: Vec<WorkPart>,
     /// The versions of the definitions from which the amounts were computed.
     pub pinned: Vec<String>,
-    /// The number of the invoice that a credit note corrects.
     pub corrected_number: String,
     /// The day on which that was issued, `YYYY-MM-DD`.
     pub corrected_issued_on: String,

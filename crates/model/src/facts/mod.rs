@@ -54,7 +54,6 @@ use crate::vocabulary::{Cell, ContactId, Epoch, EventId, InputPosition, LogName,
 pub struct Meta {
     /// The fact's permanent id: derived from its log, stream and sequence where replays must agree, else generated.
     pub event_id: EventId,
-    /// The partition it is in.
     pub cell: Cell,
     /// What it is about, as the text of an id: a contact, an agent, an item.
     pub stream: String,
@@ -63,7 +62,6 @@ pub struct Meta {
     pub occurred_at: Timestamp,
     /// When the writer put it into the log.
     pub recorded_at: Timestamp,
-    /// The contact that the fact relates to.
     pub correlation_id: Option<ContactId>,
     /// The fact that directly caused it.
     pub causation_id: Option<EventId>,
@@ -90,7 +88,6 @@ pub struct Delivered<F> {
 /// One record of a log: the facts of one decision, and the input positions that it consumed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outcome<F> {
-    /// The writer's fencing token.
     pub epoch: Epoch,
     /// The input records consumed by this decision, at most one per log and cell.
     pub consumed: Vec<InputPosition>,
@@ -104,7 +101,9 @@ pub trait LogFact: Clone + std::fmt::Debug + PartialEq + Send + Sync + 'static {
     fn name(&self) -> &'static str;
     /// The stream it belongs to: the text of the id of what it is about.
     fn stream(&self) -> String;
-    fn contact(&self) -> Option<&ContactId>;
+    fn contact(&self) -> Option<&ContactId> {
+        None
+    }
 }
 
 /// A fact of any log, for tools that read them all.

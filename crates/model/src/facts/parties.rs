@@ -35,10 +35,8 @@ pub struct LegalParty {
     pub endpoint_scheme: String,
     /// Where electronic documents reach it.
     pub endpoint: String,
-    /// The person or department to ask.
     pub contact_name: String,
     pub contact_phone: String,
-    /// Its e-mail address.
     pub contact_email: String,
 }
 
@@ -54,7 +52,6 @@ pub struct BankAccount {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invoicing {
-    /// Which legal entity issues its invoices.
     pub seller_id: SellerId,
     pub party: LegalParty,
     /// `en`, `de` or `ru`.
@@ -88,7 +85,6 @@ impl InvoiceProfile {
     /// Every profile, in declaration order.
     pub const ALL: [Self; 3] = [Self::En16931, Self::Peppol, Self::Xrechnung];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::En16931 => "en16931",

@@ -25,7 +25,6 @@ pub enum PaidTime {
 }
 
 impl PaidTime {
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::SignedIn => "signed_in",

@@ -74,7 +74,6 @@ impl Role {
     pub const ALL: [Role; 6] =
         [Self::Administrator, Self::Supervisor, Self::Agent, Self::Manager, Self::Reader, Self::Evaluator];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Administrator => "administrator",

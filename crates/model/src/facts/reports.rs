@@ -1,7 +1,7 @@
 //! The facts of the reports log, which reporting writes: the published figures.
 
 use super::LogFact;
-use crate::vocabulary::{CompanyId, ContactId, EventId, LogName, QueueId, Timestamp};
+use crate::vocabulary::{CompanyId, EventId, LogName, QueueId, Timestamp};
 
 facts! {
     /// A fact about the figures published to a client company.
@@ -50,7 +50,6 @@ impl Figure {
     /// The prefix of an SLA term's figure name. No other figure has a space in its name.
     const TERM: &str = "term ";
 
-    /// The name under which an SLA term is published.
     pub fn name_of_term(term: &str) -> String {
         format!("{}{term}", Self::TERM)
     }
@@ -84,9 +83,5 @@ impl LogFact for ReportFact {
         match self {
             Self::FiguresPublished(it) => it.company_id.to_string(),
         }
-    }
-
-    fn contact(&self) -> Option<&ContactId> {
-        None
     }
 }

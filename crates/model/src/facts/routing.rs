@@ -167,7 +167,6 @@ impl QueueMode {
     }
 }
 
-/// A candidate that was not chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PassedOver {
     pub agent_id: AgentId,
@@ -193,7 +192,6 @@ pub enum PassedOverReason {
     AnotherWanted,
     /// Dedicated to another company, which cannot lend an agent now.
     NotLent,
-    /// Has no valid certification for the company.
     NotCertified,
 }
 
@@ -212,7 +210,6 @@ impl PassedOverReason {
         Self::NotCertified,
     ];
 
-    /// The words shown to a person.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::IdleLessLong => "idle less long",
@@ -237,7 +234,6 @@ pub enum OpenedReason {
     SignedOut,
     /// The agent is not ready, or will not be after the current contact.
     NotReady,
-    /// The agent has no reachable device.
     NoDevice,
     /// The agent has another contact, and the contact does not wait for busy agents.
     Busy,
@@ -260,7 +256,6 @@ impl OpenedReason {
         Self::NotCertified,
     ];
 
-    /// The words shown to a person.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::TimeOver => "waited long enough",

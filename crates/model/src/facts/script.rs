@@ -26,7 +26,6 @@ impl Script {
 /// One step of a script: what the agent says, what the agent enters, and which page follows.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ScriptPage {
-    /// Its name, unique in the script.
     pub name: String,
     /// The heading; may be empty.
     pub title: String,
@@ -45,7 +44,6 @@ impl ScriptPage {
     pub const END: &'static str = "end";
 }
 
-/// An input of a page's form.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ScriptField {
     /// Its name in exports and webhooks, unique in the script.
@@ -79,7 +77,6 @@ pub enum ScriptFieldKind {
     MultipleChoice,
     Date,
     Phone,
-    /// An e-mail address.
     Email,
 }
 
@@ -98,7 +95,6 @@ impl ScriptFieldKind {
         Self::Email,
     ];
 
-    /// The word in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Text => "text",

@@ -2,7 +2,6 @@
 
 use crate::vocabulary::{PhoneNumber, TrunkId};
 
-/// A SIP trunk to the telephone network.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trunk {
     pub trunk_id: TrunkId,
@@ -44,7 +43,6 @@ impl Trunk {
         }
     }
 
-    /// Whether it limits the calls of campaigns.
     pub fn limited(&self) -> bool {
         self.line_count > 0 || self.per_second_count > 0
     }
@@ -67,12 +65,9 @@ pub struct NumberPlan {
     pub outgoing: Vec<Rewrite>,
 }
 
-/// Replaces a prefix of a number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rewrite {
-    /// The prefix to match.
     pub from: String,
-    /// Its replacement.
     pub to: String,
 }
 
@@ -81,7 +76,6 @@ pub struct Rewrite {
 pub struct CallRule {
     /// How they begin: `+` and digits. The longest that fits a number counts.
     pub prefix: String,
-    /// Whether calls are allowed.
     pub allowed: bool,
 }
 

@@ -12,7 +12,6 @@ pub trait Engine {
     /// Everything the shell may be asked to do, as one closed enum.
     type Output;
 
-    /// Takes one input at one instant.
     fn handle(&mut self, now: Timestamp, input: Self::Input);
     /// The next thing to do, in the order it was decided; `None` when drained.
     fn poll(&mut self) -> Option<Self::Output>;

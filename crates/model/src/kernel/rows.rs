@@ -6,9 +6,7 @@ use super::{Saved, restored, saved};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Order {
-    /// Smallest key first.
     Ascending,
-    /// Largest key first.
     Descending,
 }
 
@@ -21,7 +19,6 @@ pub trait Rows {
 }
 
 pub trait RowsMut: Rows {
-    /// Writes or replaces a row.
     fn put(&mut self, key: &str, row: Vec<u8>);
     /// Deletes a row, if it exists.
     fn remove(&mut self, key: &str);
@@ -55,7 +52,6 @@ pub fn read<T: Saved>(rows: &dyn Rows, key: &str) -> Option<T> {
     restored(&rows.get(key)?)
 }
 
-/// Writes or replaces the value of a row.
 pub fn write(rows: &mut dyn RowsMut, key: &str, value: &impl Saved) {
     rows.put(key, saved(value));
 }
@@ -68,7 +64,6 @@ pub fn between<T: Saved>(rows: &dyn Rows, from: &str, to: &str, order: Order, co
     rows.range(from, to, order, count_max).iter().filter_map(|row| restored(row)).collect()
 }
 
-/// The rows whose keys begin with `prefix`.
 pub fn below<T: Saved>(rows: &dyn Rows, prefix: &str, order: Order, count_max: usize) -> Vec<T> {
     between(rows, prefix, &end_of(prefix), order, count_max)
 }

@@ -13,7 +13,6 @@ use std::hash::Hash;
 
 use super::Index;
 
-/// A value that can be in a snapshot.
 pub trait Saved: Sized {
     fn save(&self, out: &mut Vec<u8>);
     /// Decodes a value from the front of `input`; `None` when there is no valid one.
@@ -107,7 +106,6 @@ pub fn save_text(text: &str, out: &mut Vec<u8>) {
     out.extend_from_slice(text.as_bytes());
 }
 
-/// Takes a text from the front.
 pub fn restore_text<'a>(input: &mut &'a [u8]) -> Option<&'a str> {
     let len = usize::try_from(restore_len(input)?).ok()?;
     std::str::from_utf8(take(input, len)?).ok()

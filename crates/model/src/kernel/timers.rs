@@ -20,7 +20,6 @@ impl<K: Ord + Hash + Clone> Default for Timers<K> {
 }
 
 impl<K: Ord + Hash + Clone> Timers<K> {
-    /// Sets or moves a deadline.
     pub fn set(&mut self, name: K, at: Timestamp) {
         self.cancel(&name);
         self.by_name.insert(name.clone(), at);

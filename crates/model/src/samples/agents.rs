@@ -25,7 +25,6 @@ pub fn registered(agent_id: &AgentId, node_id: &NodeId) -> AgentFact {
     }
 }
 
-/// Unregisters the agent's phone.
 pub fn unregistered(agent_id: &AgentId) -> AgentFact {
     AgentFact::DeviceUnregistered {
         agent_id: agent_id.clone(),

@@ -30,11 +30,8 @@ pub struct Call {
     /// The agent whose contact it is.
     pub owner: Option<Owner>,
     pub offer_id: OfferId,
-    /// The agent who gets the offer.
     pub agent_id: AgentId,
-    /// The reservation's fencing token.
     pub token: u64,
-    /// Under which epoch routing asked for the reservation.
     pub routing_epoch: Epoch,
     /// When the reservation ends unless the agent answers.
     pub expires_at: Timestamp,
@@ -426,7 +423,6 @@ impl Call {
         }
     }
 
-    /// Wrap-up ran out.
     pub fn wrapped_up(&self) -> AgentFact {
         AgentFact::WrapUpEnded {
             agent_id: self.agent_id.clone(),

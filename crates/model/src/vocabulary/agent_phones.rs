@@ -14,10 +14,8 @@ pub fn device_id(agent_id: &AgentId, contact_uri: &str) -> DeviceId {
     DeviceId::from_name(&name).expect("24 hex digits are of the alphabet of ids")
 }
 
-/// One of an agent's devices.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Phone {
-    /// The SIP URI to call.
     pub contact_uri: String,
     pub expires_at: Timestamp,
     pub registered_at: Timestamp,
@@ -28,7 +26,6 @@ pub struct Phone {
 pub struct AgentPhones(BTreeMap<DeviceId, Phone>);
 
 impl AgentPhones {
-    /// Adds or refreshes a registration.
     pub fn register(&mut self, device_id: DeviceId, device: Phone) {
         self.0.insert(device_id, device);
     }
@@ -42,7 +39,6 @@ impl AgentPhones {
         self.0.iter()
     }
 
-    /// The phones whose registration is valid at `at`.
     pub fn registered(&self, at: Timestamp) -> impl Iterator<Item = (&DeviceId, &Phone)> {
         self.0.iter().filter(move |(_, device)| device.expires_at > at)
     }

@@ -51,13 +51,11 @@ pub struct ChannelRule {
     pub interrupted_by: BTreeSet<Channel>,
 }
 
-/// Why channel rules are invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ChannelsError {
     /// An agent that does not serve a channel must omit it.
     #[error("{0} has capacity 0; leave the channel out instead")]
     NoCapacity(Channel),
-    /// The capacity exceeds the channel's maximum.
     #[error("{channel} has capacity {capacity}; the most is {max}")]
     TooMuch { channel: Channel, capacity: u32, max: u32 },
     #[error("{0} is there twice")]
@@ -83,9 +81,6 @@ impl Default for Channels {
 
 impl Channels {
     /// Validates the rules; an empty list gives the default.
-    ///
-    /// # Errors
-    /// For the first invalid rule.
     pub fn new(rules: impl IntoIterator<Item = ChannelRule>) -> Result<Self, ChannelsError> {
         let mut by_channel = BTreeMap::new();
         for rule in rules {
@@ -109,7 +104,6 @@ impl Channels {
         Ok(if by_channel.is_empty() { Self::default() } else { Self(by_channel) })
     }
 
-    /// The rules, in order of precedence.
     pub fn rules(&self) -> impl Iterator<Item = &ChannelRule> {
         self.0.values()
     }

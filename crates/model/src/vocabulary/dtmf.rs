@@ -6,7 +6,6 @@ use std::fmt;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(u8);
 
-/// Why a text is not a key.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is no key of a telephone: expected one of 0 to 9, *, #, A to D")]
 pub struct KeyError(String);
@@ -25,7 +24,6 @@ impl Key {
         self.0
     }
 
-    /// The symbol on the keypad.
     pub fn as_str(self) -> &'static str {
         KEYS[usize::from(self.0)]
     }

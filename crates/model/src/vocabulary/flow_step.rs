@@ -12,7 +12,6 @@ pub const DIGITS_MAX: u32 = 30;
 pub struct FlowStep {
     pub name: String,
     pub act: StepAction,
-    /// The branches from this step, by outcome.
     pub ways: Vec<StepWay>,
     /// The target when no branch matches.
     pub otherwise: StepTarget,
@@ -32,7 +31,6 @@ pub enum StepAction {
     Digits {
         /// The prompt, timeout and number of tries.
         asking: Asking,
-        /// The minimum number of digits.
         count_min: u32,
         /// The maximum number of digits. Reaching it ends the step; `#` ends it earlier.
         count_max: u32,
@@ -60,11 +58,7 @@ pub enum StepAction {
     /// Branches on a telephone number or the caller's digits; the longest matching prefix wins.
     Number { of: NumberOf },
     /// A CRM lookup supplies the outcome, which is [`StepAction::FAILED`] when it does not answer in time.
-    Lookup {
-        url: String,
-        /// The lookup's timeout.
-        wait_ms: Millis,
-    },
+    Lookup { url: String, wait_ms: Millis },
 }
 
 /// How the caller is prompted for DTMF digits.
@@ -78,7 +72,6 @@ pub struct Asking {
     pub tries: u32,
 }
 
-/// The scale on which a customer rates a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum RatingScale {
     /// Satisfaction, from 1 to 5.
@@ -92,7 +85,6 @@ impl RatingScale {
     /// Every scale, in declaration order.
     pub const ALL: [Self; 2] = [Self::Csat, Self::Nps];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Csat => "csat",
@@ -136,7 +128,6 @@ impl NumberOf {
     /// Every source, in declaration order.
     pub const ALL: [NumberOf; 3] = [Self::Caller, Self::Dialled, Self::Digits];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Caller => "caller",

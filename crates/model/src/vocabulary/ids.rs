@@ -8,7 +8,6 @@ use super::Cell;
 /// The longest id accepted, in bytes, prefix included.
 pub const ID_LEN_MAX: usize = 64;
 
-/// Why a text is not an id of the wanted kind.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("`{text}` is not {}: expected `{prefix}_` and 1 to 60 of a-z, 0-9, `-`", in_words(kind))]
 pub struct IdError {
@@ -78,7 +77,6 @@ macro_rules! ids {
         }
 
         impl $name {
-            /// The prefix of every id of this kind.
             pub const PREFIX: &'static str = $prefix;
 
             /// Reads an id.
@@ -98,7 +96,6 @@ macro_rules! ids {
                 Self::parse(&format!("{}_{name}", $prefix))
             }
 
-            /// The whole id as text.
             pub fn as_str(&self) -> &str {
                 &self.text
             }

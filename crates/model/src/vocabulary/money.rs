@@ -14,7 +14,6 @@ pub enum MoneyError {
     /// Not a decimal number, or finer than a micro-unit.
     #[error("`{0}` is not an amount: expected digits with at most six decimals, as in 0.125")]
     Amount(String),
-    /// The operands have different currencies.
     #[error("cannot add {0} to {1}")]
     Mixed(Currency, Currency),
     /// Outside the range of 64-bit micro-units (about nine trillion).

@@ -61,9 +61,6 @@ impl PhoneNumber {
     }
 
     /// Parses a number of a log, snapshot or store, which may be sealed. Never for a client's input.
-    ///
-    /// # Errors
-    /// As [`PhoneNumber::kept`].
     pub fn stored(text: &str) -> Result<Self, PhoneNumberError> {
         if is_sealed(text) { Ok(Self(text.to_owned())) } else { Self::kept(text) }
     }
@@ -84,7 +81,6 @@ impl PhoneNumber {
         start.is_some_and(|start| text.contains(&self.0[start..]))
     }
 
-    /// Whether the number is known with its country.
     pub fn is_e164(&self) -> bool {
         self.0.starts_with('+')
     }

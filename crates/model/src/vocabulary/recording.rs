@@ -15,7 +15,6 @@ impl RecordingRule {
     /// Every rule, in declaration order.
     pub const ALL: [Self; 3] = [Self::Never, Self::OnRequest, Self::Always];
 
-    /// The word in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Never => "never",

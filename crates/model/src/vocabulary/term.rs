@@ -51,7 +51,6 @@ pub enum TermMetric {
     IntervalsKept,
     /// The share of visits that the caller ended.
     Abandonment,
-    /// The mean wait of answered visits.
     AverageSpeedOfAnswer,
     /// The mean time that an agent spent on an answered visit: talk, hold and wrap-up.
     AverageHandlingTime,
@@ -152,7 +151,6 @@ impl TermMetric {
         self.of_evaluations() || matches!(self, Self::Csat | Self::Nps | Self::FirstContactResolution)
     }
 
-    /// Whether it is computed from evaluations.
     pub const fn of_evaluations(self) -> bool {
         matches!(
             self,

@@ -12,7 +12,6 @@ pub struct Timestamp(pub i64);
 pub struct Millis(pub i64);
 
 impl Timestamp {
-    /// The span from `earlier` to this instant.
     pub fn since(self, earlier: Timestamp) -> Millis {
         Millis(self.0.saturating_sub(earlier.0))
     }
@@ -28,7 +27,6 @@ impl Millis {
     /// No time at all.
     pub const ZERO: Millis = Millis(0);
 
-    /// A span of whole seconds.
     pub const fn from_secs(secs: i64) -> Self {
         Self(secs * 1000)
     }

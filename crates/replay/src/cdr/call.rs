@@ -10,7 +10,6 @@ use crate::day::Shift;
 pub struct Call {
     /// The other product's id of the call.
     pub id: String,
-    /// The customer's number.
     pub customer: String,
     /// The centre called the customer.
     pub outbound: bool,
@@ -54,7 +53,6 @@ pub struct Handling {
     /// Without hold.
     pub talk: Millis,
     pub hold: Millis,
-    /// After-call work.
     pub wrap_up: Millis,
     /// The wrap-up code.
     pub result: String,

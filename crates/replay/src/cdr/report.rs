@@ -17,7 +17,6 @@ pub struct RowReport {
 }
 
 impl RowReport {
-    /// The number of rows in all files.
     pub fn row_count(&self) -> usize {
         self.used_count + self.duplicate_count + self.refused.len()
     }

@@ -167,7 +167,6 @@ impl Timing {
         self.talk.or(self.billsec).or(connected).or(self.duration)
     }
 
-    /// The segment of an answered row. `handling` has the agent and the result.
     pub(super) fn answered(&self, queue: &str, handling: Handling) -> Result<Segment, RowError> {
         self.check_order()?;
         let talk = self.talk_time().ok_or("the call was answered, but its talk time is empty".to_owned())?;

@@ -19,7 +19,6 @@ use trunkline_tables::values::RowError;
 
 /// The header is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;
-/// Maximum number of names in a message.
 const NAMES_MAX: usize = 60;
 
 /// Whether a file is a table of calls.

@@ -36,13 +36,11 @@ struct ImportedCall {
 }
 
 impl<'a> ImportedCalls<'a> {
-    /// Starts with an empty log.
     pub fn new(import: &'a Import) -> Self {
         let own_prefix = format!("ctc_import-{}-", import.name);
         Self { import, own_prefix, written: BTreeSet::new(), others: BTreeMap::new() }
     }
 
-    /// Takes the next fact of the contacts log.
     pub fn fold(&mut self, recorded: &Recorded<ContactFact>) {
         let (contact_id, at) = (recorded.fact.contact_id(), recorded.meta.occurred_at);
         match (&recorded.fact, self.others.get_mut(contact_id)) {

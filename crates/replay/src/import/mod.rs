@@ -70,7 +70,6 @@ impl Import {
         Self { name, company_id, calls, agents, queues, handlers, zone }
     }
 
-    /// The id of the call at a position.
     pub fn contact_id(&self, call: usize) -> ContactId {
         id(&format!("ctc_import-{}-{call:08}", self.name))
     }

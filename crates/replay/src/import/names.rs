@@ -38,7 +38,6 @@ impl Definitions {
         }
     }
 
-    /// Adds wrap-up codes.
     pub fn add_codes(&mut self, codes: impl IntoIterator<Item = String>) {
         self.codes.extend(codes);
     }

@@ -279,5 +279,4 @@ pub(crate) fn tell(mut events: Vec<Event>) -> LogContent {
     LogContent { calls, cut_off, cut_off_lines, presence, serves, joined, instants, ..LogContent::default() }
 }
 
-/// A map keyed by name.
 type By<T> = BTreeMap<String, T>;

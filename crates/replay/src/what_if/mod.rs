@@ -63,7 +63,6 @@ pub struct ServiceTally {
     pub abandoned: u64,
     /// Those in time, and those that count for the service level.
     pub service_level: (u64, u64),
-    /// The waits of the answered.
     pub answered_wait: Millis,
 }
 

@@ -29,7 +29,6 @@ pub struct PriceList {
 /// The money of one company, in micro-units.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct CompanyMoney {
-    /// What its contracts charge for the work.
     pub revenue_micros: i64,
     /// The service credits; negative for a bonus.
     pub credit_micros: i64,
@@ -37,14 +36,12 @@ pub struct CompanyMoney {
     pub cost_micros: i64,
 }
 
-/// Why a run has no price.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PricingError {
     #[error("the operator's document does not say what agents are paid: see `operator.pay`")]
     NoPay,
     #[error("the contracts and pay rules are in both {0} and {1}")]
     Currencies(Currency, Currency),
-    /// A tariff cannot be applied.
     #[error(transparent)]
     Rating(#[from] RatingError),
 }

@@ -75,7 +75,6 @@ pub enum Action {
         /// The offer of the current conversation; `None` for the only one.
         offer_id: Option<OfferId>,
     },
-    /// Ends wrap-up before its deadline.
     FinishWrapUp {
         agent_id: AgentId,
         /// The offer whose conversation ended; any when it does not say.
@@ -126,7 +125,6 @@ pub enum Action {
     RegisterDevice {
         agent_id: AgentId,
         device_id: DeviceId,
-        /// The device's address and expiry.
         device: Device,
     },
     UnregisterDevice {
@@ -157,7 +155,6 @@ pub enum Action {
     ConnectStandBy {
         agent_id: AgentId,
         offer_id: OfferId,
-        /// Its fence.
         token: u64,
         contact_id: ContactId,
         node_id: NodeId,
@@ -167,7 +164,6 @@ pub enum Action {
     AcceptReservation {
         agent_id: AgentId,
         offer_id: OfferId,
-        /// The fence of the reservation.
         token: u64,
         node_id: NodeId,
         /// The epoch of its lease `media/<node>`.
@@ -177,7 +173,6 @@ pub enum Action {
     HoldReservation {
         agent_id: AgentId,
         offer_id: OfferId,
-        /// The fence of the reservation.
         token: u64,
         on_hold: bool,
         /// Whether the agent talks to another person meanwhile.
@@ -190,7 +185,6 @@ pub enum Action {
     TakeOverReservation {
         agent_id: AgentId,
         offer_id: OfferId,
-        /// The fence of the reservation.
         token: u64,
         from_node_id: NodeId,
         /// The new media node; the same as the previous one if that has returned and still has the contact.
@@ -201,7 +195,6 @@ pub enum Action {
     ReleaseReservation {
         agent_id: AgentId,
         offer_id: OfferId,
-        /// The fence of the reservation.
         token: u64,
         outcome: ReleaseOutcome,
         node_id: NodeId,
@@ -219,7 +212,6 @@ pub enum Action {
     RenewLease {
         resource: String,
         holder: NodeId,
-        /// The fence.
         epoch: Epoch,
         /// The new time to live, counted from now.
         ttl: Millis,
@@ -227,7 +219,6 @@ pub enum Action {
     ReleaseLease {
         resource: String,
         holder: NodeId,
-        /// The fence.
         epoch: Epoch,
     },
     /// Fires every deadline due by `proposed_at`. The leader proposes it at the next deadline.
@@ -355,10 +346,8 @@ pub struct CommandSequence {
     pub sequence: u64,
 }
 
-/// The state that a supervisor forces on an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ForcedState {
-    /// The agent takes contacts.
     Ready,
     /// The agent takes no contacts.
     NotReady {
@@ -389,7 +378,6 @@ pub struct Wish {
     pub contact_id: ContactId,
     pub company_id: CompanyId,
     pub queue_id: QueueId,
-    /// The media node that holds the contact.
     pub node_id: NodeId,
     pub expires_at: Timestamp,
     /// Whether other agents may be reserved for the contact at the same time, provided that all their requests set this too.
@@ -414,7 +402,6 @@ impl Wish {
 pub struct Device {
     /// SIP URI to call.
     pub contact_uri: String,
-    /// The media node that received the registration.
     pub node_id: NodeId,
     pub expires_at: Timestamp,
 }

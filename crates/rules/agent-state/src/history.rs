@@ -46,7 +46,6 @@ pub enum Mismatch {
     OlderVoters {
         /// The last index that the voters published.
         voters: u64,
-        /// The last index in the log.
         log: u64,
     },
     /// The log lacks decisions that it had acknowledged.
@@ -56,7 +55,6 @@ pub enum Mismatch {
     OlderLog {
         /// The last index that the voters published.
         voters: u64,
-        /// The last index in the log.
         log: u64,
     },
 }
@@ -66,16 +64,12 @@ pub enum Mismatch {
 pub struct LogEnd {
     /// The history that it names; empty for none.
     pub history_id: String,
-    /// The last fact and its index.
     pub last: Option<(u64, AgentFact)>,
 }
 
 impl LogEnd {
     /// Whether `state` continues this log. `published` is what the voters had published before the log was read, and `state` is
     /// as of afterwards, so that facts under way are no mismatch.
-    ///
-    /// # Errors
-    /// The mismatch.
     pub fn compare(&self, published: u64, state: &State) -> Result<(), Mismatch> {
         let log = self.last.as_ref().map_or(0, |(index, _)| *index);
         let named = self.history_id.is_empty() || self.history_id == state.history_id;

@@ -35,7 +35,6 @@ pub enum CommandResult {
     },
     ContactNoted,
     DraftSaved,
-    /// The report of a call between colleagues is applied.
     InternalCallReported,
     DeviceKnown,
     DeviceForgotten,
@@ -69,7 +68,6 @@ pub enum CommandResult {
     LeaseReleased,
     /// All due deadlines have fired.
     Expired,
-    /// The outbox is trimmed.
     Advanced,
     /// The feature level is at least the requested one.
     FeatureLevelRaised,
@@ -88,7 +86,6 @@ pub enum Rejection {
     UnknownAgent { agent_id: AgentId },
     #[error("the directory knows no such queue")]
     UnknownQueue,
-    /// The agent has no session.
     #[error("agent is not signed in")]
     NotSignedIn,
     #[error("agent is already signed in with session {session_id}")]
@@ -99,7 +96,6 @@ pub enum Rejection {
     /// The command names an offer other than that of the agent's conversation or wrap-up.
     #[error("offer is not the agent's live one, which is {offer_id}")]
     WrongOffer { offer_id: OfferId },
-    /// The contact has the maximum number of reservations.
     #[error("the contact rings at as many agents as may be")]
     RingFull,
     /// The desktop's heartbeat timed out.
@@ -114,35 +110,29 @@ pub enum Rejection {
     /// A supervisor signed the agent out; only a supervisor takes that back.
     #[error("a supervisor has signed the agent out, from the end of its contact")]
     SignOutForced,
-    /// The agent takes no contacts.
     #[error("agent is not ready")]
     NotReady,
     #[error("agent is already reserved for offer {offer_id}")]
     AlreadyReserved { offer_id: OfferId },
-    /// The directory gives the agent no contacts of the channel.
     #[error("agent does not serve {channel}")]
     ChannelNotServed { channel: Channel },
-    /// The agent has as many contacts of the channel as it serves at once.
     #[error("agent has {capacity} contacts of {channel}, as many as it serves at once")]
     ChannelFull {
         channel: Channel,
         /// The agent's capacity for the channel.
         capacity: u32,
     },
-    /// The agent has a contact of another channel, which this one may not interrupt.
     #[error("agent has a contact of {channel}, which is not interrupted")]
     BusyElsewhere { channel: Channel },
     /// The command names no offer and could refer to several contacts.
     #[error("agent has several contacts this could be about; name the offer")]
     WhichOffer,
-    /// The agent is in wrap-up (after-call work, ACW).
     #[error("agent is in wrap-up")]
     InWrapUp,
     #[error("agent is not in wrap-up")]
     NotInWrapUp,
     #[error("agent has no device that can be called")]
     Unreachable,
-    /// The reason is not in the operator's list.
     #[error("the directory knows no such reason")]
     UnknownReason,
     #[error("agent is not talking")]
@@ -154,12 +144,8 @@ pub enum Rejection {
     WrapUpCodeRequired,
     #[error("wrap-up has no deadline")]
     WrapUpOpenEnded,
-    /// The queue does not allow an extension that long.
     #[error("wrap-up can be extended by {} ms more at most", left.0)]
-    WrapUpExtensionTooLong {
-        /// The remaining allowance.
-        left: Millis,
-    },
+    WrapUpExtensionTooLong { left: Millis },
     #[error("agent serves another cell")]
     WrongCell,
     #[error("contact is already reserved for offer {offer_id}")]
@@ -169,7 +155,6 @@ pub enum Rejection {
     /// The deadline is further away than a reservation may last.
     #[error("deadline is too far in the future")]
     DeadlineTooFar,
-    /// The command has too many reservation requests.
     #[error("too many wishes in one command")]
     TooManyWishes,
     #[error("agent has too many devices")]
@@ -181,28 +166,22 @@ pub enum Rejection {
         /// The epoch of its live lease.
         current: Option<Epoch>,
     },
-    /// The token is not that of a live reservation.
     #[error("there is no such reservation, or no longer")]
     NoSuchReservation,
-    /// The reservation belongs to a contact on another media node.
     #[error("reservation belongs to another media node")]
     WrongNode,
-    /// The media node lost its lease since the reservation was made.
     #[error("reservation is unconfirmed: its media node lost its lease")]
     Unconfirmed,
     /// The reservation is not unconfirmed: its media node still holds its lease.
     #[error("reservation is not unconfirmed: its media node has its lease")]
     Confirmed,
-    /// The agent has answered already.
     #[error("reservation is already accepted")]
     AlreadyAccepted,
-    /// The agent has not answered yet.
     #[error("reservation is not accepted")]
     NotAccepted,
     /// Only the state machine may use this release outcome.
     #[error("a client may not ask for the outcome {}", outcome.as_str())]
     OutcomeReserved { outcome: ReleaseOutcome },
-    /// Another process holds the resource's lease.
     #[error("lease is held by {holder}")]
     LeaseHeld {
         holder: NodeId,
@@ -211,10 +190,8 @@ pub enum Rejection {
     },
     #[error("lease time to live is out of bounds")]
     TtlOutOfBounds,
-    /// The maximum number of resources is reached.
     #[error("too many leases")]
     TooManyLeases,
-    /// The command id was used for another kind of command.
     #[error("command id was used for another command")]
     CommandIdReused,
     /// Too many facts are unpublished. Commands that end work are still accepted.

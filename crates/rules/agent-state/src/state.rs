@@ -35,35 +35,27 @@ pub struct State {
     pub agents: BTreeMap<AgentId, Agent>,
     /// Every resource that ever had an owner.
     pub leases: BTreeMap<String, Lease>,
-    /// Replies cached for retries.
     pub answers: BTreeMap<CommandId, Answer>,
     /// Facts to be published, in order.
     pub outbox: BTreeMap<OutboxKey, OutboxFact>,
 }
 
-/// A reply cached for retries.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
-    /// The Raft index of the command.
     pub index: u64,
-    /// The kind of action it was.
     pub kind: u8,
-    /// The cached reply.
     pub reply: Reply,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OutboxKey {
-    /// The Raft index of the command that made it.
     pub index: u64,
     /// Its place among the facts of that command, from 0.
     pub ordinal: u32,
 }
 
-/// A fact that waits to be published.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OutboxFact {
-    /// The partition it goes to.
     pub cell: Cell,
     /// Its place in its stream, from 1.
     pub sequence: u64,
@@ -97,7 +89,6 @@ impl OutboxFact {
 /// was removed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct DirtyKeys {
-    /// Whether the roster changed.
     pub roster: bool,
     pub agents: BTreeSet<AgentId>,
     /// The changed agents whose change is visible to other clients; a desktop's heartbeat is not.
@@ -119,7 +110,6 @@ impl DirtyKeys {
         }
     }
 
-    /// Merges in a later set.
     pub fn add(&mut self, later: Self) {
         let Self { roster, agents, seen, leases, answers, outbox } = later;
         self.roster |= roster;

@@ -27,9 +27,6 @@ pub struct WorkBalance {
 }
 
 /// The balance of a company for a month. `books` are those of its invoice, and `unpriced` is what has no item.
-///
-/// # Errors
-/// As [`invoice`](crate::invoice()).
 pub fn work_balance<'a>(
     terms: &Terms,
     books: &[&Ledger],

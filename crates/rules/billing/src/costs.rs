@@ -35,19 +35,11 @@ pub struct CostEntry {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CostError {
     #[error("{company_id} has no price `{name}` of passed_costs at that time; it has {}", listed(.known))]
-    NoPrice {
-        company_id: CompanyId,
-        name: String,
-        /// The available price names.
-        known: Vec<String>,
-    },
-    /// The contract has another currency, and no exchange rate is given.
+    NoPrice { company_id: CompanyId, name: String, known: Vec<String> },
     #[error("this is in {paid}, and the contract in {charged}: a rate is missing")]
     NoRate { paid: Currency, charged: Currency },
-    /// An exchange rate is given, but the cost is already in the contract's currency.
     #[error("this is in {0}, as the contract: it needs no rate")]
     NeedlessRate(Currency),
-    /// The exchange rate is not positive.
     #[error("a rate is more than nothing")]
     Rate,
     #[error("a cost of nothing is no cost")]
@@ -55,20 +47,11 @@ pub enum CostError {
     #[error("this is in the future")]
     Future,
     #[error("the {what} has more than {most} characters")]
-    Long {
-        what: &'static str,
-        /// The limit, in characters.
-        most: usize,
-    },
-    /// The same cost was recorded with another content.
+    Long { what: &'static str, most: usize },
     #[error(
         "`{reference}` was recorded before with another content, as {before}: record a correction under a reference of its own"
     )]
-    Changed {
-        reference: String,
-        /// What it was.
-        before: Money,
-    },
+    Changed { reference: String, before: Money },
 }
 
 fn listed(names: &[String]) -> String {

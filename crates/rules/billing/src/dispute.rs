@@ -26,7 +26,6 @@ const OPEN_COUNT_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DisputeClaim {
-    /// The invoice, or the month.
     pub target: DisputeTarget,
     pub line_id: String,
     /// One contact on the line; `None` for the whole line.
@@ -57,9 +56,7 @@ impl DisputeTarget {
 pub enum DisputeState {
     /// The operator has to answer.
     Open,
-    /// The full claim is credited.
     Accepted,
-    /// Part of the claim is credited.
     PartlyAccepted,
     /// Nothing is.
     Refused,
@@ -76,12 +73,10 @@ pub struct Dispute {
     pub claimed: Money,
     /// The first of the disputed items.
     pub evidence: Vec<RatedItem>,
-    /// The number of disputed items.
     pub evidence_count: u64,
     pub opened_at: Timestamp,
     pub opened_by: EventId,
     pub state: DisputeState,
-    /// When it was answered or withdrawn.
     pub closed_at: Option<Timestamp>,
     /// The operator's answer; empty until given.
     pub answer: String,

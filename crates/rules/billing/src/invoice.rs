@@ -33,21 +33,17 @@ pub struct Invoice {
     pub awaited: Vec<String>,
 }
 
-/// Why an invoice cannot be made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvoiceError {
     #[error("no such company")]
     UnknownCompany,
-    /// The operator's zone is not an IANA zone.
     #[error("`{0}` is not a time zone")]
     UnknownZone(String),
-    /// Contracts of one company are in two currencies.
     #[error("the month has items in {0} and {1}")]
     MixedCurrencies(Currency, Currency),
     /// A sum overflowed 64-bit micro-units.
     #[error("the sum is out of range")]
     OutOfRange,
-    /// A tariff cannot be applied.
     #[error(transparent)]
     Rating(#[from] RatingError),
 }
@@ -70,9 +66,6 @@ pub fn invoice(
 }
 
 /// The [`invoice`] over several books: the ledger first, then the work in progress (see [`going_on`](crate::going_on())).
-///
-/// # Errors
-/// As [`invoice`].
 pub fn invoice_of(
     terms: &Terms,
     books: &[&Ledger],
@@ -112,9 +105,6 @@ pub(super) fn whole_invoice(
 }
 
 /// What tariffs charge a company for each piece of work of a month, line by line.
-///
-/// # Errors
-/// As [`invoice`].
 pub fn measured_items<'a>(
     terms: &Terms,
     ledger: &'a Ledger,
@@ -125,9 +115,6 @@ pub fn measured_items<'a>(
 }
 
 /// The [`measured_items`] over several books, as in [`invoice_of`].
-///
-/// # Errors
-/// As [`invoice`].
 pub fn measured_items_of<'a>(
     terms: &Terms,
     books: &[&'a Ledger],
@@ -141,9 +128,6 @@ pub fn measured_items_of<'a>(
 /// The part of an [`invoice`] that is priced item by item.
 ///
 /// `items` are the company's items of that month, in any order, as [`invoiced_items`] gives them.
-///
-/// # Errors
-/// As [`invoice`].
 pub fn running_invoice<'a>(
     terms: &Terms,
     items: impl IntoIterator<Item = &'a Item>,

@@ -23,7 +23,6 @@ pub struct AgentTime {
     pub agent_id: AgentId,
     /// The company served; `None` when the agent was idle or paused.
     pub company_id: Option<CompanyId>,
-    /// Whether the agent was paused.
     pub paused: bool,
     pub ms: Millis,
 }
@@ -50,17 +49,14 @@ pub struct Margin {
     pub idle_cost_micros: i64,
 }
 
-/// Why there is no margin.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum MarginError {
     #[error("the operator's document does not say what agents are paid: see `operator.pay`")]
     NoPay,
     #[error("agents are paid in {pay}, and the company is charged in {charged}")]
     Currencies { pay: Currency, charged: Currency },
-    /// The month cannot be added up.
     #[error(transparent)]
     Invoice(#[from] InvoiceError),
-    /// A rule of pay cannot be applied.
     #[error(transparent)]
     Pay(#[from] RatingError),
 }

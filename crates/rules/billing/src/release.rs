@@ -23,7 +23,6 @@ pub struct Release {
     pub reason: String,
 }
 
-/// Why work is not released.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReleaseRejection {
     #[error("no suspended work of the company has this item")]
@@ -41,12 +40,10 @@ pub enum ReleaseRejection {
     /// The stated start does not fit the time of the work's last fact.
     #[error("the work ended at {ended_at}: it cannot have begun at {began_at}")]
     Elsewhen {
-        /// The start that the operator stated.
         began_at: Timestamp,
         /// When its last fact happened.
         ended_at: Timestamp,
     },
-    /// The reason is absent or too long.
     #[error("reason needs 1 to {REASON_LEN_MAX} characters")]
     Reason,
 }

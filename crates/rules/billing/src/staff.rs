@@ -60,7 +60,6 @@ impl Staff {
         self.operator.values().any(|(rules, _)| !rules.is_empty())
     }
 
-    /// The rule by which an agent is paid at `at`.
     pub(super) fn rule(&self, agent_id: &AgentId, at: Timestamp) -> Option<&PayRule> {
         // An operator that adds rules wants to see past months, too.
         let mut ruled = self.operator.iter().filter(|(_, (rules, _))| !rules.is_empty()).peekable();

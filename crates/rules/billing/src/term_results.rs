@@ -12,7 +12,6 @@ use trunkline_model::vocabulary::{CompanyId, Month, Timestamp};
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct TermResults(BTreeMap<CompanyId, BTreeMap<String, (u32, Figures)>>);
 
-/// Numerator and denominator, by term.
 type Figures = BTreeMap<String, (u64, u64)>;
 
 /// The terms that determine a month's credits and bonuses.

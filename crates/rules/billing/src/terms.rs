@@ -144,7 +144,6 @@ impl Terms {
         self.sequence > other.sequence
     }
 
-    /// Reinstates the contract as it was when retired.
     fn restore(&mut self, contract_id: &ContractId, known_at: Timestamp, revision_at: Timestamp) {
         let Some(definitions) = self.contracts.get_mut(contract_id) else { return };
         let versions: BTreeMap<u32, Contract> =
@@ -330,7 +329,6 @@ impl Terms {
         sellers.iter().find(|it| it.seller_id == *seller_id)
     }
 
-    /// How a company is invoiced at `at`.
     pub fn invoicing(&self, company_id: &CompanyId, at: Timestamp) -> Option<&Invoicing> {
         let (_, invoicing) = self.invoicing.get(company_id)?.range(..=at).next_back()?;
         invoicing.as_deref()
@@ -359,7 +357,6 @@ impl Terms {
         }
     }
 
-    /// A contract by version, whenever it was in force.
     pub fn contract(&self, contract_id: &ContractId, version: u32) -> Option<&Contract> {
         let versions = self.contracts.get(contract_id)?;
         versions.iter().filter_map(|it| it.value.as_ref()).find(|it| it.version == version)

@@ -18,7 +18,6 @@ pub struct Unpriced {
     free: BTreeMap<(CompanyId, Month), Count>,
 }
 
-/// An amount of unpriced work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Count {
     pub work_count: u64,
@@ -27,7 +26,6 @@ pub struct Count {
 }
 
 impl Count {
-    /// Adds other pieces of work.
     pub fn merge(&mut self, other: Self) {
         self.work_count += other.work_count;
         self.measured_ms = self.measured_ms + other.measured_ms;

@@ -37,9 +37,6 @@ pub(super) fn charged<'a>(
 ///
 /// A tariff counts what its prices of `contacts` count, and without such a price every served contact. A contract with one
 /// price counts a contact in the month in which its first item ends.
-///
-/// # Errors
-/// As [`invoice`](crate::invoice()).
 pub fn contacts_invoiced(
     terms: &Terms,
     ledger: &Ledger,
@@ -85,7 +82,6 @@ struct Account<'a, 'b> {
     books: &'b [&'b Ledger],
     /// Any version of it.
     contract: &'a Contract,
-    /// The zone of its months.
     zone: &'a str,
 }
 

@@ -18,7 +18,6 @@ const LINKED_COUNT_MAX: usize = 20;
 /// The most outgoing messages that one query reads.
 const OUTGOING_COUNT_MAX: usize = 10_000;
 
-/// Reads the state of one cell.
 #[derive(Clone, Copy)]
 pub struct Index<'a>(pub &'a dyn Rows);
 
@@ -121,7 +120,6 @@ impl Index<'_> {
         person
     }
 
-    /// The customers that are linked with this one directly.
     pub fn links(self, customer_id: &CustomerId) -> Vec<CustomerId> {
         below(self.0, &key::links(customer_id), Ascending, LINKED_COUNT_MAX)
     }
@@ -192,12 +190,10 @@ impl Index<'_> {
         below(self.0, &key::thread_contacts(thread_id), Ascending, usize::MAX)
     }
 
-    /// A digital contact that has not ended.
     pub fn live(self, contact_id: &ContactId) -> Option<LiveContact> {
         read(self.0, &key::live(contact_id))
     }
 
-    /// A thread's live contact.
     pub fn live_of(self, thread_id: &ThreadId) -> Option<LiveContact> {
         self.live(&self.work(thread_id).contact_id?)
     }

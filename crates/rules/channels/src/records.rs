@@ -29,7 +29,6 @@ pub struct ThreadRecord {
     pub case_number: u64,
     /// The other customers whose addresses its messages carry.
     pub other_customer_ids: Vec<CustomerId>,
-    /// Whether its content was erased.
     pub erased: bool,
 }
 
@@ -40,16 +39,13 @@ pub struct ThreadWork {
     pub contact_id: Option<ContactId>,
     /// The number of the last message that the contacts log has.
     pub counted_number: u64,
-    /// Whether an agent has ever replied.
     pub agent_replied: bool,
-    /// Whether a bot has ever replied.
     pub bot_replied: bool,
 }
 
 /// A message or a note, without its content.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MessageRecord {
-    /// Its number in its thread.
     pub number: u64,
     /// The name of its encrypted object.
     pub message_id: MessageId,
@@ -64,7 +60,6 @@ pub struct MessageRecord {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CaseRecord {
-    /// Its number within the company.
     pub case_number: u64,
     pub company_id: CompanyId,
     pub thread_id: ThreadId,
@@ -87,7 +82,6 @@ pub struct ContactRecord {
     pub agent_ids: Vec<AgentId>,
 }
 
-/// A digital contact that has not ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LiveContact {
     pub contact_id: ContactId,
@@ -114,7 +108,6 @@ impl LiveContact {
         }
     }
 
-    /// The agents that serve it or are offered it.
     pub fn agent_ids(&self) -> impl Iterator<Item = &AgentId> {
         self.agent_id().into_iter().chain(self.offers.iter().map(|offer| &offer.agent_id))
     }
@@ -123,7 +116,6 @@ impl LiveContact {
         self.thread.as_ref().map(|(thread_id, _)| thread_id)
     }
 
-    /// Whether the inbox's bot has it.
     pub fn is_with_bot(&self) -> bool {
         self.visit.is_none()
     }
@@ -169,7 +161,6 @@ pub enum Phase {
     },
 }
 
-/// An offer on an agent's desk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OpenOffer {
     pub offer_id: OfferId,
@@ -183,7 +174,6 @@ pub struct Reservation {
     pub offer_id: OfferId,
     pub agent_id: AgentId,
     pub contact_id: ContactId,
-    /// The fencing token.
     pub token: u64,
 }
 

@@ -2,7 +2,6 @@
 
 use trunkline_model::vocabulary::{Channel, Epoch, QueueId};
 
-/// Why a command is refused.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Rejection {
     #[error("there is no such live digital contact")]

@@ -20,7 +20,6 @@ use crate::records::{
     LeadRecord, LeadTally, ListRecord, PastCall, Place, RowRecord, Settlement, Suppression,
 };
 
-/// The first bytes of a digest, in hex.
 pub fn hex(digest: &[u8], byte_count: usize) -> String {
     digest.iter().take(byte_count).fold(String::new(), |mut hex, byte| {
         let _ = write!(hex, "{byte:02x}");

@@ -71,7 +71,6 @@ pub(crate) mod key {
     }
 }
 
-/// Reads the state of a cell.
 #[derive(Clone, Copy)]
 pub struct Index<'a>(pub &'a dyn Rows);
 
@@ -157,7 +156,6 @@ impl Index<'_> {
         below(self.0, &key::answers(attempt_id, ""), Order::Ascending, usize::MAX)
     }
 
-    /// The attempts that are not settled.
     pub(crate) fn live(self) -> Vec<(AttemptRecord, CallProgress)> {
         let ids: Vec<AttemptId> = below(self.0, key::LIVE, Order::Ascending, usize::MAX);
         ids.iter().filter_map(|it| Some((self.attempt(it)?, self.progress(it)))).collect()
@@ -167,7 +165,6 @@ impl Index<'_> {
         read(self.0, &key::progress(attempt_id)).unwrap_or_default()
     }
 
-    /// The attempt that locks a number or a person.
     pub(crate) fn lock(self, digest: &str) -> Option<AttemptRecord> {
         self.attempt(&read(self.0, &key::lock(digest))?)
     }

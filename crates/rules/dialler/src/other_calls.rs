@@ -37,7 +37,6 @@ impl Index<'_> {
     }
 }
 
-/// Folds one record of the contacts log.
 pub fn fold_other_calls(rows: &mut dyn RowsMut, record: &[Recorded<ContactFact>]) {
     for Recorded { meta, fact } in record {
         let key = || format!("outbound/{}", fact.contact_id());

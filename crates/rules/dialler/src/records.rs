@@ -126,7 +126,6 @@ impl LeadState {
     }
 }
 
-/// Whether an outcome means that the lead was reached.
 pub(crate) fn reaches(outcome: AttemptOutcome) -> bool {
     matches!(outcome, AttemptOutcome::Connected | AttemptOutcome::Answered | AttemptOutcome::Sent)
 }
@@ -319,7 +318,6 @@ pub struct Suppression {
     pub suppressed_at: Timestamp,
 }
 
-/// A start or a pause of a campaign.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CampaignSwitch {
     pub switched_at: Timestamp,

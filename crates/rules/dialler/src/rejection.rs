@@ -34,7 +34,6 @@ pub enum Rejection {
 }
 
 impl Rejection {
-    /// The reason that programs compare.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::UnknownCampaign => "UNKNOWN_CAMPAIGN",

@@ -8,7 +8,6 @@ use crate::{DesiredState, Directory, Located, Problem};
 use trunkline_model::facts::{ApiKey, DefinitionKind, DirectoryFact, Person, Role};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-/// A change of one person or key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AccessChange {
     AddPerson(Person),
@@ -66,9 +65,6 @@ fn told(problems: &[Problem]) -> String {
 
 impl Directory {
     /// The facts of the revision that makes a change, `RevisionApplied` first. None when nothing differs.
-    ///
-    /// # Errors
-    /// Why the change is refused.
     pub fn change_access(
         &self,
         now: Timestamp,

@@ -19,7 +19,6 @@ pub struct AgentNumbers {
 }
 
 impl AgentNumbers {
-    /// Applies one fact of the directory.
     pub fn take(&mut self, fact: &DirectoryFact) {
         if let DirectoryFact::AgentDefined(agent) = fact
             && !self.numbers.contains_key(&agent.agent_id)

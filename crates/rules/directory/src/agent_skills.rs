@@ -15,7 +15,6 @@ pub struct SkillChange {
     pub removed: Vec<SkillId>,
 }
 
-/// The result of a [`SkillChange`].
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SkillRevision {
     /// The facts, `RevisionApplied` first; none when nothing differs.

@@ -6,7 +6,6 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::Timestamp;
 
-/// A definition and its path in its document.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Located<T> {
     /// As `companies[0].queues[1]`; a field of it is `companies[0].queues[1].offer_timeout`.
@@ -55,7 +54,6 @@ pub struct Problem {
 }
 
 impl DesiredState {
-    /// A configuration with nothing but its operator.
     pub fn new(operator: Located<Operator>) -> Self {
         Self {
             operator,

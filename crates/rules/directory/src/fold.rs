@@ -227,7 +227,6 @@ impl Directory {
         self.agents.all(at)
     }
 
-    /// The agent whose telephone registers as this SIP user.
     pub fn agent_by_sip_user(&self, sip_user: &str, at: Timestamp) -> Option<&Agent> {
         self.by_sip_user
             .get(sip_user)?
@@ -246,7 +245,6 @@ impl Directory {
         self.contracts(at).filter(|contract| contract.company_id == *company_id).collect()
     }
 
-    /// One version of a contract, in force or not.
     pub fn contract_version(&self, contract_id: &ContractId, version: u32) -> Option<&Contract> {
         self.contracts.get(contract_id)?.versions.get(&version).map(|(_, contract)| contract)
     }
@@ -273,7 +271,6 @@ impl Directory {
             .map(|(contract_id, _)| contract_id)
     }
 
-    /// Whether a contract is retired at an instant.
     pub(super) fn contract_retired(&self, contract_id: &ContractId, at: Timestamp) -> bool {
         self.contracts.get(contract_id).is_some_and(|history| history.retired(at))
     }
@@ -328,7 +325,6 @@ impl Directory {
         self.blocklist.all(at)
     }
 
-    /// The person with a login, in lower case.
     pub fn person(&self, login: &str, at: Timestamp) -> Option<&Person> {
         self.people.get(login, at)
     }

@@ -145,7 +145,6 @@ permissions! {
 const CLIENT_ONLY_COUNT: usize = 2;
 
 impl Permission {
-    /// The permission of that name.
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|it| it.as_str() == name)
     }
@@ -165,7 +164,6 @@ pub enum GrantScope {
 /// The permissions of a role or an API key. Whatever is not listed is denied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Grant {
-    /// The permissions.
     pub permissions: &'static [Permission],
     /// Where they apply.
     pub scope: GrantScope,
@@ -202,7 +200,6 @@ impl Grant {
         }
     };
 
-    /// The grant of a role.
     pub const fn of(role: Role) -> Self {
         use Permission::*;
         match role {

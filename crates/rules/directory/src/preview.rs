@@ -45,9 +45,6 @@ impl Directory {
     }
 
     /// Previews a command at `now`.
-    ///
-    /// # Errors
-    /// Why it would be refused.
     pub fn foresee(&self, now: Timestamp, order: &ApplyRevision) -> Result<ChangePreview, Rejection> {
         let withdrawn_at = order.withdraws.map(|revision| self.planned_for(revision, now)).transpose()?;
         // A document that replaces a scheduled one takes effect when that one would have.

@@ -26,7 +26,6 @@ pub struct ApplyRevision {
     pub cell_count: u32,
 }
 
-/// Why a revision is not applied.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Rejection {
     #[error("a revision cannot count from the past: {effective_at}")]

@@ -47,9 +47,6 @@ pub enum TrafficError {
 }
 
 /// Checks the shares of a new division.
-///
-/// # Errors
-/// What is wrong with them.
 pub fn check_traffic(shares: &[SiteShare], percent_per_minute: u32) -> Result<(), TrafficError> {
     let mut sites = std::collections::BTreeSet::new();
     for SiteShare { site, .. } in shares {

@@ -56,7 +56,6 @@ impl<T: Rebase> Versions<T> {
         }
     }
 
-    /// The version in force at an instant.
     pub(super) fn get(&self, at: Timestamp) -> Option<&T> {
         self.counts.range(..=(at, u64::MAX)).next_back().and_then(|(_, definition)| definition.as_deref())
     }
@@ -152,7 +151,6 @@ impl<T: Rebase> Table<T> {
         });
     }
 
-    /// The version in force at an instant.
     pub(super) fn get(&self, key: &str, at: Timestamp) -> Option<&T> {
         self.by_key.get(key)?.get(at)
     }

@@ -13,7 +13,6 @@ pub struct Acknowledgement {
     pub at: Timestamp,
     /// When the alert opens again, if its cause is still there.
     pub expires_at: Timestamp,
-    /// The supervisor's login.
     pub author: String,
 }
 

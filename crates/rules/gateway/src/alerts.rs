@@ -18,9 +18,7 @@ const INTERNAL_CALL: &str = "internal_call";
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct QueueStatus {
     pub queue_id: QueueId,
-    /// Since when its longest contact waits.
     pub waiting_since: Option<Timestamp>,
-    /// Since when it is paused or drained.
     pub stopped_since: Option<Timestamp>,
 }
 
@@ -50,7 +48,6 @@ pub struct AgentStatus {
 pub enum AgentActivity {
     /// Ready without a phone, or with a silent desktop.
     Unreachable,
-    /// Not ready, with the reason.
     NotReady(String),
 }
 
@@ -123,7 +120,6 @@ pub struct AlertRules<'a> {
 }
 
 impl<'a> AlertRules<'a> {
-    /// The rules of a configuration at `now`.
     pub fn new(directory: &'a Directory, now: Timestamp) -> Self {
         Self { directory, operator: directory.alerts(None, now), now }
     }

@@ -45,7 +45,6 @@ pub struct RosterQueue {
 }
 
 impl Roster {
-    /// The roster in force at `at`.
     pub fn of(directory: &Directory, at: Timestamp) -> Self {
         let queues: Vec<&Queue> = directory.queues(at).collect();
         let mut roster = Self::default();

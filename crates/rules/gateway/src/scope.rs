@@ -23,11 +23,9 @@ pub struct ContactParties<'a> {
     pub agent_ids: &'a [String],
     /// Of these, those on the line now.
     pub connected_agent_ids: &'a [String],
-    /// Whether it waits in a queue.
     pub waiting: bool,
 }
 
-/// What a supervisor wants to do with a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ContactUse {
     /// Read its record, or play its recording.
@@ -71,7 +69,6 @@ impl SupervisorScope {
         self.ids.contains(id)
     }
 
-    /// Whether this is the agent that the supervisor works as.
     pub fn is_own_agent(&self, agent_id: &str) -> bool {
         self.own_agent_id.as_ref().is_some_and(|it| it.as_str() == agent_id)
     }

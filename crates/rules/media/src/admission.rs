@@ -75,7 +75,6 @@ pub struct CallerIdentity<'a> {
 }
 
 impl CallerIdentity<'_> {
-    /// Whether a company or the operator blocks this caller.
     pub fn blocked(&self, directory: &Directory, company_id: &CompanyId, at: Timestamp) -> bool {
         self.number.is_some_and(|number| directory.blocked(number, Some(company_id), at))
             || (self.withheld && directory.withheld_blocked(Some(company_id), at))

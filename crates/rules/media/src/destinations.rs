@@ -8,7 +8,6 @@ use trunkline_model::vocabulary::{Destination, ExitCause, FlowId, LegId, PhoneNu
 /// How many closed flows may be chained. The directory refuses cycles of flows; this bound holds regardless.
 const CLOSED_COUNT_MAX: u32 = 20;
 
-/// Resolves destinations in the directory as of one instant.
 #[derive(Clone, Copy)]
 pub struct DestinationResolver<'a> {
     directory: &'a Directory,
@@ -75,7 +74,6 @@ impl<'a> DestinationResolver<'a> {
         Ok((company, flow, queue))
     }
 
-    /// The service for a contact that enters a flow.
     pub fn service(&self, company: &Company, flow: &Flow, queue: &Queue) -> Service {
         let survey = flow.survey_flow_id.as_ref().and_then(|flow_id| self.flow(flow_id).ok());
         let survey = survey.map(|(company, flow, queue)| Box::new(self.without_survey(company, flow, queue)));

@@ -86,9 +86,6 @@ pub struct DialParty<'a> {
 
 impl DialParty<'_> {
     /// Checks a call to a colleague. Breaks and sessions do not matter for it.
-    ///
-    /// # Errors
-    /// Why the call is refused.
     pub fn may_call_colleague(&self, colleague: &DialParty<'_>) -> Result<(), DialRefusal> {
         if self.agent_id == colleague.agent_id {
             return Err(DialRefusal::OwnNumber);
@@ -103,9 +100,6 @@ impl DialParty<'_> {
 
     /// Checks the agent's state for a call to a customer. A call from a desk waits for the end of a break; on a phone the agent
     /// would listen to silence meanwhile.
-    ///
-    /// # Errors
-    /// Why the call is refused.
     pub fn may_call_customer(&self, from_phone: bool) -> Result<(), DialRefusal> {
         match self.availability {
             Availability::SignedOut => Err(DialRefusal::NotReady),
@@ -144,9 +138,6 @@ pub fn queues_to_call_for<'a>(directory: &'a Directory, agent_id: &AgentId, at: 
 }
 
 /// The queue for which an agent calls a number. Of several queues of one company that fit, it is the first.
-///
-/// # Errors
-/// Why the agent cannot make this call.
 pub fn queue_to_call_for<'a>(
     directory: &'a Directory,
     agent_id: &AgentId,

@@ -24,7 +24,6 @@ pub enum KeyCommand {
     CancelConsultation,
     /// `*6` begins the recording, `*7` pauses it, `*8` lets it go on, and `*9` ends it.
     Record(RecordingAction),
-    /// Keys that mean nothing.
     Unknown,
 }
 

@@ -47,7 +47,6 @@ pub enum Input {
         /// How much of the prompt the caller heard.
         played_ms: Millis,
     },
-    /// Routing offers the contact to an agent.
     Offer(Box<Offer>),
     CancelOffer {
         offer_id: OfferId,
@@ -55,7 +54,6 @@ pub enum Input {
     /// The contact leaves its queue without an agent.
     Leave {
         visit: u32,
-        /// Why the contact leaves.
         reason: FlowOutReason,
         to: NextDestination,
     },
@@ -63,7 +61,6 @@ pub enum Input {
     ExitMissing {
         /// The queue visit that the contact was to leave.
         visit: u32,
-        /// Why the contact was to leave.
         reason: FlowOutReason,
     },
     /// An agent's phone rings (180, 183).
@@ -77,7 +74,6 @@ pub enum Input {
     /// An agent's phone refused (3xx to 6xx).
     AgentRefused {
         offer_id: OfferId,
-        /// The SIP status of the refusal.
         status: u16,
     },
     /// An agent's phone could not be reached.
@@ -108,7 +104,6 @@ pub enum Input {
     CompleteTransfer,
     /// The agent hangs up on the consulted party, and talks to the caller again.
     CancelConsultation,
-    /// The agent holds or retrieves the caller from its desk.
     DeskHold {
         held: bool,
     },
@@ -119,7 +114,6 @@ pub enum Input {
         /// Silent monitoring, whisper or barge.
         mode: MonitorMode,
     },
-    /// A supervisor's phone answered.
     MonitorAnswered {
         supervisor_id: AgentId,
     },
@@ -127,7 +121,6 @@ pub enum Input {
     MonitorEnded {
         supervisor_id: AgentId,
     },
-    /// A supervisor takes the caller over from its agent.
     TakeOver {
         supervisor_id: AgentId,
     },
@@ -188,11 +181,9 @@ pub enum Input {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct IncomingCall {
     pub contact_id: ContactId,
-    /// The media node that holds the contact.
     pub node_id: NodeId,
     pub leg_id: LegId,
     pub sip_call_id: String,
-    /// The caller's number, when the INVITE has one.
     pub caller: Option<PhoneNumber>,
     /// The number that was dialled, when it is one.
     pub dialled: Option<PhoneNumber>,
@@ -210,7 +201,6 @@ pub enum Plan {
         /// The company of the dialled number, when the number is known.
         company_id: Option<CompanyId>,
         flow_id: Option<FlowId>,
-        /// Why the call is refused.
         cause: ContactEndCause,
         /// The SIP status to refuse with, when it is not the one of the cause.
         status: Option<u16>,
@@ -263,7 +253,6 @@ impl Service {
     }
 }
 
-/// The progress of a call to an external number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallSignal {
     Answered,
@@ -293,7 +282,6 @@ pub enum Target {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Transfer {
-    /// The target, for the log.
     pub target: Target,
     pub to: NextDestination,
     /// The colleague that gets the caller before all others.
@@ -314,7 +302,6 @@ pub enum ConsultedParty {
     },
 }
 
-/// An agent's command for the recording of its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecordingAction {
     Begin,
@@ -444,9 +431,7 @@ pub struct QueueTerms {
     pub wait_ms_max: Millis,
     /// The exits that media itself triggers: by a key, and after the longest wait.
     pub exits: Vec<Exit>,
-    /// What the queue says to waiting callers.
     pub announcements: Vec<Announcement>,
-    /// Whether its conversations are recorded.
     pub recording: RecordingRule,
 }
 
@@ -456,14 +441,11 @@ impl QueueTerms {
     }
 }
 
-/// Routing offers a contact to an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Offer {
     pub offer_id: OfferId,
     pub agent_id: AgentId,
-    /// The reservation's fencing token.
     pub token: u64,
-    /// The queue visit that the offer is for.
     pub visit: u32,
     /// When the agent's phone stops ringing.
     pub expires_at: Timestamp,

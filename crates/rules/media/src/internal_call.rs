@@ -41,7 +41,6 @@ pub enum InternalOutput {
     ReportBusy(Millis),
     /// Call a party's devices.
     Dial(InternalParty),
-    /// Play the ringback tone to the caller.
     Ringback,
     Connect,
     /// End both legs, and tell agent-state how long the two talked. Comes out once, and last.

@@ -103,7 +103,6 @@ pub enum Output {
     },
     /// Play a prompt to the caller, once.
     Play {
-        /// The prompt's name in the prompt library.
         prompt: String,
     },
     /// Do a lookup for the contact. Media answers with [`Input::Answered`](crate::Input::Answered).
@@ -139,7 +138,6 @@ pub enum Output {
     RequestAccept {
         offer_id: OfferId,
         agent_id: AgentId,
-        /// The reservation's fencing token.
         token: u64,
     },
     /// Free the caller's leg. The caller has hung up, and the contact goes on.
@@ -148,7 +146,6 @@ pub enum Output {
     Consulting {
         offer_id: OfferId,
         agent_id: AgentId,
-        /// The reservation's fencing token.
         token: u64,
     },
     /// Tell agent-state whether the contact is on hold. Media repeats this until agent-state answers, and tells it
@@ -156,9 +153,7 @@ pub enum Output {
     Hold {
         offer_id: OfferId,
         agent_id: AgentId,
-        /// The reservation's fencing token.
         token: u64,
-        /// Whether one party holds the other.
         on_hold: bool,
     },
     /// Tell agent-state that the reservation is over, and end the agent's leg if it is still up. Media repeats this until
@@ -166,7 +161,6 @@ pub enum Output {
     Release {
         offer_id: OfferId,
         agent_id: AgentId,
-        /// The reservation's fencing token.
         token: u64,
         outcome: ReleaseOutcome,
     },

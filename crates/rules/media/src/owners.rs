@@ -27,7 +27,6 @@ impl RoutingOwners {
         Ok(())
     }
 
-    /// Learns of a new owner from the agents log.
     pub fn fold(&mut self, fact: &AgentFact) {
         if let AgentFact::LeaseGranted { resource, epoch, .. } = fact
             && let Some(cell) = resource.strip_prefix("routing/").and_then(|cell| cell.parse().ok())

@@ -15,7 +15,6 @@ const CLOCK_SKEW_MAX: Millis = Millis::from_secs(5);
 pub struct Reservation {
     pub agent_id: AgentId,
     pub contact_id: ContactId,
-    /// The reservation's fencing token.
     pub token: u64,
     /// The media node that holds the contact. After a takeover, the node that took it over.
     pub node_id: NodeId,
@@ -29,17 +28,14 @@ pub struct Phones {
 }
 
 impl Phones {
-    /// The phone on which an agent is called at `at`.
     pub fn to_call(&self, agent_id: &AgentId, at: Timestamp) -> Option<&Phone> {
         self.by_agent.get(agent_id)?.to_call(at)
     }
 
-    /// Every phone of an agent that is registered at `at`.
     pub fn registered(&self, agent_id: &AgentId, at: Timestamp) -> Vec<(&DeviceId, &Phone)> {
         self.by_agent.get(agent_id).into_iter().flat_map(|devices| devices.registered(at)).collect()
     }
 
-    /// Every phone of every agent that is registered at `at`.
     pub fn all_registered(&self, at: Timestamp) -> impl Iterator<Item = (&AgentId, &DeviceId, &Phone)> {
         self.by_agent.iter().flat_map(move |(agent_id, devices)| {
             devices.registered(at).map(move |(device_id, phone)| (agent_id, device_id, phone))
@@ -63,7 +59,6 @@ impl Phones {
         devices.any(|(id, phone)| id == device_id && phone.registered_at > at)
     }
 
-    /// The live reservations for contacts of one node, by offer.
     pub fn reservations_of(&self, node_id: &NodeId) -> Vec<(OfferId, Reservation)> {
         self.reservations
             .iter()

@@ -12,20 +12,19 @@ pub enum Question {
     /// A CRM lookup of the caller.
     Customer {
         url: String,
-        /// The lookup's timeout.
         wait_ms: Millis,
         /// What the caller typed last. Empty for nothing.
         digits: String,
     },
 }
 
-/// The answer to a [`Question`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Answer {
     /// The resolved destination. `None` when the directory no longer has it.
     Way(Option<Box<NextDestination>>),
-    /// Whether the calendar is open.
-    Hours { open: bool },
+    Hours {
+        open: bool,
+    },
     /// The result of the CRM lookup, or why it failed. The reason goes into a fact, so it quotes no personal data.
     Customer(Result<Customer, String>),
 }

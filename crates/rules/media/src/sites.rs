@@ -15,7 +15,6 @@ const DIGIT_COUNT: usize = 8;
 /// How many redirected phones are remembered. The oldest are forgotten first.
 const PHONE_COUNT_MAX: usize = 10_000;
 
-/// A media node's view of the sites.
 #[derive(Debug, Default)]
 pub struct Sites {
     /// This node's site. Empty when none is configured.
@@ -29,7 +28,6 @@ pub struct Sites {
 }
 
 impl Sites {
-    /// The view of a node at this site.
     pub fn new(name: String) -> Self {
         Self { name, ..Self::default() }
     }

@@ -21,7 +21,6 @@ impl CountDistribution {
         Self(probabilities)
     }
 
-    /// Adds an event that happens with this probability.
     pub(crate) fn add(&mut self, probability: f64) {
         let mut carried = 0.0;
         for cell in &mut self.0 {

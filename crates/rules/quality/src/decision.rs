@@ -29,7 +29,6 @@ impl<'a> Decision<'a> {
         &*self.rows
     }
 
-    /// Numbers a fact and folds it.
     pub fn record(&mut self, fact: QualityFact) {
         let stream = fact.stream();
         let sequence = last_sequence(self.rows(), &stream) + 1;

@@ -26,7 +26,6 @@ pub enum Rejection {
 }
 
 impl Rejection {
-    /// The machine-readable reason.
     pub const fn code(&self) -> &'static str {
         match self {
             Self::Unknown(_) => "NOT_FOUND",

@@ -29,7 +29,6 @@ pub struct RecordingTimeline {
     pub ended_at: Timestamp,
     /// The holds by either party, and consultations, each from and to.
     pub holds: Vec<(Timestamp, Timestamp)>,
-    /// The pauses.
     pub pauses: Vec<(Timestamp, Timestamp)>,
 }
 
@@ -43,7 +42,6 @@ pub enum SpeechStage {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpeechResult {
     pub key: RecordingKey,
-    /// The figures of each agent.
     pub parts: Vec<SpeechPart>,
     /// Whether it waits for a transcript.
     pub waiting: bool,

@@ -23,19 +23,16 @@ pub struct ContactRecord {
     /// The number of its last callback, if it had one. It may differ from the caller's.
     pub callback_number: Option<PhoneNumber>,
     pub dialled: Option<PhoneNumber>,
-    /// The SIP Call-ID of the caller's leg.
     pub sip_call_id: String,
     pub arrived_at: Timestamp,
     /// Its channel. Unlike `about`, it stays when personal data is erased.
     pub channel: Channel,
     /// The description of a contact without an inbound call.
     pub about: Option<About>,
-    /// The caller's pending callback.
     pub promised: Option<PromisedCallback>,
     pub history: ContactHistory,
     /// Its messages. They name no customer, so they stay when personal data is erased.
     pub messages: MessageHistory,
-    /// The offers that alerted or were tried.
     pub offers: BTreeSet<OfferId>,
     pub voicemail: Option<LeftVoicemail>,
     /// How it ended; `None` while live.
@@ -51,7 +48,6 @@ pub struct PromisedCallback {
     pub attempt_count: u32,
 }
 
-/// A caller's voicemail and its location.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeftVoicemail {
     pub left_at: Timestamp,
@@ -68,7 +64,6 @@ pub struct LeftVoicemail {
 pub struct ContactEnd {
     pub at: Timestamp,
     pub cause: ContactEndCause,
-    /// The party that ended it.
     pub by: Party,
     /// The final SIP status when the INVITE was never answered.
     pub sip_status: Option<u16>,
@@ -251,7 +246,6 @@ impl Contacts {
         self.records.len()
     }
 
-    /// Whether no contact is known.
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
     }

@@ -17,7 +17,6 @@ pub struct Threshold {
     pub threshold_ms: Millis,
 }
 
-/// The fold of the directory log.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Definitions {
     /// The sequence of the last fact folded.
@@ -28,7 +27,6 @@ pub struct Definitions {
     pub thresholds: BTreeMap<CompanyId, Vec<Threshold>>,
     /// Likewise for queues that ever had their own threshold; zero means the company's.
     pub queue_thresholds: BTreeMap<QueueId, Vec<Threshold>>,
-    /// The companies' SLA terms.
     pub agreements: Agreements,
 }
 
@@ -103,7 +101,6 @@ impl Definitions {
         it.threshold_ms = threshold.unwrap_or(Millis(-1));
     }
 
-    /// Adds the state to a digest.
     pub fn hash_into(&self, hasher: &mut StateHasher) {
         hasher.text("definitions").canonical_v1(self);
     }

@@ -10,7 +10,6 @@ use crate::visits::CountedVisit;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
 
-/// Reads one count from [`Figures`].
 pub type FigureCount = fn(&Figures) -> u64;
 
 /// The counts of a report, by their names in requests.

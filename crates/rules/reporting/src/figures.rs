@@ -32,9 +32,7 @@ pub struct Figures {
     pub left: BTreeMap<FlowOutReason, u64>,
     /// The visits that ended, split at their thresholds.
     pub tally: Tally,
-    /// Sum of the waits of the answered.
     pub answered_wait_ms: Millis,
-    /// Sum of the waits of the abandoned.
     pub abandoned_wait_ms: Millis,
     /// Sum of the waits of all others that ended.
     pub other_wait_ms: Millis,
@@ -57,11 +55,9 @@ pub struct Figures {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Metric {
     pub name: &'static str,
-    /// Which of its usual definitions.
     pub variant: &'static str,
     /// Whether it is a share; else milliseconds.
     pub share: bool,
-    /// The ratio's numerator.
     pub numerator: u64,
     /// The ratio's denominator; zero when there was nothing to measure.
     pub denominator: u64,
@@ -139,7 +135,6 @@ impl Figures {
         }
     }
 
-    /// Adds other figures to these.
     pub fn merge(&mut self, other: &Figures) {
         self.visits.merge(&other.visits);
         self.requeued.merge(&other.requeued);

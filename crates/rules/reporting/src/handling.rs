@@ -12,11 +12,9 @@ pub struct Handling {
     pub accepted_at: Option<Timestamp>,
     /// The total of the finished holds, by either party.
     pub hold_ms: Millis,
-    /// The start of the current hold.
     pub held_since: Option<Timestamp>,
     /// The part of the finished holds in which the agent consulted.
     pub consult_ms: Millis,
-    /// Whether the present hold is a consultation.
     pub consulting: bool,
     /// The wrap-up code that the agent chose; empty for none.
     pub wrap_up_code: String,
@@ -38,7 +36,6 @@ pub struct SavedAnswers {
     pub answers: String,
 }
 
-/// The work for one contact, by agent and offer.
 pub type ContactHandlings = BTreeMap<(AgentId, OfferId), Handling>;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -163,7 +160,6 @@ impl HandlingIndex {
         }
     }
 
-    /// The work of an agent under an offer.
     pub fn get(&self, contact_id: &ContactId, agent_id: &AgentId, offer_id: &OfferId) -> Option<&Handling> {
         self.known.get(contact_id)?.get(&(agent_id.clone(), offer_id.clone()))
     }
@@ -194,7 +190,6 @@ impl HandlingIndex {
         }
     }
 
-    /// The digest of the work for a contact.
     pub fn hash_of(contact_id: &ContactId, work: &ContactHandlings) -> SetHash {
         let mut all = SetHash::default();
         work.iter().for_each(|(key, handling)| all.add(&hash(contact_id, key, handling)));

@@ -77,7 +77,6 @@ pub struct IntervalCell {
 }
 
 impl IntervalCell {
-    /// The cell of a queue from its figures.
     pub fn of(company_id: CompanyId, from: Timestamp, queue_id: QueueId, figures: &Figures) -> Self {
         let Figures { visits, callbacks, outbound, tally, work, called_back, .. } = figures;
         Self {

@@ -69,7 +69,6 @@ use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 pub struct Reporting {
     pub contacts: Contacts,
     pub agents: Agents,
-    /// A record of the directory log.
     pub definitions: Definitions,
 }
 

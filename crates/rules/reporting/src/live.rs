@@ -8,11 +8,8 @@ use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct LiveBoard {
     pub live_contact_count: u32,
-    /// Of these, waiting in a queue.
     pub waiting_count: u32,
-    /// Of these, in conversation.
     pub talking_count: u32,
-    /// When the longest-waiting contact began to wait.
     pub longest_waiting_since: Option<Timestamp>,
     /// Agents who could take a contact of the company now: ready, with a device that can be called.
     pub ready_agent_count: u32,

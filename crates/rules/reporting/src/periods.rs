@@ -42,7 +42,6 @@ pub enum PeriodError {
 /// A span of whole local days.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Period {
-    /// Its first instant.
     pub from: Timestamp,
     /// The first instant after it.
     pub to: Timestamp,
@@ -51,7 +50,6 @@ pub struct Period {
     zone: TimeZone,
 }
 
-/// What a period is divided into.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Step {
     QuarterHour,
@@ -71,7 +69,6 @@ pub enum Step {
 /// One step of a period. Steps follow each other without a hole.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StepSpan {
-    /// Its first instant.
     pub from: Timestamp,
     /// The first instant after it.
     pub to: Timestamp,
@@ -85,7 +82,6 @@ impl Step {
     pub const ALL: [Step; 7] =
         [Self::QuarterHour, Self::HalfHour, Self::Hour, Self::Day, Self::Week, Self::Month, Self::Total];
 
-    /// The word used in requests.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::QuarterHour => "quarter_hour",

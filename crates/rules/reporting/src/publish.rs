@@ -38,7 +38,6 @@ pub struct Span {
     pub period: String,
     /// An IANA name.
     pub time_zone: String,
-    /// Its first instant.
     pub from: Timestamp,
     /// The first instant after it.
     pub to: Timestamp,
@@ -57,13 +56,10 @@ pub struct Measurement {
 pub struct Outline {
     /// An IANA name.
     pub time_zone: String,
-    /// Its first instant.
     pub from: Timestamp,
     /// The first instant after it.
     pub to: Timestamp,
-    /// The last revision.
     pub revision: u32,
-    /// The counting rules of the last revision.
     pub rules_version: u32,
 }
 

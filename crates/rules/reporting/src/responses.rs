@@ -36,7 +36,6 @@ pub struct ResponseTime {
     pub to: Timestamp,
     /// Whether a reply or the completion stopped it. Otherwise it still runs, or the contact ended without one.
     pub answered: bool,
-    /// The agent that stopped it.
     pub agent_id: Option<AgentId>,
 }
 
@@ -49,7 +48,6 @@ pub struct ResponseTotals {
 }
 
 impl MessageHistory {
-    /// Applies the contact's next message.
     pub fn add(&mut self, at: Timestamp, author: MessageAuthor, agent_id: Option<&AgentId>) {
         let open = self.waits.last_mut().filter(|it| it.reply.is_none());
         match author {
@@ -110,12 +108,10 @@ impl ResponseTotals {
         self.answered.extend(&other.answered);
     }
 
-    /// The waits that ended with an answer.
     pub fn answered_count(&self) -> u64 {
         self.answered.len() as u64
     }
 
-    /// The sum of the answered waits.
     pub fn total_ms(&self) -> Millis {
         self.answered.iter().copied().sum()
     }

@@ -15,7 +15,6 @@ pub struct Thresholds<'a> {
 }
 
 impl Definitions {
-    /// The thresholds of a company's queues.
     pub fn thresholds_of<'a>(&'a self, company_id: &'a CompanyId) -> Thresholds<'a> {
         Thresholds { definitions: self, company_id, known: BTreeMap::new() }
     }

@@ -149,7 +149,6 @@ pub struct Timesheet {
     pub booked: BTreeMap<Account, Millis>,
     /// Contact time: what each contact took by itself, of all sessions.
     pub contact_time: BTreeMap<Account, Millis>,
-    /// Wall clock of the sessions that ended.
     pub ended_sessions_ms: Millis,
     pub devices: BTreeSet<DeviceId>,
 }
@@ -417,7 +416,6 @@ fn turn_session(session: &mut Session, fact: &AgentFact, sequence: u64) {
 }
 
 impl Agents {
-    /// Every agent's timesheet, by agent.
     pub fn sheets(&self) -> &BTreeMap<AgentId, Timesheet> {
         &self.sheets
     }

@@ -77,7 +77,6 @@ impl Work {
         }
     }
 
-    /// Adds the work for other contacts.
     pub fn merge(&mut self, other: &Work) {
         self.talk_ms = self.talk_ms + other.talk_ms;
         self.hold_ms = self.hold_ms + other.hold_ms;

@@ -8,7 +8,6 @@ pub const AUTHOR_LEN_MAX: usize = 128;
 /// Maximum length of a command's reason, in bytes.
 pub const REASON_LEN_MAX: usize = 200;
 
-/// A supervisor's command, with its author and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SupervisorCommand {
     pub what: SupervisorAction,
@@ -40,29 +39,21 @@ pub enum SupervisorAction {
     /// Makes the contact this agent's next, ahead of all other waiting contacts and regardless of its requirements.
     Push {
         contact_id: ContactId,
-        /// The agent who gets the contact.
         agent_id: AgentId,
         /// How long the contact waits for that agent: 1 s to
         /// [`WANTED_MS_MAX`](trunkline_model::vocabulary::WANTED_MS_MAX).
         for_ms: Millis,
     },
     /// The agent takes this contact out of turn. The contact's queue must let agents do so.
-    Pull {
-        contact_id: ContactId,
-        /// The agent who takes the contact.
-        agent_id: AgentId,
-    },
+    Pull { contact_id: ContactId, agent_id: AgentId },
 }
 
-/// Why the router refuses a supervisor command.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OrderRefused {
-    /// The partition is being taken over, or another partition decides this.
     #[error("this partition is being taken over, or another partition decides this")]
     NotOwned,
     #[error("contact {0} waits in no queue")]
     NotWaiting(ContactId),
-    /// The queue is not defined, or it belongs to another company.
     #[error("queue {0} is not defined, or it belongs to another company")]
     UnknownQueue(QueueId),
     /// The queue does not admit contacts now.
@@ -72,7 +63,6 @@ pub enum OrderRefused {
     SameQueue(ContactId),
     #[error("priority {0} is out of bounds: it must be from -1000 to 1000")]
     BadPriority(i32),
-    /// The time to wait for one agent is out of bounds.
     #[error("a contact can wait for one agent for 1 s to 1 h, not for {0}")]
     BadSpan(Millis),
     #[error("the contact cannot wait for {agent_id}: {}", reason.as_str())]
@@ -83,10 +73,8 @@ pub enum OrderRefused {
     },
     #[error("agents may not choose contacts from {0}")]
     NotPullable(QueueId),
-    /// The agent has taken another contact already. It may take one at a time.
     #[error("{0} has already taken another contact")]
     TakesAnother(AgentId),
-    /// The author or the reason is missing or too long.
     #[error(
         "an order needs an author of 1 to {AUTHOR_LEN_MAX} bytes and a reason of 1 to {REASON_LEN_MAX} bytes"
     )]

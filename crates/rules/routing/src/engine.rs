@@ -67,9 +67,7 @@ pub struct Router {
     pub(crate) timers: Timers<Timer>,
     /// Offers that were live when this owner took the partition; empty once it has caught up.
     pub(crate) found_live: BTreeSet<OfferId>,
-    /// The facts produced by the current input.
     facts: Vec<Recorded<RoutingFact>>,
-    /// The other outputs of the current input.
     pub(crate) commands: Vec<Output>,
     outputs: VecDeque<Output>,
 }
@@ -109,7 +107,6 @@ pub(crate) enum Timer {
     DirectoryChanges,
 }
 
-/// The event and the trace that caused a fact.
 #[derive(Clone)]
 pub(crate) struct Cause {
     pub event_id: Option<EventId>,

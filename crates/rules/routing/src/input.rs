@@ -23,24 +23,20 @@ pub enum Input {
     /// This process owns the partition, and the fence record of `epoch` is durable.
     Taken {
         owner: NodeId,
-        /// This owner's fencing token.
         epoch: Epoch,
     },
     /// A record of the contacts log of this cell.
     Contacts {
-        /// The record's position in the log.
         position: Position,
         outcome: Outcome<ContactFact>,
     },
     /// A record of the agents log of any cell. Of other cells, only leases count.
     Agents {
         cell: Cell,
-        /// The record's position in the log.
         position: Position,
         outcome: Outcome<AgentFact>,
     },
     Directory {
-        /// The record's position in the log.
         position: Position,
         outcome: Outcome<DirectoryFact>,
     },
@@ -53,7 +49,9 @@ pub enum Input {
         answers: Vec<(OfferId, Result<u64, String>)>,
     },
     /// The media node will call the agent's device.
-    OfferTaken { offer_id: OfferId },
+    OfferTaken {
+        offer_id: OfferId,
+    },
     /// The media node refused an offer, or could not be reached in time.
     OfferRefused {
         offer: OfferCommand,
@@ -105,7 +103,6 @@ pub struct ReservationRequest {
     pub beside: bool,
 }
 
-/// An offer as sent to its media node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OfferCommand {
     pub offer_id: OfferId,

@@ -47,7 +47,6 @@ impl ShiftType {
 /// The people needed in one cell, and what it costs to miss that number.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Demand {
-    /// The people needed.
     pub count: i32,
     /// The cost of the first missing person.
     pub under: i32,

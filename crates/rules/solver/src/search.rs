@@ -24,7 +24,6 @@ pub struct Solution {
     pub move_count: u64,
 }
 
-/// No choice of shifts was found that keeps one person's hard rules.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("found no legal shifts for person {person}")]
 pub struct Unsolvable {

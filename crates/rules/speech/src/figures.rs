@@ -11,7 +11,6 @@ pub struct TalkFigures {
     pub measured_ms: i64,
     pub agent_ms: i64,
     pub customer_ms: i64,
-    /// The time in which both spoke.
     pub overtalk_ms: i64,
     /// The gaps of more than 5 s, in full.
     pub silence_ms: i64,

@@ -24,7 +24,6 @@ const HEAD_LEN: usize = 4 + 8 + 4 + 1 + 1;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum QueryError {
-    /// It has no word.
     Empty,
     /// It is longer than [`QUERY_LEN_MAX`].
     TooLong,

@@ -8,7 +8,6 @@ pub struct Span {
 }
 
 impl Span {
-    /// The span between two times.
     pub const fn new(from_ms: i64, to_ms: i64) -> Self {
         Self { from_ms, to_ms }
     }

@@ -13,7 +13,6 @@ use trunkline_model::vocabulary::{EventId, Millis, Timestamp};
 pub const PENDING_MAX: usize = 1_000;
 /// The delivery log keeps this many delivered events, and as many failed ones.
 const LOG_MAX: usize = 500;
-/// The attempts that are kept of one delivery.
 const ATTEMPTS_MAX: usize = 10;
 /// How often a full outbox tries its oldest delivery, so that hours of backoff do not hold up an endpoint that is back.
 const PROBE_EVERY: Millis = Millis::from_secs(300);
@@ -26,7 +25,6 @@ pub struct Outbox {
     log: VecDeque<Delivery>,
     /// Whether nothing is sent until an administrator enables the endpoint.
     pub disabled: bool,
-    /// When a delivery last succeeded.
     pub delivered_at: Option<Timestamp>,
     attempted_at: Timestamp,
     /// Whether the last attempt found the endpoint down.
@@ -43,17 +41,14 @@ pub struct Delivery {
     pub attempts: Vec<Attempt>,
     /// When the schedule has the next attempt.
     pub due_at: Timestamp,
-    /// The scheduled attempts that failed.
     failure_count: u32,
     first_failed_at: Option<Timestamp>,
     /// Whether an extra attempt is wanted now. Its failure leaves the schedule as it is.
     expedited: bool,
 }
 
-/// The state of a [`Delivery`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DeliveryState {
-    /// It will be attempted.
     Pending,
     Delivered,
     Failed,
@@ -107,7 +102,6 @@ impl Outbox {
         self.pending.len() < PENDING_MAX
     }
 
-    /// Adds the next event.
     pub fn push(&mut self, event: Event, now: Timestamp) {
         self.pending.push_back(Delivery::new(event, now));
     }
@@ -150,7 +144,6 @@ impl Outbox {
         self.references.insert(event.subject.clone(), reference);
     }
 
-    /// Applies the result of an attempt.
     pub fn settle(&mut self, event_id: &EventId, result: AttemptResult) {
         let Some(index) = self.pending.iter().position(|it| it.event.id == *event_id) else { return };
         let AttemptResult::Made(attempt) = result else { return self.finish(index, None) };

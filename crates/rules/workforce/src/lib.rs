@@ -7,7 +7,6 @@ use trunkline_model::facts::Recorded;
 use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::kernel::rows::{Rows, RowsMut, read, write};
 
-/// Folds a fact of the workforce log.
 pub fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<WorkforceFact>) {
     write(rows, &format!("sequence/{}", meta.stream), &meta.sequence);
     roster::fold(rows, fact, meta.occurred_at);

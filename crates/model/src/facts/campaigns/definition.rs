@@ -40,7 +40,6 @@ pub struct Campaign {
 }
 
 impl Campaign {
-    /// A progressive campaign with the defaults of a document.
     pub fn new(campaign_id: CampaignId, queue_id: QueueId, purpose: CampaignPurpose) -> Self {
         Self {
             campaign_id,
@@ -224,7 +223,6 @@ pub enum LimitedEvent {
     Refusals,
 }
 
-/// Whose events a limit counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LimitScope {
     Person,

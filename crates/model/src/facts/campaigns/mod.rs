@@ -4,7 +4,6 @@
 macro_rules! words {
     ($($name:ident { $($arm:ident $word:literal),* })*) => {$(
         impl $name {
-            /// Every value.
             pub const ALL: &'static [Self] = &[$(Self::$arm),*];
 
             /// The word used in documents, exports and metrics.
@@ -42,7 +41,6 @@ facts! {
     #[derive(Debug, Clone, PartialEq, Eq)]
     #[allow(clippy::large_enum_variant, reason = "most facts are permits")]
     pub enum CampaignFact {
-        /// A campaign was started or paused.
         CampaignSwitched { campaign_id: CampaignId, company_id: CompanyId, running: bool, alarm: String },
         LeadsAdded { list_id: ListId, campaign_id: CampaignId, company_id: CompanyId, rows: Vec<ListRow> },
         /// A list is complete, and its leads may be called.

@@ -9,7 +9,6 @@ use crate::vocabulary::{
 pub struct Agent {
     pub agent_id: AgentId,
     pub name: String,
-    /// The partition it serves.
     pub cell: Cell,
     pub site_id: Option<SiteId>,
     pub skills: Vec<SkillLevel>,

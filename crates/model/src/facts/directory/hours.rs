@@ -9,7 +9,6 @@ pub struct Calendar {
     pub calendar_id: CalendarId,
     /// Its name; may be empty.
     pub name: String,
-    /// IANA zone its times are in.
     pub time_zone: String,
     /// When it is open, weekly; a span may not cross midnight.
     pub open: Vec<OpeningSpan>,
@@ -53,7 +52,6 @@ impl std::str::FromStr for SpecialDay {
 
 const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
-/// An opening span of one local day.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OpenDate {
     /// `YYYY-MM-DD`.

@@ -72,7 +72,6 @@ impl Inbox {
     }
 }
 
-/// The limits of a reply through an inbox.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct InboxCapabilities {
     /// The longest text, in characters.
@@ -114,7 +113,6 @@ impl InboxKind {
     pub const ALL: [InboxKind; 6] =
         [Self::WebChat, Self::Email, Self::Telegram, Self::WhatsApp, Self::Sms, Self::Api];
 
-    /// Its key in a document.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::WebChat => "web_chat",
@@ -220,7 +218,6 @@ pub struct TelegramInbox {
 /// A business number of the WhatsApp Cloud API.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct WhatsAppInbox {
-    /// Meta's id of the number.
     pub phone_number_id: String,
     /// The Graph API with its version; Meta's when empty.
     pub api_url: String,
@@ -279,7 +276,6 @@ impl Default for ApiInbox {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CannedReply {
     pub reply_id: CannedReplyId,
-    /// The company whose customers get it.
     pub company_id: CompanyId,
     pub title: String,
     /// The word that inserts it after a slash; may be empty.

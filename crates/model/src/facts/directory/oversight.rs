@@ -19,7 +19,6 @@ impl ApprovalScope {
     /// Every scope, in declaration order.
     pub const ALL: [Self; 5] = [Self::Scripts, Self::Hours, Self::WrapUpCodes, Self::Forms, Self::Approvals];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Scripts => "scripts",
@@ -67,7 +66,6 @@ pub enum ProposalOutcome {
 }
 
 impl ProposalOutcome {
-    /// The word used in messages.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Approved => "approved",
@@ -78,7 +76,6 @@ impl ProposalOutcome {
         }
     }
 
-    /// Whether the proposal's changes were applied.
     pub const fn applied(self) -> bool {
         matches!(self, Self::Approved | Self::Overridden)
     }

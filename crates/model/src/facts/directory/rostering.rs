@@ -16,7 +16,6 @@ pub struct Rostering {
 }
 
 impl Rostering {
-    /// The rules with an id, or else the first.
     pub fn rules(&self, work_rule_id: Option<&WorkRuleId>) -> Option<&WorkRules> {
         self.work_rules.iter().find(|it| work_rule_id.is_none_or(|id| it.work_rule_id == *id))
     }
@@ -38,7 +37,6 @@ pub struct WorkRules {
 }
 
 impl WorkRules {
-    /// Rules without any limit.
     pub fn unlimited(work_rule_id: WorkRuleId) -> Self {
         Self {
             work_rule_id,

@@ -11,7 +11,6 @@ pub struct ScreenPop<'a> {
     tail: &'a str,
 }
 
-/// A variable of a [`ScreenPop`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ScreenPopVariable<'a> {
     /// The customer's number, E.164.
@@ -38,7 +37,6 @@ const NAMES: [(&str, ScreenPopVariable<'static>); 7] = [
     ("reference", ScreenPopVariable::Reference),
 ];
 
-/// Why a text is no [`ScreenPop`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ScreenPopError {
     #[error("a screen pop has at most {LEN_MAX} bytes")]
@@ -46,19 +44,14 @@ pub enum ScreenPopError {
     /// The scheme or the host is missing, or not fixed.
     #[error("a screen pop begins with https:// or http://, a host without variables, and a slash")]
     Origin,
-    /// A brace has no partner.
     #[error("a brace is not closed, or was not opened")]
     Brace,
-    /// No such variable.
     #[error("`{0}` is no variable: expected {names} or step.NAME", names = NAMES.map(|it| it.0).join(", "))]
     Variable(String),
 }
 
 impl<'a> ScreenPop<'a> {
     /// Reads a template.
-    ///
-    /// # Errors
-    /// For its first fault.
     pub fn parse(template: &'a str) -> Result<Self, ScreenPopError> {
         if template.len() > LEN_MAX {
             return Err(ScreenPopError::TooLong);

@@ -40,7 +40,6 @@ impl StaffGroup {
     }
 }
 
-/// The service level that a queue is to reach.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ServiceGoal {
     /// The share of contacts that are answered in time.
@@ -110,7 +109,6 @@ pub enum OverflowDirection {
 impl OverflowDirection {
     pub const ALL: [Self; 2] = [Self::ToClient, Self::FromClient];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::ToClient => "to_client",

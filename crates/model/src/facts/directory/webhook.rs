@@ -48,7 +48,6 @@ impl Webhook {
         }
     }
 
-    /// Whether events of a type are delivered to it.
     pub fn wants(&self, event_type: EventType) -> bool {
         match self.bitrix24 {
             Some(_) => matches!(event_type, EventType::ContactConnected | EventType::ContactEnded),

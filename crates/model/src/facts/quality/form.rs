@@ -33,7 +33,6 @@ impl EvaluationForm {
     }
 }
 
-/// Questions that share a weight.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EvaluationGroup {
     pub title: String,
@@ -85,7 +84,6 @@ impl AnswerKind {
     /// Every kind, in declaration order.
     pub const ALL: [Self; 3] = [Self::Yes, Self::No, Self::Scale];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Yes => "yes",
@@ -107,7 +105,6 @@ impl ErrorClass {
     /// Every class, in declaration order.
     pub const ALL: [Self; 3] = [Self::Customer, Self::Business, Self::Compliance];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Customer => "customer",

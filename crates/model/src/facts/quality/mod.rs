@@ -101,7 +101,6 @@ facts! {
             /// Empty for a random sample.
             target: String,
         },
-        /// An evaluator scored a contact.
         EvaluationSubmitted {
             company_id: CompanyId,
             evaluation_id: EvaluationId,

@@ -44,7 +44,6 @@ impl KpiMetric {
         Self::FirstContactResolution,
     ];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Quality => "quality",

@@ -16,14 +16,12 @@ pub struct SpeechPart {
     pub silence_ms: Millis,
 }
 
-/// Whether an agent said a phrase.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PhraseResult {
     pub agent_id: AgentId,
     pub phrase: String,
     /// Whether agents must not say it. Otherwise they must.
     pub forbidden: bool,
-    /// Whether the transcript has it.
     pub found: bool,
 }
 

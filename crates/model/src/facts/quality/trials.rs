@@ -22,7 +22,6 @@ pub struct DefectExample {
     pub comment: String,
 }
 
-/// A company's decision about its trial.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TrialVerdict {
     GoOn,

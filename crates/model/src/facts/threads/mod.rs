@@ -1,9 +1,7 @@
 //! The facts of the threads log, which channels writes. They hold ids, sizes, times and codes, and no personal data.
 
 use super::LogFact;
-use crate::vocabulary::{
-    AgentId, CompanyId, ContactId, CustomerId, InboxId, LogName, MessageId, ThreadId, Timestamp,
-};
+use crate::vocabulary::{AgentId, CompanyId, CustomerId, InboxId, LogName, MessageId, ThreadId, Timestamp};
 
 facts! {
     /// A fact about a thread, a customer or an inbox.
@@ -11,7 +9,6 @@ facts! {
     pub enum ThreadFact {
         /// A thread begins: the messages with one customer at one inbox.
         ThreadOpened { thread_id: ThreadId, company_id: CompanyId, inbox_id: InboxId, customer_id: CustomerId },
-        /// A message or a note was stored.
         MessageAdded {
             thread_id: ThreadId,
             company_id: CompanyId,
@@ -95,7 +92,6 @@ impl MessageKind {
         }
     }
 
-    /// Whether the message goes to the customer.
     pub const fn is_outgoing(self) -> bool {
         matches!(self, Self::Agent | Self::Bot | Self::Receipt)
     }
@@ -181,9 +177,5 @@ impl LogFact for ThreadFact {
             }
             Self::InboxAdvanced { inbox_id, .. } => inbox_id.to_string(),
         }
-    }
-
-    fn contact(&self) -> Option<&ContactId> {
-        None
     }
 }

@@ -39,7 +39,6 @@ pub enum AdjustmentKind {
 }
 
 impl AdjustmentKind {
-    /// The word used in logs.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Factor => "factor",

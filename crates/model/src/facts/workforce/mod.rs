@@ -8,9 +8,7 @@ pub use forecast::{AdjustmentKind, ForecastAdjustment};
 pub use shift::*;
 
 use super::LogFact;
-use crate::vocabulary::{
-    AbsenceId, AdjustmentId, AgentId, ContactId, LogName, StaffGroupId, SwapId, Timestamp,
-};
+use crate::vocabulary::{AbsenceId, AdjustmentId, AgentId, LogName, StaffGroupId, SwapId, Timestamp};
 
 facts! {
     /// A fact about a forecast, a roster or an agent's request.
@@ -36,9 +34,7 @@ facts! {
         },
         RosterPublished { staff_group_id: StaffGroupId, week: String, author: String },
         DraftDiscarded { staff_group_id: StaffGroupId, week: String, author: String },
-        /// Leave was requested, or an absence was reported.
         AbsenceRequested { absence_id: AbsenceId, agent_id: AgentId, from: Timestamp, to: Timestamp, author: String },
-        /// A request for leave was decided or withdrawn.
         AbsenceDecided { absence_id: AbsenceId, status: RequestStatus, author: String },
         /// An agent asked a colleague to take or exchange a shift.
         SwapRequested { swap_id: SwapId, given: Shift, other_agent_id: AgentId, taken: Vec<Shift>, author: String },
@@ -46,13 +42,11 @@ facts! {
         ShiftOffered { swap_id: SwapId, staff_group_id: StaffGroupId, shift: Shift, author: String },
         /// A swap or an offered shift was accepted, decided or withdrawn.
         SwapDecided { swap_id: SwapId, status: RequestStatus, author: String },
-        /// An agent's exceptions in a span were excused.
         ExceptionExcused { agent_id: AgentId, from: Timestamp, to: Timestamp, reason: ExcuseReason, author: String },
         /// The secret address of an agent's calendar feed was replaced or revoked.
         CalendarFeedChanged { agent_id: AgentId, token_digest: String },
         /// A planner adjusted a forecast, or a client announced a promotion.
         ForecastAdjusted { adjustment: ForecastAdjustment },
-        /// An adjustment no longer applies.
         AdjustmentWithdrawn { adjustment_id: AdjustmentId, author: String },
     }
 }
@@ -82,9 +76,5 @@ impl LogFact for WorkforceFact {
                 agent_id.to_string()
             }
         }
-    }
-
-    fn contact(&self) -> Option<&ContactId> {
-        None
     }
 }

@@ -59,7 +59,6 @@ pub enum RequestStatus {
 }
 
 impl RequestStatus {
-    /// The word used in messages.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Requested => "requested",

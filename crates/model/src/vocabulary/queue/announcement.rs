@@ -19,7 +19,6 @@ pub struct Announcement {
 /// A variable part of an announcement, which no single prompt contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Spoken {
-    /// The caller's place in the queue.
     Place,
     /// How long the caller will probably wait.
     Wait,

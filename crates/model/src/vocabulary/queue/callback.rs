@@ -5,7 +5,6 @@ use jiff::tz::TimeZone;
 
 use crate::vocabulary::{Millis, Owner, PhoneNumber, Timestamp, TrunkId};
 
-/// The settings for callbacks that callers request.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CallbackTerms {
     /// Played before hanging up; none when empty.
@@ -45,7 +44,6 @@ impl CalledFirst {
     /// Both, in declaration order.
     pub const ALL: [CalledFirst; 2] = [Self::Agent, Self::Caller];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Agent => "agent",
@@ -93,7 +91,6 @@ impl CallingHours {
     }
 }
 
-/// The local time of an instant in a time zone.
 fn local(at: Timestamp, zone: &str) -> Option<(TimeZone, DateTime)> {
     let zone = TimeZone::get(zone).unwrap_or(TimeZone::UTC);
     let instant = jiff::Timestamp::from_millisecond(at.0).ok()?;
@@ -107,7 +104,6 @@ fn instant(day: Date, minute: u16, zone: TimeZone) -> Option<Timestamp> {
     Some(Timestamp(zoned.timestamp().as_millisecond()))
 }
 
-/// The callback that a caller was promised.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Promise {
     pub number: PhoneNumber,

@@ -22,7 +22,6 @@ pub enum ExitCause {
     Unserved(Unserved),
     Key(Key),
     QueueFull,
-    /// The contact has reached the maximum wait.
     WaitedTooLong,
 }
 
@@ -32,7 +31,6 @@ pub enum ExitCause {
 pub enum Unserved {
     /// No agent in the directory has the required skills.
     NobodyCan,
-    /// No qualified agent is signed in.
     NobodySignedIn,
     /// No qualified agent is handling a contact or could be offered one: all are paused, or have no phone.
     NobodyReady,

@@ -44,7 +44,6 @@ pub struct Ageing {
     pub every_ms: Millis,
     /// The decrease in the priority value at each interval.
     pub by: u32,
-    /// The maximum total decrease.
     pub most: u32,
 }
 
@@ -68,7 +67,6 @@ pub struct Selection {
     pub prefer: Vec<Clause>,
     /// Orders the agents that `prefer` ranks equally.
     pub strategy: SelectionStrategy,
-    /// What idle time is counted from.
     pub idle_since: IdleBasis,
 }
 
@@ -120,7 +118,6 @@ impl SelectionStrategy {
         Self::FewestSkills,
     ];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::LongestIdle => "longest_idle",
@@ -139,7 +136,6 @@ impl IdleBasis {
     /// Every basis, in declaration order.
     pub const ALL: [IdleBasis; 4] = [Self::Available, Self::LastContact, Self::SignIn, Self::LastInbound];
 
-    /// The word used in documents.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Available => "available",

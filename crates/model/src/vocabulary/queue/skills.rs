@@ -48,12 +48,10 @@ pub struct Clause {
 /// Why a text is not a valid skill or clause.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SkillError {
-    /// It does not read as one.
     #[error(
         "`{text}` is no condition: expected as skl_german, skl_german >= 5, skl_german 3-7 or not skl_german"
     )]
     Condition { text: String },
-    /// It does not read as one.
     #[error("`{text}` is no skill: expected as skl_german, or skl_german 7")]
     Skill { text: String },
     #[error(transparent)]
@@ -96,7 +94,6 @@ impl Clause {
         }
     }
 
-    /// Whether one of the conditions holds.
     pub fn holds(&self, level_of: impl Fn(&SkillId) -> u8) -> bool {
         self.conditions.iter().any(|condition| condition.holds(&level_of))
     }

@@ -61,7 +61,6 @@ impl WantedAgent {
     }
 }
 
-/// Why a contact wants one agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WantedBecause {
     /// Its caller talked to this agent last.

@@ -13,12 +13,10 @@ pub(super) fn ready() -> u64 {
     digest(&[1])
 }
 
-/// Digest of a not-ready choice with this reason and duration.
 pub(super) fn not_ready(reason: &str, duration: Millis) -> u64 {
     digest(&[&[2][..], &duration.0.to_le_bytes()[..], reason.as_bytes()].concat())
 }
 
-/// Digest of a sign-out with this reason.
 pub(super) fn signed_out(reason: &str) -> u64 {
     digest(&[&[3][..], reason.as_bytes()].concat())
 }

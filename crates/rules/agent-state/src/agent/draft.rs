@@ -25,7 +25,6 @@ impl fmt::Debug for WrapUpDraft {
 }
 
 impl Slot {
-    /// The agent's unsubmitted input.
     pub fn draft(&self) -> &WrapUpDraft {
         match self {
             Self::Held(held) => &held.draft,

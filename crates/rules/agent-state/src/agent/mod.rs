@@ -66,7 +66,6 @@ pub enum Activity {
 }
 
 impl Agent {
-    /// An agent with no history yet.
     pub fn new(agent_id: AgentId, cell: Cell, now: Timestamp) -> Self {
         Self {
             agent_id,
@@ -187,7 +186,6 @@ pub(super) struct DecisionContext<'a> {
     pub at: Timestamp,
     pub roster: &'a Roster,
     pub feature_level: u32,
-    /// The facts produced, in order.
     pub facts: Vec<AgentFact>,
     /// Whether the change is invisible to other clients.
     pub unseen: bool,

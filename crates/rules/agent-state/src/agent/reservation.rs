@@ -12,7 +12,6 @@ use trunkline_model::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reservation {
     pub wish: Wish,
-    /// The fence.
     pub token: u64,
     /// The routing partition that made the request.
     pub cell: Cell,
@@ -26,7 +25,6 @@ pub struct Reservation {
     pub taken_over_by: Option<NodeId>,
     /// Whether the agent asked for wrap-up while it talked.
     pub wrap_up_requested: bool,
-    /// The trace of the command that created the reservation.
     pub traceparent: String,
     /// The code and the note that the agent has entered so far.
     pub draft: WrapUpDraft,
@@ -232,12 +230,10 @@ impl Reservation {
         }
     }
 
-    /// Whether the agent answered.
     pub fn accepted(&self) -> bool {
         self.stage != Stage::Offered
     }
 
-    /// The media node that carries its contact.
     pub fn node_id(&self) -> &NodeId {
         self.taken_over_by.as_ref().unwrap_or(&self.wish.node_id)
     }

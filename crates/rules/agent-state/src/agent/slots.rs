@@ -17,7 +17,6 @@ pub enum Slot {
 }
 
 impl Slot {
-    /// The reservation, while there is one.
     pub fn held(&self) -> Option<&Reservation> {
         match self {
             Self::Held(held) => Some(held),
@@ -75,7 +74,6 @@ impl Slot {
         }
     }
 
-    /// The rejection for a request that needs this slot.
     pub(crate) fn taken(&self) -> Rejection {
         match self {
             Self::WrapUp(_) => Rejection::InWrapUp,

@@ -19,7 +19,6 @@ pub struct WrapUp {
     pub channel: Channel,
     /// When it ends automatically; `None` if only the agent ends it.
     pub ends_at: Option<Timestamp>,
-    /// The total time by which the agent has extended it.
     pub extended: Millis,
     /// The trace of the reservation before it.
     pub traceparent: String,
@@ -58,7 +57,6 @@ impl Agent {
         Ok(())
     }
 
-    /// Extends the agent's wrap-up by `span`.
     pub(crate) fn extend_wrap_up(
         &mut self,
         offer_id: Option<OfferId>,

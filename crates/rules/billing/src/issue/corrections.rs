@@ -146,9 +146,6 @@ pub fn pinned_terms<'a>(terms: &'a Terms, invoice: &Document) -> Cow<'a, Terms> 
 }
 
 /// The current cost of an invoice's month, under its [`pinned_terms`].
-///
-/// # Errors
-/// When it cannot be added up.
 pub fn month_again(
     terms: &Terms,
     ledger: &Ledger,

@@ -27,7 +27,6 @@ pub struct Document {
     pub says: Box<IssuedDocument>,
     /// The credit notes that correct it, in the order of their numbers.
     pub credit_notes: Vec<InvoiceId>,
-    /// Whether one of its credit notes cancelled it.
     pub cancelled: bool,
     /// The total of its credit notes, with VAT, in micro-units.
     pub credited_micros: i64,
@@ -185,12 +184,10 @@ impl Documents {
         of_company.filter_map(|it| self.documents.get(it))
     }
 
-    /// A company's uncancelled invoices.
     pub fn standing(&self, company_id: &CompanyId) -> impl DoubleEndedIterator<Item = &Document> {
         self.of_company(company_id).filter(|it| it.corrects.is_none() && !it.cancelled)
     }
 
-    /// The uncancelled invoice of a month.
     pub fn invoice_of(&self, company_id: &CompanyId, month: &str) -> Option<&Document> {
         self.standing(company_id).find(|it| it.says.month == month)
     }

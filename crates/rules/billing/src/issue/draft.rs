@@ -49,17 +49,14 @@ pub struct InvoiceInputs<'a> {
     pub tzdb: &'a str,
 }
 
-/// What keeps an invoice from being issued.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Problem {
     #[error("{month} is not over: it ends at {end}")]
     NotOver { month: Month, end: Timestamp },
     #[error("{month} is invoiced with {number}")]
     Issued { month: Month, number: String },
-    /// The company has no `invoicing` settings.
     #[error("the company has no `invoicing` in the operator's document: address, seller and VAT are missing")]
     NoInvoicing,
-    /// The legal entity is not defined.
     #[error("the operator's document has no seller {0}")]
     UnknownSeller(SellerId),
     /// Some work has no price, because no contract was in force for it.
@@ -72,7 +69,6 @@ pub enum Problem {
         .terms.join(", ")
     )]
     NoFigures { month: Month, terms: Vec<String> },
-    /// The month cannot be added up.
     #[error("{month}: {error}")]
     Unbillable {
         /// The month, or an earlier one that has to be corrected.
@@ -83,13 +79,7 @@ pub enum Problem {
     #[error(
         "{month} has to be corrected in {theirs}, and this invoice is in {ours}: cancel the invoice of {month}"
     )]
-    OtherCurrency {
-        month: Month,
-        /// Its currency.
-        theirs: Currency,
-        /// The invoice's currency.
-        ours: Currency,
-    },
+    OtherCurrency { month: Month, theirs: Currency, ours: Currency },
     /// EN 16931 allows no other VAT category beside O (BR-O-11).
     #[error(
         "{month} has to be corrected, and lines outside the scope of VAT cannot share an invoice with others: cancel the invoice of {month}"
@@ -107,14 +97,12 @@ pub enum Problem {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Draft {
     pub company_id: CompanyId,
-    /// The operator's name for the company.
     pub company_name: String,
     pub month: Month,
     /// Start and end (exclusive).
     pub period: (Timestamp, Timestamp),
     /// `None` when there is nothing to charge.
     pub currency: Option<Currency>,
-    /// The legal entity that issues it.
     pub seller: Option<Seller>,
     pub invoicing: Option<Invoicing>,
     /// The month's lines, then corrections of earlier months.
@@ -378,7 +366,6 @@ fn pinned(terms: &Terms, lines: &[InvoiceLine], tzdb: &str) -> Vec<String> {
     contracts.chain(calendars).chain([format!("tzdb/{tzdb}"), RULES.to_owned()]).collect()
 }
 
-/// The date of an instant in `zone`.
 pub(super) fn local_day(at: Timestamp, zone: &str) -> Result<Date, InvoiceError> {
     let unknown = || InvoiceError::UnknownZone(zone.to_owned());
     let time_zone = TimeZone::get(zone).map_err(|_| unknown())?;

@@ -71,7 +71,6 @@ pub enum Refused {
     LineTwice(String),
     #[error("credits must name at least one line")]
     NoCredits,
-    /// An amount that cannot be paid.
     #[error("line `{line_id}`: {amount} is not a whole number of {smallest}, or not more than nothing")]
     Amount {
         line_id: String,
@@ -79,7 +78,6 @@ pub enum Refused {
         /// The smallest amount of the currency.
         smallest: Money,
     },
-    /// The credit exceeds the uncredited amount of the line.
     #[error("line `{line_id}`: {asked} is more than {most}, which is left")]
     TooMuch {
         line_id: String,
@@ -95,29 +93,20 @@ pub enum Refused {
         /// What can be given back.
         most: Money,
     },
-    /// A text is absent or too long.
     #[error("{what} needs 1 to {most} characters")]
-    Text {
-        what: &'static str,
-        /// The limit, in characters.
-        most: usize,
-    },
+    Text { what: &'static str, most: usize },
     #[error("request_key `{0}` was used for another invoice")]
     KeyUsed(String),
     #[error("no such dispute")]
     UnknownDispute,
-    /// The same subject already has an open dispute.
     #[error("{0} is open about the same")]
     Disputed(String),
-    /// The dispute is already answered or withdrawn.
     #[error("the dispute is closed")]
     Closed,
     #[error("the line has no item of this contact")]
     UnknownContact,
-    /// A month is disputed before its first day.
     #[error("{0} has not begun")]
     MonthNotBegun(Month),
-    /// The payment date is invalid or in the future.
     #[error("paid_on: expected a day up to today, as 2026-12-24, not `{0}`")]
     PaidOn(String),
     #[error("the company has {0} open disputes, which is the most")]
@@ -128,7 +117,6 @@ pub enum Refused {
     /// A sum overflowed 64-bit micro-units.
     #[error("the sum is out of range")]
     OutOfRange,
-    /// A cost cannot be recorded.
     #[error("cost {}: {error}", .place + 1)]
     Cost {
         /// The cost's index, from 0.
@@ -138,9 +126,6 @@ pub enum Refused {
 }
 
 /// Issues the invoice of a month under `invoice_id`, or returns the month's existing invoice.
-///
-/// # Errors
-/// When something keeps it from being issued.
 pub fn issue(
     books: &InvoiceInputs<'_>,
     company_id: &CompanyId,
@@ -288,7 +273,6 @@ fn given_back(line: &InvoiceLine, amount_micros: i64) -> InvoiceLine {
     }
 }
 
-/// A credit note that is about to be issued.
 pub(super) struct Note<'a> {
     pub lines: Vec<InvoiceLine>,
     pub reason: &'a str,

@@ -10,7 +10,6 @@ use crate::tariff::usage::served_at;
 use trunkline_model::facts::{Credit, Due, MinimumPeriod};
 use trunkline_model::vocabulary::{Exact, Timestamp};
 
-/// The month's result for an SLA term.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermResult {
     pub term: String,

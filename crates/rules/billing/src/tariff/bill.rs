@@ -83,7 +83,6 @@ pub struct Bill {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BillLine {
-    /// The price or fee.
     pub name: String,
     pub kind: LineKind,
     /// The number of pieces of work that contribute to it.
@@ -120,7 +119,6 @@ pub enum LineKind {
     Minimum,
     /// A deduction for missing an SLA term.
     Credit,
-    /// A bonus for exceeding an SLA term.
     Bonus,
 }
 
@@ -129,12 +127,10 @@ pub enum LineKind {
 pub enum RatingError {
     #[error("`{0}` is not a time zone")]
     UnknownZone(String),
-    /// A surcharge names an undefined calendar.
     #[error("no calendar {0} is defined")]
     UnknownCalendar(CalendarId),
     #[error("`{0}` is not a day: expected YYYY-MM-DD")]
     Date(String),
-    /// Amounts are in different currencies.
     #[error(transparent)]
     Money(#[from] MoneyError),
     /// A sum overflowed 64-bit micro-units.
@@ -156,9 +152,6 @@ pub fn bill(it: &Billable<'_>) -> Result<Bill, RatingError> {
 
 /// As [`bill`], with `contacts` in place of [`Billable::usage`]. Each has its segments in the order in which they began,
 /// and is priced once.
-///
-/// # Errors
-/// As [`bill`].
 pub fn bill_contacts(it: &Billable<'_>, contacts: &[&[Usage]]) -> Result<Bill, RatingError> {
     let (tariff, minimum) = (it.tariff, it.tariff.minimum);
     let version =
@@ -224,7 +217,6 @@ pub(crate) fn bill_versions(month: &ContractMonth<'_>) -> Result<Vec<Bill>, Rati
 }
 
 impl<'a> ContractMonth<'a> {
-    /// The zone of a tariff, and the month in it.
     fn bounds(&self, tariff: &'a Tariff) -> Result<(&'a str, (Timestamp, Timestamp)), RatingError> {
         let zone = if tariff.time_zone.is_empty() { self.time_zone } else { &tariff.time_zone };
         Ok((zone, self.month.bounds(zone).ok_or_else(|| RatingError::UnknownZone(zone.to_owned()))?))
@@ -313,7 +305,6 @@ impl Bill {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Balance {
     pub measured: i64,
-    /// What rounding added.
     pub added: i64,
     pub charged: i64,
     pub free: BTreeMap<Free, i64>,

@@ -40,7 +40,6 @@ impl Breakdown {
         }
     }
 
-    /// The time that the price counts.
     pub fn counted_ms(&self) -> Millis {
         self.counted.iter().map(|(_, from, to)| to.since(*from)).sum()
     }

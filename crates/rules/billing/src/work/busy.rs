@@ -22,7 +22,6 @@ impl Busy {
         }
     }
 
-    /// Whether the agent has a contact.
     pub fn any(&self) -> bool {
         !self.0.is_empty()
     }
@@ -55,7 +54,6 @@ impl Busy {
 pub(crate) struct Day(Vec<(Timestamp, Activity)>);
 
 impl Day {
-    /// Records the agent's activity from `at` on.
     pub fn change(&mut self, at: Timestamp, activity: Activity) {
         if self.0.last().is_none_or(|(_, before)| *before != activity) {
             self.0.push((at, activity));

@@ -8,7 +8,6 @@ use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, EventId, QueueI
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct CallerTime {
     company_id: Option<CompanyId>,
-    /// The last queue that the contact came to.
     queue_id: Option<QueueId>,
     /// The fact with which the present announcement or conversation began.
     began: Option<Mark>,

@@ -4,7 +4,6 @@ use crate::work::{Piece, Work, item_id};
 use trunkline_model::facts::{ContactFact, Measure, MessageAuthor, Recorded};
 use trunkline_model::vocabulary::Millis;
 
-/// What a price needs to know of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CountedMessage {
     pub author: MessageAuthor,

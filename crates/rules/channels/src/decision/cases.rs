@@ -11,7 +11,6 @@ const MINUTE: Millis = Millis(60_000);
 /// A calendar is searched for working time this far ahead.
 const DUE_AHEAD_MAX: Millis = Millis(120 * 86_400_000);
 
-/// An agent's change of a thread's case.
 #[derive(Debug, Clone)]
 pub struct CaseChange {
     /// The content of the case from which the new content was made; `None` for a new case.

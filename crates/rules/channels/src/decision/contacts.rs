@@ -19,7 +19,6 @@ const TRANSFER_WAIT: Millis = Millis::from_secs(60);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum TransferTarget {
-    /// A queue of the same company and channel.
     Queue(QueueId),
     /// A colleague, who is offered the contact first in its present queue.
     Agent(AgentId),

@@ -19,7 +19,6 @@ const RECEIPT_EVERY: Millis = Millis::from_secs(24 * 3600);
 pub struct NewMessage {
     /// The name of its object.
     pub message_id: MessageId,
-    /// The size of its text and files.
     pub byte_count: u64,
     pub file_count: u32,
     /// The digest of the sender's id for it; empty if it has none.
@@ -32,7 +31,6 @@ pub struct NewMessage {
     pub customer_ids: Vec<CustomerId>,
 }
 
-/// A message from the customer's side.
 #[derive(Debug, Clone)]
 pub struct Incoming {
     pub message: NewMessage,
@@ -64,7 +62,6 @@ pub struct ThreadSigns {
 pub struct Added {
     pub thread_id: ThreadId,
     pub number: u64,
-    /// Whether it was there already.
     pub duplicate: bool,
 }
 

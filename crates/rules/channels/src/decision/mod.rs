@@ -101,12 +101,10 @@ pub struct Outputs {
     pub contacts: Vec<Recorded<ContactFact>>,
     /// To be carried out when both are durable.
     pub effects: Vec<Effect>,
-    /// The threads that changed, or whose contacts did.
     pub changed_threads: BTreeSet<ThreadId>,
     pub changed_desks: BTreeSet<AgentId>,
 }
 
-/// The context and the results of one command.
 pub struct Decision<'a> {
     pub state: &'a mut OwnerState,
     /// The rows, into which each fact is folded at once.
@@ -142,7 +140,6 @@ impl Decision<'_> {
         self.outputs.threads.push(recorded);
     }
 
-    /// Records facts of one contact that happened at `at`.
     fn record_contact_at(&mut self, company_id: &CompanyId, at: Timestamp, facts: Vec<ContactFact>) {
         let Some(contact_id) = facts.first().map(|fact| fact.contact_id().clone()) else { return };
         let name = format!("c-{}", name_of(contact_id.as_str()));

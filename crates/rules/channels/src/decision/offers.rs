@@ -16,11 +16,9 @@ const PREVIOUS_AGENT_WAIT: Millis = Millis::from_secs(600);
 /// Reports tell a declined offer by the status with which a phone declines a call.
 const DECLINE_STATUS: u16 = 603;
 
-/// Routing offers a contact to an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Offer {
     pub reservation: Reservation,
-    /// The queue visit that the offer is for.
     pub visit: u32,
     /// When it leaves the desk.
     pub expires_at: Timestamp,

@@ -11,7 +11,6 @@ use crate::records::{LiveContact, OpenOffer, Phase};
 /// A waiting visitor whose chat has been closed for this long has abandoned. Phones suspend pages for shorter times.
 const VISITOR_AWAY_MAX: Millis = Millis::from_secs(120);
 
-/// What happens at a deadline.
 enum Timeout {
     Offer(OpenOffer),
     WaitLimit,

@@ -13,9 +13,6 @@ const CALLBACK_MS_MAX: Millis = Millis::from_secs(366 * 86_400);
 
 impl Index<'_> {
     /// An attempt in which an agent took part.
-    ///
-    /// # Errors
-    /// When there is none.
     pub fn attempt_of(self, agent_id: &AgentId, attempt_id: &AttemptId) -> Result<AttemptRecord, Rejection> {
         let took_part = |it: &AttemptRecord| {
             let named = [it.agent_id.as_ref(), it.settlement.as_ref().and_then(|it| it.agent_id.as_ref())];

@@ -207,9 +207,6 @@ impl Decision<'_> {
     }
 
     /// Completes a list, so that its leads may be called. A list that grows is completed after each addition.
-    ///
-    /// # Errors
-    /// As [`Decision::add_rows`].
     pub fn finish_list(
         &mut self,
         company_id: &CompanyId,

@@ -53,7 +53,6 @@ pub struct DiallerState {
 }
 
 impl DiallerState {
-    /// The state of a tenure that begins at `now`.
     pub fn new(cell: Cell, epoch: Epoch, now: Timestamp) -> Self {
         Self {
             cell,
@@ -101,7 +100,6 @@ pub struct Outputs {
     pub effects: Vec<Effect>,
 }
 
-/// The context and the results of one command.
 pub struct Decision<'a> {
     pub state: &'a mut DiallerState,
     pub directory: &'a Directory,

@@ -85,7 +85,6 @@ pub enum Constraint {
 }
 
 impl Constraint {
-    /// The word used in answers.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Paused => "paused",
@@ -134,7 +133,6 @@ impl CampaignStatus {
 #[derive(Debug, Default)]
 pub(super) struct CampaignPace {
     pub status: CampaignStatus,
-    /// The cause of the last refusal.
     pub failure: String,
     pacer: Pacer,
     predicted_at: Timestamp,

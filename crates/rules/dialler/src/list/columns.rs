@@ -15,7 +15,6 @@ pub enum ColumnRole {
     Region,
     /// How and when the person agreed to be called.
     Consent,
-    /// An e-mail address.
     Email,
     Other,
 }
@@ -32,7 +31,6 @@ impl ColumnRole {
         Self::Other,
     ];
 
-    /// The word used in requests.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Number => "number",

@@ -59,7 +59,6 @@ macro_rules! remarks {
 }
 
 remarks! {
-    /// Why a row cannot be used.
     RowRefusal {
         NoNumber "no_number" "The row has no telephone number.",
         NoEmail "no_email" "The row has no valid e-mail address.",

@@ -23,7 +23,6 @@ fn instant(at: Timestamp) -> jiff::Timestamp {
     jiff::Timestamp::from_millisecond(at.0).unwrap_or(jiff::Timestamp::MAX)
 }
 
-/// The local day of an instant.
 pub(crate) fn date_in(zone: &TimeZone, at: Timestamp) -> Date {
     zone.to_datetime(instant(at)).date()
 }

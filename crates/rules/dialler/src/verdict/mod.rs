@@ -42,7 +42,6 @@ macro_rules! rules {
         }
 
         impl Rule {
-            /// The word used in answers.
             pub const fn as_str(self) -> &'static str {
                 match self {
                     $(Self::$rule => $word,)*
@@ -73,7 +72,6 @@ rules! {
     RegistryAge "registry_age" "The copy of the registry is recent.",
 }
 
-/// One reason for or against a call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RuleCheck {
     pub rule: Rule,

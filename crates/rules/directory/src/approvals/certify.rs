@@ -10,7 +10,6 @@ use crate::Directory;
 /// How long before a queue's last certification ends the warning begins.
 pub const CERTIFICATION_WARNING: Millis = Millis(14 * 86_400_000);
 
-/// A change of an agent's certification for a company.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CertificationChange {
     Grant { author: String },
@@ -18,7 +17,6 @@ pub enum CertificationChange {
     Revoke { author: String },
 }
 
-/// Why a certification is not changed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CertificationRejection {
     #[error("{0} has no exam: define one, with or without questions")]
@@ -29,9 +27,6 @@ pub enum CertificationRejection {
 
 impl Directory {
     /// The fact of a change; `None` when there is nothing to change.
-    ///
-    /// # Errors
-    /// Why it is refused.
     pub fn change_certification(
         &self,
         now: Timestamp,

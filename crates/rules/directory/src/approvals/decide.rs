@@ -22,7 +22,6 @@ pub struct DecideProposal {
     pub cell_count: u32,
 }
 
-/// Why a proposal is not decided.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ProposalRejection {
     #[error("the company has no such proposal")]
@@ -41,9 +40,6 @@ pub enum ProposalRejection {
 
 impl Directory {
     /// The facts of a decision: a revision when the changes apply, and none when the decision was made already.
-    ///
-    /// # Errors
-    /// Why nothing is decided.
     pub fn decide_proposal(
         &self,
         now: Timestamp,

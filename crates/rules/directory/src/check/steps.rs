@@ -46,7 +46,6 @@ impl Check<'_> {
         self.ends(path, steps);
     }
 
-    /// Checks the flow's post-call survey.
     fn survey(&mut self, path: &str, flow: &Flow) {
         let Some(flow_id) = &flow.survey_flow_id else { return };
         let at = format!("{path}.survey");

@@ -15,11 +15,9 @@ pub struct DisplayName {
     pub id: String,
     pub name: String,
     pub removed: bool,
-    /// The company and channel of a queue.
     pub queue: Option<(CompanyId, Channel)>,
 }
 
-/// The meaning of a wrap-up code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WrapUpCodeName {
     pub company_id: CompanyId,

@@ -15,9 +15,7 @@ pub struct ProposalRecord {
     pub proposal: Proposal,
     /// For each of its facts, the definition that the fact would replace.
     pub replaced: Vec<Option<DirectoryFact>>,
-    /// The revision that made it.
     pub revision: u64,
-    /// The author of that revision.
     pub author: String,
     /// Whether that revision came from a document.
     pub documented: bool,

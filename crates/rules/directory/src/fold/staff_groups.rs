@@ -1,7 +1,7 @@
 //! Queries of staff groups and their agents.
 
 use trunkline_model::facts::{Agent, Queue, StaffGroup};
-use trunkline_model::vocabulary::{Cell, Channel, StaffGroupId, Timestamp, level_of};
+use trunkline_model::vocabulary::{Channel, StaffGroupId, Timestamp, level_of};
 
 use super::Directory;
 
@@ -13,11 +13,6 @@ impl Directory {
 
     pub fn staff_group(&self, staff_group_id: &StaffGroupId, at: Timestamp) -> Option<&StaffGroup> {
         self.staff_groups(at).iter().find(|it| it.staff_group_id == *staff_group_id)
-    }
-
-    pub fn staff_group_cell(&self, group: &StaffGroup, at: Timestamp) -> Option<Cell> {
-        let queue = self.queue(group.queues.first()?, at)?;
-        self.company(&queue.company_id, at).map(|it| it.cell)
     }
 
     /// An agent's group: the one that names the agent's team, or else the first without teams that has a queue for the agent.

@@ -8,7 +8,6 @@ const TEXT_LEN_MAX: usize = 4_000;
 /// Numbers are compared in millionths.
 pub(super) const ONE: i128 = 1_000_000;
 
-/// Why an answer is not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AnswerError {
     #[error("an answer is required")]
@@ -16,13 +15,10 @@ pub enum AnswerError {
     /// It is not of the field's kind.
     #[error("expected {0}")]
     Malformed(&'static str),
-    /// The number is below the field's bound.
     #[error("expected at least {0}")]
     TooSmall(String),
-    /// The number is above the field's bound.
     #[error("expected at most {0}")]
     TooLarge(String),
-    /// It has more characters than this.
     #[error("expected at most {0} characters")]
     TooLong(usize),
 }
@@ -65,7 +61,6 @@ pub(super) fn normalise(field: &ScriptField, typed: &str) -> Result<String, Answ
     value.ok_or(AnswerError::Malformed(expected))
 }
 
-/// Whether a branch matches a stored answer of its field.
 pub(super) fn matches(branch: &ScriptBranch, field: &ScriptField, value: &str) -> bool {
     let equals = |wanted: &String| match field.kind {
         Kind::MultipleChoice => value.split("; ").any(|it| it == wanted),

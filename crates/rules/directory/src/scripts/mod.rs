@@ -25,7 +25,6 @@ pub struct ScriptProgress {
     pub page: Option<String>,
 }
 
-/// An answer that is missing or invalid.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnswerProblem {
     pub page: String,
@@ -33,17 +32,14 @@ pub struct AnswerProblem {
     pub error: AnswerError,
 }
 
-/// Why answers are not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AnswersRejection {
     #[error("the script has no field `{0}`")]
     UnknownField(String),
-    /// The script has no such page, or the answers lead past it.
     #[error("these answers do not lead to a page `{0}`")]
     PageNotReached(String),
     #[error("the answers to a script have at most {ANSWERS_LEN_MAX} bytes")]
     TooLong,
-    /// The problems of the first page that has any.
     #[error("answers are missing or invalid")]
     Invalid(Vec<AnswerProblem>),
 }

@@ -67,7 +67,6 @@ impl VisitorLimiter {
         decrement(&mut self.live, flow_id);
     }
 
-    /// The live calls of all buttons.
     pub fn live_count(&self) -> usize {
         self.live.values().map(|count| *count as usize).sum()
     }

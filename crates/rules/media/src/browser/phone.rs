@@ -30,7 +30,6 @@ pub enum LineState {
     /// The visitor's call is not answered yet.
     Dialing,
     Talking,
-    /// The agent holds the call.
     Held,
 }
 
@@ -41,7 +40,6 @@ pub enum CloseReason {
     Replaced,
     /// The agent signed out, or switched the phone off. A call goes on to its end.
     SignedOut,
-    /// The agent or the person was removed.
     Removed,
     /// The node stops. A call goes on to its end; then the browser connects to another node.
     Draining,
@@ -52,7 +50,6 @@ pub enum CloseReason {
 }
 
 impl CloseReason {
-    /// Its name on the data channel.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Replaced => "replaced",
@@ -100,14 +97,11 @@ pub enum PhoneEvent {
     Answer,
     /// The person hangs up or declines.
     HangUp,
-    /// The agent holds or retrieves the call.
     Hold(bool),
-    /// The person mutes or unmutes the microphone.
     Mute(bool),
     Close(CloseReason),
 }
 
-/// What the home node does for a phone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PhoneAction {
     /// Register the phone with agent-state, or unregister it.
@@ -116,7 +110,6 @@ pub enum PhoneAction {
     Dial,
     /// Tell the caller's node that the phone rings.
     Ring,
-    /// Answer the incoming call.
     Accept,
     Refuse(RingRefusal),
     /// Put the call on hold, or take it off hold.
@@ -150,7 +143,6 @@ pub struct BrowserPhone {
 }
 
 impl BrowserPhone {
-    /// A phone that waits for its first connection.
     pub fn new(user: PhoneUser, now: Timestamp) -> Self {
         Self {
             user,

@@ -5,7 +5,6 @@ use trunkline_model::facts::AttemptOutcome;
 /// The final response of a trunk to a campaign's INVITE.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct TrunkRefusal {
-    /// The SIP status.
     pub status: u16,
     /// The Q.850 cause in its `Reason` header (RFC 3326); zero without one.
     pub cause: u32,

@@ -17,7 +17,6 @@ const LINE_RING_MAX: Millis = Millis(20_000);
 /// How long a line stays open for an agent that is free and gets no stand-by.
 const IDLE_MAX: Millis = Millis(5_000);
 
-/// An agent's stand-by on this node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StandBy {
     pub agent_id: AgentId,
@@ -27,7 +26,6 @@ pub struct StandBy {
     pub expires_at: Timestamp,
 }
 
-/// What the node has to do for its pools.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PoolAction {
     /// Call the agent's phone, and report [`CampaignCalls::line_answered`] or [`CampaignCalls::line_ended`].
@@ -217,7 +215,6 @@ impl CampaignCalls {
         actions
     }
 
-    /// The agent's phone has answered.
     pub fn line_answered(&mut self, now: Timestamp, agent_id: &AgentId) {
         if let Some(line) = self.lines.get_mut(agent_id).filter(|it| it.state == LineState::Ringing) {
             (line.state, line.since) = (LineState::Open, now);

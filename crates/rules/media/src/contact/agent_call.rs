@@ -8,7 +8,6 @@ use crate::offer_leg::{LegState, OfferLeg};
 use crate::output::LegRef;
 use trunkline_model::vocabulary::{AgentId, MonitorMode, Party, PhoneNumber, QueueId, Timestamp};
 
-/// An agent's part in a live call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AgentCall {
     pub role: CallRole,
@@ -37,7 +36,6 @@ pub enum CallRole {
 /// How far an agent's leg has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallPhase {
-    /// The agent's phone rings.
     Ringing,
     /// The agent waits for the answer of the party that it calls.
     Dialling,
@@ -56,10 +54,8 @@ pub struct ConsultationView {
     pub since: Timestamp,
 }
 
-/// How far a consultation has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ConsultationPhase {
-    /// The consulted party has not answered.
     Ringing,
     /// The agent talks to the consulted party.
     Talking,
@@ -127,7 +123,6 @@ impl Contact {
         self.agent_calls().into_iter().find(|(it, ..)| it == agent_id).map(|(_, leg, call)| (leg, call))
     }
 
-    /// Every agent and supervisor that has a leg of the contact.
     pub fn agent_calls(&self) -> Vec<(AgentId, LegRef, AgentCall)> {
         let (offer, since, held_by, line, consultation) = match &self.phase {
             Phase::Queued { round, .. } => {

@@ -31,7 +31,6 @@ pub(super) struct Callback {
 #[derive(Debug)]
 pub(super) struct QueuePlace {
     pub service: Box<Service>,
-    /// The number of the contact's last visit.
     pub visit: u32,
     /// The time that the contact's wait counts from.
     pub enqueued_at: Timestamp,

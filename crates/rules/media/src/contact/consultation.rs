@@ -78,7 +78,6 @@ impl Consultation {
         !self.joined() && !self.takes_over
     }
 
-    /// Whether the consulted party has answered.
     pub fn answered(&self) -> bool {
         self.stage != Stage::Ringing
     }
@@ -88,7 +87,6 @@ impl Consultation {
         matches!(self.stage, Stage::Joined(_))
     }
 
-    /// Whether an offer is the colleague's.
     pub fn has(&self, offer_id: &OfferId) -> bool {
         match &self.target {
             ConsultationTarget::Colleague { round, offer, .. } => {
@@ -117,7 +115,6 @@ impl Consultation {
 }
 
 impl Phase {
-    /// The phones that ring for the contact.
     pub(super) fn round(&mut self) -> Option<&mut RingGroup> {
         match self {
             Self::Queued { round, .. } => Some(round),

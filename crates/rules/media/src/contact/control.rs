@@ -20,7 +20,6 @@ const TRANSFER_RING_TIME: Millis = Millis(30_000);
 /// The SIP status of an agent that declines (RFC 3261 §21.6.2).
 const DECLINED: u16 = 603;
 
-/// A command of an agent or a supervisor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CallControl {
     Decline,
@@ -40,9 +39,7 @@ pub enum CallControl {
     Swap,
     /// Lets all three talk.
     Conference,
-    /// Completes a warm transfer.
     CompleteTransfer,
-    /// Hangs up on the consulted party.
     CancelConsultation,
     /// Begins, pauses, resumes or ends the recording.
     Record(RecordingAction),

@@ -64,7 +64,6 @@ pub struct Contact {
     past: PastOffers,
     recordings: Recordings,
     supervisors: Vec<Supervisor>,
-    /// Set for a campaign's call.
     attempt: Option<Box<Attempt>>,
 }
 
@@ -81,13 +80,11 @@ struct Call {
     owner: Option<Owner>,
     /// Whether an agent has transferred the caller. A queue then admits the contact however full it is.
     transferred: bool,
-    /// The data that IVR steps collected.
     ivr: IvrResult,
 }
 
 #[derive(Debug, Default)]
 enum Phase {
-    /// Nothing has happened yet.
     #[default]
     New,
     Ringing(Box<Service>),
@@ -148,7 +145,6 @@ enum Phase {
         line: AgentLine,
         consultation: Option<Box<Consultation>>,
     },
-    /// The contact has ended.
     Over,
 }
 

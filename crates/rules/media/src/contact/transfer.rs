@@ -15,7 +15,6 @@ use trunkline_model::vocabulary::{Channel, Millis, Owner, Party, RecordingEnd, T
 const KEPT_RINGING_MAX: Millis = Millis(4_000);
 
 impl Call {
-    /// The fact that an agent transferred the caller.
     fn transferred_to(&self, service: &Service, offer: &Offer, target: &Target) -> ContactFact {
         let (mut to_queue_id, mut to_agent_id, mut to_number) = (None, None, None);
         match target.clone() {

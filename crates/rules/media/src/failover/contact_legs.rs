@@ -16,16 +16,13 @@ pub(super) struct ContactLegs {
     answered: BTreeMap<LegId, (SipDialog, Timestamp)>,
     /// The leg of each agent that has heard the caller.
     agents: BTreeMap<OfferId, LegId>,
-    /// The external number that was called last.
     pub number: Option<PhoneNumber>,
     /// The parties of the conversation that hold the other one.
     pub held_by: Vec<Party>,
     /// The number of the last queue visit or request for a colleague.
     pub visit_count: u32,
     pub recording_count: u32,
-    /// Whether the recording that goes on is paused.
     pub paused: bool,
-    /// The contact's priority in its last queue.
     pub priority: i32,
     /// The language in which the caller hears prompts. Empty for the default, which has no folder of its own.
     pub language: String,

@@ -18,16 +18,13 @@ use trunkline_model::vocabulary::{
 #[derive(Debug, Clone, Default)]
 pub struct LiveContacts(pub(super) BTreeMap<ContactId, LiveContact>);
 
-/// A contact that has arrived and not ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LiveContact {
     /// The cell of the contact: its partition in the log.
     pub cell: Cell,
     pub company_id: Option<CompanyId>,
-    /// The sequence number of the contact's last fact.
     pub last_sequence: u64,
     pub last_event_id: EventId,
-    /// When the contact's last fact happened.
     pub last_at: Timestamp,
     pub node_id: NodeId,
     /// The trace that the contact's last fact belongs to.
@@ -116,7 +113,6 @@ impl LiveContacts {
         self.0.len()
     }
 
-    /// Whether there is no contact.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -150,7 +146,6 @@ impl LiveContact {
         self.about.as_ref()
     }
 
-    /// Whether the caller has begun to leave a voicemail.
     pub fn leaves_voicemail(&self) -> bool {
         self.lines.leaves_message
     }

@@ -32,7 +32,6 @@ pub struct LostCall {
     pub visit: u32,
     /// The time that the contact's wait counts from.
     pub enqueued_at: Timestamp,
-    /// The contact's priority in that queue.
     pub priority: i32,
     /// The language in which the caller hears prompts. Empty for the default, which has no folder of its own.
     pub language: String,
@@ -40,7 +39,6 @@ pub struct LostCall {
     pub leg_id: LegId,
     pub dialog: SipDialog,
     pub recording_count: u32,
-    /// Whether a recording was in progress.
     pub recorded: bool,
     /// Whether the last recording is paused, or ended paused.
     pub paused: bool,
@@ -148,7 +146,6 @@ impl LiveContact {
 }
 
 impl LiveContacts {
-    /// Whether a contact is among these.
     pub fn has(&self, contact_id: &ContactId) -> bool {
         self.0.contains_key(contact_id)
     }

@@ -24,7 +24,6 @@ pub struct Calibration {
     pub form_id: FormId,
     pub form_version: u32,
     pub opened_at: Timestamp,
-    /// The login whose answers are the reference.
     pub author: String,
     pub closed: bool,
     /// By login.

@@ -42,7 +42,6 @@ pub enum EvaluationState {
     Released,
     /// It is released, and its appeal waits for a decision.
     Appealed,
-    /// It cannot be scored.
     Cancelled,
 }
 
@@ -111,7 +110,6 @@ pub fn open(
     ids.iter().filter_map(|it| evaluation(rows, it)).collect()
 }
 
-/// A version of a form that evaluations use.
 pub fn form(rows: &dyn Rows, form_id: &FormId, version: u32) -> Option<EvaluationForm> {
     read::<(u32, EvaluationForm)>(rows, &format!("form/{form_id}/{version:010}")).map(|it| it.1)
 }

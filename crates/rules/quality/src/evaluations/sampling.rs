@@ -28,7 +28,6 @@ pub fn latest_period(directory: &Directory, now: Timestamp, early: bool) -> Opti
     Some(week_start(directory, now, monday - Millis(1))?..if early { now } else { monday })
 }
 
-/// The parts that one draw has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sample {
     company_id: CompanyId,

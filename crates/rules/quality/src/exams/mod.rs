@@ -136,7 +136,6 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
     }
 }
 
-/// An agent's last attempt at a company's exam.
 pub fn last_attempt(rows: &dyn Rows, company_id: &CompanyId, agent_id: &AgentId) -> Option<ExamAttempt> {
     read(rows, &attempt_key(company_id, agent_id))
 }
@@ -221,9 +220,6 @@ fn find<'a>(
 }
 
 /// Begins an attempt with a random text, or returns the attempt in progress.
-///
-/// # Errors
-/// Why the agent cannot take the exam now.
 pub fn begin(
     decision: &mut Decision<'_>,
     agent_id: &AgentId,
@@ -265,9 +261,6 @@ pub fn begin(
 }
 
 /// Marks an attempt. Submitted again, it keeps its first result, so that an agent cannot try answers out.
-///
-/// # Errors
-/// Why the answers are not accepted.
 pub fn submit(
     decision: &mut Decision<'_>,
     agent_id: &AgentId,

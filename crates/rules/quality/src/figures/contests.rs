@@ -36,7 +36,6 @@ pub fn offered(rows: &dyn Rows, agent_id: &AgentId, now: Timestamp) -> Vec<(Comp
     contests.filter(|(_, it)| now < it.to + Millis(7 * DAY.0)).collect()
 }
 
-/// The agents that take part.
 pub fn entrants(rows: &dyn Rows, contest_id: &ContestId) -> Vec<AgentId> {
     below(rows, &format!("entrant/{contest_id}/"), Order::Ascending, usize::MAX)
 }

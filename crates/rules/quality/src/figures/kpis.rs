@@ -228,12 +228,10 @@ fn with_quality(
     statement
 }
 
-/// The latest statement of an agent's month.
 pub fn stated(rows: &dyn Rows, agent_id: &AgentId, month: Month) -> Option<KpiStatement> {
     read::<(AgentId, KpiStatement)>(rows, &format!("kpi/{month}/{agent_id}")).map(|it| it.1)
 }
 
-/// The latest statement of each agent for a month.
 pub fn all_stated(rows: &dyn Rows, month: Month) -> Vec<(AgentId, KpiStatement)> {
     below(rows, &format!("kpi/{month}/"), Order::Ascending, usize::MAX)
 }

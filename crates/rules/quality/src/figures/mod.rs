@@ -29,13 +29,10 @@ pub struct QualityFigures {
     pub evaluation_count: u64,
     /// The sampled evaluations that are not released yet.
     pub open_count: u64,
-    /// The sampled evaluations that were cancelled.
     pub cancelled_count: u64,
     pub served_count: u64,
     pub call_count: u64,
-    /// The callers that reached the survey.
     pub surveyed_count: u64,
-    /// The callers that gave a rating.
     pub rated_count: u64,
     score_sum: u64,
     /// Whether a contact has an error of a class. Two agents' errors in one contact count once.

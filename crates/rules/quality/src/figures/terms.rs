@@ -24,7 +24,6 @@ pub fn published(
     read(rows, &format!("terms/{company_id}/{}", month.month))
 }
 
-/// A month's result of a term.
 pub fn measure(rows: &dyn Rows, company_id: &CompanyId, month: &LocalMonth, term: &Term) -> TermFigure {
     let selection = ContactSelection {
         company_id: company_id.clone(),

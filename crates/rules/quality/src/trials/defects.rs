@@ -25,7 +25,6 @@ pub struct Defect {
     pub entries: Vec<DefectEntry>,
 }
 
-/// A step in a defect's history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DefectEntry {
     pub status: DefectStatus,
@@ -40,7 +39,6 @@ trunkline_model::saved_records! {
 }
 
 impl Defect {
-    /// The status after its last entry.
     pub fn status(&self) -> DefectStatus {
         self.entries.last().map_or(DefectStatus::Open, |it| it.status)
     }
@@ -130,9 +128,6 @@ pub struct NewDefect {
 }
 
 /// Records a defect of the trial in progress. The same id again changes nothing.
-///
-/// # Errors
-/// Why it is refused.
 pub fn raise_defect(
     decision: &mut Decision<'_>,
     company_id: &CompanyId,
@@ -183,9 +178,6 @@ pub enum DefectChange {
 }
 
 /// Changes a defect. `comment` is sealed.
-///
-/// # Errors
-/// Why it is refused.
 pub fn change_defect(
     decision: &mut Decision<'_>,
     (company_id, defect_id): (&CompanyId, &DefectId),

@@ -177,7 +177,6 @@ impl TrialState {
 pub struct TrialFigures {
     /// The trial's terms, each with its numerator and denominator if there was anything to measure.
     pub terms: Vec<(Term, Option<(u64, u64)>)>,
-    /// The released evaluations.
     pub evaluation_count: u64,
 }
 
@@ -243,9 +242,6 @@ pub struct DecideTrial {
 
 /// Records a decision with the figures of this moment. The company may go on although a criterion is missed. The same decision
 /// again changes nothing.
-///
-/// # Errors
-/// Why it is refused.
 pub fn decide_trial(
     decision: &mut Decision<'_>,
     command: DecideTrial,

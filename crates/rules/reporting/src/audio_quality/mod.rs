@@ -108,7 +108,6 @@ impl AudioTotals {
         }
     }
 
-    /// Adds other legs.
     pub fn merge(&mut self, other: &Self) {
         self.leg_count += other.leg_count;
         self.poor_leg_count += other.poor_leg_count;
@@ -122,7 +121,6 @@ impl AudioTotals {
         self.worst = self.worst.take().into_iter().chain(other.worst.clone()).min();
     }
 
-    /// The mean score of the legs that have one.
     pub fn mean_mos(&self) -> Option<Mos> {
         self.mos.scaled(1).map(Mos)
     }
@@ -136,7 +134,6 @@ impl AudioTotals {
         Millis(self.jitter.scaled(1).unwrap_or(0).into())
     }
 
-    /// The mean round-trip time of the legs that have one.
     pub fn mean_round_trip(&self) -> Option<Millis> {
         self.round_trip.scaled(1).map(|ms| Millis(ms.into()))
     }

@@ -38,10 +38,8 @@ pub struct ForecastInput<'a> {
 /// A ratio at the end of a period.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Forecast {
-    /// The lower end of the interval.
     pub low: f64,
     pub middle: f64,
-    /// The upper end of the interval.
     pub high: f64,
 }
 

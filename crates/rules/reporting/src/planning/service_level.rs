@@ -24,7 +24,6 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// Adds the visits of another one.
     pub fn merge(&mut self, other: &Tally) {
         self.answered_within += other.answered_within;
         self.answered_after += other.answered_after;
@@ -38,7 +37,6 @@ impl Tally {
     }
 }
 
-/// A definition of service level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Formula {
     /// answered ≤T / answered. Asterisk `ServicelevelPerf` (`app_queue.c`).
@@ -69,7 +67,6 @@ pub enum Formula {
 /// A ratio that has not been divided yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Share {
-    /// The ratio's numerator.
     pub numerator: u64,
     /// The ratio's denominator; zero when there was nothing to measure.
     pub denominator: u64,

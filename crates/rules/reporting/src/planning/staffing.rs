@@ -62,10 +62,8 @@ pub struct Staffing {
     pub scheduled: u32,
 }
 
-/// Why staffing cannot be computed.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum StaffingError {
-    /// An input is not a valid positive number.
     #[error("{0} must be more than zero")]
     Positive(&'static str),
     /// More than [`LOAD_MAX`].

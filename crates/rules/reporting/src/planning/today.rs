@@ -52,7 +52,6 @@ pub struct ServiceCounts {
     pub abandoned_count: u64,
     /// Contacts served in time, and contacts that count.
     pub service_level: (u64, u64),
-    /// The sum of the waits of the answered.
     pub answered_wait_ms: Millis,
     /// Contacts that an agent was in charge of.
     pub handled_count: u64,

@@ -152,7 +152,6 @@ pub enum TermPart {
     Denominator,
     /// Those that count against the term: not in time, abandoned, or longer than the agreed time.
     Missed,
-    /// Those that the term leaves out as short abandons.
     ShortAbandons,
 }
 
@@ -339,7 +338,6 @@ impl TermMeter {
             .extend(days.into_iter().map(|sum| TermTally { sum, ..TermTally::default() }).enumerate());
     }
 
-    /// Merges another meter of the same term and instant.
     pub fn merge(&mut self, other: &TermMeter) {
         for (day, tally) in &other.tallies {
             self.tallies.entry(*day).or_default().merge(tally);

@@ -10,9 +10,7 @@ use trunkline_model::vocabulary::{AgentId, Channel, ChannelRule, Channels, Compa
 /// A signed-in agent's availability for a contact whose skills it has, the most available first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Availability {
-    /// It can be offered one now.
     Available,
-    /// It lacks only a phone.
     NoDevice,
     /// The agent is reserved, talking, in wrap-up or has an offer; or its reservation request is pending or was just refused.
     Busy,

@@ -40,7 +40,6 @@ pub(crate) struct Pools {
     queues: BTreeMap<QueueId, PoolNo>,
     /// Whether the number of available agents has changed in any pool.
     restaffed: bool,
-    /// Every contact that seeks an agent.
     pub(super) seeking: Index<ContactId, SeekingContact>,
     /// The same contacts by front. Contacts of companies without a share that seek in a pool are missing
     /// here; their pool has them.
@@ -81,7 +80,6 @@ pub(super) struct Agent {
 pub(super) struct SeekingContact {
     pub(super) ask: SeekOrder,
     pub(super) among: AgentScope,
-    /// The group whose claim the contact has.
     pub(super) group: GroupNo,
     /// How many agents the contact may still get, one after the other.
     pub(super) count: u32,

@@ -102,7 +102,6 @@ impl Shares {
         shares
     }
 
-    /// Whether no company has a share.
     pub(crate) fn is_empty(&self) -> bool {
         self.groups.is_empty()
     }
@@ -130,7 +129,6 @@ impl Shares {
         self.get(group).map_or(0, |it| it.at_work)
     }
 
-    /// Moves an agent from the count of group `from` to that of group `to`.
     pub(crate) fn moves(&mut self, from: GroupNo, to: GroupNo) {
         if from == to {
             return;
@@ -157,7 +155,6 @@ impl Shares {
 /// How the shares of companies affect a contact's turn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ShareView {
-    /// The share of the contact's company.
     pub share: Share,
     /// How many agents work for its company; 0 when the company has no share.
     pub at_work: u32,

@@ -26,7 +26,6 @@ pub(crate) const PULLED_FOR: Millis = Millis(30_000);
 /// How long routing tries to reserve a colleague who is to be consulted.
 const CONSULTED_FOR: Millis = Millis(3_600_000);
 
-/// Whether a plan leads to a callback.
 fn calls_back(plan: &QueuePlan) -> bool {
     let exits = plan.exits.iter().map(|exit| &exit.to);
     let steps = plan.steps.iter().filter_map(|step| step.to.as_ref());

@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{AgentId, Claim, ContactId, OfferId};
 #[derive(Debug, Clone)]
 pub(crate) struct PendingReservation {
     pub wish: ReservationRequest,
-    /// The number of the contact's queue visit.
     pub visit: u32,
     /// Why the other agents were skipped, as of the turn that made the reservation request.
     pub passed_over: Vec<PassedOver>,
@@ -61,7 +60,6 @@ impl Pending {
         self.agents.contains_key(agent_id)
     }
 
-    /// The reservation request that is about an agent.
     pub(crate) fn wish_for(&self, agent_id: &AgentId) -> Option<&ReservationRequest> {
         self.by_offer.get(self.agents.get(agent_id)?).map(|asked| &asked.wish)
     }

@@ -102,7 +102,6 @@ impl Router {
         !wanted.is_empty() && !self.touched.all
     }
 
-    /// The reservation request for a matched pair.
     fn asked(&mut self, met: MatchedPair) -> Option<PendingReservation> {
         let MatchedPair { contact_id, agent_id, passed_over, claim } = met;
         let Some(waiting) = self.book.waiting(&contact_id) else {
@@ -137,7 +136,6 @@ impl Router {
             .expect("a letter, digits and dashes, under 60 of them, are an id")
     }
 
-    /// How the ids of this owner's offers begin.
     pub(crate) fn offer_id_prefix(&self) -> String {
         format!("{}_r{}-{}-", OfferId::PREFIX, self.cell.0, self.epoch.0)
     }

@@ -121,7 +121,6 @@ impl StandBys {
 }
 
 impl Router {
-    /// Replaces the dialler's demands.
     pub fn demand_stand_bys(&mut self, now: Timestamp, demands: Vec<StandByDemand>) {
         let stand_bys = &mut self.stand_bys;
         (stand_bys.demands, stand_bys.demanded_at, stand_bys.received) = (demands, Some(now), true);

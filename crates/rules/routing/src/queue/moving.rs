@@ -23,7 +23,6 @@ pub(crate) struct PendingMoves {
 }
 
 impl PendingMoves {
-    /// Whether a contact is being moved.
     pub(crate) fn knows(&self, contact_id: &ContactId) -> bool {
         self.to.contains_key(contact_id)
     }

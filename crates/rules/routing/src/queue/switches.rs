@@ -10,7 +10,6 @@ use trunkline_model::facts::{QueueMode, RoutingFact};
 use trunkline_model::vocabulary::QueueId;
 
 impl Router {
-    /// Whether a queue is in this mode.
     pub(crate) fn switched(&self, queue_id: &QueueId, mode: QueueMode) -> bool {
         self.book.switch(queue_id).map_or(QueueMode::Open, |switch| switch.mode) == mode
     }

@@ -11,7 +11,6 @@ use trunkline_model::vocabulary::{
 /// How the name of a stand-by's offer begins. It marks the stand-by in a state whose stored form is older than campaigns.
 pub(crate) const STAND_BY_PREFIX: &str = "stand-by-";
 
-/// Whether an offer began as a stand-by.
 pub(crate) fn is_stand_by(offer_id: &OfferId) -> bool {
     offer_id.as_str()[OfferId::PREFIX.len() + 1..].starts_with(STAND_BY_PREFIX)
 }
@@ -24,7 +23,6 @@ pub struct Agents {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct AgentView {
-    /// Whether the agent has a session.
     pub signed_in: bool,
     /// Whether the agent takes contacts, now or once its contact and its wrap-up are over.
     pub ready: bool,
@@ -34,7 +32,6 @@ pub struct AgentView {
     /// The company of each contact that the agent has or does wrap-up for, the latest last.
     pub work: Vec<(OfferId, CompanyId)>,
     pub last_release: Option<(OfferId, ReleaseOutcome)>,
-    /// The phones at which the agent can be called.
     pub devices: AgentPhones,
     /// Since when the agent has been idle. A missed offer resets this; an offer that failed for another reason does not.
     pub idle_since: Timestamp,
@@ -52,9 +49,7 @@ pub struct AgentView {
 pub struct HeldFor {
     pub offer_id: OfferId,
     pub contact_id: ContactId,
-    /// The reservation's fencing token.
     pub token: u64,
-    /// The epoch of the routing owner that asked for it.
     pub routing_epoch: Epoch,
     /// When the agent answered; `None` while its phone rings.
     pub accepted_at: Option<Timestamp>,
@@ -67,7 +62,6 @@ impl HeldFor {
         !self.accepted() && is_stand_by(&self.offer_id)
     }
 
-    /// Whether the agent has answered.
     pub fn accepted(&self) -> bool {
         self.accepted_at.is_some()
     }
@@ -89,7 +83,6 @@ impl AgentView {
         self.work.last().map(|(_, company_id)| company_id)
     }
 
-    /// The agent's reservation for an offer.
     pub fn held_under(&self, offer_id: &OfferId) -> Option<&HeldFor> {
         self.held.iter().find(|held| held.offer_id == *offer_id)
     }

@@ -30,7 +30,6 @@ pub struct RoutingState {
     /// Contacts that their queue does not serve and whose visit is not over.
     turned_away: BTreeMap<ContactId, TurnedAway>,
     offers: BTreeMap<OfferId, Offer>,
-    /// The offers that each agent has had.
     turns: Index<AgentId, Turns>,
     offer_count: u64,
     /// How fast each queue moves.
@@ -45,7 +44,6 @@ pub struct RoutingState {
     owners: BTreeMap<String, u64>,
 }
 
-/// The offers that an agent has had.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Turns {
     /// The agent's live offers, in the order they were made.
@@ -60,9 +58,7 @@ pub(crate) struct Turns {
 /// shows that the visit has ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TurnedAway {
-    /// The queue that turned it away.
     pub queue_id: QueueId,
-    /// The number of the visit within the contact.
     pub visit: u32,
     pub node_id: NodeId,
     pub way_out: WayOut,
@@ -73,11 +69,8 @@ pub struct TurnedAway {
 pub struct Offer {
     pub agent_id: AgentId,
     pub contact_id: ContactId,
-    /// The number of the contact's queue visit.
     pub visit: u32,
-    /// The reservation's fencing token.
     pub token: u64,
-    /// The media node that holds the contact.
     pub node_id: NodeId,
     /// When the phone stops ringing.
     pub expires_at: Timestamp,
@@ -176,7 +169,6 @@ impl RoutingState {
         self.switches.get(queue_id)
     }
 
-    /// The agent that each caller talked to last.
     pub(crate) fn talks(&self) -> &LastAgents {
         &self.talks
     }
@@ -190,7 +182,6 @@ impl RoutingState {
         &self.wants
     }
 
-    /// The offers that an agent has had.
     pub(crate) fn turns(&self, agent_id: &AgentId) -> Option<&Turns> {
         self.turns.get(agent_id)
     }
@@ -213,7 +204,6 @@ impl RoutingState {
         u32::try_from(place).unwrap_or(u32::MAX)
     }
 
-    /// The sequence of the next fact in the stream of `fact`.
     pub(crate) fn next_sequence(&self, fact: &RoutingFact) -> u64 {
         use trunkline_model::facts::LogFact;
         let last = match fact.contact() {

@@ -8,7 +8,6 @@ use trunkline_model::vocabulary::{AgentId, CallerDigest, ContactId, Millis, REME
 /// How many callers are remembered. Beyond that, the caller with the oldest conversation is evicted.
 const CALLERS_MAX: usize = 100_000;
 
-/// The agent that each caller talked to last.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LastAgents {
     by_caller: BTreeMap<CallerDigest, (Timestamp, AgentId)>,

@@ -47,7 +47,6 @@ impl QueueLines {
         self.0.get(queue_id).map_or(0, |line| line.offered_count)
     }
 
-    /// Since when the contact with the longest wait has waited.
     pub(crate) fn longest_since(&self, queue_id: &QueueId) -> Option<Timestamp> {
         self.0.get(queue_id)?.since.first_key_value().map(|(since, _)| *since)
     }

@@ -65,7 +65,6 @@ impl Promises {
         self.by_caller.get(&(queue_id.clone(), caller))
     }
 
-    /// Removes a contact that has ended.
     pub(crate) fn forget(&mut self, contact_id: &ContactId) {
         self.settled.remove(contact_id);
     }

@@ -7,15 +7,12 @@ use trunkline_model::vocabulary::{QueueId, Timestamp};
 /// A person's decision to pause or drain a queue.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Switch {
-    /// Whether the queue is paused or drained.
     pub mode: QueueMode,
-    /// The person who decided.
     pub author: String,
     pub reason: String,
     pub since: Timestamp,
 }
 
-/// The queues that are paused or drained.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Switches(BTreeMap<QueueId, Switch>);
 

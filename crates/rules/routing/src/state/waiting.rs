@@ -23,7 +23,6 @@ pub type Rank = (i32, Timestamp, ContactId);
 pub struct Waiting {
     pub company_id: CompanyId,
     pub queue_id: QueueId,
-    /// The number of this visit within the contact.
     pub visit: u32,
     /// Its priority in the current step of its plan. Smaller is served first.
     pub priority: i32,

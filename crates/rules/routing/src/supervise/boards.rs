@@ -21,7 +21,6 @@ pub struct QueueBoard<'a> {
     pub waiting_count: u32,
     /// For how many of them a phone rings.
     pub offered_count: u32,
-    /// Since when the contact with the longest wait has waited.
     pub longest_waiting_since: Option<Timestamp>,
     /// How many agents could be offered one of its contacts now, by what the queue requires as it is defined.
     pub available_count: u32,
@@ -41,7 +40,6 @@ pub(crate) struct Marked {
 }
 
 impl Marked {
-    /// Marks every queue.
     pub(crate) fn all(&mut self) {
         self.all = true;
     }
@@ -117,7 +115,6 @@ impl Router {
         self.book.pace(queue_id).filter(|_| served)?.expected(waiting_count + 1)
     }
 
-    /// Marks the queue that a fact is about.
     pub(crate) fn mark(&mut self, fact: &RoutingFact) {
         if !self.marked.watched {
             return;

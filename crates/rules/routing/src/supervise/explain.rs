@@ -19,7 +19,6 @@ pub struct Explanation<'a> {
     pub waiting: &'a Waiting,
     /// Its place in its queue, from 1.
     pub place: u32,
-    /// What keeps the contact waiting.
     pub why: WaitReason,
     /// How many agents can serve it.
     pub staffing: Staffing,
@@ -100,7 +99,6 @@ pub struct Staffing {
     pub no_device: u32,
     /// Agents who have a contact, wrap-up or an offer.
     pub busy: u32,
-    /// Agents who are signed in and not ready.
     pub not_ready: u32,
 }
 
@@ -110,7 +108,6 @@ pub struct NextStep {
     pub at: Timestamp,
     /// What the contact needs from then on.
     pub required_skills: Vec<Clause>,
-    /// The contact's priority from then on.
     pub priority: i32,
     /// Where the contact goes; `None` when it stays.
     pub to: Option<Destination>,

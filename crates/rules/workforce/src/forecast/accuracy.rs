@@ -10,7 +10,6 @@ use super::company::{CompanyForecaster, covers};
 use super::day::ForecastDay;
 use super::demand::{SLOT_COUNT, add_days};
 
-/// The days that a track record scores.
 pub const SCORED_DAY_COUNT: i32 = 28;
 /// The leads that it scores, in days.
 pub const SCORED_LEADS: [i32; 3] = [1, 7, 14];
@@ -41,7 +40,6 @@ impl ErrorSums {
     }
 }
 
-/// The errors of the forecasts with one lead.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Accuracy {
     /// How many days ahead they were.

@@ -30,7 +30,6 @@ trunkline_model::saved_records!(AdjustmentRecord { adjustment, made_at, withdraw
 pub enum AdjustmentRejection {
     #[error("the company has no queue {0}")]
     UnknownQueue(QueueId),
-    /// The company has no such adjustment, or a client named one of the operator's.
     #[error("the company has no adjustment {0}")]
     UnknownAdjustment(AdjustmentId),
     #[error("{0} names another adjustment")]
@@ -41,7 +40,6 @@ pub enum AdjustmentRejection {
 }
 
 impl Adjustments<'_> {
-    /// Applies a fact of the workforce log.
     pub fn fold(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
         let (company_id, all) = match fact {
             WorkforceFact::ForecastAdjusted { adjustment } => {

@@ -38,11 +38,8 @@ pub struct QueueDay {
 /// Contacts that are expected, with the range that holds four cases of five.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub struct Estimate {
-    /// The lower end.
     pub low: f64,
-    /// The expected number.
     pub mean: f64,
-    /// The upper end.
     pub high: f64,
     /// The expected number after the intraday update.
     pub updated: f64,

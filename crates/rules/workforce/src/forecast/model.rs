@@ -71,7 +71,6 @@ pub(super) struct Model {
 
 type Day<'a> = (Date, &'a DayDemand);
 
-/// The days from the first contact in the window to `origin`.
 pub(super) fn history_day_count(history: &QueueHistory, origin: Date) -> i32 {
     let first = history.range(add_days(origin, 1 - HISTORY_DAY_COUNT_MAX)..=origin).next();
     first.map_or(0, |(first, _)| days_between(*first, origin) + 1)

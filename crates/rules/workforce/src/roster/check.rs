@@ -29,7 +29,6 @@ pub enum Rule {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Violation {
     pub agent_id: AgentId,
-    /// The shift's start.
     pub from: Timestamp,
     pub date: Date,
     pub rule: Rule,

@@ -10,7 +10,6 @@ use trunkline_model::vocabulary::{StaffGroupId, SwapId, Timestamp};
 use super::records::{Absence, Draft, Excuse, ShiftVersion, Swap, SwapTerms, WeekRoster};
 use super::rosters::{Rosters, timed};
 
-/// Folds a fact that happened at `at`.
 pub(crate) fn fold(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
     match fact {
         WorkforceFact::RosterDrafted { staff_group_id, week, .. }

@@ -26,12 +26,10 @@ pub struct Planner<'a> {
     pub rosters: Rosters<'a>,
     pub directory: &'a Directory,
     pub now: Timestamp,
-    /// The operator's time zone.
     pub zone: TimeZone,
 }
 
 impl<'a> Planner<'a> {
-    /// The rosters as of `now`.
     pub fn new(rows: &'a dyn Rows, directory: &'a Directory, now: Timestamp) -> Self {
         let zone =
             directory.operator(now).and_then(|it| time_zone(&it.time_zone).ok()).unwrap_or(TimeZone::UTC);
@@ -61,9 +59,6 @@ impl<'a> Planner<'a> {
     }
 
     /// The week of an instant.
-    ///
-    /// # Errors
-    /// As [`Planner::week`].
     pub fn week_at(&self, staff_group_id: &StaffGroupId, at: Timestamp) -> Result<Week, Rejection> {
         self.week(staff_group_id, &local(&self.zone, at).date().to_string())
     }

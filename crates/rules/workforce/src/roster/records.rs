@@ -8,12 +8,10 @@ use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp};
 /// No shift is longer.
 pub(super) const SHIFT_LENGTH_MAX: Millis = Millis::from_secs(24 * 3_600);
 
-/// The roster of one staff group and week.
 #[derive(Debug, Clone, Default)]
 pub struct WeekRoster {
     /// The shifts that agents see.
     pub published: BTreeSet<Shift>,
-    /// When the week was last published.
     pub published_at: Option<Timestamp>,
     /// The planners' working copy.
     pub draft: Option<Draft>,
@@ -45,9 +43,7 @@ impl WeekRoster {
 /// A roster that agents do not see yet.
 #[derive(Debug, Clone, Default)]
 pub struct Draft {
-    /// Its shifts.
     pub shifts: BTreeSet<Shift>,
-    /// The solver's seed.
     pub seed: u64,
     /// The moves that the solver tried; zero for a draft by hand.
     pub move_count: u64,
@@ -56,9 +52,7 @@ pub struct Draft {
 /// A shift, and the time during which it was published.
 #[derive(Debug, Clone)]
 pub struct ShiftVersion {
-    /// The shift.
     pub shift: Shift,
-    /// The staff group whose roster has it.
     pub staff_group_id: StaffGroupId,
     /// When it was published.
     pub since: Timestamp,
@@ -69,55 +63,33 @@ pub struct ShiftVersion {
 /// Leave, requested or granted.
 #[derive(Debug, Clone)]
 pub struct Absence {
-    /// The agent.
     pub agent_id: AgentId,
-    /// Its start.
     pub from: Timestamp,
-    /// Its end.
     pub to: Timestamp,
-    /// Its status.
     pub status: RequestStatus,
 }
 
-/// A swap or an offered shift.
 #[derive(Debug, Clone)]
 pub struct Swap {
-    /// What would change.
     pub terms: SwapTerms,
-    /// Its status.
     pub status: RequestStatus,
 }
 
-/// What a swap would change.
 #[derive(Debug, Clone)]
 pub enum SwapTerms {
     /// A colleague takes a shift, and may give one in return.
-    Exchange {
-        /// The requester's shift.
-        given: Shift,
-        /// The colleague.
-        other_agent_id: AgentId,
-        /// The colleague's shift.
-        taken: Option<Shift>,
-    },
+    Exchange { given: Shift, other_agent_id: AgentId, taken: Option<Shift> },
     /// An agent works one more shift.
-    Extra {
-        /// The staff group whose roster gets it.
-        staff_group_id: StaffGroupId,
-        /// The shift.
-        shift: Shift,
-    },
+    Extra { staff_group_id: StaffGroupId, shift: Shift },
 }
 
 impl SwapTerms {
-    /// The shift that is given away or offered.
     pub fn shift(&self) -> &Shift {
         match self {
             Self::Exchange { given: shift, .. } | Self::Extra { shift, .. } => shift,
         }
     }
 
-    /// The recipient of the request.
     pub fn addressee(&self) -> &AgentId {
         match self {
             Self::Exchange { other_agent_id, .. } => other_agent_id,
@@ -129,11 +101,8 @@ impl SwapTerms {
 /// A span in which an agent's exceptions do not count.
 #[derive(Debug, Clone)]
 pub struct Excuse {
-    /// Its start.
     pub from: Timestamp,
-    /// Its end.
     pub to: Timestamp,
-    /// The reason.
     pub reason: ExcuseReason,
 }
 

@@ -26,7 +26,6 @@ type Decision = Result<Vec<WorkforceFact>, Rejection>;
 /// The id of leave, of a swap or of an offered shift.
 #[derive(Debug, Clone)]
 pub enum RequestId {
-    /// Of leave.
     Absence(AbsenceId),
     /// Of a swap or an offered shift.
     Swap(SwapId),

@@ -101,7 +101,6 @@ impl<'a> Rosters<'a> {
         read(self.rows, &format!("excuses/{agent_id}")).unwrap_or_default()
     }
 
-    /// The digest of the token of an agent's calendar feed.
     pub fn feed(&self, agent_id: &AgentId) -> Option<String> {
         read(self.rows, &format!("feed/{agent_id}"))
     }

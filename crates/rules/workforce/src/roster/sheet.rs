@@ -12,7 +12,6 @@ use super::{Planner, Rejection};
 
 /// The first four are needed.
 const COLUMNS: [&str; 7] = ["agent", "date", "start", "end", "breaks", "training", "pinned"];
-/// The most problems that a refusal lists.
 const PROBLEM_COUNT_MAX: usize = 10;
 
 /// The number of a line, and its cells or why it cannot be split.

@@ -19,7 +19,6 @@ pub struct Week {
     pub staff_group_id: StaffGroupId,
     /// The first day.
     pub monday: Date,
-    /// The operator's time zone.
     pub zone: TimeZone,
     /// Of the week's days and those of the margins.
     midnights: Vec<Timestamp>,
