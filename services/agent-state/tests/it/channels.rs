@@ -36,9 +36,7 @@ async fn two_chats_and_a_call_at_once_are_as_many_slots_also_after_a_restart() {
     client.define_roster(served()).await.unwrap();
     let routing = client.acquire_lease(acquire("routing/1", "nod_r")).await.unwrap().epoch;
     let media = client.acquire_lease(acquire("media/nod_m", "nod_m")).await.unwrap().epoch;
-    client.sign_in(sign_in("agt_anna")).await.unwrap();
-    client.register_device(phone("agt_anna")).await.unwrap();
-    client.go_ready(go_ready("agt_anna")).await.unwrap();
+    make_ready(client, "agt_anna").await;
     let chats = ["a", "b", "c"].map(|contact| wish(contact, Channel::Chat));
     let wishes = [&chats[..], &[wish("d", Channel::Unspecified), wish("e", Channel::Email)]].concat();
     let request = api::ReserveAgentsRequest { wishes, ..reserve("agt_anna", "a", routing, 20_000) };

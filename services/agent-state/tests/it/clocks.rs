@@ -39,9 +39,7 @@ async fn a_leader_whose_clock_is_set_an_hour_ahead_ends_nothing_and_another_goes
     group.client.define_roster(roster(1)).await.unwrap();
     let epoch = group.client.acquire_lease(acquire("routing/1", "nod_r")).await.unwrap().epoch;
     group.client.acquire_lease(acquire("media/nod_m", "nod_m")).await.unwrap();
-    group.client.sign_in(sign_in("agt_anna")).await.unwrap();
-    group.client.register_device(phone("agt_anna")).await.unwrap();
-    group.client.go_ready(go_ready("agt_anna")).await.unwrap();
+    make_ready(&group.client, "agt_anna").await;
     let reserved = group.client.reserve_agents(reserve("agt_anna", "one", epoch, 21_000)).await.unwrap();
     assert!(reserved.answers[0].token > 0);
     let story = facts_when(&group.log, 1, 5).await;

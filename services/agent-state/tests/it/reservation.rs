@@ -14,9 +14,7 @@ async fn talking(dir: &std::path::Path, log: &SharedLog) -> (Replica, u64, u64) 
     client.define_roster(roster(1)).await.unwrap();
     let routing = client.acquire_lease(acquire("routing/1", "nod_r")).await.unwrap().epoch;
     let media = client.acquire_lease(acquire("media/nod_m", "nod_m")).await.unwrap().epoch;
-    client.sign_in(sign_in("agt_anna")).await.unwrap();
-    client.register_device(phone("agt_anna")).await.unwrap();
-    client.go_ready(go_ready("agt_anna")).await.unwrap();
+    make_ready(client, "agt_anna").await;
     let answers = client.reserve_agents(reserve("agt_anna", "one", routing, 20_000)).await.unwrap().answers;
     let token = answers[0].token;
     client.accept_reservation(accept("agt_anna", "one", token, media)).await.unwrap();

@@ -206,9 +206,7 @@ async fn a_contact_rings_at_two_and_who_answers_first_has_it_also_after_a_restar
     let routing = client.acquire_lease(acquire("routing/1", "nod_r")).await.unwrap().epoch;
     let media = client.acquire_lease(acquire("media/nod_m", "nod_m")).await.unwrap().epoch;
     for agent in ["agt_anna", "agt_ben"] {
-        client.sign_in(sign_in(agent)).await.unwrap();
-        client.register_device(phone(agent)).await.unwrap();
-        client.go_ready(go_ready(agent)).await.unwrap();
+        make_ready(client, agent).await;
     }
     let rings = |agent: &str| api::ReservationWish {
         offer_id: format!("ofr_{}", agent.trim_start_matches("agt_")),
@@ -245,9 +243,7 @@ async fn every_rejection_has_its_code_and_reason() {
     client.define_roster(roster(1)).await.unwrap();
     let routing = client.acquire_lease(acquire("routing/1", "nod_r")).await.unwrap().epoch;
     let media = client.acquire_lease(acquire("media/nod_m", "nod_m")).await.unwrap().epoch;
-    client.sign_in(sign_in("agt_anna")).await.unwrap();
-    client.register_device(phone("agt_anna")).await.unwrap();
-    client.go_ready(go_ready("agt_anna")).await.unwrap();
+    make_ready(client, "agt_anna").await;
     let reserved = client.reserve_agents(reserve("agt_anna", "one", routing, 20_000)).await.unwrap();
     let token = reserved.answers[0].token;
     use api::ReservationOutcome as Outcome;

@@ -43,8 +43,7 @@ async fn who_waits_is_told_again_and_again_also_behind_what_cannot_be_played() {
     let count = |name| names(&facts).into_iter().filter(|it| *it == name).count();
     assert_eq!(count("PromptStarted"), count("PromptFinished"));
     assert_eq!(causes(&facts), [ContactEndCause::Abandoned]);
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 /// The event that ends the cut prompt comes after the next prompt has begun. It must not end that one.
@@ -61,20 +60,16 @@ async fn an_announcement_that_is_cut_does_not_end_what_is_said_instead() {
     let long = trunkline_media::wire::wav::file_of(&[1_000; 8_000 * 60]);
     std::fs::write(world.dir.path().join("prompts/long.wav"), long).unwrap();
     let node = world.start(world.config()).await;
-    let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
-    let (_, ok) = caller.call_with("4930111111", LEAVING, "cut", sound.sdp()).await;
-    sound.to(&ok);
+    let (caller, mut sound, ..) = node.caller("4930111111", LEAVING, "cut").await;
     let says_long = |it: &Recorded<ContactFact>| matches!(&it.fact, ContactFact::PromptStarted { prompt, .. } if prompt == "long");
     world.facts_until("the long one", |facts| facts.iter().any(says_long)).await;
     sound.press("1".parse().unwrap());
-    let bye = caller.request(Method::Bye).await;
-    caller.respond(&bye, 200, false).await;
+    caller.accept(Method::Bye).await;
     let facts = world.ended(1).await;
     // The greeting and the last prompt each play to their end.
     assert_eq!(finished(&facts, "hello").collect::<Vec<_>>(), [Millis(200), Millis(200)]);
     assert_eq!(finished(&facts, "long").count(), 1);
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -83,15 +78,10 @@ async fn an_agent_is_heard_at_once_whatever_is_being_said() {
     let world = world(Queue { announcements, ..sales() }).await;
     let mut node = world.start(world.config()).await;
     let phone = phone(&world, &node).await;
-    let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
-    let (invite, ok) = caller.call_with("4930111111", SALES, "bridged", sound.sdp()).await;
-    sound.to(&ok);
-    let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let (mut caller, mut sound, invite, ok) = node.caller("4930111111", SALES, "bridged").await;
+    let contact_id = world.queued().await;
     let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
-    let mut agent = Rtp::new();
-    phone.answer_with(&ringing, agent.sdp()).await;
-    phone.request(Method::Ack).await;
-    agent.to(&ringing);
+    let mut agent = phone.pick_up(&ringing, Rtp::new()).await;
     assert!((0..200).any(|_| {
         agent.say(0x21);
         sound.say(0x35);
@@ -101,6 +91,5 @@ async fn an_agent_is_heard_at_once_whatever_is_being_said() {
     let facts = world.ended(1).await;
     let count = |name| names(&facts).into_iter().filter(|it| *it == name).count();
     assert_eq!(count("PromptStarted"), count("PromptFinished"));
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }

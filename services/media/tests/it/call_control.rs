@@ -11,7 +11,6 @@ use trunkline_media::sip::message::{Message, Method};
 use trunkline_media_api::v1::*;
 use trunkline_model::facts::*;
 
-/// A request of Anna about the centre's contact.
 macro_rules! by_anna {
     ($centre:expr, $request:ident $(, $field:ident: $value:expr)*) => {
         $request { contact_id: $centre.contact_id.to_string(), agent_id: "agt_anna".to_owned() $(, $field: $value)* }
@@ -79,11 +78,7 @@ async fn a_caller_of_rfc_2543_without_from_tag_and_contact_holds_a_dialog() {
     invite.start = centre.invite.start.clone();
     invite.headers.retain(|(name, _)| !["From", "Contact"].contains(&name.as_str()));
     let invite = invite.with("From", "<sip:+4930222222@gateway.test;user=phone>");
-    old.send(&invite).await;
-    let ok = old.answer(Method::Invite).await;
-    assert_eq!(ok.status(), Some(200));
-    let ack = old.inside(Method::Ack, &invite, &ok, 1);
-    old.send(&ack).await;
+    let ok = old.establish(&invite).await;
     old.bye(&invite, &ok).await;
 }
 

@@ -33,13 +33,10 @@ pub async fn define_callback(world: &World, carrier: &Ua) {
 
 /// A caller asks to be called back, hears the promise, and is hung up on.
 pub async fn asks_for_a_callback(world: &World, node: &Node, call_id: &str) -> ContactId {
-    let (mut caller, mut rtp) = (Ua::new(node.sip).await, Rtp::new());
-    let (_, ok) = caller.call_with(CALLER, BACK, call_id, rtp.sdp()).await;
-    rtp.to(&ok);
+    let (caller, mut rtp, ..) = node.caller(CALLER, BACK, call_id).await;
     let contact_id = visit(world, 1).await.0;
     rtp.press("2".parse().unwrap());
-    let bye = caller.request(Method::Bye).await;
-    caller.respond(&bye, 200, false).await;
+    caller.accept(Method::Bye).await;
     contact_id
 }
 
@@ -57,10 +54,7 @@ pub async fn visit(world: &World, wanted: u32) -> (ContactId, Timestamp) {
 
 /// The agent takes the offer, and hears the caller's phone ring.
 pub async fn agent_answers(phone: &Ua, ringing: &Message) -> Rtp {
-    let mut heard = Rtp::new();
-    phone.answer_with(ringing, heard.sdp()).await;
-    phone.request(Method::Ack).await;
-    heard.to(ringing);
+    let heard = phone.pick_up(ringing, Rtp::new()).await;
     let loud = |payload: Vec<u8>| payload.iter().any(|code| !matches!(code, 0xff | 0x7f));
     assert!((0..50).any(|_| loud(heard.hear())), "the agent hears nothing");
     heard
@@ -87,19 +81,13 @@ async fn who_asked_for_it_is_called_back_and_hears_the_agent_who_waited() {
         "the number it had dialled"
     );
     carrier.respond(&called, 180, false).await;
-    let mut caller = Rtp::new();
-    carrier.answer_with(&called, caller.sdp()).await;
-    carrier.request(Method::Ack).await;
-    caller.to(&called);
+    let mut caller = carrier.pick_up(&called, Rtp::new()).await;
     world.fact("ContactConnected").await;
     // Caller and agent hear each other.
     assert!(caller.reaches(&agent, 0x21) && agent.reaches(&caller, 0x35));
 
-    let bye = carrier.inside_called(Method::Bye, &called, 1);
-    carrier.send(&bye).await;
-    assert_eq!(carrier.answer(Method::Bye).await.status(), Some(200));
-    let bye = phone.request(Method::Bye).await;
-    phone.respond(&bye, 200, false).await;
+    carrier.hang_up(&called, 1).await;
+    phone.accept(Method::Bye).await;
     let facts = world.ended(1).await;
     let told: Vec<&str> = names(&facts).into_iter().filter(|name| *name != "OfferFailed").collect();
     assert_eq!(
@@ -122,10 +110,8 @@ async fn who_asked_for_it_is_called_back_and_hears_the_agent_who_waited() {
             "ContactEnded",
         ]
     );
-    let sequences: Vec<u64> = facts.iter().map(|it| it.meta.sequence).collect();
-    assert_eq!(sequences, (1..=facts.len() as u64).collect::<Vec<_>>());
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    check_numbers(&facts);
+    node.stop().await;
 }
 
 /// A promise to a caller is kept by the node that takes this node's place.
@@ -137,8 +123,7 @@ async fn a_promise_outlives_the_node_that_gave_it() {
     let node = world.start(world.config()).await;
     let contact_id = asks_for_a_callback(&world, &node, "kept").await;
     let (_, enqueued_at) = visit(&world, 2).await;
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 
     let mut node = world.start(world.config()).await;
     carrier.peer = node.sip;
@@ -149,8 +134,7 @@ async fn a_promise_outlives_the_node_that_gave_it() {
     // The line is busy. One attempt was promised, so the agent is free again.
     let called = carrier.request(Method::Invite).await;
     carrier.respond(&called, 486, false).await;
-    let bye = phone.request(Method::Bye).await;
-    phone.respond(&bye, 200, false).await;
+    phone.accept(Method::Bye).await;
     let facts = world.ended(1).await;
     assert_eq!(causes(&facts), [ContactEndCause::NotReached]);
     let failed = facts.iter().find_map(|it| match it.fact {
@@ -158,14 +142,8 @@ async fn a_promise_outlives_the_node_that_gave_it() {
         _ => None,
     });
     assert_eq!(failed, Some(CallFailure::Busy));
-    let sequences: Vec<u64> = facts.iter().map(|it| it.meta.sequence).collect();
-    assert_eq!(
-        sequences,
-        (1..=facts.len() as u64).collect::<Vec<_>>(),
-        "one contact, over two lives of its node"
-    );
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    check_numbers(&facts);
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -176,8 +154,7 @@ async fn a_node_that_starts_without_its_key_store_takes_calls_and_keeps_its_call
     let node = world.start(world.config()).await;
     let contact_id = asks_for_a_callback(&world, &node, "kept").await;
     let (_, enqueued_at) = visit(&world, 2).await;
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 
     world.key_store_away(true);
     let mut node = world.start(world.config()).await;
@@ -209,10 +186,7 @@ async fn a_caller_without_a_number_hears_that_it_cannot_be_called_back() {
     let mut invite = caller.invite("anonymous", BACK, "withheld").with("Privacy", "id");
     invite.push("P-Asserted-Identity", format!("<sip:+{CALLER}@carrier.test>"));
     invite.body = rtp.sdp();
-    caller.send(&invite).await;
-    let ok = caller.answer(Method::Invite).await;
-    let ack = caller.inside(Method::Ack, &invite, &ok, 1);
-    caller.send(&ack).await;
+    let ok = caller.establish(&invite).await;
     rtp.to(&ok);
     visit(&world, 1).await;
     rtp.press("2".parse().unwrap());

@@ -16,18 +16,13 @@ use trunkline_model::vocabulary::*;
 use trunkline_proto::contacts::v1::FlowOutReason as WireReason;
 use trunkline_runtime::telemetry::names as metrics;
 
-async fn waiting(world: &World) -> ContactId {
-    world.fact("ContactQueueRequested").await.fact.contact_id().clone()
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_call_is_greeted_queued_bridged_and_hung_up() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "whole-call").await;
     assert!(String::from_utf8_lossy(&ok.body).contains("m=audio "));
-    let contact_id = waiting(&world).await;
+    let contact_id = world.queued().await;
     let phone = phone(&world, &node).await;
     let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
     assert!(ringing.value("from").unwrap().starts_with("\"acme: sales\" <sip:+4930111111@"));
@@ -38,8 +33,7 @@ async fn a_call_is_greeted_queued_bridged_and_hung_up() {
     assert_eq!(ack.call_id(), ringing.call_id());
     world.fact("ContactConnected").await;
     caller.bye(&invite, &ok).await;
-    let bye = phone.request(Method::Bye).await;
-    phone.respond(&bye, 200, false).await;
+    phone.accept(Method::Bye).await;
     let facts = world.ended(1).await;
     let told: Vec<&str> = names(&facts).into_iter().filter(|name| *name != "OfferFailed").collect();
     assert_eq!(
@@ -58,13 +52,8 @@ async fn a_call_is_greeted_queued_bridged_and_hung_up() {
         ]
     );
     assert_eq!(causes(&facts), [ContactEndCause::Completed]);
-    let sequences: Vec<u64> = facts.iter().map(|f| f.meta.sequence).collect();
-    assert_eq!(sequences, (1..=facts.len() as u64).collect::<Vec<_>>());
-    let released = async {
-        let mut released = world.agent_state.released.lock().await;
-        while released.recv().await.unwrap().1 != ReservationOutcome::Completed {}
-    };
-    tokio::time::timeout(PATIENCE, released).await.expect("the reservation was released");
+    check_numbers(&facts);
+    world.agent_state.wait_for_completed().await;
     node.shutdown.begin();
     node.served.await.unwrap().unwrap();
     let counted = |name| node.telemetry.counter(name, &[]).value();
@@ -74,18 +63,16 @@ async fn a_call_is_greeted_queued_bridged_and_hung_up() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_refused_accept_gives_no_audio_and_the_caller_waits_on() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     world.agent_state.grants.store(false, Ordering::Release);
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "refused-accept").await;
-    let contact_id = waiting(&world).await;
+    let contact_id = world.queued().await;
     let phone = phone(&world, &node).await;
     let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
     phone.respond(&ringing, 200, true).await;
     phone.request(Method::Ack).await;
-    let bye = phone.request(Method::Bye).await;
-    phone.respond(&bye, 200, false).await;
+    phone.accept(Method::Bye).await;
     caller.bye(&invite, &ok).await;
     let facts = world.ended(1).await;
     assert!(!names(&facts).contains(&"ContactConnected"));
@@ -94,12 +81,11 @@ async fn a_refused_accept_gives_no_audio_and_the_caller_waits_on() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_release_is_repeated_while_agent_state_has_no_room_for_it() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     world.agent_state.busy.store(2, Ordering::Release);
     let mut caller = Ua::new(node.sip).await;
     caller.call("4930111111", SALES, "busy-release").await;
-    let contact_id = waiting(&world).await;
+    let contact_id = world.queued().await;
     // No phone is registered: the offer fails at once, and its reservation must be released.
     node.rpc.offer_contact(offer(&contact_id, 1, 1)).await.unwrap();
     let mut released = world.agent_state.released.lock().await;
@@ -109,11 +95,10 @@ async fn a_release_is_repeated_while_agent_state_has_no_room_for_it() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_phone_that_declines_is_a_fact_and_one_that_rings_is_cancelled_when_the_caller_leaves() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "declined").await;
-    let contact_id = waiting(&world).await;
+    let contact_id = world.queued().await;
     let phone = phone(&world, &node).await;
     let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
     phone.respond(&ringing, 603, false).await;
@@ -138,13 +123,11 @@ async fn a_phone_that_declines_is_a_fact_and_one_that_rings_is_cancelled_when_th
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn refused_calls_say_why_and_leave_their_two_facts() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     for (from, to, status) in [(BLOCKED_CALLER, SALES, 486), ("4930111111", "4930000001", 404)] {
         let invite = caller.invite(from, to, &format!("refused-{status}"));
-        caller.send(&invite).await;
-        let refusal = caller.answer(Method::Invite).await;
+        let refusal = caller.exchange(&invite).await;
         assert_eq!(refusal.status(), Some(status));
         caller.send(&caller_ack(&invite, &refusal)).await;
     }
@@ -152,8 +135,7 @@ async fn refused_calls_say_why_and_leave_their_two_facts() {
     unheard.body =
         b"v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 4 RTP/AVP 18\r\n"
             .to_vec();
-    caller.send(&unheard).await;
-    assert_eq!(caller.answer(Method::Invite).await.status(), Some(488));
+    assert_eq!(caller.exchange(&unheard).await.status(), Some(488));
     let facts = world.ended(3).await;
     assert_eq!(
         causes(&facts),
@@ -174,8 +156,7 @@ fn caller_ack(invite: &Message, refusal: &Message) -> Message {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_outside_the_hours_hears_so_and_is_hung_up_on() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     caller.call("4930111111", CLOSED, "closed").await;
     let bye = caller.request(Method::Bye).await;
@@ -218,8 +199,7 @@ async fn a_stranger_is_refused_and_a_superseded_routing_owner_too() {
     let mut node = world.start(trunkline_media::MediaConfig { trunks, ..world.config() }).await;
     let mut caller = Ua::new(node.sip).await;
     let invite = caller.invite("4930111111", SALES, "stranger");
-    caller.send(&invite).await;
-    assert_eq!(caller.answer(Method::Invite).await.status(), Some(403));
+    assert_eq!(caller.exchange(&invite).await.status(), Some(403));
 
     let nobody: ContactId = id("ctc_nobody");
     let status = node.rpc.offer_contact(offer(&nobody, 1, 5)).await.unwrap_err();
@@ -232,11 +212,10 @@ async fn a_stranger_is_refused_and_a_superseded_routing_owner_too() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_whose_queue_is_full_is_hung_up_on_once() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     caller.call("4930111111", SALES, "queue-full").await;
-    let contact_id = waiting(&world).await;
+    let contact_id = world.queued().await;
     let full = |visit, routing_epoch| TurnAwayContactRequest {
         contact_id: contact_id.to_string(),
         visit,
@@ -279,17 +258,15 @@ async fn a_caller_whose_queue_is_full_is_hung_up_on_once() {
         matches!(it.fact, ContactFact::ContactFlowedOut { visit: 1, reason: FlowOutReason::QueueFull, .. })
     });
     assert!(full);
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_that_overflows_waits_in_the_other_queue_with_the_time_it_has_waited() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "overflows").await;
-    let contact_id = waiting(&world).await;
+    let contact_id = world.queued().await;
     let goes = TurnAwayContactRequest {
         contact_id: contact_id.to_string(),
         visit: 1,
@@ -315,17 +292,15 @@ async fn a_caller_that_overflows_waits_in_the_other_queue_with_the_time_it_has_w
         .collect();
     assert_eq!(visits.iter().map(|(visit, _)| *visit).collect::<Vec<_>>(), [1, 2]);
     assert_eq!(visits[0].1, visits[1].1, "its place counts from when it first waited");
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hold_is_answered_and_is_a_fact_and_agent_state_hears_of_it_in_order() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "hold").await;
-    let contact_id = waiting(&world).await;
+    let contact_id = world.queued().await;
     let phone = phone(&world, &node).await;
     let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
     phone.respond(&ringing, 200, true).await;
@@ -346,19 +321,16 @@ async fn a_hold_is_answered_and_is_a_fact_and_agent_state_hears_of_it_in_order()
         assert_eq!(answer.status(), Some(200));
         let wanted = if direction == "sendonly" { "a=recvonly" } else { direction };
         assert!(String::from_utf8_lossy(&answer.body).contains(wanted));
-        let ack = caller.inside(Method::Ack, &invite, &ok, cseq);
-        caller.send(&ack).await;
+        caller.ack(&invite, &ok, cseq).await;
         world.fact(fact).await;
         if !said.is_empty() {
             world.agent_state.heard_last(said).await;
         }
     }
     let late = caller.inside(Method::Info, &invite, &ok, 2);
-    caller.send(&late).await;
-    assert_eq!(caller.answer(Method::Info).await.status(), Some(500));
+    assert_eq!(caller.exchange(&late).await.status(), Some(500));
     let info = caller.inside(Method::Info, &invite, &ok, 5);
-    caller.send(&info).await;
-    assert_eq!(caller.answer(Method::Info).await.status(), Some(200));
+    assert_eq!(caller.exchange(&info).await.status(), Some(200));
     let bye = caller.inside(Method::Bye, &invite, &ok, 6);
     caller.send(&bye).await;
     let heard = world.agent_state.heard_last("released").await;
@@ -369,11 +341,10 @@ async fn a_hold_is_answered_and_is_a_fact_and_agent_state_hears_of_it_in_order()
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restarted_node_ends_once_a_call_whose_caller_has_left() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     caller.call("4930111111", SALES, "lost").await;
-    waiting(&world).await;
+    world.queued().await;
     // As when the process is killed: the node sends and writes nothing more.
     node.served.abort();
     let _ = node.served.await;
@@ -385,8 +356,7 @@ async fn a_restarted_node_ends_once_a_call_whose_caller_has_left() {
             caller.respond(&invite, 481, false).await;
             world.ended(1).await;
         }
-        again.shutdown.begin();
-        again.served.await.unwrap().unwrap();
+        again.stop().await;
     }
     let facts = world.ended(1).await;
     assert_eq!(causes(&facts), [ContactEndCause::MediaLost]);
@@ -403,14 +373,13 @@ async fn a_node_without_its_lease_takes_no_call_and_takes_them_again_with_a_new_
     tokio::time::timeout(PATIENCE, ready.wait_for(|ready| !*ready)).await.unwrap().unwrap();
     let mut caller = Ua::new(node.sip).await;
     let invite = caller.invite("4930111111", SALES, "no-lease");
-    caller.send(&invite).await;
-    let refusal = caller.answer(Method::Invite).await;
+    let refusal = caller.exchange(&invite).await;
     assert_eq!((refusal.status(), refusal.value("retry-after")), (Some(503), Some("5")));
     world.agent_state.renews.store(true, Ordering::Release);
     tokio::time::timeout(PATIENCE, ready.wait_for(|ready| *ready)).await.unwrap().unwrap();
     let mut caller = Ua::new(node.sip).await;
     caller.call("4930111111", SALES, "lease-again").await;
-    waiting(&world).await;
+    world.queued().await;
     assert!(caller.silent_for(Duration::from_millis(1)).await);
 }
 
@@ -428,11 +397,10 @@ async fn a_phone_that_names_a_dead_tcp_address_holds_up_nobody_else() {
         queued.push(stream.unwrap());
     }
 
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     caller.call("4930111111", SALES, "dead-tcp").await;
-    let contact_id = waiting(&world).await;
+    let contact_id = world.queued().await;
     let phone = phone(&world, &node).await;
     let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
     let ok = Message::response(&ringing, 200, "phone")
@@ -460,8 +428,7 @@ async fn a_flood_of_strangers_leaves_room_for_the_calls_of_the_trunks() {
     for number in 0..40 {
         // The refusals are never acknowledged.
         let invite = stranger.invite("4930111111", SALES, &format!("flood-{number}"));
-        stranger.send(&invite).await;
-        assert_eq!(stranger.answer(Method::Invite).await.status(), Some(403));
+        assert_eq!(stranger.exchange(&invite).await.status(), Some(403));
     }
     let mut trunk = Ua::at("127.0.0.2", node.sip).await;
     trunk.call("4930111111", SALES, "amid-the-flood").await;

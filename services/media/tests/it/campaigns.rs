@@ -119,28 +119,13 @@ impl Rig {
     }
 
     async fn stop(self) {
-        self.node.shutdown.begin();
-        self.node.served.await.unwrap().unwrap();
+        self.node.stop().await;
     }
-}
-
-async fn answer(ua: &Ua, invite: &Message) -> Rtp {
-    let mut sound = Rtp::new();
-    ua.answer_with(invite, sound.sdp()).await;
-    ua.request(Method::Ack).await;
-    sound.to(invite);
-    sound
 }
 
 /// Probes do not count. A longer wait proves more.
 async fn gets_no_call(ua: &Ua, within_ms: u64) -> bool {
     tokio::time::timeout(Duration::from_millis(within_ms), ua.request(Method::Invite)).await.is_err()
-}
-
-async fn hang_up(ua: &mut Ua, invite: &Message) {
-    let bye = ua.inside_called(Method::Bye, invite, 1);
-    ua.send(&bye).await;
-    assert_eq!(ua.answer(Method::Bye).await.status(), Some(200));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -154,19 +139,19 @@ async fn one_open_line_takes_lead_after_lead_and_closes_with_a_recall() {
     let anna = phone::phone(&rig.world, &rig.node).await;
     rig.stand_by(1).await;
     let line = anna.request(Method::Invite).await;
-    let mut voice = answer(&anna, &line).await;
+    let mut voice = anna.pick_up(&line, Rtp::new()).await;
     for number in 1..=2 {
         rig.pools_until(|it| it.pools.iter().any(|pool| pool.free_count == 1)).await;
         let invite = rig.rings(needs_agent(&rig, number)).await;
         assert!(invite.value("from").unwrap().contains(CALLER_ID));
-        let mut lead = answer(&rig.carriers[0], &invite).await;
+        let mut lead = rig.carriers[0].pick_up(&invite, Rtp::new()).await;
         let connected = |facts: &[Recorded<ContactFact>]| {
             names(facts).iter().filter(|it| **it == "ContactConnected").count()
         };
         rig.world.facts_until("conversation", |facts| connected(facts) == number as usize).await;
         let code = u8::try_from(number).unwrap();
         assert!(lead.reaches(&voice, 0x20 + code) && voice.reaches(&lead, 0x30 + code));
-        hang_up(&mut rig.carriers[0], &invite).await;
+        rig.carriers[0].hang_up(&invite, 1).await;
         assert_eq!(causes(&rig.world.ended(number as usize).await).last(), Some(&ContactEndCause::Completed));
         let (offer_id, _) = rig.world.agent_state.released.lock().await.recv().await.unwrap();
         assert_eq!(offer_id, format!("ofr_s{number}"));
@@ -186,9 +171,8 @@ async fn one_open_line_takes_lead_after_lead_and_closes_with_a_recall() {
 async fn a_lead_without_an_agent_hears_the_message_after_two_seconds() {
     let mut rig = Rig::new(0).await;
     let invite = rig.rings(rig.permit(1, Mode::Predictive)).await;
-    let _lead = answer(&rig.carriers[0], &invite).await;
-    let bye = rig.carriers[0].request(Method::Bye).await;
-    rig.carriers[0].respond(&bye, 200, false).await;
+    let _lead = rig.carriers[0].pick_up(&invite, Rtp::new()).await;
+    rig.carriers[0].accept(Method::Bye).await;
     let facts = rig.world.ended(1).await;
     assert!(
         names(&facts).ends_with(&["AttemptAbandoned", "PromptStarted", "PromptFinished", "ContactEnded"]),
@@ -206,10 +190,9 @@ async fn the_opt_out_key_ends_an_agentless_call() {
     let mut rig = Rig::new(0).await;
     let invite =
         rig.rings(DialLeadRequest { opt_out_key: "9".to_owned(), ..rig.permit(1, Mode::Agentless) }).await;
-    let mut lead = answer(&rig.carriers[0], &invite).await;
+    let mut lead = rig.carriers[0].pick_up(&invite, Rtp::new()).await;
     lead.press("9".parse().unwrap());
-    let bye = rig.carriers[0].request(Method::Bye).await;
-    rig.carriers[0].respond(&bye, 200, false).await;
+    rig.carriers[0].accept(Method::Bye).await;
     let facts = rig.world.ended(1).await;
     assert!(names(&facts).contains(&"OptOutHeard"), "{:?}", names(&facts));
     rig.stop().await;

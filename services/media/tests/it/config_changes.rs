@@ -20,11 +20,10 @@ fn retired(kind: DefinitionKind, key: &str) -> DirectoryFact {
 /// Every definition that a caller came through is deleted while it waits and while it talks.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_whose_number_flow_queue_and_company_are_deleted_is_served() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "deleted").await;
-    let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = world.queued().await;
     let number = format!("+{SALES}");
     let all = [
         (DefinitionKind::Number, number.as_str()),
@@ -39,8 +38,7 @@ async fn a_caller_whose_number_flow_queue_and_company_are_deleted_is_served() {
     for attempt in 0.. {
         let mut late = Ua::new(node.sip).await;
         let invite = late.invite("4930111112", SALES, &format!("late-{attempt}"));
-        late.send(&invite).await;
-        if late.answer(Method::Invite).await.status() == Some(404) {
+        if late.exchange(&invite).await.status() == Some(404) {
             break;
         }
         assert!(attempt < 200, "the number still answers");
@@ -76,8 +74,7 @@ async fn a_promised_callback_is_made_though_its_queue_flow_and_trunk_are_deleted
     let node = world.start(world.config()).await;
     let contact_id = asks_for_a_callback(&world, &node, "kept-promise").await;
     visit(&world, 2).await;
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 
     let trunk = Trunk::new(id("trk_new"), carrier.address.to_string());
     let operator = Operator { trunks: vec![trunk], ..samples::operator() };
@@ -97,11 +94,9 @@ async fn a_promised_callback_is_made_though_its_queue_flow_and_trunk_are_deleted
     let called = carrier.request(Method::Invite).await;
     assert_eq!(called.uri().unwrap(), format!("sip:+4930111111@{}", carrier.address));
     carrier.respond(&called, 486, false).await;
-    let bye = phone.request(Method::Bye).await;
-    phone.respond(&bye, 200, false).await;
+    phone.accept(Method::Bye).await;
     assert_eq!(causes(&world.ended(1).await), [ContactEndCause::NotReached]);
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 /// The facts of an upload, with 100 ms of each µ-law code as a part.
@@ -122,11 +117,9 @@ async fn first_codes(node: &Node, number: &str) -> Vec<u8> {
         let mut invite =
             caller.invite("4930111111", number, &format!("{}-{number}-{attempt}", node.sip.port()));
         invite.body = sound.sdp();
-        caller.send(&invite).await;
-        let answer = caller.answer(Method::Invite).await;
+        let answer = caller.exchange(&invite).await;
         if answer.status() == Some(200) {
-            let ack = caller.inside(Method::Ack, &invite, &answer, 1);
-            caller.send(&ack).await;
+            caller.ack(&invite, &answer, 1).await;
             let mut codes = Vec::new();
             for code in (0..200).map(|_| sound.hear()[0]).filter(|code| *code != Codec::Pcmu.silence()) {
                 codes.push(code);
@@ -143,8 +136,7 @@ async fn first_codes(node: &Node, number: &str) -> Vec<u8> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn uploads_are_played_and_replaced_without_a_restart_and_reach_a_node_that_starts_later() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     // Both names also have a file. The new number shows when the node has the revision.
     let first = [upload("hello", false, &[0x21, 0x22]), upload("default", true, &[0x23])];
     world.revise(3, [first.concat(), vec![number("4930777001", "sales")]].concat()).await;

@@ -8,10 +8,8 @@ use support::phone::{offer_until_it_rings, phone};
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
-use trunkline_agent_state_api::v1::ReservationOutcome;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_model::facts::*;
-use trunkline_model::samples::{Call, call};
 use trunkline_model::vocabulary::*;
 use trunkline_runtime::telemetry::names as metrics;
 
@@ -36,22 +34,12 @@ impl Talk {
 
     async fn in_world(world: World) -> Self {
         let mut node = world.start(world.config()).await;
-        let (mut caller, mut mouth) = (Ua::new(node.sip).await, Rtp::new());
-        let (invite, ok) = caller.call_with("4930111111", SALES, "goes-on", mouth.sdp()).await;
-        mouth.to(&ok);
-        let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
-        let (phone, mut ear) = (phone(&world, &node).await, Rtp::new());
+        let (caller, mut mouth, invite, ok) = node.caller("4930111111", SALES, "goes-on").await;
+        let contact_id = world.queued().await;
+        let phone = phone(&world, &node).await;
         let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
-        ear.to(&ringing);
-        phone.answer_with(&ringing, ear.sdp()).await;
-        phone.request(Method::Ack).await;
-        let ContactFact::ContactConnected { offer_id, agent_id, .. } =
-            world.fact("ContactConnected").await.fact
-        else {
-            unreachable!("it was asked for by name")
-        };
-        let held = Call { contact_id, offer_id, agent_id, node_id: world.node_id.clone(), ..call("held") };
-        world.agent_state.tell(held.reserved()).await;
+        let mut ear = phone.pick_up(&ringing, Rtp::new()).await;
+        world.reserve_connected().await;
         assert!(mouth.reaches(&ear, CALLER) && ear.reaches(&mouth, ANNA));
         Self { world, node, caller: (caller, mouth), phone: (phone, ear), invite, ok }
     }
@@ -60,8 +48,7 @@ impl Talk {
 /// A second node, which learns that the lease of the first one has run out.
 async fn next_node(world: &World) -> Node {
     let next = world.start_as(&id("nod_next"), world.config()).await;
-    let (resource, holder) = (format!("media/{}", world.node_id), world.node_id.clone());
-    world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+    world.lapse(&world.node_id).await;
     next
 }
 
@@ -73,13 +60,6 @@ async fn go_along((ua, sound): &mut (Ua, Rtp), next: &Node) -> Message {
     ua.answer_with(&again, sound.sdp()).await;
     ua.request(Method::Ack).await;
     again
-}
-
-/// The numbers of a contact's facts have no gap, whichever node wrote them.
-#[track_caller]
-fn check_numbers(facts: &[Recorded<ContactFact>]) {
-    let numbers: Vec<u64> = facts.iter().map(|it| it.meta.sequence).collect();
-    assert_eq!(numbers, (1..=facts.len() as u64).collect::<Vec<_>>(), "{:?}", names(facts));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -104,32 +84,25 @@ async fn a_conversation_outlives_its_node_and_is_counted_once() {
     // A hold, as on any call.
     let sdp = [caller.1.sdp(), b"a=sendonly\r\n".to_vec()].concat();
     let hold = caller.0.inside(Method::Invite, &invite, &ok, 2).with_body("application/sdp", sdp);
-    caller.0.send(&hold).await;
-    assert_eq!(caller.0.answer(Method::Invite).await.status(), Some(200));
-    let ack = caller.0.inside(Method::Ack, &invite, &ok, 2);
-    caller.0.send(&ack).await;
+    assert_eq!(caller.0.exchange(&hold).await.status(), Some(200));
+    caller.0.ack(&invite, &ok, 2).await;
     world.fact("LegHeld").await;
 
     let bye = caller.0.inside(Method::Bye, &invite, &ok, 3);
-    caller.0.send(&bye).await;
-    assert_eq!(caller.0.answer(Method::Bye).await.status(), Some(200));
-    let bye = phone.0.request(Method::Bye).await;
-    phone.0.respond(&bye, 200, false).await;
+    assert_eq!(caller.0.exchange(&bye).await.status(), Some(200));
+    phone.0.accept(Method::Bye).await;
     let facts = world.ended(1).await;
     assert_eq!(causes(&facts), [ContactEndCause::Completed]);
     let count = |name| names(&facts).iter().filter(|it| **it == name).count();
     assert_eq!((count("ContactConnected"), count("ContactDisconnected")), (1, 1), "{:?}", names(&facts));
     check_numbers(&facts);
-    let mut released = world.agent_state.released.lock().await;
-    let completed = async { while released.recv().await.unwrap().1 != ReservationOutcome::Completed {} };
-    tokio::time::timeout(PATIENCE, completed).await.expect("the reservation was released");
+    world.agent_state.wait_for_completed().await;
     assert!(caller.0.silent_for(Duration::from_millis(300)).await, "the lost node says nothing more");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_that_waits_keeps_its_place_at_another_node() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut caller = (Ua::new(node.sip).await, Rtp::new());
     let sdp = caller.1.sdp();
     let (invite, ok) = caller.0.call_with("4930111111", SALES, "waits-on", sdp).await;
@@ -168,8 +141,7 @@ async fn a_phone_that_refuses_the_reinvite_is_called_anew_under_the_same_reserva
         phone.0.respond(&again, status, false).await;
         phone.0.request(Method::Ack).await;
     }
-    let bye = phone.0.request(Method::Bye).await;
-    phone.0.respond(&bye, 200, false).await;
+    let bye = phone.0.accept(Method::Bye).await;
     let anew = go_along(&mut phone, &next).await;
     assert_ne!(anew.call_id(), bye.call_id());
     assert_eq!(anew.value("answer-mode"), Some("Auto"));
@@ -191,8 +163,7 @@ async fn a_caller_that_refuses_the_reinvite_ends_the_call_for_both() {
     caller.0.peer = next.sip;
     caller.0.respond(&again, 488, false).await;
     for (ua, _) in [&caller, &phone] {
-        let bye = ua.request(Method::Bye).await;
-        ua.respond(&bye, 200, false).await;
+        ua.accept(Method::Bye).await;
     }
     let facts = world.ended(1).await;
     assert_eq!(causes(&facts), [ContactEndCause::MediaLost]);
@@ -208,12 +179,7 @@ async fn a_node_that_lives_after_all_says_and_writes_nothing_more_about_a_call_t
     let next = next_node(&world).await;
     go_along(&mut caller, &next).await;
     go_along(&mut phone, &next).await;
-    let left = async {
-        while live() > 0 {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(PATIENCE, left).await.expect("the first node lets go of the call");
+    until("the first node lets go of the call", || live() <= 0).await;
     assert!(caller.1.reaches(&phone.1, CALLER) && phone.1.reaches(&caller.1, ANNA));
     assert!(caller.0.silent_for(Duration::from_millis(300)).await);
     caller.0.bye(&invite, &ok).await;
@@ -252,14 +218,10 @@ async fn a_node_that_is_back_too_late_to_keep_the_reservation_ends_the_call() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_that_withholds_its_number_outlives_its_node_anonymously() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut caller = (Ua::new(node.sip).await, Rtp::new());
     let invite = caller.0.invite("4930777888", SALES, "withheld").with("Privacy", "id");
-    caller.0.send(&invite).await;
-    let ok = caller.0.answer(Method::Invite).await;
-    let ack = caller.0.inside(Method::Ack, &invite, &ok, 1);
-    caller.0.send(&ack).await;
+    let ok = caller.0.establish(&invite).await;
     world.fact("ContactQueueRequested").await;
     node.served.abort();
     let next = next_node(&world).await;
@@ -282,8 +244,7 @@ async fn a_sealed_conversation_is_taken_over_while_the_key_store_is_away() {
     let next = world.start_as(&id("nod_next"), world.config()).await;
     world.key_store_away(true);
     node.served.abort();
-    let (resource, holder) = (format!("media/{}", world.node_id), world.node_id.clone());
-    world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+    world.lapse(&world.node_id).await;
     assert_eq!(go_along(&mut caller, &next).await.call_id(), ok.call_id());
     go_along(&mut phone, &next).await;
     assert!(caller.1.reaches(&phone.1, CALLER) && phone.1.reaches(&caller.1, ANNA));

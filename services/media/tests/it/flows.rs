@@ -3,8 +3,6 @@
 use crate::recordings::Talk;
 use crate::support;
 
-use support::rtp::Rtp;
-use support::ua::Ua;
 use support::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use trunkline_model::facts::*;
@@ -70,9 +68,7 @@ async fn keys_digits_and_a_program_decide_how_a_caller_waits() {
     let mut config = world.config();
     config.lookup_networks = vec!["127.0.0.1".to_owned()];
     let node = world.start(config).await;
-    let (mut caller, mut rtp) = (Ua::new(node.sip).await, Rtp::new());
-    let (invite, ok) = caller.call_with("4930111111", SALES, "menu", rtp.sdp()).await;
-    rtp.to(&ok);
+    let (mut caller, mut rtp, invite, ok) = node.caller("4930111111", SALES, "menu").await;
     rtp.hear();
     // 9 leads nowhere: the caller hears the menu again.
     for pressed in ["9", "1", "4", "7", "#"] {
@@ -95,8 +91,7 @@ async fn keys_digits_and_a_program_decide_how_a_caller_waits() {
     assert!(asked.contains(r#""caller":"+4930111111""#) && asked.ends_with(r#""digits":"47"}"#), "{asked}");
     caller.bye(&invite, &ok).await;
     world.ended(1).await;
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -118,6 +113,5 @@ async fn a_caller_grades_the_conversation_when_the_agent_has_hung_up() {
     let told = names(&facts);
     let left = told.iter().position(|it| *it == "ContactDisconnected").unwrap();
     assert_eq!(told[left..left + 3], ["ContactDisconnected", "FlowEntered", "PromptStarted"]);
-    talk.node.shutdown.begin();
-    talk.node.served.await.unwrap().unwrap();
+    talk.node.stop().await;
 }

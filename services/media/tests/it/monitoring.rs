@@ -3,6 +3,7 @@
 use crate::recordings::{ANNA, CALLER, Talk};
 use crate::support;
 
+use support::centre::register;
 use support::phone::offer;
 use support::rtp::Rtp;
 use support::ua::Ua;
@@ -21,25 +22,14 @@ const VERA: u8 = 0x59;
 
 /// Vera's phone rings, and she answers.
 async fn vera_listens(talk: &mut Talk) -> (Ua, Message, Rtp) {
-    let ua = Ua::new(talk.node.sip).await;
-    let registered = AgentFact::DeviceRegistered {
-        agent_id: id("agt_vera"),
-        device_id: id("dev_vera"),
-        contact_uri: format!("sip:vera@{}", ua.address),
-        node_id: talk.world.node_id.clone(),
-        expires_at: Timestamp(i64::MAX),
-    };
-    talk.world.agent_state.tell(registered).await;
+    let ua = register(&talk.world, &talk.node, "vera").await;
     // Media learns from the agents log that she has a phone.
     let ask = async { while talk.listen(Heard::Silent).await.is_err() {} };
     tokio::time::timeout(PATIENCE, ask).await.unwrap();
     let ringing = ua.request(Method::Invite).await;
     assert!(ringing.value("supported").unwrap().contains("timer"), "her phone may demand a session timer");
     assert_eq!(ringing.value("session-expires"), Some("1800;refresher=uas"));
-    let mut vera = Rtp::new();
-    ua.answer_with(&ringing, vera.sdp()).await;
-    ua.request(Method::Ack).await;
-    vera.to(&ringing);
+    let vera = ua.pick_up(&ringing, Rtp::new()).await;
     talk.world.fact("ListeningBegan").await;
     (ua, ringing, vera)
 }
@@ -105,9 +95,7 @@ async fn a_supervisor_listens_whispers_and_joins_and_each_is_a_fact() {
     assert!(vera.reaches(&talk.sound, VERA) && vera.reaches(&talk.anna, VERA));
 
     // She hangs up, and the conversation goes on.
-    let bye = ua.inside_called(Method::Bye, &ringing, 1);
-    ua.send(&bye).await;
-    assert_eq!(ua.answer(Method::Bye).await.status(), Some(200));
+    ua.hang_up(&ringing, 1).await;
     talk.world.fact("ListeningEnded").await;
     assert!(talk.sound.reaches(&talk.anna, CALLER) && talk.anna.reaches(&talk.sound, ANNA));
     talk.anna.press("7".parse().unwrap());

@@ -8,7 +8,7 @@ use support::ua::Ua;
 use support::*;
 use tokio::net::UdpSocket;
 use trunkline_media::MediaConfig;
-use trunkline_media::sip::message::{Message, Method};
+use trunkline_media::sip::message::Method;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 use trunkline_runtime::telemetry::names as metrics;
@@ -16,16 +16,6 @@ use trunkline_runtime::telemetry::names as metrics;
 /// The usual settings, but a log counts as slow sooner.
 fn config(world: &World) -> MediaConfig {
     MediaConfig { spool_after_ms: 50, ..world.config() }
-}
-
-/// Waits until `holds` returns true. Nothing signals these changes, so this asks again and again.
-async fn until(what: &str, holds: impl Fn() -> bool) {
-    let asked = async {
-        while !holds() {
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-    };
-    tokio::time::timeout(PATIENCE, asked).await.unwrap_or_else(|_| panic!("never: {what}"));
 }
 
 /// What the node's health says about its log.
@@ -42,16 +32,8 @@ fn reels(world: &World) -> usize {
 
 /// The status of an OPTIONS outside any dialog.
 async fn options(ua: &mut Ua, name: &str) -> Option<u16> {
-    let mut options = ua.invite("4930111111", SALES, name);
-    let uri = options.uri().unwrap().to_owned();
-    options.start = trunkline_media::sip::message::Start::Request { method: Method::Options, uri };
-    for (name, value) in &mut options.headers {
-        if name == "CSeq" {
-            *value = "1 OPTIONS".to_owned();
-        }
-    }
-    ua.send(&options).await;
-    ua.answer(Method::Options).await.status()
+    let options = ua.options(name);
+    ua.exchange(&options).await.status()
 }
 
 /// The names of one contact's facts, in the order of the log. Their numbers have no gap.
@@ -61,8 +43,7 @@ fn story(facts: &[Recorded<ContactFact>], sip_call_id: &str) -> Vec<&'static str
     let arrived = facts.iter().find(|it| named(&it.fact)).expect(sip_call_id);
     let of_contact: Vec<_> =
         facts.iter().filter(|it| it.meta.stream == arrived.meta.stream).cloned().collect();
-    let numbers: Vec<u64> = of_contact.iter().map(|it| it.meta.sequence).collect();
-    assert_eq!(numbers, (1..=of_contact.len() as u64).collect::<Vec<_>>(), "{sip_call_id}");
+    check_numbers(&of_contact);
     names(&of_contact)
 }
 
@@ -110,7 +91,7 @@ async fn a_caller_hangs_up_and_another_hears_music_while_the_log_is_away() {
     let mut fresh = caller.invite("4930111112", SALES, "comes-meanwhile");
     let port = audio.local_addr().unwrap().port().to_string();
     fresh.body = caller.sdp().replace("40000", &port).into_bytes();
-    let fresh_ok = answered(&mut caller, &fresh).await;
+    let fresh_ok = caller.establish(&fresh).await;
     // The greeting has 10 packets. What follows is music, after the facts of the greeting and the queue.
     let mut packet = [0; 2_048];
     for _ in 0..30 {
@@ -136,18 +117,7 @@ async fn a_caller_hangs_up_and_another_hears_music_while_the_log_is_away() {
     assert_eq!(story(&facts, "waits-already"), ABANDONED);
     assert_eq!(story(&facts, "comes-meanwhile"), ABANDONED);
     assert_eq!(causes(&facts), [ContactEndCause::Abandoned; 2]);
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
-}
-
-/// Sends an INVITE and waits for the answer.
-async fn answered(ua: &mut Ua, invite: &Message) -> Message {
-    ua.send(invite).await;
-    let ok = ua.answer(Method::Invite).await;
-    assert_eq!(ok.status(), Some(200));
-    let ack = ua.inside(Method::Ack, invite, &ok, 1);
-    ua.send(&ack).await;
-    ok
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -160,13 +130,11 @@ async fn a_spool_that_is_short_of_room_takes_no_new_calls_and_lets_those_that_ar
         assert!(up.len() < 60, "nobody was refused; {}", said(&node));
         let mut caller = Ua::new(node.sip).await;
         let invite = caller.invite("4930111111", SALES, &format!("call-{}", up.len()));
-        caller.send(&invite).await;
-        let answer = caller.answer(Method::Invite).await;
+        let answer = caller.exchange(&invite).await;
         if answer.status() != Some(200) {
             break answer;
         }
-        let ack = caller.inside(Method::Ack, &invite, &answer, 1);
-        caller.send(&ack).await;
+        caller.ack(&invite, &answer, 1).await;
         up.push((caller, invite, answer));
     };
     assert_eq!((refusal.status(), refusal.value("retry-after")), (Some(503), Some("5")));
@@ -208,8 +176,7 @@ async fn a_full_spool_ends_the_ownership_and_the_next_one_begins_when_it_has_dra
     until("that the ownership is over", || !owns()).await;
     let mut other = Ua::new(node.sip).await;
     let invite = other.invite("4930111112", SALES, "refused");
-    other.send(&invite).await;
-    assert_eq!(other.answer(Method::Invite).await.status(), Some(503));
+    assert_eq!(other.exchange(&invite).await.status(), Some(503));
     // One attempt to drain the spool fails, and the next one succeeds.
     world.outage.give_up();
     world.outage.end();
@@ -234,8 +201,7 @@ async fn what_a_node_had_spooled_when_it_stopped_is_in_the_log_before_it_takes_c
     let mut caller = Ua::new(node.sip).await;
     caller.call("4930111111", SALES, "before-the-stop").await;
     until("that it spools", || said(&node).contains(" 2 records")).await;
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
     assert!(reels(&world) > 0);
     world.outage.give_up();
     world.outage.end();

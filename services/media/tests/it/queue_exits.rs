@@ -2,8 +2,6 @@
 
 use crate::support;
 
-use support::rtp::Rtp;
-use support::ua::Ua;
 use support::*;
 use trunkline_media::sip::message::Method;
 use trunkline_model::facts::*;
@@ -25,11 +23,8 @@ async fn visits(world: &World, count: usize) -> Vec<(u32, String)> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_key_that_is_pressed_while_waiting_leads_where_the_queue_says() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
-    let (mut caller, mut rtp) = (Ua::new(node.sip).await, Rtp::new());
-    let (invite, ok) = caller.call_with("4930111111", LEAVING, "exit-key", rtp.sdp()).await;
-    rtp.to(&ok);
+    let (world, node) = World::with_node().await;
+    let (mut caller, mut rtp, invite, ok) = node.caller("4930111111", LEAVING, "exit-key").await;
     assert_eq!(visits(&world, 1).await, [(1, "que_leaving".to_owned())]);
     // The first key leads nowhere. The last is pressed where no key has a meaning.
     for pressed in ["5", "1", "1"] {
@@ -49,18 +44,14 @@ async fn a_key_that_is_pressed_while_waiting_leads_where_the_queue_says() {
         matches!(it.fact, ContactFact::ContactFlowedOut { visit: 1, reason: FlowOutReason::ExitKey, .. })
     };
     assert!(facts.iter().any(by_key), "{:?}", names(&facts));
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 /// RestComm-Connect #170: the carrier sends keys as INFO.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_key_that_comes_as_info_has_its_effect_once() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
-    let (mut caller, mut rtp) = (Ua::new(node.sip).await, Rtp::new());
-    let (invite, ok) = caller.call_with("4930111111", LEAVING, "info-key", rtp.sdp()).await;
-    rtp.to(&ok);
+    let (world, node) = World::with_node().await;
+    let (mut caller, _rtp, invite, ok) = node.caller("4930111111", LEAVING, "info-key").await;
     visits(&world, 1).await;
     let mut cseq = 2;
     for (content_type, body, status) in [
@@ -69,29 +60,23 @@ async fn a_key_that_comes_as_info_has_its_effect_once() {
         ("application/dtmf-relay", "Signal=1\r\nDuration=160\r\n", 200),
     ] {
         let info = caller.inside(Method::Info, &invite, &ok, cseq).with_body(content_type, body);
-        caller.send(&info).await;
-        assert_eq!(caller.answer(Method::Info).await.status(), Some(status), "{content_type} {body}");
+        assert_eq!(caller.exchange(&info).await.status(), Some(status), "{content_type} {body}");
         cseq += 1;
     }
     assert_eq!(visits(&world, 2).await[1], (2, "que_sales".to_owned()));
     let bye = caller.inside(Method::Bye, &invite, &ok, cseq);
-    caller.send(&bye).await;
-    assert_eq!(caller.answer(Method::Bye).await.status(), Some(200));
+    assert_eq!(caller.exchange(&bye).await.status(), Some(200));
     let facts = world.ended(1).await;
     assert_eq!(names(&facts).iter().filter(|name| **name == "KeyPressed").count(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_key_may_lead_to_a_last_word_and_the_end() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
-    let (mut caller, mut rtp) = (Ua::new(node.sip).await, Rtp::new());
-    let (_, ok) = caller.call_with("4930111111", LEAVING, "exit-hash", rtp.sdp()).await;
-    rtp.to(&ok);
+    let (world, node) = World::with_node().await;
+    let (caller, mut rtp, ..) = node.caller("4930111111", LEAVING, "exit-hash").await;
     visits(&world, 1).await;
     rtp.press(key("#"));
-    let bye = caller.request(Method::Bye).await;
-    caller.respond(&bye, 200, false).await;
+    caller.accept(Method::Bye).await;
     let facts = world.ended(1).await;
     let told = ["KeyPressed", "ContactFlowedOut", "PromptStarted", "PromptFinished", "ContactEnded"];
     assert!(names(&facts).ends_with(&told), "{:?}", names(&facts));

@@ -43,25 +43,18 @@ impl Talk {
 
     pub async fn in_world(world: World) -> Self {
         let mut node = world.start(world.config()).await;
-        let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
-        let (invite, ok) = caller.call_with("4930111111", SALES, "recorded", sound.sdp()).await;
-        sound.to(&ok);
-        let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+        let (caller, mut sound, invite, ok) = node.caller("4930111111", SALES, "recorded").await;
+        let contact_id = world.queued().await;
         let phone = phone::phone(&world, &node).await;
         let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
-        let mut anna = Rtp::new();
-        phone.answer_with(&ringing, anna.sdp()).await;
-        phone.request(Method::Ack).await;
-        anna.to(&ringing);
+        let mut anna = phone.pick_up(&ringing, Rtp::new()).await;
         world.fact("ContactConnected").await;
         assert!(sound.reaches(&anna, 0xff) && anna.reaches(&sound, 0xff));
         Self { world, node, contact_id, caller, invite, ok, sound, phone, ringing, anna }
     }
 
     pub async fn anna_leaves(&mut self) {
-        let bye = self.phone.inside_called(Method::Bye, &self.ringing, 1);
-        self.phone.send(&bye).await;
-        assert_eq!(self.phone.answer(Method::Bye).await.status(), Some(200));
+        self.phone.hang_up(&self.ringing, 1).await;
     }
 
     fn speak(&mut self, caller: u8, anna: u8) {
@@ -89,7 +82,6 @@ impl Talk {
         self.phone.request(Method::Bye).await;
     }
 
-    /// The caller hangs up.
     pub async fn ends(&mut self) -> Vec<&'static str> {
         self.caller.bye(&self.invite, &self.ok).await;
         names(&self.world.ended(1).await)

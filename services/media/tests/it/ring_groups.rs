@@ -2,15 +2,15 @@
 
 use crate::support;
 
+use support::centre::register;
+use support::phone::offer;
 use support::ua::Ua;
 use support::*;
-use trunkline_agent_state_api::v1::ReservationOutcome;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media_api::v1::OfferContactRequest;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 
-/// An agent's phone, and the INVITE that it received.
 struct Phone {
     ua: Ua,
     invite: Message,
@@ -20,27 +20,13 @@ impl Phone {
     /// Registers a phone, and offers the contact to its agent until the phone rings. The registration first has to
     /// pass through the log.
     async fn rings(world: &World, node: &mut Node, contact_id: &ContactId, agent: &str) -> Self {
-        let ua = Ua::new(node.sip).await;
-        let registered = AgentFact::DeviceRegistered {
-            agent_id: id(&format!("agt_{agent}")),
-            device_id: id(&format!("dev_{agent}")),
-            contact_uri: format!("sip:{agent}@{}", ua.address),
-            node_id: world.node_id.clone(),
-            expires_at: Timestamp(i64::MAX),
-        };
-        world.agent_state.tell(registered).await;
+        let ua = register(world, node, agent).await;
         for number in 1..200 {
             let offered = format!("ofr_{agent}-{number}");
             let offer = OfferContactRequest {
                 offer_id: offered.clone(),
-                contact_id: contact_id.to_string(),
                 agent_id: format!("agt_{agent}"),
-                token: 7,
-                cell: 0,
-                routing_epoch: 1,
-                expires_at_ms: i64::MAX,
-                visit: 1,
-                device_uri: String::new(),
+                ..offer(contact_id, number, 1)
             };
             node.rpc.offer_contact(offer).await.unwrap();
             let failed = |it: &Recorded<ContactFact>| matches!(&it.fact, ContactFact::OfferFailed { offer_id, .. } if offer_id.as_str() == offered);
@@ -70,8 +56,7 @@ impl Phone {
     /// The phone's answer is acknowledged, and the call ends.
     async fn is_sent_away(&self) {
         self.ua.request(Method::Ack).await;
-        let bye = self.ua.request(Method::Bye).await;
-        self.ua.respond(&bye, 200, false).await;
+        self.ua.accept(Method::Bye).await;
     }
 }
 
@@ -81,11 +66,10 @@ fn count(facts: &[Recorded<ContactFact>], name: &str) -> usize {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_phones_ring_and_when_one_is_answered_the_others_fall_silent() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "three-phones").await;
-    let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = world.queued().await;
     let anna = Phone::rings(&world, &mut node, &contact_id, "anna").await;
     let ben = Phone::rings(&world, &mut node, &contact_id, "ben").await;
     let cleo = Phone::rings(&world, &mut node, &contact_id, "cleo").await;
@@ -102,8 +86,7 @@ async fn three_phones_ring_and_when_one_is_answered_the_others_fall_silent() {
     cleo.is_sent_away().await;
 
     caller.bye(&invite, &ok).await;
-    let bye = ben.ua.request(Method::Bye).await;
-    ben.ua.respond(&bye, 200, false).await;
+    ben.ua.accept(Method::Bye).await;
     let facts = world.ended(1).await;
     let told: Vec<&str> = names(&facts).into_iter().filter(|name| *name != "OfferFailed").collect();
     let last =
@@ -114,11 +97,10 @@ async fn three_phones_ring_and_when_one_is_answered_the_others_fall_silent() {
 /// Whatever agent-state says about the second answer, the caller hears one agent, and the other agent is released.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn of_two_who_answer_at_the_same_time_one_is_sent_away() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let (invite, ok) = caller.call("4930111111", SALES, "two-answers").await;
-    let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = world.queued().await;
     let anna = Phone::rings(&world, &mut node, &contact_id, "anna").await;
     let ben = Phone::rings(&world, &mut node, &contact_id, "ben").await;
     tokio::join!(anna.answers(), ben.answers());
@@ -130,12 +112,7 @@ async fn of_two_who_answer_at_the_same_time_one_is_sent_away() {
     let (winner, loser) = if talks.as_deref() == Some("agt_anna") { (anna, ben) } else { (ben, anna) };
     loser.is_sent_away().await;
     caller.bye(&invite, &ok).await;
-    let bye = winner.ua.request(Method::Bye).await;
-    winner.ua.respond(&bye, 200, false).await;
+    winner.ua.accept(Method::Bye).await;
     assert_eq!(count(&world.ended(1).await, "ContactConnected"), 1);
-    let completed = async {
-        let mut released = world.agent_state.released.lock().await;
-        while released.recv().await.unwrap().1 != ReservationOutcome::Completed {}
-    };
-    tokio::time::timeout(PATIENCE, completed).await.expect("the reservation was released");
+    world.agent_state.wait_for_completed().await;
 }

@@ -30,8 +30,7 @@ async fn a_caller_is_handed_on_to_a_colleague_with_what_the_agent_noted() {
     };
     let ask = async { while centre.node.calls.transfer_call(request.clone()).await.is_err() {} };
     tokio::time::timeout(PATIENCE, ask).await.unwrap();
-    let bye = centre.anna.ua.request(Method::Bye).await;
-    centre.anna.ua.respond(&bye, 200, false).await;
+    centre.anna.ua.accept(Method::Bye).await;
     let owned = |it: &Recorded<ContactFact>| {
         matches!(&it.fact, ContactFact::ContactQueueRequested { visit: 2, owner: Some(owner), keeps_place: true, .. }
             if owner.agent_id.as_str() == "agt_ben")
@@ -68,9 +67,7 @@ async fn an_agent_consults_a_colleague_joins_the_three_and_leaves() {
     assert!(centre.anna.sound.reaches(&centre.sound, ANNA) && centre.anna.sound.reaches(&ben.sound, ANNA));
     assert!(ben.sound.reaches(&centre.sound, OTHER) && ben.sound.reaches(&centre.anna.sound, OTHER));
 
-    let bye = centre.anna.ua.inside_called(Method::Bye, &centre.anna.ringing, 1);
-    centre.anna.ua.send(&bye).await;
-    assert_eq!(centre.anna.ua.answer(Method::Bye).await.status(), Some(200));
+    centre.anna.ua.hang_up(&centre.anna.ringing, 1).await;
     assert!(centre.sound.reaches(&ben.sound, CALLER) && ben.sound.reaches(&centre.sound, OTHER));
     let told = [
         "ConsultationRequested",
@@ -99,10 +96,7 @@ async fn a_number_outside_is_called_only_where_a_rule_allows_it() {
     centre.node.calls.consult_call(request).await.unwrap();
     let called = centre.carrier.request(Method::Invite).await;
     assert_eq!(called.uri().unwrap(), format!("sip:+4930777777@{}", centre.carrier.address));
-    let mut other = Rtp::new();
-    centre.carrier.answer_with(&called, other.sdp()).await;
-    centre.carrier.request(Method::Ack).await;
-    other.to(&called);
+    let mut other = centre.carrier.pick_up(&called, Rtp::new()).await;
     assert!(centre.anna.sound.reaches(&other, ANNA) && other.reaches(&centre.anna.sound, OTHER));
     assert!(!centre.sound.reaches_at_once(&other, CALLER), "the caller is not heard");
     centre.node.calls.hand_over_call(hand_over(&centre.contact_id)).await.unwrap();
@@ -136,8 +130,7 @@ async fn a_phone_calls_a_colleague_and_hands_the_caller_on_with_replaces() {
     let mut ben = centre.ben_answers(ben, 3).await;
     let ok = centre.anna.ua.answer(Method::Invite).await;
     assert_eq!(ok.status(), Some(200));
-    let ack = centre.anna.ua.inside(Method::Ack, &invite, &ok, 2);
-    centre.anna.ua.send(&ack).await;
+    centre.anna.ua.ack(&invite, &ok, 2).await;
     second.to(&ok);
     assert!(second.reaches(&ben.sound, ANNA) && ben.sound.reaches(&second, OTHER));
 
@@ -155,8 +148,7 @@ async fn a_phone_calls_a_colleague_and_hands_the_caller_on_with_replaces() {
     let replaces =
         format!("<sip:ben@trunkline?Replaces=second-call%3Bto-tag%3D{to_tag}%3Bfrom-tag%3D{from_tag}>");
     let request = refer(&mut centre.anna, 4, &replaces);
-    centre.anna.ua.send(&request).await;
-    assert_eq!(centre.anna.ua.answer(Method::Refer).await.status(), Some(202));
+    assert_eq!(centre.anna.ua.exchange(&request).await.status(), Some(202));
     let told = centre.anna.ua.until(|it| it.body.starts_with(b"SIP/2.0 200")).await;
     assert!(told.value("subscription-state").unwrap().starts_with("terminated"));
     centre.anna.ua.request(Method::Bye).await;
@@ -205,8 +197,7 @@ async fn a_phone_hears_the_carriers_announcement_on_its_second_line_and_why_the_
     assert!(
         centre.sound.reaches(&centre.anna.sound, CALLER) && centre.anna.sound.reaches(&centre.sound, ANNA)
     );
-    centre.node.shutdown.begin();
-    centre.node.served.await.unwrap().unwrap();
+    centre.node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -30,9 +30,7 @@ async fn world() -> World {
 
 /// A caller has heard the tone and said everything.
 async fn speaks(world: &World, node: &Node, call_id: &str) -> (Ua, Rtp, Message, Message) {
-    let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
-    let (invite, ok) = caller.call_with("4930111111", OUTSIDE, call_id, sound.sdp()).await;
-    sound.to(&ok);
+    let (caller, mut sound, invite, ok) = node.caller("4930111111", OUTSIDE, call_id).await;
     world.fact("ContactQueueRequested").await;
     sound.press("3".parse().unwrap());
     world.fact("PromptFinished").await;
@@ -127,8 +125,7 @@ async fn who_hangs_up_has_left_what_it_said() {
     let facts = world.ended(1).await;
     assert!(names(&facts).ends_with(&TOLD), "{:?}", names(&facts));
     assert_eq!(causes(&facts), [ContactEndCause::FlowedOut]);
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -137,12 +134,10 @@ async fn who_presses_hash_has_left_what_it_said_and_is_hung_up_on() {
     let mut node = world.start(world.config()).await;
     let (caller, mut sound, ..) = speaks(&world, &node, "presses-hash").await;
     sound.press("#".parse().unwrap());
-    let bye = caller.request(Method::Bye).await;
-    caller.respond(&bye, 200, false).await;
+    caller.accept(Method::Bye).await;
     check_left(&world, &mut node).await;
     assert!(names(&world.ended(1).await).ends_with(&TOLD));
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -158,29 +153,24 @@ async fn what_a_lost_node_had_heard_is_a_message_of_its_next_life() {
     let facts = world.ended(1).await;
     assert!(names(&facts).ends_with(&["PromptFinished", "VoicemailBegun", "VoicemailLeft", "ContactEnded"]));
     assert_eq!(causes(&facts), [ContactEndCause::MediaLost]);
-    again.shutdown.begin();
-    again.served.await.unwrap().unwrap();
+    again.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_says_nothing_is_hung_up_on_and_leaves_no_message() {
     let world = world().await;
     let node = world.start(world.config()).await;
-    let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
-    let (_, ok) = caller.call_with("4930111111", OUTSIDE, "silent", sound.sdp()).await;
-    sound.to(&ok);
+    let (caller, mut sound, ..) = node.caller("4930111111", OUTSIDE, "silent").await;
     world.fact("ContactQueueRequested").await;
     sound.press("3".parse().unwrap());
-    let bye = caller.request(Method::Bye).await;
-    caller.respond(&bye, 200, false).await;
+    caller.accept(Method::Bye).await;
     let facts = world.ended(1).await;
     assert!(
         names(&facts).ends_with(&["PromptFinished", "VoicemailBegun", "ContactEnded"]),
         "{:?}",
         names(&facts)
     );
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -194,9 +184,7 @@ async fn who_calls_when_it_is_closed_leaves_a_message_of_no_queue() {
     };
     world.define(vec![revision(2, 0), DirectoryFact::FlowDefined(flow)]).await;
     let node = world.start(world.config()).await;
-    let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
-    let (invite, ok) = caller.call_with("4930111111", CLOSED, "closed", sound.sdp()).await;
-    sound.to(&ok);
+    let (mut caller, mut sound, invite, ok) = node.caller("4930111111", CLOSED, "closed").await;
     speaks_behind_the_tone(&mut sound);
     caller.bye(&invite, &ok).await;
     let facts = world.ended(1).await;
@@ -204,8 +192,7 @@ async fn who_calls_when_it_is_closed_leaves_a_message_of_no_queue() {
     assert!(names(&facts).ends_with(&told), "{:?}", names(&facts));
     let left = world.fact("VoicemailLeft").await.fact;
     assert!(matches!(left, ContactFact::VoicemailLeft { queue_id: None, visit: 0, .. }), "{left:?}");
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -218,6 +205,5 @@ async fn a_plain_file_of_an_earlier_release_is_moved_at_the_start_and_still_serv
     let mut node = world.start(world.config()).await;
     assert_eq!(ask(&mut node, "cmp_acme", &contact_id).await.unwrap().audio, file);
     assert!(!dir.exists());
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }

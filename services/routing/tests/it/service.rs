@@ -152,12 +152,7 @@ async fn what_agent_state_did_not_decide_is_asked_again_so_that_no_agent_is_held
     let busy = status_of(RejectionKind::ResourceExhausted, "OVERLOADED", "too many commands wait");
     floor.agent_state.state().unheard.push(busy);
     floor.hand.advance(Millis(17_000));
-    timely(async {
-        while floor.agent_state.state().rescinded.is_empty() {
-            tokio::task::yield_now().await;
-        }
-    })
-    .await;
+    until(|| !floor.agent_state.state().rescinded.is_empty()).await;
     assert!(floor.agent_state.state().unheard.is_empty());
     process.stop().await;
     floor.close().await;
@@ -187,12 +182,8 @@ async fn an_offer_of_which_nothing_is_heard_lapses() {
     floor.hand.advance(Millis(17_000));
     let second = floor.next_offer().await;
     assert_eq!((first.agent_id.as_str(), second.agent_id.as_str()), ("agt_anna", "agt_bert"));
-    timely(async {
-        while floor.media.state().cancelled.is_empty() || floor.agent_state.state().rescinded.is_empty() {
-            tokio::task::yield_now().await;
-        }
-    })
-    .await;
+    until(|| !floor.media.state().cancelled.is_empty() && !floor.agent_state.state().rescinded.is_empty())
+        .await;
     process.stop().await;
     floor.close().await;
 }
@@ -211,23 +202,14 @@ async fn who_finds_the_queue_full_is_turned_away_by_its_node_and_a_new_owner_tel
     let last = &facts.last().unwrap().1;
     assert_eq!(last.meta.traceparent, TRACE, "it stays in the contact's trace");
     assert!(matches!(last.fact, RoutingFact::ContactTurnedAway { waiting_count: 3, .. }), "{last:?}");
-    timely(async {
-        while floor.media.state().deaf_count > 0 {
-            tokio::task::yield_now().await;
-        }
-    })
-    .await;
+    until(|| floor.media.state().deaf_count == 0).await;
     floor.hand.advance(Millis(1_000));
     let four = ("ctc_four".to_owned(), 1, FlowOutReason::QueueFull.into());
-    let told = async |count| {
-        while floor.media.state().turned_away != vec![four.clone(); count] {
-            tokio::task::yield_now().await;
-        }
-    };
-    timely(told(1)).await;
+    let told = |count| floor.media.state().turned_away == vec![four.clone(); count];
+    until(|| told(1)).await;
     process.stop().await;
     let process = floor.start("routing").await;
-    timely(told(2)).await;
+    until(|| told(2)).await;
     floor.tell(vec![call("four").flowed_out(trunkline_model::facts::FlowOutReason::QueueFull)]).await;
     floor.facts_until(left("four")).await;
     process.stop().await;
@@ -253,12 +235,7 @@ async fn whom_nobody_serves_any_more_is_sent_on_by_its_node_and_it_stays_in_its_
     assert_eq!((queued.fact.name(), last.fact.name()), ("ContactQueued", "ContactTurnedAway"));
     assert!(!last.meta.traceparent.is_empty());
     assert_eq!(last.meta.traceparent, queued.meta.traceparent);
-    timely(async {
-        while floor.media.state().sent_on != [("ctc_one".to_owned(), 1, "que_rest".to_owned())] {
-            tokio::task::yield_now().await;
-        }
-    })
-    .await;
+    until(|| floor.media.state().sent_on == [("ctc_one".to_owned(), 1, "que_rest".to_owned())]).await;
     process.stop().await;
     floor.close().await;
 }
@@ -395,12 +372,7 @@ async fn why_a_contact_waits_is_told_and_what_is_decided_about_it_is_a_fact_befo
     let goes = MoveContactRequest { contact_id, queue_id: "que_rest".to_owned(), author, reason };
     client.move_contact(goes.clone()).await.unwrap();
     let one = ("ctc_one".to_owned(), 1, "que_rest".to_owned());
-    timely(async {
-        while floor.media.state().sent_on.first() != Some(&one) {
-            tokio::task::yield_now().await;
-        }
-    })
-    .await;
+    until(|| floor.media.state().sent_on.first() == Some(&one)).await;
     assert_eq!(client.explain_contact(explain("one")).await.unwrap().into_inner().reason, "leaves");
 
     // Invalid requests are refused with a reason.

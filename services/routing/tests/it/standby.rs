@@ -74,12 +74,7 @@ async fn a_standby_is_ready_with_a_remark_and_says_at_once_that_it_does_not_own(
     // A released lease is acquired at the next attempt, long before it would have lapsed.
     first.stop().await;
     floor.hand.advance(Millis(10_000));
-    timely(async {
-        while !second.health.ready() || !second.health.remarks().is_empty() {
-            tokio::task::yield_now().await;
-        }
-    })
-    .await;
+    until(|| second.health.ready() && second.health.remarks().is_empty()).await;
     let queues = second.client.clone().list_queues(ListQueuesRequest::default()).await.unwrap().into_inner();
     assert_eq!(queues.queues[0].waiting_count, 1);
     second.stop().await;

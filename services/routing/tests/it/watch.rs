@@ -11,7 +11,6 @@ use trunkline_proto::contacts::v1::FlowOutReason as Reason;
 use trunkline_routing_api::v1 as api;
 use trunkline_runtime::grpc::reason_of;
 
-/// A watching client's view of the queues.
 #[derive(Default)]
 struct Board {
     queues: BTreeMap<String, api::QueueView>,
@@ -123,12 +122,7 @@ async fn a_queue_is_paused_drained_and_resumed_and_everybody_is_told_by_whom() {
     assert_eq!(floor.next_offer().await.contact_id, "ctc_one", "who waits is served");
     floor.queues("two").await;
     let two = ("ctc_two".to_owned(), 1, i32::from(Reason::QueueDrained));
-    timely(async {
-        while floor.media.state().turned_away.first() != Some(&two) {
-            tokio::task::yield_now().await;
-        }
-    })
-    .await;
+    until(|| floor.media.state().turned_away.first() == Some(&two)).await;
 
     let api::DrainQueueRequest { queue_id, author, reason } = drain;
     client.resume_queue(api::ResumeQueueRequest { queue_id, author, reason }).await.unwrap();

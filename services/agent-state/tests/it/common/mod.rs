@@ -340,6 +340,12 @@ pub fn go_ready(agent: &str) -> api::GoReadyRequest {
     api::GoReadyRequest { agent_id: agent.to_owned(), ..Default::default() }
 }
 
+pub async fn make_ready(client: &AgentStateClient, agent: &str) {
+    client.sign_in(sign_in(agent)).await.unwrap();
+    client.register_device(phone(agent)).await.unwrap();
+    client.go_ready(go_ready(agent)).await.unwrap();
+}
+
 pub fn reserve(agent: &str, contact: &str, epoch: u64, expires_at_ms: i64) -> api::ReserveAgentsRequest {
     api::ReserveAgentsRequest {
         campaign_id: String::new(),

@@ -1,7 +1,7 @@
 //! Browser phones and call buttons, with str0m as the browser. `web/tests/phone.spec.ts` has the cases that need Chromium.
 
 use std::net::{TcpStream, UdpSocket};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use serde_json::json;
 use tonic::transport::Channel;
@@ -21,7 +21,7 @@ use trunkline_runtime_log::facts::FactReader;
 use crate::support::phone::offer;
 use crate::support::rtp::Rtp;
 use crate::support::ua::Ua;
-use crate::support::{Node, PATIENCE, SALES, World, causes, flow, id, names};
+use crate::support::{Node, PATIENCE, SALES, World, causes, flow, id, names, until};
 
 /// The codes that the agent and the caller say.
 const AGENT: u8 = 0x35;
@@ -66,18 +66,9 @@ async fn visit(node: &Node, flow_id: &str, address: &str, offer: &str) -> Result
     Ok(phones(node).await.connect_visitor(request).await.map_err(reason)?.into_inner().answer)
 }
 
-/// Asks every 20 ms until the condition holds.
-async fn eventually(what: &str, mut holds: impl FnMut() -> bool) {
-    let until = Instant::now() + PATIENCE;
-    while !holds() {
-        assert!(Instant::now() < until, "never: {what}");
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
-}
-
 async fn hears(browser: &Browser, code: u8) {
     browser.heard();
-    eventually("audio at the browser", || browser.heard().iter().any(|it| it.payload == [code; 160])).await;
+    until("audio at the browser", || browser.heard().iter().any(|it| it.payload == [code; 160])).await;
 }
 
 /// Waits until a device is unregistered.
@@ -90,7 +81,7 @@ async fn unregistered(world: &World) {
 
 /// Offers the waiting contact until the browser rings. The contact's node may learn of the phone later than its home node.
 async fn ring(world: &World, node: &mut Node, browser: &Browser) {
-    let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = world.queued().await;
     for number in 1..200 {
         node.rpc.offer_contact(offer(&contact_id, number, 1)).await.unwrap();
         let failed = |facts: &[Recorded<ContactFact>]| {
@@ -113,9 +104,7 @@ struct Caller {
 
 impl Caller {
     async fn waiting(node: &Node) -> Self {
-        let (mut ua, mut rtp) = (Ua::new(node.sip).await, Rtp::new());
-        let (invite, ok) = ua.call_with("4930111111", SALES, "to-a-browser", rtp.sdp()).await;
-        rtp.to(&ok);
+        let (ua, rtp, invite, ok) = node.caller("4930111111", SALES, "to-a-browser").await;
         Self { ua, rtp, invite, ok }
     }
 
@@ -160,8 +149,7 @@ fn dropped(node: &Node, reason: &str) -> u64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_browser_on_tcp_at_another_node_rings_talks_sends_digits_holds_and_hangs_up() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let home = world.start_as(&id("nod_home"), world.config()).await;
     let browser = try_connect(&home, request("a"), IceTransport::Tcp).await.unwrap();
     let mut caller = Caller::answered_by(&browser, &world, &mut node).await;
@@ -183,8 +171,7 @@ async fn a_browser_on_tcp_at_another_node_rings_talks_sends_digits_holds_and_han
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_reload_a_new_network_and_a_second_computer_keep_the_call_and_its_mute() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let first = connect(&node, "laptop").await;
     let mut caller = Caller::answered_by(&first, &world, &mut node).await;
     caller.talks_with(&first, AGENT);
@@ -219,8 +206,7 @@ async fn a_reload_a_new_network_and_a_second_computer_keep_the_call_and_its_mute
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_caller_of_an_absent_browser_is_held_until_it_is_back() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let browser = connect(&node, "a").await;
     let mut caller = Caller::answered_by(&browser, &world, &mut node).await;
     drop(browser);
@@ -232,8 +218,7 @@ async fn the_caller_of_an_absent_browser_is_held_until_it_is_back() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_frozen_tab_is_unregistered_and_its_call_is_not_missed() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let browser = connect(&node, "a").await;
     let _caller = Caller::waiting(&node).await;
     ring(&world, &mut node, &browser).await;
@@ -249,8 +234,7 @@ async fn a_frozen_tab_is_unregistered_and_its_call_is_not_missed() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn sign_out_drain_and_removal_close_the_connection() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let browser = connect(&node, "a").await;
     let (agent_id, session_id, reason) = (id("agt_anna"), id("ses_1"), String::new());
     world.agent_state.tell(AgentFact::AgentSignedOut { agent_id, session_id, reason }).await;
@@ -273,8 +257,7 @@ async fn sign_out_drain_and_removal_close_the_connection() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_microphone_test_plays_back_and_nothing_else_does_outside_a_call() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (_world, node) = World::with_node().await;
     let browser = connect(&node, "a").await;
     browser.speak(Voice { interval: Duration::from_millis(5), ..Voice::of_code(AGENT) });
     let sequence = browser.state()["sequence"].as_u64().unwrap();
@@ -286,8 +269,7 @@ async fn the_microphone_test_plays_back_and_nothing_else_does_outside_a_call() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn after_a_lossy_call_a_browser_changes_to_opus_and_is_heard_with_it() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     assert_eq!(world.config().webrtc.codec, BrowserCodec::Auto);
     let pcmu = connect(&node, "a").await;
     let caller = Caller::answered_by(&pcmu, &world, &mut node).await;
@@ -308,7 +290,7 @@ async fn after_a_lossy_call_a_browser_changes_to_opus_and_is_heard_with_it() {
     browser.speak(Voice { frames, ..Voice::of_code(0) });
     browser.command("echo", json!({}));
     let mut decoder = opus::Decoder::new(8_000, opus::Channels::Mono).unwrap();
-    eventually("400 Hz, through PCMU and back", || {
+    until("400 Hz, through PCMU and back", || {
         browser.heard().iter().any(|packet| {
             let mut samples = [0; 160];
             decoder.decode(&packet.payload, &mut samples, false).unwrap();
@@ -362,8 +344,7 @@ async fn a_visitor_calls_a_flow_without_a_trunk_and_abuse_is_refused() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn malformed_offers_and_stray_packets_are_refused_and_leave_a_call_alone() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let browser = connect(&node, "a").await;
     let mut caller = Caller::answered_by(&browser, &world, &mut node).await;
     let good = BrowserOffer::create().unwrap().sdp;
@@ -405,12 +386,12 @@ async fn malformed_offers_and_stray_packets_are_refused_and_leave_a_call_alone()
             stranger.send_to(packet, port).unwrap();
         }
         let counted = || (dropped(&node, "check without credentials"), dropped(&node, "unknown source"));
-        eventually("counted drops", || counted() == (round * 50, round * 25)).await;
+        until("counted drops", || counted() == (round * 50, round * 25)).await;
     }
     stranger.set_nonblocking(true).unwrap();
     assert!(stranger.recv(&mut [0; 100]).is_err(), "a stranger gets no reply");
     let idle: Vec<_> = (0..300).map(|_| TcpStream::connect(port).unwrap()).collect();
-    eventually("closed TCP connections", || dropped(&node, "TCP connection without a check") >= 44).await;
+    until("closed TCP connections", || dropped(&node, "TCP connection without a check") >= 44).await;
     caller.talks_with(&browser, AGENT);
     let over_tcp = try_connect(&node, request("a"), IceTransport::Tcp).await.unwrap();
     caller.talks_with(&over_tcp, AGENT + 1);
@@ -430,9 +411,9 @@ impl Doomed {
 
     /// Kills the node, and tells the others that its lease has run out.
     async fn kill(self, world: &World) {
-        let (resource, holder) = (format!("media/{}", self.1), self.1.clone());
+        let node_id = self.1.clone();
         drop(self);
-        world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+        world.lapse(&node_id).await;
     }
 }
 
@@ -442,23 +423,6 @@ impl Drop for Doomed {
     }
 }
 
-/// Writes the reservation of the connected agent, as agent-state would have.
-async fn reserve(world: &World) {
-    let ContactFact::ContactConnected { contact_id, offer_id, agent_id, .. } =
-        world.fact("ContactConnected").await.fact
-    else {
-        unreachable!("it was asked for by name")
-    };
-    let call = samples::Call {
-        contact_id,
-        offer_id,
-        agent_id,
-        node_id: world.node_id.clone(),
-        ..samples::call("held")
-    };
-    world.agent_state.tell(call.reserved()).await;
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_browser_keeps_its_call_when_the_node_of_the_contact_dies() {
     let world = World::new().await;
@@ -466,7 +430,7 @@ async fn a_browser_keeps_its_call_when_the_node_of_the_contact_dies() {
     let home = world.start_as(&id("nod_home"), world.config()).await;
     let browser = connect(&home, "a").await;
     let mut caller = Caller::answered_by(&browser, &world, &mut node).await;
-    reserve(&world).await;
+    world.reserve_connected().await;
     let call = browser.until_call("talking").await.unwrap()["call"].clone();
     doomed.kill(&world).await;
     let again = caller.ua.request(Method::Invite).await;
@@ -481,12 +445,11 @@ async fn a_browser_keeps_its_call_when_the_node_of_the_contact_dies() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_browser_whose_home_node_dies_is_called_again_at_the_next_one_and_answers_by_itself() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let (doomed, home) = Doomed::start(&world, id("nod_home"));
     let browser = connect(&home, "a").await;
     let mut caller = Caller::answered_by(&browser, &world, &mut node).await;
-    reserve(&world).await;
+    world.reserve_connected().await;
     doomed.kill(&world).await;
     drop(browser);
     unregistered(&world).await;
@@ -501,8 +464,7 @@ async fn a_browser_whose_home_node_dies_is_called_again_at_the_next_one_and_answ
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_caller_of_a_phone_that_is_given_up_waits_in_the_queue_again() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     let browser = connect(&node, "a").await;
     let _caller = Caller::answered_by(&browser, &world, &mut node).await;
     // Removal gives the call up at once, as 20 s of silence do.

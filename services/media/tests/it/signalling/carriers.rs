@@ -2,7 +2,7 @@
 
 use crate::support;
 
-use support::carrier::{OUTSIDE, define_ways_to};
+use support::carrier::{OUTSIDE, sent_outside, world_with_trunk};
 use support::dns::name_server;
 use support::rtp::Rtp;
 use support::ua::Ua;
@@ -13,31 +13,6 @@ use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 use trunkline_runtime_log::ReadFrom;
 
-/// A world whose callers reach an external number with the key 3, through the trunk at `address`.
-async fn world_with_trunk(address: String) -> World {
-    let world = World::new().await;
-    let number = OutsideNumber {
-        number: PhoneNumber::parse("+4930777777").unwrap(),
-        trunk_id: None,
-        ring_ms: Millis(30_000),
-        otherwise: Destination::Queue(id("que_sales")),
-    };
-    define_ways_to(&world, address, vec![("3", Destination::Number(Box::new(number)))]).await;
-    world
-}
-
-/// A caller presses 3; gives the INVITE that the carrier gets.
-async fn called(world: &World, node: &Node, carrier: &mut Ua) -> (Ua, Rtp, Message) {
-    carrier.peer = node.sip;
-    let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
-    let (_, ok) = caller.call_with("4930111111", OUTSIDE, "outside", sound.sdp()).await;
-    sound.to(&ok);
-    world.fact("ContactQueueRequested").await;
-    sound.press("3".parse().unwrap());
-    let invite = carrier.request(Method::Invite).await;
-    (caller, sound, invite)
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_domain_with_several_servers_is_called_at_the_next_when_one_is_silent() {
     let (silent, mut carrier) =
@@ -46,15 +21,14 @@ async fn a_domain_with_several_servers_is_called_at_the_next_when_one_is_silent(
     let ports = vec![silent.address.port(), carrier.address.port()];
     let name_servers = vec![name_server("_sip._udp.carrier.test.", ports).await];
     let node = world.start(MediaConfig { name_servers, ..world.config() }).await;
-    let (_caller, mut sound, invite) = called(&world, &node, &mut carrier).await;
+    let (_caller, mut sound, .., invite) = sent_outside(&world, &node, &mut carrier).await;
     assert_eq!(invite.uri(), Some("sip:+4930777777@carrier.test"));
     let mut other = Rtp::new();
     carrier.answer_with(&invite, other.sdp()).await;
     other.to(&invite);
     world.fact("OutsideConnected").await;
     assert!(sound.reaches(&other, 0x21) && other.reaches(&sound, 0x35));
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -76,7 +50,7 @@ async fn the_next_trunk_is_tried_when_the_first_one_fails_and_never_once_the_num
         operator.trunks.push(Trunk::new(id("trk_second"), second.address.to_string()));
         world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
         let node = world.start(world.config()).await;
-        let (_caller, _sound, invite) = called(&world, &node, &mut first).await;
+        let (_caller, _sound, .., invite) = sent_outside(&world, &node, &mut first).await;
         for status in responses {
             first.respond(&invite, *status, false).await;
         }
@@ -95,7 +69,7 @@ async fn a_carrier_s_redirect_is_followed_only_to_the_same_number() {
         let (mut carrier, gateway) = (Ua::new(nowhere).await, Ua::new(nowhere).await);
         let world = world_with_trunk(carrier.address.to_string()).await;
         let node = world.start(world.config()).await;
-        let (_caller, _sound, invite) = called(&world, &node, &mut carrier).await;
+        let (_caller, _sound, .., invite) = sent_outside(&world, &node, &mut carrier).await;
         let moved =
             Message::response(&invite, 302, "carrier").with("Contact", format!("<{}>", gateway.uri(number)));
         carrier.send(&moved).await;
@@ -168,14 +142,13 @@ async fn a_carrier_hears_who_calls_through_which_number_and_how_far_the_call_may
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
     let world = world_with_trunk(carrier.address.to_string()).await;
     let node = world.start(world.config()).await;
-    let (_caller, _sound, invite) = called(&world, &node, &mut carrier).await;
+    let (_caller, _sound, .., invite) = sent_outside(&world, &node, &mut carrier).await;
     let header = |name| invite.value(name).unwrap().to_owned();
     assert!(header("p-asserted-identity").starts_with("<sip:+4930111111@"), "{invite:?}");
     assert!(header("diversion").starts_with(&format!("<sip:+{OUTSIDE}@")), "{invite:?}");
     // The caller's INVITE had 70.
     assert_eq!(header("max-forwards"), "69");
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -183,7 +156,7 @@ async fn ringing_of_a_carrier_that_wants_it_is_acknowledged_and_the_call_goes_on
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
     let world = world_with_trunk(carrier.address.to_string()).await;
     let node = world.start(world.config()).await;
-    let (caller, _sound, invite) = called(&world, &node, &mut carrier).await;
+    let (caller, _sound, .., invite) = sent_outside(&world, &node, &mut carrier).await;
     assert_eq!(invite.value("supported"), Some("100rel, timer"));
     let contact = format!("<{}>", carrier.uri("phone"));
     let ringing = Message::response(&invite, 180, "phone");
@@ -208,7 +181,7 @@ async fn of_two_phones_that_a_carrier_rings_for_one_call_the_second_answer_is_hu
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
     let world = world_with_trunk(carrier.address.to_string()).await;
     let node = world.start(world.config()).await;
-    let (_caller, _sound, invite) = called(&world, &node, &mut carrier).await;
+    let (_caller, _sound, .., invite) = sent_outside(&world, &node, &mut carrier).await;
     carrier.respond(&invite, 200, true).await;
     carrier.request(Method::Ack).await;
     let second =
@@ -221,8 +194,7 @@ async fn of_two_phones_that_a_carrier_rings_for_one_call_the_second_answer_is_hu
     let bye = carrier.until(|it| it.method() == Some(&Method::Bye) && to_second(it)).await;
     carrier.respond(&bye, 200, false).await;
     world.fact("OutsideConnected").await;
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -240,20 +212,15 @@ async fn a_caller_whose_carrier_wants_to_acknowledge_the_ringing_hears_it_until_
     assert_eq!(caller.until(rings).await.value("rseq"), Some(number.as_str()));
     let mut prack = caller.inside(Method::Prack, &invite, &ringing, 2);
     prack.push("RAck", "0 1 INVITE");
-    caller.send(&prack).await;
-    assert_eq!(caller.answer(Method::Prack).await.status(), Some(481));
+    assert_eq!(caller.exchange(&prack).await.status(), Some(481));
     let prack = caller.inside(Method::Prack, &invite, &ringing, 3).with("RAck", format!("{number} 1 INVITE"));
-    caller.send(&prack).await;
-    assert_eq!(caller.answer(Method::Prack).await.status(), Some(200));
+    assert_eq!(caller.exchange(&prack).await.status(), Some(200));
     let next = caller.until(|it| it.status() >= Some(180)).await;
     assert_eq!(next.status(), Some(200), "nothing is repeated any more");
-    let ack = caller.inside(Method::Ack, &invite, &next, 1);
-    caller.send(&ack).await;
+    caller.ack(&invite, &next, 1).await;
     let bye = caller.inside(Method::Bye, &invite, &next, 4);
-    caller.send(&bye).await;
-    assert_eq!(caller.answer(Method::Bye).await.status(), Some(200));
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    assert_eq!(caller.exchange(&bye).await.status(), Some(200));
+    node.stop().await;
 }
 
 /// The shortest session lasts 90 s, so the refresh comes after 45 s.
@@ -262,15 +229,14 @@ async fn a_caller_hears_the_carriers_announcement_before_the_number_answers() {
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
     let world = world_with_trunk(carrier.address.to_string()).await;
     let node = world.start(world.config()).await;
-    let (_caller, sound, invite) = called(&world, &node, &mut carrier).await;
+    let (_caller, sound, .., invite) = sent_outside(&world, &node, &mut carrier).await;
     let mut announcement = Rtp::new();
     let contact = format!("<{}>", carrier.uri("phone"));
     let progress = Message::response(&invite, 183, "phone").with("Contact", contact);
     carrier.send(&progress.with_body("application/sdp", announcement.sdp())).await;
     announcement.to(&invite);
     assert!(announcement.reaches(&sound, 0x35));
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -284,25 +250,22 @@ async fn a_call_goes_through_the_next_trunk_when_the_first_is_out_of_order() {
     world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
     let node = world.start(world.config()).await;
     second.peer = node.sip;
-    let (_caller, _sound, invite) = called(&world, &node, &mut first).await;
+    let (_caller, _sound, .., invite) = sent_outside(&world, &node, &mut first).await;
     first.respond(&invite, 503, false).await;
     let invite = second.request(Method::Invite).await;
     second.respond(&invite, 200, true).await;
     world.fact("OutsideConnected").await;
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_call_without_an_offer_gets_one_and_is_heard_where_the_acknowledgement_says() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (_world, node) = World::with_node().await;
     let (mut caller, sound) = (Ua::new(node.sip).await, Rtp::new());
     let mut invite = caller.invite("4930111111", SALES, "late-offer");
     invite.headers.retain(|(name, _)| name != "Content-Type");
     invite.body.clear();
-    caller.send(&invite).await;
-    let ok = caller.answer(Method::Invite).await;
+    let ok = caller.exchange(&invite).await;
     assert!(String::from_utf8_lossy(&ok.body).contains("m=audio "), "{ok:?}");
     let ack = caller.inside(Method::Ack, &invite, &ok, 1).with_body("application/sdp", sound.sdp());
     caller.send(&ack).await;
@@ -310,8 +273,7 @@ async fn a_call_without_an_offer_gets_one_and_is_heard_where_the_acknowledgement
 
     // The same within the call: the next description has a higher version (RFC 3264 §8).
     let again = caller.inside(Method::Invite, &invite, &ok, 2);
-    caller.send(&again).await;
-    let next = caller.answer(Method::Invite).await;
+    let next = caller.exchange(&again).await;
     let version = |message: &Message| {
         let text = String::from_utf8_lossy(&message.body).into_owned();
         let origin = text.lines().find_map(|line| line.strip_prefix("o=")).unwrap().to_owned();
@@ -323,22 +285,18 @@ async fn a_call_without_an_offer_gets_one_and_is_heard_where_the_acknowledgement
     caller.send(&ack).await;
     assert_eq!(moved.hear().len(), 160);
     let bye = caller.inside(Method::Bye, &invite, &ok, 3);
-    caller.send(&bye).await;
-    assert_eq!(caller.answer(Method::Bye).await.status(), Some(200));
+    assert_eq!(caller.exchange(&bye).await.status(), Some(200));
 
     // What is over is unknown (RFC 3261 §12.2.2).
     let late = caller.inside(Method::Bye, &invite, &ok, 4);
-    caller.send(&late).await;
-    assert_eq!(caller.answer(Method::Bye).await.status(), Some(481));
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    assert_eq!(caller.exchange(&late).await.status(), Some(481));
+    node.stop().await;
 }
 
 /// The carrier may tell the number to those that it trusts (RFC 3325 §7). Clients read the facts.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_withheld_number_is_in_no_byte_that_is_stored() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     // From and Contact, Call-ID, Privacy, and whether another node could continue the call.
     let calls = [
@@ -354,10 +312,7 @@ async fn a_withheld_number_is_in_no_byte_that_is_stored() {
         invite = invite
             .with("P-Asserted-Identity", format!("<sip:{asserted}@carrier.test>"))
             .with("Privacy", privacy);
-        caller.send(&invite).await;
-        let ok = caller.answer(Method::Invite).await;
-        let ack = caller.inside(Method::Ack, &invite, &ok, 1);
-        caller.send(&ack).await;
+        let ok = caller.establish(&invite).await;
         let answered = |it: &Recorded<ContactFact>| match &it.fact {
             ContactFact::LegAnswered { dialog, .. } => Some(dialog.is_some()),
             _ => None,
@@ -381,6 +336,5 @@ async fn a_withheld_number_is_in_no_byte_that_is_stored() {
     }
     assert!(bytes.contains("sip:+4930555444@"), "the search finds a number that is shown");
     assert!(!bytes.contains("777888"));
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }

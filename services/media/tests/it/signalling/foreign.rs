@@ -8,7 +8,6 @@ use std::process::Stdio;
 use support::ua::Ua;
 use support::*;
 use tokio::process::Command;
-use trunkline_media::sip::message::Method;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 
@@ -35,18 +34,9 @@ fn files(dir: &Path, into: &mut Vec<PathBuf>) {
 
 /// Checks that an OPTIONS is still answered.
 async fn alive(ua: &mut Ua, what: &str) {
-    let mut options = ua.invite("4930111111", SALES, &format!("alive-{what}"));
-    options.start = trunkline_media::sip::message::Start::Request {
-        method: Method::Options,
-        uri: options.uri().unwrap().to_owned(),
-    };
-    for (name, value) in &mut options.headers {
-        if name == "CSeq" {
-            *value = "1 OPTIONS".to_owned();
-        }
-    }
-    ua.send(&options).await;
     let wanted = format!("alive-{what}");
+    let options = ua.options(&wanted);
+    ua.send(&options).await;
     let answer = ua.until(|m| m.call_id() == wanted).await;
     assert_eq!(answer.status(), Some(200), "behind {what}");
 }
@@ -55,8 +45,7 @@ async fn alive(ua: &mut Ua, what: &str) {
 #[ignore = "needs the outside data"]
 async fn whatever_comes_the_node_lives_and_takes_the_next_call() {
     let data = data("sip-messages");
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut ua = Ua::new(node.sip).await;
     let mut messages = Vec::new();
     for dir in ["rfc4475", "kamailio", "pjsip-seeds"] {
@@ -100,8 +89,7 @@ async fn whatever_comes_the_node_lives_and_takes_the_next_call() {
 #[ignore = "needs the outside data"]
 async fn the_valid_messages_of_rfc_4475_are_answered_and_the_invalid_ones_refused() {
     let data = data("sip-messages/rfc4475");
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (_world, node) = World::with_node().await;
     let expected = [
         // Valid (§3.1.1): answered like any request. `wsinv` is inside a dialog that does not exist.
         ("wsinv", "481"),
@@ -151,8 +139,7 @@ async fn the_valid_messages_of_rfc_4475_are_answered_and_the_invalid_ones_refuse
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_kind_of_valid_syntax_in_rfc_4475_gets_the_answer_of_a_plain_request() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (_world, node) = World::with_node().await;
     let plain = "OPTIONS sip:desk@pbx.test SIP/2.0\r\nVia: SIP/2.0/UDP gw.test;rport;branch=z9hG4bKNTH\r\n\
         From: <sip:gw@gw.test>;tag=9\r\nTo: <sip:desk@pbx.test>\r\nCall-ID: NTH\r\nCSeq: 4 OPTIONS\r\nl: 0\r\n\r\n";
     let long = format!("From: \"{0}\" <sip:{0}@gw.test>;tag={0}", "x".repeat(900));
@@ -202,10 +189,9 @@ async fn every_kind_of_valid_syntax_in_rfc_4475_gets_the_answer_of_a_plain_reque
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_response_with_an_empty_or_unusual_reason_phrase_is_accepted() {
     for reason in ["", "= 10 % \u{43e}\u{43a} <ok>; \"yes\""] {
-        let world = World::new().await;
-        let mut node = world.start(world.config()).await;
+        let (world, mut node) = World::with_node().await;
         Ua::new(node.sip).await.call("4930111111", SALES, "phrases").await;
-        let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+        let contact_id = world.queued().await;
         let phone = support::phone::phone(&world, &node).await;
         let invite = support::phone::offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
         let mut ringing = trunkline_media::sip::message::Message::response(&invite, 180, "phone");
@@ -286,8 +272,7 @@ async fn succeeds(mut command: Command) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs sipp"]
 async fn sipp_registers_as_a_phone_and_answers_a_sipp_caller() {
-    let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (world, mut node) = World::with_node().await;
     std::fs::write(world.dir.path().join("register.xml"), REGISTER).unwrap();
     let (sip, port) = (node.sip.to_string(), free_port());
     succeeds(sipp(&world, &["-sf", "register.xml", "-p", &port, "-m", "1", &sip])).await;
@@ -295,20 +280,9 @@ async fn sipp_registers_as_a_phone_and_answers_a_sipp_caller() {
     let phone = tokio::spawn(async move { phone.output().await.unwrap() });
     let caller = sipp(&world, &["-sn", "uac", "-s", SALES, "-d", "3000", "-m", "1", &sip]);
     let caller = tokio::spawn(succeeds(caller));
-    let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = world.queued().await;
     for number in 1..100 {
-        let offer = trunkline_media_api::v1::OfferContactRequest {
-            offer_id: format!("ofr_{number}"),
-            contact_id: contact_id.to_string(),
-            agent_id: "agt_anna".to_owned(),
-            token: 7,
-            cell: 0,
-            routing_epoch: 1,
-            expires_at_ms: i64::MAX,
-            visit: 1,
-            device_uri: String::new(),
-        };
-        node.rpc.offer_contact(offer).await.unwrap();
+        node.rpc.offer_contact(support::phone::offer(&contact_id, number, 1)).await.unwrap();
         // sipp may still be opening its port. This offer then fails, and the next one rings.
         let facts = world
             .facts_until("the offer's end", |facts| {
@@ -342,8 +316,7 @@ fn free_port() -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs sipp"]
 async fn sipp_calls_over_udp_and_tcp_reach_the_queue() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     for (transport, ended) in [("u1", 10), ("t1", 20)] {
         let sip = node.sip.to_string();
         let args = ["-sn", "uac", "-s", SALES, "-t", transport, "-m", "10", "-r", "20", "-d", "500", &sip];

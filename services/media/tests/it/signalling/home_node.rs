@@ -14,7 +14,7 @@ use trunkline_media_api::v1::sip_relay_service_client::SipRelayServiceClient;
 use trunkline_media_api::v1::{SendSipRequestRequest, SipFlow};
 use trunkline_model::facts::AgentFact;
 use trunkline_model::samples::leased;
-use trunkline_model::vocabulary::{Cell, ContactEndCause, ContactId, Epoch, Millis, NodeId};
+use trunkline_model::vocabulary::{Cell, ContactEndCause, ContactId, Millis};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime_log::ReadFrom;
 use trunkline_runtime_log::facts::FactReader;
@@ -55,10 +55,8 @@ impl Cluster {
 
     /// A caller waits at the other node.
     async fn caller(&self) -> (Ua, Rtp, ContactId) {
-        let (mut caller, mut audio) = (Ua::new(self.other.sip).await, Rtp::new());
-        let (_, ok) = caller.call_with("4930111111", SALES, "far-from-home", audio.sdp()).await;
-        audio.to(&ok);
-        (caller, audio, self.world.fact("ContactQueueRequested").await.fact.contact_id().clone())
+        let (caller, audio, ..) = self.other.caller("4930111111", SALES, "far-from-home").await;
+        (caller, audio, self.world.queued().await)
     }
 
     async fn ring(&mut self, phone: &Ua, contact_id: &ContactId) -> Message {
@@ -69,7 +67,7 @@ impl Cluster {
     async fn lose_home(&mut self) {
         self.home.shutdown.begin();
         (&mut self.home.served).await.unwrap().unwrap();
-        lapse(&self.world, &id("nod_home")).await;
+        self.world.lapse(&id("nod_home")).await;
     }
 }
 
@@ -97,11 +95,6 @@ fn slow_link(to: &str) -> String {
         }
     });
     address
-}
-
-async fn lapse(world: &World, node_id: &NodeId) {
-    let (resource, holder) = (format!("media/{node_id}"), node_id.clone());
-    world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
 }
 
 async fn on_tcp(node: &Node) -> Ua {
@@ -167,25 +160,19 @@ async fn a_phone_on_tcp_or_behind_a_filter_takes_a_call_of_the_other_node_holds_
         for header in ["via", "contact"] {
             assert!(invite.value(header).unwrap().contains(&cluster.home.sip.to_string()), "{invite:?}");
         }
-        let mut ear = Rtp::new();
-        ear.to(&invite);
-        phone.answer_with(&invite, ear.sdp()).await;
-        phone.request(Method::Ack).await;
+        let mut ear = phone.pick_up(&invite, Rtp::new()).await;
         cluster.world.fact("ContactConnected").await;
         assert!(mouth.reaches(&ear, 0x21) && ear.reaches(&mouth, 0x42));
 
         let sdp = [ear.sdp(), b"a=sendonly\r\n".to_vec()].concat();
         let hold = phone.inside_called(Method::Invite, &invite, 1).with_body("application/sdp", sdp);
-        phone.send(&hold).await;
-        let held = phone.answer(Method::Invite).await;
+        let held = phone.exchange(&hold).await;
         assert_eq!((held.status(), held.value("contact")), (Some(200), invite.value("contact")));
         let ack = phone.inside_called(Method::Ack, &invite, 1);
         phone.send(&ack).await;
         cluster.world.fact("LegHeld").await;
 
-        let bye = phone.inside_called(Method::Bye, &invite, 2);
-        phone.send(&bye).await;
-        assert_eq!(phone.answer(Method::Bye).await.status(), Some(200));
+        phone.hang_up(&invite, 2).await;
         caller.request(Method::Bye).await;
         assert_eq!(causes(&cluster.world.ended(1).await), [ContactEndCause::Completed]);
     }
@@ -214,8 +201,7 @@ async fn the_way_of_ack_and_bye_between_the_nodes_is_no_talk_time() {
         .with("To", "<sip:trunkline>")
         .with("Call-ID", "after-the-bye")
         .with("CSeq", "1 OPTIONS");
-    phone.send(&options).await;
-    phone.answer(Method::Options).await;
+    phone.exchange(&options).await;
     let bye_at_home_by = clock.now();
     assert!(cluster.world.fact("ContactDisconnected").await.meta.occurred_at <= bye_at_home_by);
 }
@@ -228,7 +214,7 @@ async fn a_phone_on_tls_is_offered_srtp_by_the_other_node_and_stops_ringing_when
     assert_eq!((ok.value("require"), ok.value("flow-timer")), (Some("outbound"), Some("120")));
     let mut caller = Ua::new(cluster.other.sip).await;
     let (call, answer) = caller.call("4930111111", SALES, "leaves").await;
-    let contact_id = cluster.world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = cluster.world.queued().await;
     let invite = cluster.ring(&phone, &contact_id).await;
     assert!(String::from_utf8_lossy(&invite.body).contains("RTP/SAVP"));
     phone.respond(&invite, 180, false).await;
@@ -311,8 +297,7 @@ async fn a_dead_node_s_phone_is_adopted_if_it_answers_the_survivor_and_unregiste
         cluster.lose_home().await;
         if !filtered {
             phone.peer = cluster.other.sip;
-            let probe = phone.request(Method::Options).await;
-            phone.respond(&probe, 200, false).await;
+            phone.accept(Method::Options).await;
         }
         assert_eq!(device_history(&cluster.world, 2).await, ["nod_home", then]);
     }
@@ -350,10 +335,8 @@ async fn a_phone_with_two_flows_rings_on_the_one_whose_node_lives() {
 async fn talk(cluster: &mut Cluster, phone: &mut Ua) -> (Ua, Rtp, Rtp, Message) {
     register(phone, FLOW_1, &[]).await;
     let (caller, mouth, contact_id) = cluster.caller().await;
-    let (invite, mut ear) = (cluster.ring(phone, &contact_id).await, Rtp::new());
-    ear.to(&invite);
-    phone.answer_with(&invite, ear.sdp()).await;
-    phone.request(Method::Ack).await;
+    let invite = cluster.ring(phone, &contact_id).await;
+    let ear = phone.pick_up(&invite, Rtp::new()).await;
     cluster.world.fact("ContactConnected").await;
     (caller, mouth, ear, invite)
 }
@@ -390,7 +373,7 @@ async fn a_call_outlives_its_node_whether_or_not_that_was_the_phone_s_home_too()
             // An aborted node keeps its connections, unlike a dead one, and would relay the re-INVITE to the old one.
             std::mem::replace(&mut phone, on_tcp(&cluster.home).await).disconnect().await;
         }
-        lapse(&cluster.world, &cluster.world.node_id).await;
+        cluster.world.lapse(&cluster.world.node_id).await;
         caller.peer = cluster.home.sip;
         let again = caller.request(Method::Invite).await;
         mouth.to(&again);
@@ -414,7 +397,7 @@ async fn a_phone_that_had_no_flow_when_its_call_ended_gets_the_bye_on_its_next_o
     register(&mut first, FLOW_1, &[]).await;
     let mut caller = Ua::new(cluster.other.sip).await;
     let (call, answer) = caller.call("4930111111", SALES, "ends-meanwhile").await;
-    let contact_id = cluster.world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = cluster.world.queued().await;
     let invite = cluster.ring(&first, &contact_id).await;
     first.respond(&invite, 200, true).await;
     first.request(Method::Ack).await;
@@ -434,7 +417,7 @@ async fn a_takeover_keeps_srtp_on_udp_and_repeats_a_request_that_the_carrier_def
     cluster.world.fact("ContactQueueRequested").await;
     cluster.other.served.abort();
     assert!((&mut cluster.other.served).await.unwrap_err().is_cancelled());
-    lapse(&cluster.world, &cluster.world.node_id).await;
+    cluster.world.lapse(&cluster.world.node_id).await;
     caller.peer = cluster.home.sip;
     let first = caller.request(Method::Invite).await;
     assert!(String::from_utf8_lossy(&first.body).contains("RTP/SAVP"));

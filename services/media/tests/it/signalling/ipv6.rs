@@ -29,7 +29,7 @@ async fn a_caller_on_one_kind_of_address_and_an_agent_on_the_other_hear_each_oth
         assert_eq!(ok.value("contact"), Some(format!("<sip:{caller_peer}>").as_str()));
         sound.to(&ok);
 
-        let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+        let contact_id = world.queued().await;
         let phone = Ua::at(phone_ip, phone_peer.parse().unwrap()).await;
         register(&world, &phone).await;
         let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
@@ -39,31 +39,24 @@ async fn a_caller_on_one_kind_of_address_and_an_agent_on_the_other_hear_each_oth
             text(&ringing)
         );
         assert_eq!(ringing.value("contact"), Some(format!("<sip:{phone_peer}>").as_str()));
-        let mut anna = Rtp::at(phone_ip);
-        phone.answer_with(&ringing, anna.sdp()).await;
-        phone.request(Method::Ack).await;
-        anna.to(&ringing);
+        let mut anna = phone.pick_up(&ringing, Rtp::at(phone_ip)).await;
         world.fact("ContactConnected").await;
         assert!(sound.reaches(&anna, 0x21) && anna.reaches(&sound, 0x35), "{caller_ip} and {phone_ip}");
 
         caller.bye(&invite, &ok).await;
-        let bye = phone.request(Method::Bye).await;
-        phone.respond(&bye, 200, false).await;
+        phone.accept(Method::Bye).await;
         world.ended(1).await;
-        node.shutdown.begin();
-        node.served.await.unwrap().unwrap();
+        node.stop().await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn audio_on_a_kind_of_address_that_the_node_has_not_is_refused() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (_world, node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let mut invite = caller.invite(CALLER, SALES, "no-ipv6");
     invite.body = Rtp::at("::1").sdp();
-    caller.send(&invite).await;
-    assert_eq!(caller.answer(Method::Invite).await.status(), Some(488));
+    assert_eq!(caller.exchange(&invite).await.status(), Some(488));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

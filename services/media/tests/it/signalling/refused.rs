@@ -17,8 +17,7 @@ async fn a_call_for_which_there_is_no_room_is_answered_503_and_counted() {
     assert_eq!(refused(&node), Vec::<String>::new());
     let mut other = Ua::new(node.sip).await;
     let invite = other.invite("4930111112", SALES, "one-too-many");
-    other.send(&invite).await;
-    assert_eq!(other.answer(Method::Invite).await.status(), Some(503));
+    assert_eq!(other.exchange(&invite).await.status(), Some(503));
     assert_eq!(refused(&node), ["unavailable 1"]);
     assert_eq!(causes(&world.ended(1).await), [ContactEndCause::Overloaded]);
 }

@@ -83,8 +83,7 @@ impl Phone {
         for (name, value) in more {
             request.push(name, *value);
         }
-        self.ua.send(&request).await;
-        self.ua.answer(Method::Register).await
+        self.ua.exchange(&request).await
     }
 
     async fn challenge(&mut self) -> String {
@@ -98,8 +97,7 @@ impl Phone {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_phone_registers_with_either_hash_and_with_nothing_else() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (_world, node) = World::with_node().await;
     let mut phone = Phone { ua: Ua::new(node.sip).await, cseq: 0 };
     let contact = format!("<sip:anna@{}>", phone.ua.address);
     // A phone that comes again without an answer does not know the first hash.
@@ -132,8 +130,7 @@ async fn a_phone_registers_with_either_hash_and_with_nothing_else() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restarted_phone_takes_its_own_place_and_one_behind_a_nat_is_called_where_it_came_from() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut phone = Phone { ua: Ua::new(node.sip).await, cseq: 0 };
     let challenge = phone.challenge().await;
     let mut count = 0;
@@ -168,8 +165,7 @@ async fn a_restarted_phone_takes_its_own_place_and_one_behind_a_nat_is_called_wh
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn bindings_are_bounded_listed_and_taken_back() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (world, node) = World::with_node().await;
     let mut phone = Phone { ua: Ua::new(node.sip).await, cseq: 0 };
     let contact = format!("<sip:anna@{}>", phone.ua.address);
     let challenge = phone.challenge().await;

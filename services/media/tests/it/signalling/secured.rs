@@ -3,7 +3,7 @@
 use super::registration::Phone;
 use crate::support;
 
-use support::carrier::{OUTSIDE, define_ways_to};
+use support::carrier::{sent_outside, world_with_trunk};
 use support::phone::{offer, offer_until_it_rings, phone};
 use support::rtp::Rtp;
 use support::tls::Files;
@@ -32,21 +32,17 @@ fn body(message: &Message) -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_with_srtp_and_a_phone_without_it_hear_each_other() {
     for suite in Suite::ALL {
-        let world = World::new().await;
-        let mut node = world.start(world.config()).await;
+        let (world, mut node) = World::with_node().await;
         let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::secured(suite, 7));
         let (_, ok) = caller.call_with(CALLER, SALES, "mixed", sound.sdp()).await;
         let answer = body(&ok);
         assert!(answer.contains(" RTP/SAVP 0 101\r\n") && answer.contains(suite.name()), "{answer}");
         sound.to(&ok);
         assert!(!sound.hear().is_empty(), "the greeting");
-        let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+        let contact_id = world.queued().await;
         let phone = phone(&world, &node).await;
         let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
-        let mut anna = Rtp::new();
-        phone.answer_with(&ringing, anna.sdp()).await;
-        phone.request(Method::Ack).await;
-        anna.to(&ringing);
+        let mut anna = phone.pick_up(&ringing, Rtp::new()).await;
         world.fact("ContactConnected").await;
         assert!(sound.reaches(&anna, 0x21) && anna.reaches(&sound, 0x35), "{}", suite.name());
     }
@@ -54,8 +50,7 @@ async fn a_caller_with_srtp_and_a_phone_without_it_hear_each_other() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_offer_whose_encryption_the_node_does_not_have_is_refused() {
-    let world = World::new().await;
-    let node = world.start(world.config()).await;
+    let (_world, node) = World::with_node().await;
     let mut caller = Ua::new(node.sip).await;
     let offer = String::from_utf8(Rtp::secured(Suite::Sha1Tag80, 7).sdp()).unwrap();
     for (nth, lines) in
@@ -65,8 +60,7 @@ async fn an_offer_whose_encryption_the_node_does_not_have_is_refused() {
     {
         let mut invite = caller.invite(CALLER, SALES, &format!("no-suite-{nth}"));
         invite.body = lines.into_bytes();
-        caller.send(&invite).await;
-        assert_eq!(caller.answer(Method::Invite).await.status(), Some(488));
+        assert_eq!(caller.exchange(&invite).await.status(), Some(488));
     }
 }
 
@@ -78,7 +72,7 @@ async fn a_phone_that_registers_over_tls_is_called_on_its_connection_with_keys_o
     let (invite, ok) = caller.call_with(CALLER, SALES, "secured", sound.sdp()).await;
     assert_eq!(ok.value("contact"), Some(format!("<sip:{tls};transport=tls>").as_str()));
     sound.to(&ok);
-    let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = world.queued().await;
 
     // The phone names an address at which it cannot be reached, as one behind a NAT does.
     let mut phone = Phone::of(files.phone(tls).await);
@@ -100,19 +94,14 @@ async fn a_phone_that_registers_over_tls_is_called_on_its_connection_with_keys_o
     let caller_key = body(&ok).lines().find_map(|line| line.split_once("inline:").map(|it| it.1.to_owned()));
     assert!(!offer.contains(&caller_key.unwrap()), "each leg has its own key");
 
-    let mut anna = Rtp::secured(Suite::Sha1Tag80, 9);
-    phone.answer_with(&ringing, anna.sdp()).await;
-    phone.request(Method::Ack).await;
-    anna.to(&ringing);
+    let mut anna = phone.pick_up(&ringing, Rtp::secured(Suite::Sha1Tag80, 9)).await;
     world.fact("ContactConnected").await;
     assert!(sound.reaches(&anna, 0x21) && anna.reaches(&sound, 0x35));
 
     caller.bye(&invite, &ok).await;
-    let bye = phone.request(Method::Bye).await;
-    phone.respond(&bye, 200, false).await;
+    phone.accept(Method::Bye).await;
     assert_eq!(causes(&world.ended(1).await), [ContactEndCause::Completed]);
-    node.shutdown.begin();
-    node.served.await.unwrap().unwrap();
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -120,7 +109,7 @@ async fn a_phone_whose_tls_connection_has_ended_is_not_waited_for() {
     let (world, mut node, files) = secured_node().await;
     let mut caller = Ua::new(node.sip).await;
     caller.call(CALLER, SALES, "gone-phone").await;
-    let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let contact_id = world.queued().await;
     let mut phone = Phone::of(files.phone(node.sip_tls.unwrap()).await);
     assert_eq!(phone.register_anna().await, Some(200));
     phone.into_ua().disconnect().await;
@@ -128,55 +117,30 @@ async fn a_phone_whose_tls_connection_has_ended_is_not_waited_for() {
     world.fact("OfferFailed").await;
 }
 
-/// A queue that callers leave for an external number with 3, through a trunk at `sips:localhost`.
-async fn world_with_carrier(listener: &TcpListener) -> World {
-    let world = World::new().await;
-    let number = OutsideNumber {
-        number: PhoneNumber::parse("+4930777777").unwrap(),
-        trunk_id: None,
-        ring_ms: Millis(30_000),
-        otherwise: Destination::Queue(id("que_sales")),
-    };
-    let address = format!("sips:localhost:{}", listener.local_addr().unwrap().port());
-    define_ways_to(&world, address, vec![("3", Destination::Number(Box::new(number)))]).await;
-    world
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_number_outside_is_called_through_a_carrier_over_tls() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
-    let world = world_with_carrier(&listener).await;
+    let world = world_with_trunk(format!("sips:localhost:{}", address.port())).await;
     let files = Files::make(world.dir.path(), &[("node", &["127.0.0.1"]), ("carrier", &["localhost"])]);
     let config = MediaConfig { sip_tls: files.config("node"), ..world.config() };
     let (node, carrier) = tokio::join!(world.start(config), files.carrier(&listener, "carrier"));
     let mut carrier = carrier.expect("the node takes the certificate");
-    let options = carrier.request(Method::Options).await;
-    carrier.respond(&options, 200, false).await;
+    carrier.accept(Method::Options).await;
 
-    let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
-    let (_, ok) = caller.call_with(CALLER, OUTSIDE, "over-tls", sound.sdp()).await;
-    sound.to(&ok);
-    world.fact("ContactQueueRequested").await;
-    sound.press("3".parse().unwrap());
-    let called = carrier.request(Method::Invite).await;
+    let (_caller, mut sound, .., called) = sent_outside(&world, &node, &mut carrier).await;
     let uri = called.uri().unwrap().to_ascii_lowercase();
     assert_eq!(uri, format!("sip:+4930777777@localhost:{};transport=tls", address.port()));
-    let mut other = Rtp::secured(Suite::Sha1Tag80, 9);
-    carrier.answer_with(&called, other.sdp()).await;
-    carrier.request(Method::Ack).await;
-    other.to(&called);
+    let mut other = carrier.pick_up(&called, Rtp::secured(Suite::Sha1Tag80, 9)).await;
     world.fact("OutsideConnected").await;
     assert!(sound.reaches(&other, 0x21) && other.reaches(&sound, 0x35));
-    let bye = carrier.inside_called(Method::Bye, &called, 1);
-    carrier.send(&bye).await;
-    assert_eq!(carrier.answer(Method::Bye).await.status(), Some(200));
+    carrier.hang_up(&called, 1).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_carrier_with_a_certificate_for_another_name_is_not_talked_to_and_the_node_says_why() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let world = world_with_carrier(&listener).await;
+    let world = world_with_trunk(format!("sips:localhost:{}", listener.local_addr().unwrap().port())).await;
     let files =
         Files::make(world.dir.path(), &[("node", &["127.0.0.1"]), ("carrier", &["sip.other.example"])]);
     let config = MediaConfig { sip_tls: files.config("node"), ..world.config() };

@@ -9,7 +9,6 @@ use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status};
 use trunkline_agent_state_api::v1::LeaseView;
 use trunkline_media::MediaConfig;
-use trunkline_media::sip::message::Method;
 use trunkline_media_api::v1::media_service_server::{MediaService, MediaServiceServer};
 use trunkline_media_api::v1::*;
 use trunkline_model::facts::*;
@@ -66,8 +65,7 @@ async fn called(node: &Node, caller: &str, name: &str) -> (Option<u16>, Option<S
     let mut ua = Ua::new(node.sip).await;
     let sdp = ua.sdp().into_bytes();
     let invite = ua.invite(caller, SALES, name).with_body("application/sdp", sdp);
-    ua.send(&invite).await;
-    let answer = ua.answer(Method::Invite).await;
+    let answer = ua.exchange(&invite).await;
     (answer.status(), answer.value("retry-after").map(str::to_owned))
 }
 

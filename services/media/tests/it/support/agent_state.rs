@@ -88,7 +88,13 @@ impl FakeAgentState {
         tokio::time::timeout(super::PATIENCE, wait).await.expect("retrieved in time").unwrap();
     }
 
-    /// Writes one fact to the agents log.
+    /// Waits until a reservation is released as completed.
+    pub async fn wait_for_completed(&self) {
+        let mut released = self.released.lock().await;
+        let completed = async { while released.recv().await.unwrap().1 != ReservationOutcome::Completed {} };
+        tokio::time::timeout(super::PATIENCE, completed).await.expect("the reservation was released");
+    }
+
     pub async fn tell(&self, fact: AgentFact) {
         self.tell_at(0, fact).await;
     }

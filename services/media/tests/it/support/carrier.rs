@@ -1,11 +1,13 @@
 //! A queue with exits to external numbers, and the carrier of the operator's trunk.
 
+use trunkline_media::sip::message::{Message, Method};
 use trunkline_model::facts::*;
 use trunkline_model::samples;
 use trunkline_model::vocabulary::*;
 
+use super::rtp::Rtp;
 use super::ua::Ua;
-use super::{World, flow, id, number, sales};
+use super::{Node, World, flow, id, number, sales};
 
 pub const OUTSIDE: &str = "4930555555";
 
@@ -24,7 +26,7 @@ pub async fn define_ways_out(world: &World, carrier: &Ua, keys: Vec<(&str, Desti
 }
 
 /// The same with the address of the trunk.
-pub async fn define_ways_to(world: &World, address: String, keys: Vec<(&str, Destination)>) {
+async fn define_ways_to(world: &World, address: String, keys: Vec<(&str, Destination)>) {
     let exit = |(key, to): (&str, Destination)| {
         let when = ExitCause::Key(key.parse().unwrap());
         Exit { when, after_ms: Millis::ZERO, to }
@@ -40,4 +42,30 @@ pub async fn define_ways_to(world: &World, address: String, keys: Vec<(&str, Des
             number(OUTSIDE, "outside"),
         ])
         .await;
+}
+
+/// A world whose callers reach an external number with the key 3, through the trunk at `address`.
+pub async fn world_with_trunk(address: String) -> World {
+    let world = World::new().await;
+    let number = OutsideNumber {
+        number: PhoneNumber::parse("+4930777777").unwrap(),
+        trunk_id: None,
+        ring_ms: Millis(30_000),
+        otherwise: Destination::Queue(id("que_sales")),
+    };
+    define_ways_to(&world, address, vec![("3", Destination::Number(Box::new(number)))]).await;
+    world
+}
+
+/// A caller presses 3. Returns what [`Node::caller`] does, and the INVITE that the carrier gets.
+pub async fn sent_outside(
+    world: &World,
+    node: &Node,
+    carrier: &mut Ua,
+) -> (Ua, Rtp, Message, Message, Message) {
+    carrier.peer = node.sip;
+    let (caller, mut sound, invite, ok) = node.caller("4930111111", OUTSIDE, "sent-outside").await;
+    world.fact("ContactQueueRequested").await;
+    sound.press("3".parse().unwrap());
+    (caller, sound, invite, ok, carrier.request(Method::Invite).await)
 }

@@ -18,7 +18,6 @@ pub const CALLER: u8 = 0x21;
 pub const ANNA: u8 = 0x35;
 pub const OTHER: u8 = 0x47;
 
-/// An agent's phone with a call.
 pub struct Desk {
     pub ua: Ua,
     pub sound: Rtp,
@@ -78,10 +77,7 @@ async fn rings(
 }
 
 async fn answers(ua: Ua, ringing: Message) -> Desk {
-    let mut sound = Rtp::new();
-    ua.answer_with(&ringing, sound.sdp()).await;
-    ua.request(Method::Ack).await;
-    sound.to(&ringing);
+    let sound = ua.pick_up(&ringing, Rtp::new()).await;
     Desk { ua, sound, ringing }
 }
 
@@ -110,7 +106,7 @@ impl Centre {
         let (mut caller, mut sound) = (Ua::at("127.0.0.2", node.sip).await, Rtp::new());
         let (invite, ok) = caller.call_with("4930111111", SALES, "handed-on", sound.sdp()).await;
         sound.to(&ok);
-        let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+        let contact_id = world.queued().await;
         let ringing = rings(&mut node, &contact_id, &anna, "anna", 1, 1).await;
         let mut anna = answers(anna, ringing).await;
         world.fact("ContactConnected").await;
@@ -201,7 +197,6 @@ impl Centre {
         let told: Vec<_> =
             names(&facts).into_iter().skip_while(|name| *name != "ContactConnected").skip(1).collect();
         assert_eq!(told, names_behind);
-        self.node.shutdown.begin();
-        self.node.served.await.unwrap().unwrap();
+        self.node.stop().await;
     }
 }

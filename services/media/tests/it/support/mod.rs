@@ -20,7 +20,9 @@ use std::time::Duration;
 
 use agent_state::FakeAgentState;
 use outage::Outage;
+use rtp::Rtp;
 use tempfile::TempDir;
+use trunkline_media::sip::message::Message;
 use trunkline_media::{Media, MediaConfig};
 use trunkline_media_api::v1::call_service_client::CallServiceClient;
 use trunkline_media_api::v1::contact_service_client::ContactServiceClient;
@@ -43,6 +45,7 @@ use trunkline_runtime_log::embedded::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::{ReadFrom, SharedLog};
 use trunkline_schemas::DESCRIPTOR;
+use ua::Ua;
 
 /// Longer than anything here takes. A test that waits this long fails.
 pub const PATIENCE: Duration = Duration::from_secs(20);
@@ -83,6 +86,21 @@ pub struct Node {
     pub telemetry: Telemetry,
 }
 
+impl Node {
+    /// A caller with audio whose call is answered, with its INVITE and the 200.
+    pub async fn caller(&self, from: &str, dialled: &str, call_id: &str) -> (Ua, Rtp, Message, Message) {
+        let (mut caller, mut sound) = (Ua::new(self.sip).await, Rtp::new());
+        let (invite, ok) = caller.call_with(from, dialled, call_id, sound.sdp()).await;
+        sound.to(&ok);
+        (caller, sound, invite, ok)
+    }
+
+    pub async fn stop(self) {
+        self.shutdown.begin();
+        self.served.await.unwrap().unwrap();
+    }
+}
+
 impl World {
     pub async fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
@@ -106,6 +124,13 @@ impl World {
         }
     }
 
+    /// A world, and a node with the usual settings.
+    pub async fn with_node() -> (Self, Node) {
+        let world = Self::new().await;
+        let node = world.start(world.config()).await;
+        (world, node)
+    }
+
     /// A world whose nodes seal personal data.
     pub async fn with_key_store() -> Self {
         let world = Self { sealed: true, ..Self::new().await };
@@ -113,7 +138,6 @@ impl World {
         world
     }
 
-    /// Takes the key store away, or brings it back.
     pub fn key_store_away(&self, away: bool) {
         let [store, elsewhere] = ["keys/store", "keys/away"].map(|it| self.dir.path().join(it));
         if away { std::fs::rename(store, elsewhere) } else { std::fs::rename(elsewhere, store) }.unwrap();
@@ -233,6 +257,28 @@ impl World {
         facts.into_iter().find(|f| f.fact.name() == name).unwrap()
     }
 
+    /// The first contact that waits in a queue.
+    pub async fn queued(&self) -> ContactId {
+        self.fact("ContactQueueRequested").await.fact.contact_id().clone()
+    }
+
+    /// Writes the reservation of the connected agent, as agent-state would have.
+    pub async fn reserve_connected(&self) {
+        let fact = self.fact("ContactConnected").await.fact;
+        let ContactFact::ContactConnected { contact_id, offer_id, agent_id, .. } = fact else {
+            panic!("{fact:?}")
+        };
+        let node_id = self.node_id.clone();
+        let call = samples::Call { contact_id, offer_id, agent_id, node_id, ..samples::call("held") };
+        self.agent_state.tell(call.reserved()).await;
+    }
+
+    /// Tells the nodes that the lease of this one has run out.
+    pub async fn lapse(&self, node_id: &NodeId) {
+        let (resource, holder) = (format!("media/{node_id}"), node_id.clone());
+        self.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+    }
+
     /// All facts, once `count` contacts have ended.
     pub async fn ended(&self, count: usize) -> Vec<Recorded<ContactFact>> {
         self.facts_until("end", |facts| {
@@ -245,6 +291,23 @@ impl World {
 /// The names of the facts, without the measurements of legs: whether a leg has carried a packet depends on timing.
 pub fn names(facts: &[Recorded<ContactFact>]) -> Vec<&'static str> {
     facts.iter().map(|recorded| recorded.fact.name()).filter(|name| *name != "LegMeasured").collect()
+}
+
+/// The numbers of a contact's facts have no gap, whichever node wrote them.
+#[track_caller]
+pub fn check_numbers(facts: &[Recorded<ContactFact>]) {
+    let numbers: Vec<u64> = facts.iter().map(|it| it.meta.sequence).collect();
+    assert_eq!(numbers, (1..=facts.len() as u64).collect::<Vec<_>>(), "{:?}", names(facts));
+}
+
+/// Polls for a change that nothing signals.
+pub async fn until(what: &str, mut holds: impl FnMut() -> bool) {
+    let asked = async {
+        while !holds() {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+    };
+    tokio::time::timeout(PATIENCE, asked).await.unwrap_or_else(|_| panic!("never: {what}"));
 }
 
 /// The lines of the metric that counts refused SIP messages, as `reason count`.

@@ -15,7 +15,6 @@ pub async fn phone(world: &World, node: &Node) -> Ua {
     phone
 }
 
-/// Makes this phone Anna's.
 pub async fn register(world: &World, phone: &Ua) {
     world
         .agent_state

@@ -9,12 +9,12 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpStream, UdpSocket};
 use tokio::sync::Mutex;
 use trunkline_media::sip::fields::NameAddr;
-use trunkline_media::sip::message::{Message, Method};
+use trunkline_media::sip::message::{Message, Method, Start};
 use trunkline_media::sip::peer::Transport;
 
-use super::PATIENCE;
+use super::rtp::Rtp;
+use super::{PATIENCE, SALES};
 
-/// One phone with its own socket or connection.
 pub struct Ua {
     line: TestTransport,
     pub peer: SocketAddr,
@@ -36,15 +36,7 @@ impl Ua {
     pub async fn at(ip: &str, peer: SocketAddr) -> Self {
         let socket = UdpSocket::bind((ip, 0)).await.unwrap();
         let address = socket.local_addr().unwrap();
-        Self {
-            line: TestTransport::Udp(socket),
-            peer,
-            address,
-            transport: Transport::Udp,
-            branch: 0,
-            seen: Mutex::default(),
-            kept: Mutex::default(),
-        }
+        Self::on(TestTransport::Udp(socket), Transport::Udp, peer, address)
     }
 
     /// A phone that, like one behind a NAT, gets only the datagrams of `peer`.
@@ -73,15 +65,11 @@ impl Ua {
             read: Mutex::new((Box::new(read), Vec::new())),
             write: Mutex::new(Box::new(write)),
         };
-        Self {
-            line,
-            peer,
-            address,
-            transport: Transport::Tls,
-            branch: 0,
-            seen: Mutex::default(),
-            kept: Mutex::default(),
-        }
+        Self::on(line, Transport::Tls, peer, address)
+    }
+
+    fn on(line: TestTransport, transport: Transport, peer: SocketAddr, address: SocketAddr) -> Self {
+        Self { line, peer, address, transport, branch: 0, seen: Mutex::default(), kept: Mutex::default() }
     }
 
     /// Ends the phone's connection, and waits until the node has done the same.
@@ -128,6 +116,13 @@ impl Ua {
             .with("CSeq", "1 INVITE")
             .with("Contact", format!("<{}>", self.uri(caller)))
             .with_body("application/sdp", self.sdp())
+    }
+
+    pub fn options(&mut self, call_id: &str) -> Message {
+        let mut options = self.invite("4930111111", SALES, call_id);
+        options.start = Start::Request { method: Method::Options, uri: options.uri().unwrap().to_owned() };
+        options.set("CSeq", "1 OPTIONS");
+        options
     }
 
     /// A request of the caller inside the dialog of `invite` and its answer `ok`.
@@ -280,22 +275,56 @@ impl Ua {
     ) -> (Message, Message) {
         let mut invite = self.invite(caller, dialled, call_id);
         invite.body = sdp;
-        self.send(&invite).await;
-        let ok = self.answer(Method::Invite).await;
-        assert_eq!(ok.status(), Some(200), "{ok:?}");
-        let ack = self.inside(Method::Ack, &invite, &ok, 1);
-        self.send(&ack).await;
+        let ok = self.establish(&invite).await;
         (invite, ok)
+    }
+
+    /// Sends a request, and returns its final response.
+    pub async fn exchange(&self, request: &Message) -> Message {
+        self.send(request).await;
+        self.answer(request.method().unwrap().clone()).await
+    }
+
+    /// Answers the next request with this method with 200, and returns the request.
+    pub async fn accept(&self, method: Method) -> Message {
+        let request = self.request(method).await;
+        self.respond(&request, 200, false).await;
+        request
+    }
+
+    /// Sends an INVITE, and acknowledges and returns its 200.
+    pub async fn establish(&mut self, invite: &Message) -> Message {
+        let ok = self.exchange(invite).await;
+        assert_eq!(ok.status(), Some(200), "{ok:?}");
+        self.ack(invite, &ok, 1).await;
+        ok
+    }
+
+    pub async fn ack(&mut self, invite: &Message, ok: &Message, cseq: u32) {
+        let ack = self.inside(Method::Ack, invite, ok, cseq);
+        self.send(&ack).await;
+    }
+
+    /// Answers a call with this audio, and waits for the ACK.
+    pub async fn pick_up(&self, invite: &Message, mut sound: Rtp) -> Rtp {
+        self.answer_with(invite, sound.sdp()).await;
+        self.request(Method::Ack).await;
+        sound.to(invite);
+        sound
+    }
+
+    /// Ends a call that this phone has answered.
+    pub async fn hang_up(&mut self, invite: &Message, cseq: u32) {
+        let bye = self.inside_called(Method::Bye, invite, cseq);
+        assert_eq!(self.exchange(&bye).await.status(), Some(200));
     }
 
     pub async fn bye(&mut self, invite: &Message, ok: &Message) {
         let bye = self.inside(Method::Bye, invite, ok, 2);
-        self.send(&bye).await;
-        assert_eq!(self.answer(Method::Bye).await.status(), Some(200));
+        assert_eq!(self.exchange(&bye).await.status(), Some(200));
     }
 }
 
-/// The transport that carries the SIP messages.
 enum TestTransport {
     Udp(UdpSocket),
     Stream {

@@ -57,7 +57,6 @@ impl Floor {
 }
 
 impl ServiceProcess {
-    /// Ends the process as a SIGKILL would.
     pub async fn kill(self) {
         let _ = self.kill.send(());
         timely(self.dead).await.unwrap();
@@ -76,7 +75,6 @@ impl ServiceProcess {
         Frozen { _thaw }
     }
 
-    /// Shuts the process down gracefully.
     pub async fn stop(self) {
         let shutdown = self.shutdown.clone();
         let drained = self.runtime.spawn(async move { shutdown.drained(PATIENCE).await });

@@ -10,7 +10,6 @@ use trunkline_media_api::v1 as media;
 use trunkline_media_api::v1::media_service_server::MediaService;
 use trunkline_proto::common::v1::destination::Place;
 
-/// A media node that records its requests.
 #[derive(Clone)]
 pub struct FakeMedia {
     offers: mpsc::UnboundedSender<media::OfferContactRequest>,

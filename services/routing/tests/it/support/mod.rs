@@ -45,7 +45,6 @@ pub const WAITING_COUNT_MAX: u32 = 3;
 /// The context a contact's facts carry.
 pub const TRACE: &str = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
-/// Everything outside the routing process.
 pub struct Floor {
     data: tempfile::TempDir,
     pub log: Arc<EmbeddedLog>,
@@ -60,14 +59,12 @@ pub struct Floor {
     contacts: ForeignLog<ContactFact>,
 }
 
-/// One run of the routing service.
 pub struct Process {
     pub health: Health,
     pub shutdown: Shutdown,
     pub client: RoutingServiceClient<Channel>,
 }
 
-/// A log written by another service.
 pub struct ForeignLog<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
@@ -174,7 +171,6 @@ impl Floor {
         }
     }
 
-    /// Appends definitions to the directory log.
     pub async fn define(&mut self, facts: Vec<DirectoryFact>) {
         self.directory.tell(facts).await.unwrap();
     }
@@ -190,7 +186,6 @@ impl Floor {
         self.tell(vec![fact]).await;
     }
 
-    /// The next offer that the media node receives.
     pub async fn next_offer(&mut self) -> OfferContactRequest {
         timely(self.offers.recv()).await.unwrap()
     }
@@ -224,26 +219,22 @@ impl Floor {
 
 /// Waits until a process says that it is ready, with this remark.
 pub async fn remarks(health: &Health, remark: &str) {
-    let said = || health.ready() && health.remarks().iter().any(|(_, it)| it == remark);
-    let when = async {
-        while !said() {
-            tokio::time::sleep(Duration::from_millis(1)).await;
-        }
-    };
-    let waited = tokio::time::timeout(PATIENCE, when).await;
-    assert!(waited.is_ok(), "not `{remark}`, but {:?} and {:?}", health.remarks(), health.reasons());
+    reports(health, remark, || health.ready() && health.remarks().iter().any(|(_, it)| it == remark)).await;
 }
 
 /// Waits until a process reports not ready, with a reason that begins with `reason`.
 pub async fn is_unready(health: &Health, reason: &str) {
-    let said = || health.reasons().iter().any(|(_, it)| it.starts_with(reason));
+    reports(health, reason, || health.reasons().iter().any(|(_, it)| it.starts_with(reason))).await;
+}
+
+async fn reports(health: &Health, what: &str, said: impl Fn() -> bool) {
     let when = async {
         while !said() {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
     };
     let waited = tokio::time::timeout(PATIENCE, when).await;
-    assert!(waited.is_ok(), "not `{reason}`, but {:?} and {:?}", health.remarks(), health.reasons());
+    assert!(waited.is_ok(), "not `{what}`, but {:?} and {:?}", health.remarks(), health.reasons());
 }
 
 impl Process {
@@ -254,6 +245,16 @@ impl Process {
 
 pub async fn timely<T>(future: impl Future<Output = T>) -> T {
     tokio::time::timeout(PATIENCE, future).await.expect("it happens in time")
+}
+
+/// Polls for a change that nothing signals.
+pub async fn until(holds: impl Fn() -> bool) {
+    timely(async {
+        while !holds() {
+            tokio::task::yield_now().await;
+        }
+    })
+    .await;
 }
 
 fn listener() -> TcpListener {
