@@ -208,96 +208,38 @@ impl Media {
                 () = shutdown.begun() => return Ok(()),
                 followed = follow::logs(&node, &followers, &gone) => followed?,
             }
-            followers.spawn("media take-overs", {
-                let standby = Standby::begin(&node, &followers);
-                let (watched, ended) =
-                    (takeover::watch(Arc::clone(&node), standby, lost_nodes), followers.clone());
-                async move {
-                    tokio::select! {
-                        biased;
-                        () = ended.begun() => {}
-                        () = watched => {}
-                    }
-                }
-            });
+            let standby = Standby::begin(&node, &followers);
+            spawn_endless(
+                &followers,
+                "media take-overs",
+                takeover::watch(Arc::clone(&node), standby, lost_nodes),
+            );
             privacy::load_keys(&node).await;
-            followers.spawn("media privacy", {
-                let (maintained, ended) = (privacy::maintain(Arc::clone(&node)), followers.clone());
-                async move {
-                    tokio::select! {
-                        biased;
-                        () = ended.begun() => {}
-                        () = maintained => {}
-                    }
-                }
-            });
+            spawn_endless(&followers, "media privacy", privacy::maintain(Arc::clone(&node)));
             read_music(&node).await;
             let component = node.platform.health.component("media/log");
             followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
             let trunks = node.platform.health.component("media/trunks");
-            followers.spawn("media trunks", {
-                let (kept, ended) = (trunk_monitor::run(Arc::clone(&node), trunks), followers.clone());
-                async move {
-                    tokio::select! {
-                        biased;
-                        () = ended.begun() => {}
-                        () = kept => {}
-                    }
-                }
-            });
-            followers.spawn("media flows", {
-                let (monitored, ended) = (registrar::monitor_flows(Arc::clone(&node)), followers.clone());
-                async move {
-                    tokio::select! {
-                        biased;
-                        () = ended.begun() => {}
-                        () = monitored => {}
-                    }
-                }
-            });
-            followers.spawn("media sites", {
-                let (watched, ended) = (sites::watch(Arc::clone(&node)), followers.clone());
-                async move {
-                    tokio::select! {
-                        biased;
-                        () = ended.begun() => {}
-                        () = watched => {}
-                    }
-                }
-            });
+            spawn_endless(&followers, "media trunks", trunk_monitor::run(Arc::clone(&node), trunks));
+            spawn_endless(&followers, "media flows", registrar::monitor_flows(Arc::clone(&node)));
+            spawn_endless(&followers, "media sites", sites::watch(Arc::clone(&node)));
             let recordings = node.platform.health.component("media/recordings");
-            followers.spawn("media recordings", {
-                let (known, ended) = (Arc::clone(&node), followers.clone());
-                let retention = move || store::first_kept_days(&known.directory.read(), known.now());
-                let kept = store::maintain(node.recordings.clone(), recordings, retention);
-                async move {
-                    tokio::select! {
-                        biased;
-                        () = ended.begun() => {}
-                        () = kept => {}
-                    }
-                }
-            });
+            let known = Arc::clone(&node);
+            let retention = move || store::first_kept_days(&known.directory.read(), known.now());
+            let maintained = store::maintain(node.recordings.clone(), recordings, retention);
+            spawn_endless(&followers, "media recordings", maintained);
             let campaigns =
                 CampaignApi { node: Arc::clone(&node), lines: OpenLines::start(&node, &followers) };
+            let recording_api = || RecordingApi(node.recordings.clone(), node.platform.keys.clone());
             let routes = Routes::new(MediaServiceServer::new(MediaApi(Arc::clone(&node))))
                 .add_service(ContactServiceServer::new(ContactApi(Arc::clone(&node))))
                 .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
                 .add_service(CampaignCallServiceServer::new(campaigns))
                 .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
                 .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
-                .add_service(VoicemailServiceServer::new(RecordingApi(
-                    node.recordings.clone(),
-                    node.platform.keys.clone(),
-                )))
-                .add_service(RecordingFileServiceServer::new(RecordingApi(
-                    node.recordings.clone(),
-                    node.platform.keys.clone(),
-                )))
-                .add_service(RecordingServiceServer::new(RecordingApi(
-                    node.recordings.clone(),
-                    node.platform.keys.clone(),
-                )));
+                .add_service(VoicemailServiceServer::new(recording_api()))
+                .add_service(RecordingFileServiceServer::new(recording_api()))
+                .add_service(RecordingServiceServer::new(recording_api()));
             let served = tokio::select! {
                 served = node.platform.serve(listener, routes, &followers) => served.map_err(MediaError::from),
                 owned = own(&node, &browsers, &address, &shutdown) => owned,
@@ -307,6 +249,18 @@ impl Media {
             served
         })
     }
+}
+
+/// Runs a task that does not watch for shutdown itself, and drops it when the group's shutdown begins.
+fn spawn_endless(group: &Shutdown, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
+    let ended = group.clone();
+    group.spawn(name, async move {
+        tokio::select! {
+            biased;
+            () = ended.begun() => {}
+            () = task => {}
+        }
+    });
 }
 
 /// Takes the lease and serves calls under it, again and again until shutdown.
