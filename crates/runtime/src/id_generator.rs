@@ -5,8 +5,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::{
-    CommandId, ContactId, DisputeId, EventId, IdError, InvoiceId, LegId, NodeId, OfferId, SessionId,
-    Timestamp,
+    CommandId, ContactId, DisputeId, EventId, IdError, InvoiceId, LegId, NodeId, SessionId, Timestamp,
 };
 
 use crate::clock::Clock;
@@ -37,7 +36,6 @@ enum Entropy {
 }
 
 impl IdGenerator {
-    /// A generator that draws random bits from the operating system.
     pub fn system(clock: Clock) -> Self {
         Self::new(clock, Entropy::System(Vec::new()))
     }
@@ -66,10 +64,6 @@ impl IdGenerator {
         named(ContactId::from_name(&self.name()))
     }
 
-    pub fn offer(&self) -> OfferId {
-        named(OfferId::from_name(&self.name()))
-    }
-
     pub fn session(&self) -> SessionId {
         named(SessionId::from_name(&self.name()))
     }
@@ -87,7 +81,6 @@ impl IdGenerator {
         named(CommandId::from_name(&self.name()))
     }
 
-    /// A new invoice or credit note.
     pub fn invoice(&self) -> InvoiceId {
         named(InvoiceId::from_name(&self.name()))
     }
@@ -194,7 +187,7 @@ mod tests {
     fn the_same_seed_gives_the_same_names_and_another_seed_others() {
         let names = |seed| {
             let mint = IdGenerator::seeded(seed);
-            [mint.contact().to_string(), mint.offer().to_string(), mint.name()]
+            [mint.contact().to_string(), mint.leg().to_string(), mint.name()]
         };
         assert_eq!(names(7), names(7));
         assert_ne!(names(7), names(8));

@@ -71,7 +71,6 @@ pub struct StackConfig {
 pub struct ServerTransaction {
     /// The request. Its topmost Via says where it came from.
     pub request: Message,
-    /// The sender's address.
     pub source: Peer,
     pub arrived_at: Timestamp,
     pub responder: Responder,
@@ -79,7 +78,6 @@ pub struct ServerTransaction {
     pub signals: mpsc::UnboundedReceiver<ServerSignal>,
 }
 
-/// An event of a server transaction after its request arrived.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ServerSignal {
     /// The sender cancelled the request. The CANCEL is answered, and the request still needs its final response.
@@ -177,7 +175,6 @@ pub(super) struct Shared {
     sheds: OnceLock<InviteFilter>,
 }
 
-/// How much may be open at the same time.
 pub(super) struct Limits {
     transaction_count_max: usize,
     pub connection_count_max: usize,
@@ -277,10 +274,6 @@ impl Stack {
     /// The port for TLS. `None` without TLS.
     pub fn tls_port(&self) -> Option<u16> {
         self.0.addresses.tls_port()
-    }
-
-    pub fn transaction_count(&self) -> usize {
-        self.0.transactions.count()
     }
 
     /// A new tag or Call-ID.
