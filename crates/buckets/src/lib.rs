@@ -41,13 +41,10 @@ pub struct BucketSettings<'a> {
     pub secret_access_key: &'a str,
 }
 
-/// Why a bucket cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum SettingsError {
-    /// A setting is missing or wrong.
     #[error("{0}")]
     Setting(&'static str),
-    /// The settings do not fit together.
     #[error("could not use the bucket {bucket}")]
     Settings {
         bucket: String,

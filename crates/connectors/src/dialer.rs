@@ -30,7 +30,6 @@ pub(crate) const RESPONSE_BYTES_MAX: usize = 4 << 20;
 /// The largest file that is fetched from a provider.
 pub(crate) const FILE_BYTES_MAX: usize = 20 << 20;
 
-/// A connection, with or without TLS.
 pub(crate) trait Stream: AsyncRead + AsyncWrite + Debug + Send + Sync + Unpin {}
 impl<T: AsyncRead + AsyncWrite + Debug + Send + Sync + Unpin> Stream for T {}
 
@@ -45,9 +44,6 @@ pub struct Dialer {
 
 impl Dialer {
     /// A dialer that trusts the system's certificates. Mail servers and SMS centres may also have one of `private_roots`.
-    ///
-    /// # Errors
-    /// When TLS cannot be set up.
     pub fn new(
         allowed: impl Fn(IpAddr) -> bool + Send + Sync + 'static,
         private_roots: Vec<CertificateDer<'static>>,

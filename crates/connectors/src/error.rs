@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-/// What the caller may do after a failure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FailureKind {
     /// The request had no effect and may be repeated.
@@ -19,7 +18,6 @@ pub enum FailureKind {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{description}")]
 pub struct ProviderError {
-    /// What the caller may do next.
     pub kind: FailureKind,
     /// A short code for facts and agents, as `smtp_550`.
     pub code: String,
@@ -29,7 +27,6 @@ pub struct ProviderError {
 }
 
 impl ProviderError {
-    /// A failure with a description for the operator.
     pub fn new(kind: FailureKind, code: impl Into<String>, description: impl Into<String>) -> Self {
         Self { kind, code: code.into(), retry_after: None, description: description.into() }
     }

@@ -1,10 +1,8 @@
 //! What messengers and SMS providers report, in one form for all of them.
 
-/// A customer's message, or the status of a reply.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ProviderEvent {
     Message(ProviderMessage),
-    /// A reply has a new status.
     Status(ProviderStatus),
 }
 
@@ -29,7 +27,6 @@ pub struct ProviderMessage {
     pub notice: Option<Notice>,
 }
 
-/// A file that is still at the provider.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RemoteFile {
     /// The provider's id or URL.
@@ -38,7 +35,6 @@ pub struct RemoteFile {
     pub name: String,
 }
 
-/// Why a part of a message cannot be shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Notice {
     /// The type of the message is unknown.
@@ -77,11 +73,9 @@ impl Notice {
 pub struct ProviderStatus {
     /// The id that was sent along with the reply, or else the provider's.
     pub message_id: String,
-    /// How far the reply has come.
     pub state: DeliveryState,
 }
 
-/// How far a reply has come.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DeliveryState {
     /// The provider accepted it.

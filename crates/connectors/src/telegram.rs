@@ -38,9 +38,6 @@ impl TelegramBot {
     }
 
     /// Waits for updates, and acknowledges those before `offset`.
-    ///
-    /// # Errors
-    /// When Telegram cannot be reached or refuses.
     pub async fn poll(&self, offset: Option<i64>) -> Result<Vec<TelegramUpdate>, ProviderError> {
         let request = json!({"offset": offset.unwrap_or(0), "timeout": POLL_SECONDS, "limit": 50, "allowed_updates": UPDATE_TYPES});
         let result =
@@ -55,9 +52,6 @@ impl TelegramBot {
     }
 
     /// Tells Telegram where to post updates. An empty URL removes the webhook, which polling requires.
-    ///
-    /// # Errors
-    /// When Telegram cannot be reached or refuses.
     pub async fn set_webhook(&self, url: &str) -> Result<(), ProviderError> {
         let secret = hex::encode(&self.webhook_mac().finalize().into_bytes()[..]);
         let (method, request) = match url {
@@ -86,24 +80,15 @@ impl TelegramBot {
     }
 
     /// Sends a text as it is, without markup.
-    ///
-    /// # Errors
-    /// When Telegram cannot be reached, refuses or does not answer.
     pub async fn send_text(&self, chat_id: &str, text: &str) -> Result<(), ProviderError> {
         self.call("sendMessage", &json!({"chat_id": chat_id, "text": text}), REQUEST_TIMEOUT).await.map(drop)
     }
 
-    /// Sends a file.
-    ///
-    /// # Errors
-    /// When Telegram cannot be reached, refuses or does not answer.
     pub async fn send_file(&self, chat_id: &str, name: &str, content: &[u8]) -> Result<(), ProviderError> {
         let (content_type, body) = files::form_data(&[("chat_id", chat_id)], "document", name, content);
         self.post("sendDocument", &content_type, body, UPLOAD_TIMEOUT).await.map(drop)
     }
 
-    /// Fetches a customer's file.
-    ///
     /// # Errors
     /// With the code `file_too_large` above 20 MB, and when Telegram cannot be reached or refuses.
     pub async fn download(&self, file_id: &str) -> Result<Bytes, ProviderError> {

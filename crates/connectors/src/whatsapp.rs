@@ -157,18 +157,12 @@ impl WhatsAppNumber {
     }
 
     /// Asks for the number, to find out whether the token still works.
-    ///
-    /// # Errors
-    /// When Meta cannot be reached or refuses.
     pub async fn check(&self) -> Result<(), ProviderError> {
         let request = Request::get(format!("{}/{}", self.api_url, self.phone_number_id));
         self.call(request, Vec::new(), REQUEST_TIMEOUT).await.map(drop)
     }
 
     /// Sends a message. Each of its statuses names `callback_id`, so a status also settles a send that got no answer.
-    ///
-    /// # Errors
-    /// When Meta cannot be reached, refuses or does not answer.
     pub async fn send(
         &self,
         to: &str,
@@ -203,8 +197,6 @@ impl WhatsAppNumber {
         self.call(request, message.to_string().into_bytes(), REQUEST_TIMEOUT).await.map(drop)
     }
 
-    /// Fetches a customer's file.
-    ///
     /// # Errors
     /// With the code `file_too_large` above 20 MB, and when Meta cannot be reached or refuses.
     pub async fn download(&self, media_id: &str) -> Result<Bytes, ProviderError> {

@@ -12,38 +12,29 @@ const REASON_LENGTH_MAX: usize = 300;
 /// The progress of a delivery. It is stored in this form, so the field names must not change.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Attempts {
-    /// How many were made.
     pub count: u32,
     /// Unix milliseconds of the last one; zero before the first.
     pub last_at_ms: i64,
-    /// The delivery's status.
     pub state: State,
 }
 
-/// The status of a delivery.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// No attempt was made yet.
     #[default]
     Waiting,
-    /// The file is there.
     Delivered,
     /// The last attempt failed, and another one follows.
     Retrying {
         /// Unix milliseconds.
         at_ms: i64,
-        /// Why the last one failed, in words.
         reason: String,
     },
-    /// No further attempt is made.
     Failed {
-        /// Why the last one failed, in words.
         reason: String,
     },
 }
 
-/// Why an attempt failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
     /// In words, for the person who asked for the delivery.

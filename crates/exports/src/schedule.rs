@@ -21,7 +21,6 @@ pub struct Schedule {
     pub zone: TimeZone,
 }
 
-/// One scheduled run of an export.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Due {
     /// From then on.

@@ -4,20 +4,17 @@ use std::borrow::Cow;
 
 use jiff::tz::TimeZone;
 
-/// A column's data type. Each file format writes it in its own type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     Text,
     Whole,
     /// An exact number with this many decimal places, at most 18.
     Decimal {
-        /// Digits behind the decimal point.
         places: u8,
     },
     /// An instant, shown in the time zone of the table.
     Time,
     Duration,
-    /// A ratio.
     Share,
 }
 
@@ -71,7 +68,6 @@ impl Column {
 pub struct Table {
     /// The worksheet name: 1 to 20 letters, digits or underscores.
     pub name: &'static str,
-    /// Its columns, in order.
     pub columns: Vec<Column>,
     pub time_zone: TimeZone,
 }
@@ -90,9 +86,7 @@ pub enum Value {
     Duration(i64),
     /// The ratio `part / of`. 0/0 counts as missing.
     Share {
-        /// The numerator.
         part: u64,
-        /// The denominator.
         of: u64,
     },
 }

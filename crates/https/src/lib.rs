@@ -22,7 +22,6 @@ use tower::util::BoxCloneSyncService;
 type Resolver = BoxCloneSyncService<Name, std::vec::IntoIter<SocketAddr>, io::Error>;
 type AddressCheck = Arc<dyn Fn(IpAddr) -> io::Result<()> + Send + Sync>;
 
-/// Why a request has no response.
 #[derive(Debug, thiserror::Error)]
 pub enum HttpError {
     /// The URL has an IP address that the client may not connect to.
@@ -47,18 +46,12 @@ pub struct HttpClient {
 
 impl HttpClient {
     /// A client for servers that the operator named.
-    ///
-    /// # Errors
-    /// When TLS cannot be set up.
     pub fn new() -> Result<Self, rustls::Error> {
         Self::restricted(|_| Ok(()))
     }
 
     /// A client that connects only to addresses that `check` accepts, against server-side request forgery. Addresses are checked
     /// after each DNS lookup, because a name may lead elsewhere from one request to the next.
-    ///
-    /// # Errors
-    /// When TLS cannot be set up.
     pub fn restricted(
         check: impl Fn(IpAddr) -> io::Result<()> + Send + Sync + 'static,
     ) -> Result<Self, rustls::Error> {

@@ -23,7 +23,6 @@ use serde::de::DeserializeOwned;
 use reader::Reader;
 use value::{Node, Origin, Value};
 
-/// The prefix of Trunkline's environment variables.
 const PREFIX: &str = "TRUNKLINE_";
 
 /// Why the configuration is refused, as one sentence. The caller exits with code 64.
@@ -37,7 +36,6 @@ pub struct ConfigError(String);
 pub struct Secret(String);
 
 impl Secret {
-    /// The secret text, for the one place that needs it.
     pub fn reveal(&self) -> &str {
         &self.0
     }
@@ -86,9 +84,6 @@ impl Settings {
     }
 
     /// Layers a TOML file over the earlier sources.
-    ///
-    /// # Errors
-    /// When the file cannot be read or is not TOML.
     pub fn file(self, path: &Path) -> Result<Self, ConfigError> {
         let text = std::fs::read_to_string(path)
             .map_err(|error| ConfigError(format!("could not read file {}: {error}", path.display())))?;

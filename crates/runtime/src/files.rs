@@ -16,9 +16,6 @@ pub fn write_atomically(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()
 }
 
 /// Makes a finished file durable and renames it to `path`, in the same folder. The new name is durable too.
-///
-/// # Errors
-/// When an I/O operation fails.
 pub fn rename_into_place(partial: &Path, path: &Path) -> io::Result<()> {
     File::open(partial)?.sync_all()?;
     fs::rename(partial, path)?;

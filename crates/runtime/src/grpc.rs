@@ -32,15 +32,12 @@ pub const DRAIN_TIME_MAX: Duration = Duration::from_secs(5);
 /// The interval between keep-alive pings on a connection, and the timeout for their answers.
 const ALIVE_EVERY: Duration = Duration::from_secs(20);
 const ALIVE_WITHIN: Duration = Duration::from_secs(5);
-/// How long a connection may take to be made.
 pub const CONNECT_TIME_MAX: Duration = Duration::from_secs(2);
 /// The metadata key of the machine-readable reason.
 pub const REASON_KEY: &str = "trunkline-reason";
 
-/// Why a server ended unexpectedly.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
-    /// The socket cannot be used.
     #[error("could not listen for gRPC")]
     Listen(#[source] std::io::Error),
     #[error("could not serve gRPC")]
@@ -52,9 +49,6 @@ pub enum ServeError {
 ///
 /// The health service reports `health` for the whole process (empty service name). A process with a certificate accepts both TLS
 /// and plaintext connections.
-///
-/// # Errors
-/// When the socket cannot be used or the server fails.
 pub async fn serve(
     listener: std::net::TcpListener,
     routes: Routes,
@@ -65,9 +59,6 @@ pub async fn serve(
 }
 
 /// As [`serve`], with this certificate.
-///
-/// # Errors
-/// As of [`serve`].
 pub async fn serve_as(
     tls: Option<&Tls>,
     listener: std::net::TcpListener,
@@ -233,9 +224,7 @@ pub enum RejectionKind {
     AlreadyExists,
     /// A concurrent change came first; read again and decide again.
     Conflict,
-    /// The caller is known and may not do this.
     PermissionDenied,
-    /// The caller is not known.
     Unauthenticated,
     /// A named limit is reached.
     ResourceExhausted,

@@ -153,7 +153,6 @@ impl Health {
         said.collect()
     }
 
-    /// The components that have registered, by name.
     pub fn names(&self) -> Vec<&'static str> {
         let components = self.0.components.lock();
         components.keys().copied().collect()
@@ -180,7 +179,6 @@ impl Health {
 }
 
 impl Component {
-    /// Reports that the component has caught up and serves.
     pub fn ready(&self) {
         self.health.put(self.name, State::Ready);
     }

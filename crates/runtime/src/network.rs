@@ -10,9 +10,6 @@ pub struct Network(IpNet);
 
 impl Network {
     /// Reads `address/bits`, or one address.
-    ///
-    /// # Errors
-    /// One sentence that quotes the text.
     pub fn parse(text: &str) -> Result<Self, String> {
         let wrong = || format!("`{text}` is not a network such as 10.1.0.0/16");
         let (ip, bits) = text.split_once('/').map_or((text, None), |(ip, bits)| (ip, Some(bits)));

@@ -37,7 +37,6 @@ struct Task {
 }
 
 impl Shutdown {
-    /// A group without tasks, not begun.
     pub fn new() -> Self {
         Self::default()
     }

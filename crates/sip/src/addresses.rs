@@ -11,7 +11,6 @@ use super::peer::{Peer, Transport};
 /// How often the system may choose a port that is taken for another socket.
 const ATTEMPT_COUNT_MAX: usize = 32;
 
-/// One of the node's addresses.
 pub(super) struct LocalAddress {
     pub udp: Arc<UdpSocket>,
     pub local: SocketAddr,
@@ -75,7 +74,6 @@ impl LocalAddresses {
     }
 }
 
-/// An address that the node cannot listen on.
 #[derive(Debug)]
 pub struct BindError {
     pub address: SocketAddr,

@@ -14,13 +14,11 @@ use super::validator::NULL_TAG;
 pub struct Dialog {
     pub call_id: String,
     pub local_tag: String,
-    /// The other side's tag.
     pub remote_tag: String,
     /// The From value of our requests, with our tag.
     local: String,
     /// The To value of our requests, with the other side's tag.
     remote: String,
-    /// The URI in the other side's Contact.
     remote_target: String,
     /// The proxies on the way, in the order in which our requests pass them.
     route_set: Vec<String>,
@@ -173,7 +171,6 @@ impl Dialog {
         Ok(())
     }
 
-    /// The URI in the other side's Contact.
     pub fn remote_target(&self) -> &str {
         &self.remote_target
     }

@@ -105,13 +105,11 @@ impl Credentials {
         })
     }
 
-    /// The hash that the phone used.
     pub fn algorithm(&self) -> Algorithm {
         self.algorithm
     }
 }
 
-/// Makes challenges and checks their answers.
 #[derive(Debug)]
 pub struct DigestAuthenticator {
     secret: [u8; 32],

@@ -14,7 +14,6 @@ pub const MESSAGE_LEN_MAX: usize = 65_000;
 /// The reason phrase of the 503 that the stack makes for a request that it could not send.
 pub(super) const NOT_SENT: &str = "Request Not Sent";
 
-/// How many headers a message may have.
 const HEADER_COUNT_MAX: usize = 256;
 
 /// The sizes that a message's buffers begin with, so that most never grow.
@@ -89,7 +88,6 @@ impl CSeq {
     }
 }
 
-/// The first line of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Start {
     Request {
@@ -114,12 +112,9 @@ pub struct Message {
     pub body: Vec<u8>,
 }
 
-/// Bytes that are no valid message.
 #[derive(Debug)]
 pub struct Malformed {
-    /// What is wrong, for the reason phrase.
     pub reason: &'static str,
-    /// The status to answer with.
     pub status: u16,
     /// The parts of a request that could be read. `None` when it was no request.
     pub request: Option<Message>,
@@ -151,9 +146,6 @@ impl Message {
     }
 
     /// Reads one message from a whole datagram or frame.
-    ///
-    /// # Errors
-    /// [`Malformed`], with the parts that could be read.
     pub fn parse(raw: &[u8]) -> Result<Self, Malformed> {
         let raw = &raw[raw.iter().take_while(|byte| matches!(byte, b'\r' | b'\n')).count()..];
         let (head, rest) = split_head(raw);
@@ -262,7 +254,6 @@ impl Message {
         }
     }
 
-    /// The value of each header with this name, in order.
     pub fn values<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
         self.headers
             .iter()
@@ -270,7 +261,6 @@ impl Message {
             .map(|(_, value)| value.as_str())
     }
 
-    /// The value of the first header with this name.
     pub fn value(&self, name: &str) -> Option<&str> {
         self.headers.iter().find(|(n, _)| n.eq_ignore_ascii_case(name)).map(|(_, value)| value.as_str())
     }
@@ -280,7 +270,6 @@ impl Message {
         self.values(name).flat_map(fields::split_list).collect()
     }
 
-    /// Adds a header at the end.
     pub fn push(&mut self, name: &str, value: impl Into<String>) {
         self.headers.push((name.to_owned(), value.into()));
     }
@@ -292,14 +281,12 @@ impl Message {
         }
     }
 
-    /// Adds a header at the end, and returns the message.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl Into<String>) -> Self {
         self.push(name, value);
         self
     }
 
-    /// Sets the body and its content type, and returns the message.
     #[must_use]
     pub fn with_body(mut self, content_type: &str, body: impl Into<Vec<u8>>) -> Self {
         self.push("Content-Type", content_type);
@@ -312,7 +299,6 @@ impl Message {
         self.value("call-id").unwrap_or_default()
     }
 
-    /// The CSeq, when it is valid.
     pub fn cseq(&self) -> Option<CSeq> {
         CSeq::parse(self.value("cseq")?)
     }
@@ -362,7 +348,6 @@ fn split_head(raw: &[u8]) -> (&[u8], &[u8]) {
     }
 }
 
-/// Where `needle` begins in `hay`.
 pub(super) fn find(hay: &[u8], needle: &[u8]) -> Option<usize> {
     hay.windows(needle.len()).position(|window| window == needle)
 }

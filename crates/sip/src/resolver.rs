@@ -12,9 +12,6 @@ use super::tcp;
 
 impl Stack {
     /// Opens a connection to a peer, if it is reached on one and has none. For a peer at another home node, checks its flow.
-    ///
-    /// # Errors
-    /// Why the peer cannot be reached.
     pub async fn connect(&self, peer: &Peer) -> Result<(), String> {
         if let Some(home) = &peer.home {
             let checked = self.0.relay.send(home, peer, None).await;
@@ -47,9 +44,6 @@ impl Stack {
     }
 
     /// The address of a URI: the first of [`Stack::resolve_all`].
-    ///
-    /// # Errors
-    /// As [`Stack::resolve_all`].
     pub async fn resolve(&self, uri: &str) -> Result<Peer, String> {
         self.resolve_all(uri).await?.into_iter().next().ok_or_else(|| "no server".to_owned())
     }

@@ -98,7 +98,6 @@ fn configure(stream: &TcpStream) -> std::io::Result<()> {
     keepalive::watch(stream)
 }
 
-/// Accepts connections until the stack ends.
 pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener, transport: Transport) {
     let handshakes = Arc::new(Semaphore::new(HANDSHAKE_COUNT_MAX));
     loop {

@@ -39,9 +39,6 @@ pub struct SipTlsConfig {
 
 impl SipTlsConfig {
     /// Checks that the files are named. [`Certificates::open`] reads them.
-    ///
-    /// # Errors
-    /// One sentence that begins with the name of the wrong setting.
     pub fn check(&self) -> Result<(), String> {
         for (name, path) in [("certificate", &self.certificate), ("key", &self.key)] {
             if self.listen.is_some() && path.as_os_str().is_empty() {
@@ -79,8 +76,6 @@ struct LoadedFiles {
 struct Contents([Vec<u8>; 3]);
 
 impl Certificates {
-    /// Reads the files.
-    ///
     /// # Errors
     /// When a file is missing or holds something else, or the key is not that of the certificate.
     pub fn open(config: &SipTlsConfig) -> Result<Self, FilesError> {
@@ -115,7 +110,6 @@ impl Certificates {
         seen.current.clone()
     }
 
-    /// Encrypts a connection that a peer opened.
     pub async fn accept(&self, stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
         Ok(TlsAcceptor::from(self.current().server).accept(stream).await?.into())
     }

@@ -14,7 +14,6 @@ use crate::sender::{Failure, Sender};
 
 const CALL_ID_LEN_MAX: usize = 200;
 
-/// A portal, reached through an inbound webhook of it.
 pub(crate) struct Portal<'a> {
     sender: &'a Sender,
     webhook: &'a Webhook,
@@ -111,7 +110,6 @@ impl<'a> Portal<'a> {
         })
     }
 
-    /// Calls a method, and returns its result.
     async fn call(&self, method: &str, parameters: Value) -> Result<Value, Failure> {
         let url = format!("{}/{}/{method}.json", self.webhook.url.trim_end_matches('/'), self.code);
         let response = self.sender.send(Request::post(url), parameters.to_string().into()).await?;

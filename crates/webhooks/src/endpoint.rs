@@ -23,7 +23,6 @@ use crate::courier::{self, Postponed, Sent};
 use crate::store::StateFile;
 use crate::{RESTART_AFTER, TaskError};
 
-/// The requests to one endpoint that may be under way.
 const CONCURRENT_MAX: usize = 8;
 /// How often a changed outbox is stored. A successor repeats the deliveries since then.
 const SAVE_EVERY: Duration = Duration::from_secs(1);
@@ -42,7 +41,6 @@ pub(crate) struct Endpoint {
     commands: mpsc::Sender<(Command, oneshot::Sender<bool>)>,
 }
 
-/// What an administrator asks of an endpoint.
 pub(crate) enum Command {
     Send(Event),
     Enable,

@@ -60,9 +60,7 @@ pub trait PersonalData: Send + Sync + 'static {
     ) -> Result<Option<MessageContent>, String>;
 }
 
-/// What webhooks need of their process.
 pub struct Context {
-    /// Logs, clock and metrics.
     pub platform: Platform,
     pub sender: Sender,
     /// A store that all processes share. Webhooks use its folder `webhooks`.
@@ -79,7 +77,6 @@ pub struct Webhooks {
     cells: Arc<Mutex<BTreeMap<Cell, Arc<CellHost>>>>,
 }
 
-/// Why a cell's or an endpoint's task begins again.
 #[derive(Debug, thiserror::Error)]
 enum TaskError {
     #[error("could not read a log")]

@@ -17,7 +17,6 @@ const TIME_MAX: Duration = Duration::from_secs(5);
 pub struct ContactLookup(Owners);
 
 impl ContactLookup {
-    /// A client for the reporting processes of a cluster.
     pub fn new(platform: &Platform) -> Self {
         let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
         let configured = addresses(&platform.endpoints.reporting);

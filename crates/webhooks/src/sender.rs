@@ -57,10 +57,6 @@ impl Failure {
 }
 
 impl Sender {
-    /// A sender for public addresses and those in `allowed`.
-    ///
-    /// # Errors
-    /// When TLS cannot be set up.
     pub fn new(allowed: Vec<Network>) -> io::Result<Self> {
         let allowed: Arc<[Network]> = allowed.into();
         let client = |tls: bool| {

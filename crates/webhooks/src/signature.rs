@@ -17,16 +17,12 @@ pub struct Secrets(Vec<hmac::Key>);
 pub enum SecretError {
     #[error("line {0} is no secret: expected `whsec_` and the base64 of 24 to 64 bytes")]
     Malformed(usize),
-    /// There are none, or too many.
     #[error("expected 1 to {SECRET_COUNT_MAX} secrets, one a line")]
     Count,
 }
 
 impl Secrets {
     /// Reads the content of a secret file: one `whsec_…` a line.
-    ///
-    /// # Errors
-    /// For the first malformed line, and when there is no secret.
     pub fn parse(text: &str) -> Result<Self, SecretError> {
         let lines = text.lines().map(str::trim).enumerate().filter(|(_, line)| !line.is_empty());
         let keys = lines.map(|(index, line)| {
@@ -43,7 +39,6 @@ impl Secrets {
         self.0.len()
     }
 
-    /// The value of the header `webhook-signature`.
     pub fn sign(&self, webhook_id: &str, unix_seconds: i64, body: &[u8]) -> String {
         let signatures = self.0.iter().map(|key| {
             let mut signer = hmac::Context::with_key(key);

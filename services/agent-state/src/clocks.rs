@@ -32,13 +32,10 @@ const UNHEARD_AFTER: Duration = Duration::from_secs(2);
 /// The longest that a sleep lasts before it rechecks the time.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
 
-/// Why no command may be timestamped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ClockError {
-    /// The replica has just started and has not compared its clock yet.
     #[error("this clock is not compared with the other voters' yet")]
     NotCompared,
-    /// The clock is too far ahead of the other voters' clocks.
     #[error("this clock is {} ahead of the other voters'", seconds(*by))]
     Off { by: Millis },
     #[error("this clock jumped {} ahead and is compared again", seconds(*by))]
@@ -50,7 +47,6 @@ fn seconds(span: Millis) -> String {
     format!("{}.{} s", tenths / 10, tenths % 10)
 }
 
-/// Whether this replica's clock is trusted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Trust {
     /// There is no other voter, so there is nothing to compare with.
@@ -73,9 +69,6 @@ pub enum Trust {
 
 impl Trust {
     /// Whether this replica may lead.
-    ///
-    /// # Errors
-    /// The reason why it must not lead.
     pub fn permits(self) -> Result<(), ClockError> {
         match self {
             Self::Alone | Self::Unheard | Self::Agrees { .. } => Ok(()),
@@ -173,12 +166,10 @@ impl Clocks {
         }
     }
 
-    /// How far this clock is trusted now.
     pub fn trust(&self) -> Trust {
         *self.0.trust.borrow()
     }
 
-    /// Follows [`Clocks::trust`].
     pub fn watch(&self) -> watch::Receiver<Trust> {
         self.0.trust.subscribe()
     }
@@ -266,7 +257,6 @@ pub async fn keep(config: &Config, consensus: &Consensus, component: &Component)
     }
 }
 
-/// Logs a change of trust and reports the clock's health.
 fn say(before: Trust, now: Trust, ahead: Option<Millis>, skew_max: Millis, component: &Component) {
     match (before, now) {
         (Trust::Off { .. }, Trust::Off { .. }) => {}

@@ -67,10 +67,6 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Checks every value.
-    ///
-    /// # Errors
-    /// One sentence that begins with the wrong setting.
     pub fn check(&self) -> Result<(), String> {
         if self.cluster.is_empty() {
             return Err("cluster: must not be empty".to_owned());

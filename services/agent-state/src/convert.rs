@@ -35,13 +35,10 @@ const URI_LEN_MAX: usize = 1024;
 /// Maximum time span, in ms: a year.
 const SPAN_MAX: i64 = 366 * 24 * 3600 * 1000;
 
-/// An invalid request or logged command.
 #[derive(Debug, thiserror::Error)]
 pub enum DoorError {
-    /// The bytes do not decode as a batch of commands.
     #[error("bytes are no batch of commands")]
     Undecodable(#[from] prost::DecodeError),
-    /// A command without an action, or with one this program does not know.
     #[error("command has no action that is known here")]
     NoAction,
     #[error("{field}: {source}")]
@@ -357,9 +354,6 @@ fn said(session_id: &str, sequence: u64) -> Result<CommandSequence, DoorError> {
 }
 
 /// The ids that a query names, deduplicated.
-///
-/// # Errors
-/// When one of them is invalid.
 pub fn ids<T: std::str::FromStr<Err = IdError> + Ord>(
     texts: &[String],
     field: &'static str,

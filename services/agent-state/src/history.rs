@@ -57,7 +57,6 @@ impl Gate {
         Self { state, mismatch, shared_log }
     }
 
-    /// Whether clients may be served.
     pub fn is_open(&self) -> bool {
         *self.state.borrow() == GateState::Open
     }

@@ -54,15 +54,12 @@ const SNAPSHOT_MS: &str = "trunkline.agent_state.snapshot.ms";
 /// The pause between attempts to find the other voters.
 const PAUSE: Duration = Duration::from_millis(200);
 
-/// Why agent-state ended without being asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum AgentStateError {
     #[error("configuration of agent-state is wrong: {0}")]
     Config(String),
-    /// Its data cannot be used.
     #[error("could not open the data of agent-state")]
     Store(#[from] StoreError),
-    /// The data could not be opened in the background.
     #[error("could not open the data of agent-state")]
     Open(#[from] tokio::task::JoinError),
     /// The disk failed, or this replica cannot read what the others wrote.
@@ -70,13 +67,10 @@ pub enum AgentStateError {
     Failed(Arc<StoreError>),
     #[error("agent-state replica failed")]
     Consensus(#[from] ConsensusError),
-    /// The replica has stopped permanently and must be restarted.
     #[error("agent-state replica has stopped: {0}")]
     Stopped(String),
-    /// Its gRPC server failed.
     #[error("could not serve agent-state")]
     Serve(#[from] grpc::ServeError),
-    /// The listener's local address cannot be read.
     #[error("could not read the address of agent-state")]
     Address(#[from] std::io::Error),
 }
@@ -97,9 +91,6 @@ pub async fn run(
 
 /// As [`run`], for a group in which each voter has an embedded log of its own, as when the voters alone are tested. No such log
 /// has all facts, so the voters are not compared with it.
-///
-/// # Errors
-/// See [`run`].
 pub fn run_with_own_log(
     config: Config,
     listener: TcpListener,
@@ -111,9 +102,6 @@ pub fn run_with_own_log(
 }
 
 /// As [`run`], where `afresh` gives the machine's clock, which voters compare.
-///
-/// # Errors
-/// See [`run`].
 pub fn run_by(
     config: Config,
     listener: TcpListener,

@@ -36,13 +36,11 @@ const HELD_MAX: Duration = Duration::from_millis(12);
 /// The pause before the published index is proposed again.
 const TELL_AGAIN: Duration = Duration::from_millis(500);
 
-/// Why publishing ended.
 #[derive(Debug, thiserror::Error)]
 pub enum OutboxError {
     /// The log failed, or another leader has the lane.
     #[error("could not publish agent facts")]
     Log(#[from] LogError),
-    /// The progress could not be proposed.
     #[error("could not record what is published")]
     Propose(#[from] ProposeError),
     /// The agents log has decisions that this group has not made yet: the group was restored from a copy older than the log.
@@ -57,13 +55,11 @@ pub enum OutboxError {
         /// The last committed index.
         now: u64,
     },
-    /// The state does not continue the log.
     #[error("voters and log are not of one history")]
     Mismatch,
     /// Another writer has appended to the log, perhaps a fence. What was published since may be void.
     #[error("another writer has appended to the agents log")]
     Interleaved,
-    /// A fact in the lane has an id that agent-state did not generate.
     #[error("{event_id} in the agents log is not named by a raft index")]
     Stranger { event_id: EventId },
 }
@@ -116,9 +112,6 @@ impl Outbox {
 
     /// Begins a new epoch in the cells where this one has lasted for `every` records, and in all cells when the voters have
     /// adopted an id for their history.
-    ///
-    /// # Errors
-    /// See [`Outbox::open`].
     async fn renew(&mut self, leading: &Leading, every: u64) -> Result<(), OutboxError> {
         if self.history_id.is_empty() {
             self.history_id = leading.history_id();

@@ -101,7 +101,6 @@ pub struct DeviceOwners {
     moves: Vec<Move>,
 }
 
-/// A phone that goes from one agent to another.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Move {
     from: AgentId,

@@ -39,13 +39,11 @@ pub struct Service {
     pub keys: KeyStore,
     /// Tells how many cells there are.
     pub log: SharedLog,
-    /// Whether the state continues the log.
     pub gate: Gate,
     /// Ends the streams.
     pub shutdown: Shutdown,
 }
 
-/// Where a request came from.
 struct Origin {
     party: Party,
     traceparent: String,

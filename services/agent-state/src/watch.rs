@@ -42,8 +42,6 @@ struct Watcher {
     waiting: VecDeque<api::WatchAgentsResponse>,
 }
 
-/// The message stream for a watching client.
-///
 /// # Errors
 /// When an id is invalid, or this replica does not lead and stale reads are not allowed.
 pub fn watch(

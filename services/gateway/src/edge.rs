@@ -48,9 +48,6 @@ fn json(_: StatusCode, _: Version, headers: &HeaderMap, _: &Extensions) -> bool 
 }
 
 /// An origin as browsers name it.
-///
-/// # Errors
-/// One sentence that quotes the text.
 pub(crate) fn origin(text: &str) -> Result<HeaderValue, String> {
     let wrong = || format!("`{text}` is not an origin such as https://reports.example");
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://")).ok_or_else(wrong)?;

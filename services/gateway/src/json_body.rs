@@ -69,7 +69,6 @@ pub(crate) async fn receive_bytes(
     }
 }
 
-/// A JSON response that no cache may keep.
 pub(crate) fn fresh_json(content: impl IntoResponse) -> Response {
     let mut response = content.into_response();
     let headers = response.headers_mut();

@@ -124,8 +124,6 @@ impl Default for GatewayConfig {
 }
 
 impl GatewayConfig {
-    /// # Errors
-    /// The key that is out of its bounds.
     pub fn check(&self) -> Result<(), String> {
         within("request_ms_max", self.request_ms_max, 100..=60_000)?;
         within("receive_ms_max", self.receive_ms_max, 100..=60_000)?;
@@ -158,18 +156,14 @@ impl GatewayConfig {
     }
 }
 
-/// Why the gateway stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
 pub enum GatewayError {
-    /// The schemas ask for something it cannot serve.
     #[error("could not serve the annotations of the schemas")]
     Surface(#[from] SurfaceError),
-    /// The socket cannot be used.
     #[error("could not listen for HTTP")]
     Listen(#[source] std::io::Error),
 }
 
-/// The state that all requests share.
 struct Gateway {
     surface: Surface,
     openapi: Bytes,
@@ -196,7 +190,6 @@ struct Gateway {
 }
 
 impl Gateway {
-    /// The identity provider of that id.
     fn provider(&self, id: &str) -> Option<&Provider> {
         self.providers.iter().find(|it| it.config.id == id)
     }
@@ -251,9 +244,6 @@ impl Gateway {
 }
 
 /// Serves on an open socket until shutdown begins, then finishes the requests under way.
-///
-/// # Errors
-/// When the schemas cannot be served or the socket cannot be used.
 pub fn run(
     config: GatewayConfig,
     listener: std::net::TcpListener,
@@ -338,7 +328,6 @@ fn router(gateway: Arc<Gateway>) -> Router {
         .with_state(gateway)
 }
 
-/// Serves a view of the portal, or passes the request to the API.
 async fn anything_else(state: State<Arc<Gateway>>, request: Request<Body>) -> Response {
     if page::is_view(&request) {
         return page::index(request.into_parts().0.headers).await;

@@ -38,7 +38,6 @@ impl Problem {
         )
     }
 
-    /// The person's session token is no longer valid.
     pub(crate) fn signed_out() -> Self {
         Self::new(StatusCode::UNAUTHORIZED, "SIGNED_OUT", "this session is over: sign in again")
     }
@@ -59,7 +58,6 @@ impl Problem {
         Self::new(StatusCode::FORBIDDEN, "ROLE_FORBIDS", "the role of this person does not allow this")
     }
 
-    /// Too many requests; the client may retry after `seconds`.
     pub(crate) fn too_many(reason: &str, detail: impl Into<String>, seconds: i64) -> Self {
         let told = Self::new(StatusCode::TOO_MANY_REQUESTS, reason, detail);
         Self { retry_after_seconds: Some(seconds), ..told }

@@ -14,18 +14,13 @@ use trunkline_directory_rules::Permission;
 /// The paths a company's key may use begin with this, and then its own company.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
 
-/// Why the schemas cannot be served.
 #[derive(Debug, thiserror::Error)]
 pub enum SurfaceError {
     #[error("could not read the descriptors of the schemas")]
     Descriptor(#[from] prost_reflect::DescriptorError),
     /// An annotation asks for something that is not supported, or contradicts its messages.
     #[error("could not serve {rpc}: {reason}")]
-    Annotation {
-        /// The RPC's full name.
-        rpc: String,
-        reason: String,
-    },
+    Annotation { rpc: String, reason: String },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -117,7 +112,6 @@ enum Part {
 /// The values a path binds: field name and text, in order.
 pub(crate) type Bound = Vec<(String, String)>;
 
-/// The result of matching a path against the routes.
 pub(crate) enum RouteMatch<'a> {
     Route(&'a Route, Bound),
     /// The path exists, but only under these other methods.
@@ -132,8 +126,6 @@ pub struct Surface {
 }
 
 impl Surface {
-    /// Reads the schemas this program was built with.
-    ///
     /// # Errors
     /// When an annotation cannot be served; a test sees that this does not happen.
     pub fn of_schemas() -> Result<Self, SurfaceError> {
@@ -171,7 +163,6 @@ impl Surface {
         self.by_rpc.get(path).and_then(|place| self.routes.get(*place))
     }
 
-    /// What the raw path of a request leads to.
     pub(crate) fn find(&self, method: &Method, path: &str) -> RouteMatch<'_> {
         let mut others: Vec<(&Route, Bound)> = Vec::new();
         for route in &self.routes {

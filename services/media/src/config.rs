@@ -121,10 +121,6 @@ impl Default for MediaConfig {
 }
 
 impl MediaConfig {
-    /// Checks every setting.
-    ///
-    /// # Errors
-    /// One sentence that begins with the name of the wrong setting.
     pub fn check(&self) -> Result<(), String> {
         self.plane.check().map_err(|reason| format!("plane.{reason}"))?;
         self.webrtc.check().map_err(|reason| format!("webrtc.{reason}"))?;
@@ -171,18 +167,10 @@ impl MediaConfig {
         self.sip_tls.check().map_err(|reason| format!("sip_tls.{reason}"))
     }
 
-    /// The networks of `trunks`.
-    ///
-    /// # Errors
-    /// When a network cannot be read.
     pub fn networks(&self) -> Result<Vec<Network>, String> {
         networks("trunks", &self.trunks)
     }
 
-    /// The networks of `lookup_networks`.
-    ///
-    /// # Errors
-    /// When a network cannot be read.
     pub fn lookup_networks(&self) -> Result<Vec<Network>, String> {
         networks("lookup_networks", &self.lookup_networks)
     }

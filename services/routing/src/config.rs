@@ -24,15 +24,10 @@ impl Default for RoutingConfig {
 }
 
 impl RoutingConfig {
-    /// Checks everything that can be checked before a socket opens.
-    ///
-    /// # Errors
-    /// One sentence that begins with the wrong setting.
     pub fn check(&self) -> Result<(), String> {
         within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)
     }
 
-    /// The time to live of a lease.
     pub(crate) fn lease_ttl(&self) -> Millis {
         Millis(self.lease_ttl_ms)
     }

@@ -57,12 +57,10 @@ impl EffectQueue {
         if self.is_behind() { self.put(deed) } else { self.put_free(effects, deed) }
     }
 
-    /// Whether the oldest append has been under way for too long.
     fn is_behind(&self) -> bool {
         matches!(self.steps.front(), Some(Step::Durable(_, since)) if since.elapsed() > BEHIND_MAX)
     }
 
-    /// Runs the effects whose facts are durable.
     pub(crate) fn advance(&mut self, effects: &mut Effects) {
         while let Some(Step::Do(_)) = self.steps.front() {
             if let Some(Step::Do(deed)) = self.steps.pop_front() {

@@ -36,10 +36,8 @@ use crate::service::{OwnerHandles, RoutingApi};
 use crate::stand_by_service::StandByApi;
 use crate::standby::{LastTakeOver, WarmStandby};
 
-/// Why routing ended without being asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum RoutingError {
-    /// gRPC cannot be served.
     #[error("could not serve queues")]
     Serve(#[from] ServeError),
 }
@@ -48,9 +46,6 @@ pub enum RoutingError {
 ///
 /// Ready once every cell has caught up: either it is owned here and its logs were read to their end as of the take-over, or it
 /// is owned by another node and its logs were folded here to their end as of the start of the standby.
-///
-/// # Errors
-/// When gRPC cannot be served.
 pub fn run(
     config: RoutingConfig,
     listener: TcpListener,

@@ -27,7 +27,6 @@ enum State {
 }
 
 impl Readiness {
-    /// No cell has reported yet.
     pub(crate) fn new(component: Component) -> Self {
         Self(Arc::new(Shared { component, cells: Mutex::default() }))
     }

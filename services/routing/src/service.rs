@@ -38,9 +38,7 @@ pub(crate) enum QueueQuery {
     Explain(ContactId, oneshot::Sender<Option<pb::ExplainContactResponse>>),
     /// A supervisor command; answered once it is durable.
     Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
-    /// A client starts watching the queues.
     Watch(oneshot::Sender<Watched>),
-    /// The dialler's demand for agents.
     StandBys(Vec<StandByDemand>, oneshot::Sender<()>),
 }
 
@@ -49,7 +47,6 @@ pub(crate) enum QueueCommand {
     /// A supervisor command; answered once it is durable.
     Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
     Watch(oneshot::Sender<Watched>),
-    /// The dialler's demand for agents.
     StandBys(Vec<StandByDemand>, oneshot::Sender<()>),
 }
 

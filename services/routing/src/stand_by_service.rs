@@ -14,7 +14,6 @@ use crate::service::{OwnerHandles, QueueQuery, id};
 /// The most demands of one cell. The owner compares each with the stand-bys many times a second.
 const DEMAND_COUNT_MAX: usize = 1_000;
 
-/// Answers `trunkline.routing.v1.StandByService`.
 pub(crate) struct StandByApi {
     pub handles: OwnerHandles,
     pub log: SharedLog,

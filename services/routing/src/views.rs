@@ -5,7 +5,6 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, QueueId, WantedBecause};
 use trunkline_routing_api::v1 as pb;
 use trunkline_routing_rules::{ExpectedWait, Explanation, Router, Switch, Waiting};
 
-/// Maximum number of contacts listed per queue.
 const LISTED_MAX: usize = 100;
 
 /// The queues of a company, or of all, by id, with their waiting contacts.

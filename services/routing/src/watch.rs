@@ -29,7 +29,6 @@ const COLLECTED_FOR: Duration = Duration::from_millis(250);
 const KEPT_FOR: Duration = Duration::from_secs(60);
 /// After this long without a change, an empty message is sent as a keep-alive.
 const ALIVE_AFTER: Duration = Duration::from_secs(5);
-/// Maximum number of queues in one message.
 const QUEUE_COUNT_MAX: usize = 1_000;
 
 /// The queues of one cell, as its owner last saw them.
@@ -72,7 +71,6 @@ impl PublishedQueues {
     }
 }
 
-/// Publishes a cell's queues to the clients that watch them.
 pub(crate) struct QueuePublisher {
     epoch: Epoch,
     /// The board and its latest version; `None` while there are no watchers.
@@ -116,7 +114,6 @@ impl QueuePublisher {
         }
     }
 
-    /// Sends the changes to all watchers.
     pub(crate) fn tell(&mut self, router: &mut Router) {
         let Some((board, versions)) = &self.board else { return };
         (self.due, self.looked_at) = (None, Instant::now());
@@ -139,7 +136,6 @@ impl QueuePublisher {
 pub(crate) struct Watched {
     board: Arc<Board>,
     versions: watch::Receiver<u64>,
-    /// The last version that the watcher has seen.
     heard: Option<u64>,
 }
 
@@ -154,9 +150,6 @@ struct Watcher {
 }
 
 /// The messages for one watcher, after a position from an earlier stream.
-///
-/// # Errors
-/// When the position is malformed.
 pub(crate) fn stream(
     mut cells: Vec<Watched>,
     request: pb::WatchQueuesRequest,

@@ -34,7 +34,6 @@ const DTMF_SERIAL: u64 = u64::MAX;
 /// Where a generator puts its 20 ms in the buffer.
 const FRAME_RANGE: Range<usize> = HEADER_LEN..HEADER_LEN + FRAME_LEN;
 
-/// The shard's buffer for one packet.
 pub(super) type Buffer = [u8; PACKET_LEN_MAX];
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -89,7 +88,6 @@ pub(super) struct Leg {
     stats: LegStats,
 }
 
-/// The other side of a leg.
 struct Peer {
     remote: RemoteMedia,
     rtcp: RtcpSession,
@@ -151,7 +149,6 @@ impl Leg {
         self.player.as_ref().is_some_and(Player::plays_music)
     }
 
-    /// Whether the peer has agreed to telephone-events.
     pub(super) fn takes_events(&self) -> bool {
         self.peer.as_ref().is_some_and(|peer| peer.remote.telephone_event.is_some())
     }
@@ -216,7 +213,6 @@ impl Leg {
         Received::Packet(Inbound { header, content, payload }, latched)
     }
 
-    /// Gives a packet of audio to the recording, if there is one.
     pub(super) fn record(&mut self, now: Instant, packet: &Inbound, buffer: &Buffer) {
         let (Some(tap), Content::Audio(codec), false) = (&self.tap, packet.content, self.muted) else {
             return;

@@ -29,32 +29,26 @@ pub const SILENCE: &str = "silence";
 /// The tone before a caller leaves a message. Exists without a file.
 pub const BEEP: &str = "beep";
 
-/// Why a prompt or a music class cannot be played.
 #[derive(Debug, thiserror::Error)]
 pub enum LibraryError {
     /// The name has other characters than letters, digits, `-`, `_` and inner `/`.
     #[error("`{0}` is not a valid name for a prompt or music class")]
     Name(String),
-    /// The file or directory does not exist or cannot be read.
     #[error("could not read {what} `{name}` at {}", path.display())]
     Read {
         /// `prompt` or `music`.
         what: &'static str,
         name: String,
-        /// Where the file should be.
         path: PathBuf,
         #[source]
         source: std::io::Error,
     },
     #[error("{} is larger than 64 MiB", .0.display())]
     TooLarge(PathBuf),
-    /// The file is not a WAV file that media can play.
     #[error("could not play {}: {reason}", path.display())]
     Format { path: PathBuf, reason: WavError },
-    /// The directory of the class has no WAV file, or only empty ones.
     #[error("there is no music in {}", .0.display())]
     NoMusic(PathBuf),
-    /// A sentence has no prompts.
     #[error("there is nothing to say")]
     Nothing,
     /// The process stopped while the file was being read.
@@ -115,7 +109,6 @@ impl Clip {
     }
 }
 
-/// The clips of a music class, in their order.
 pub type Music = Arc<[Arc<Clip>]>;
 
 /// All prompts and music. A file is read when it is first needed.
@@ -145,9 +138,6 @@ impl Library {
 
     /// The upload `name`, or else the prompt as [`Library::read_prompt`] returns it. A file is read on a thread of its own, so no other
     /// call waits for it.
-    ///
-    /// # Errors
-    /// As [`Library::read_prompt`].
     pub async fn prompt(self: &Arc<Self>, name: &str) -> Result<Arc<Clip>, LibraryError> {
         if let Some(parts) = self.uploads.clips(name, false).await? {
             return Clip::joined(&parts);
@@ -183,9 +173,6 @@ impl Library {
 
     /// The uploaded music `class`, or else the class as [`Library::read_music`] returns it. Files are read on a thread of their own, so no
     /// other call waits for them.
-    ///
-    /// # Errors
-    /// As [`Library::read_music`].
     pub async fn music(self: &Arc<Self>, class: &str) -> Result<Music, LibraryError> {
         if let Some(parts) = self.uploads.clips(class, true).await? {
             return Ok(parts);

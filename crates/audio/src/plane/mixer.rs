@@ -31,7 +31,6 @@ impl Audience {
     }
 }
 
-/// Mixes the audio of the legs in a conference.
 pub(super) struct Mixer {
     members: Vec<Member>,
     pub next_at: Instant,
@@ -69,7 +68,6 @@ impl Mixer {
         self.members.iter().filter(gets).map(|it| it.leg).collect()
     }
 
-    /// Takes a packet of a leg's audio.
     pub fn insert(&mut self, leg: u64, header: &Header, codec: Codec, payload: &[u8]) {
         if let Some(member) =
             self.members.iter_mut().find(|it| it.leg == leg && it.audience != Audience::Nobody)

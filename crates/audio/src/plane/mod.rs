@@ -72,11 +72,9 @@ pub struct LegHandle {
     number: u64,
 }
 
-/// A new leg, and the address on which it receives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LegMedia {
     pub handle: LegHandle,
-    /// The address for the session description. The port is even.
     pub local: SocketAddr,
 }
 
@@ -92,10 +90,15 @@ pub enum PlaneEvent {
         /// Whether the prompt reached its end.
         end: PlayEnd,
     },
-    /// The other side sent a DTMF digit.
-    Dtmf { leg: LegHandle, key: Key },
+    Dtmf {
+        leg: LegHandle,
+        key: Key,
+    },
     /// An agent dialled a feature code, see [`MediaPlane::read_feature_codes`].
-    FeatureCode { leg: LegHandle, command: KeyCommand },
+    FeatureCode {
+        leg: LegHandle,
+        command: KeyCommand,
+    },
     /// The address of the other side is latched. Audio from it is heard from now on.
     Latched {
         leg: LegHandle,
@@ -120,13 +123,10 @@ pub enum PlayEnd {
     Cut,
 }
 
-/// Why the media plane refused.
 #[derive(Debug, thiserror::Error)]
 pub enum PlaneError {
-    /// A setting has a value that cannot be used.
     #[error("{0}")]
     Config(String),
-    /// A prompt or music file does not exist or cannot be read.
     #[error(transparent)]
     Library(#[from] LibraryError),
     /// The thread has too many waiting commands. Nothing was done.
@@ -158,6 +158,7 @@ pub enum PlaneError {
 }
 
 /// The media plane. When the last clone is dropped, its threads end and all ports close.
+/// A command fails with [`PlaneError::Busy`] when too many wait for the thread of its leg.
 #[derive(Clone)]
 pub struct MediaPlane(Arc<Inner>);
 
@@ -203,7 +204,6 @@ impl MediaPlane {
         Ok((Self(Arc::new(inner)), receiver))
     }
 
-    /// The uploaded prompts and music.
     pub fn uploads(&self) -> &Uploads {
         &self.0.library.uploads
     }
@@ -293,50 +293,31 @@ impl MediaPlane {
 
     /// Sends every packet of audio from the other side to `tap`, until the leg is freed or the channel closes.
     /// Packets that do not fit the channel are lost, because audio never waits.
-    ///
-    /// # Errors
-    /// When the thread is busy.
     pub fn tap(&self, leg: LegHandle, tap: mpsc::Sender<ReceivedAudio>) -> Result<(), PlaneError> {
         self.send(leg, Command::Tap { leg, tap: Some(tap) })
     }
 
     /// Ends what [`MediaPlane::tap`] began.
-    ///
-    /// # Errors
-    /// When the thread is busy.
     pub fn untap(&self, leg: LegHandle) -> Result<(), PlaneError> {
         self.send(leg, Command::Tap { leg, tap: None })
     }
 
     /// Reads an agent's feature codes from the leg's DTMF digits, and withholds these digits from other legs.
-    ///
-    /// # Errors
-    /// When the thread is busy.
     pub fn read_feature_codes(&self, leg: LegHandle) -> Result<(), PlaneError> {
         self.send(leg, Command::FeatureKeys { leg })
     }
 
     /// While a leg is muted, neither other legs nor a recording get its audio. Its DTMF digits still pass.
-    ///
-    /// # Errors
-    /// When the thread is busy.
     pub fn mute(&self, leg: LegHandle, muted: bool) -> Result<(), PlaneError> {
         self.send(leg, Command::Mute { leg, muted })
     }
 
     /// Sends DTMF digits to the leg's peer, as telephone-events or else as tones. Each takes 160 ms, during which the peer gets
     /// no other audio. At most 64 digits wait.
-    ///
-    /// # Errors
-    /// When the thread is busy.
     pub fn send_dtmf(&self, leg: LegHandle, keys: &[Key]) -> Result<(), PlaneError> {
         self.send(leg, Command::SendDtmf { leg, keys: keys.to_vec() })
     }
 
-    /// Ends the leg's prompt or music.
-    ///
-    /// # Errors
-    /// When the thread is busy.
     pub fn stop(&self, leg: LegHandle) -> Result<(), PlaneError> {
         self.send(leg, Command::Stop { leg })
     }
@@ -376,10 +357,6 @@ impl MediaPlane {
         self.send(*first, Command::Mix { legs: legs.to_vec() })
     }
 
-    /// Ends the leg's bridge.
-    ///
-    /// # Errors
-    /// When the thread is busy.
     pub fn unbridge(&self, leg: LegHandle) -> Result<(), PlaneError> {
         self.send(leg, Command::Unbridge { leg })
     }
@@ -394,8 +371,6 @@ impl MediaPlane {
         self.ask(leg, |reply| Command::Free { leg, reply }).await
     }
 
-    /// The leg's counts so far.
-    ///
     /// # Errors
     /// When the leg does not exist, the thread has ended, or its queue stays full.
     pub async fn stats(&self, leg: LegHandle) -> Result<LegStats, PlaneError> {

@@ -75,7 +75,6 @@ struct Relay {
     depth: Option<i32>,
 }
 
-/// The header fields of a packet to send.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Stamp {
     pub(super) sequence: u16,
@@ -182,7 +181,6 @@ impl OutboundStream {
         Some(stamp)
     }
 
-    /// The stream's clock now.
     pub(super) fn timestamp_at(&self, now: Instant) -> u32 {
         self.timestamp.wrapping_add(self.sent_at.map_or(0, |at| ticks(now.saturating_duration_since(at))))
     }

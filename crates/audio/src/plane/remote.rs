@@ -11,13 +11,11 @@ use crate::wire::sdp::{NegotiatedAudio, RtcpRoute};
 pub struct RemoteMedia {
     /// The signalled address. Nothing is sent or received while it is unspecified (`0.0.0.0`) or its port is 0.
     pub address: SocketAddr,
-    /// Where the other side receives RTCP.
     pub rtcp: RtcpRoute,
     /// Whether the other side holds the call. The leg then sends only RTCP, and passes no audio on.
     pub held: bool,
     /// The agreed codec. With `g722`, the codec to and from which the leg transcodes.
     pub codec: Codec,
-    /// Whether the wire carries G.722.
     pub g722: bool,
     /// The other side's payload type for the codec on the wire.
     pub payload_type: u8,

@@ -18,7 +18,6 @@ const ROUND_TRIP_MAX: i32 = 10 << 16;
 /// A round trip may come out this far below zero, because peers round their delay: 20 ms.
 const ROUND_TRIP_MIN: i32 = -1_311;
 
-/// The reports of a leg, in both directions.
 pub(super) struct RtcpSession {
     /// When the leg got its peer, by both clocks.
     began_at: Instant,

@@ -130,7 +130,6 @@ struct Worker {
     legs: HashMap<u64, Leg>,
     mixers: HashMap<u64, Mixer>,
     timers: BinaryHeap<Reverse<(Instant, Timer)>>,
-    /// Ports that still have packets to read after their turn.
     unread: Vec<(u64, Port)>,
     /// Events that did not fit the channel, in order.
     pending: VecDeque<PlaneEvent>,
@@ -337,7 +336,6 @@ impl Worker {
         }
     }
 
-    /// Reads the packets of a port, and passes them on.
     fn read(&mut self, now: Instant, number: u64, port: Port) {
         for _ in 0..READ_COUNT_MAX {
             let Some(leg) = self.legs.get_mut(&number) else { return };

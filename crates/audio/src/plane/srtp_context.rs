@@ -3,7 +3,6 @@
 use crate::wire::sdes::Keys;
 use crate::wire::srtp::{Opener, Sealer};
 
-/// A leg's SRTP keys, and the state of both streams under them.
 pub(super) struct SrtpContext {
     keys: Keys,
     pub(super) sealer: Sealer,

@@ -14,7 +14,6 @@ const INTERVAL_COUNT_MIN: u64 = 50;
 /// The counts of a leg. Bytes are payload bytes, without headers.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct LegStats {
-    /// Packets received from the peer.
     pub rtp_received_count: u64,
     pub rtp_sent_count: u64,
     pub received_bytes: u64,
@@ -35,7 +34,6 @@ pub struct LegStats {
     pub replayed_count: u64,
     /// Packets that the system refused to send.
     pub send_failed_count: u64,
-    /// RTCP packets received from the peer.
     pub rtcp_received_count: u64,
     pub(super) quality: Option<LegQuality>,
 }
@@ -153,7 +151,6 @@ impl Reception {
         self.jitter.transit = None;
     }
 
-    /// The SSRC of the peer's current source.
     pub(super) fn ssrc(&self) -> Option<u32> {
         self.source.as_ref().map(|source| source.ssrc)
     }

@@ -11,7 +11,6 @@ use super::library::{Clip, LibraryError, Music};
 /// Finds the upload that has a name now. It is asked at each use, so a revision counts from its date on.
 type Resolver = Box<dyn Fn(&str) -> Option<Prompt> + Send + Sync>;
 
-/// The uploaded audio of a node.
 #[derive(Default)]
 pub struct Uploads {
     resolver: OnceLock<Resolver>,

@@ -34,7 +34,6 @@ impl Codec {
         }
     }
 
-    /// The encoding name of `a=rtpmap`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Pcmu => "PCMU",
@@ -80,7 +79,6 @@ impl fmt::Display for Codec {
 /// 33 of G.711 table 2, scaled by 4. It is added before the logarithm, so that each segment is twice as wide as the
 /// one below.
 const BIAS: i32 = 132;
-/// The largest magnitude that µ-law can encode.
 const ULAW_CLIP: i32 = 32_635;
 
 const fn encode_ulaw(sample: i16) -> u8 {

@@ -7,7 +7,6 @@ const REACH: u32 = 16;
 /// Which part of the band is kept. The filter needs the rest to fall off.
 const KEPT: f64 = 0.92;
 
-/// The same audio at 8 kHz.
 pub(super) fn at_8_khz(samples: &[i16], rate: u32) -> Vec<i16> {
     if rate == CLOCK_HZ || rate == 0 {
         return samples.to_vec();

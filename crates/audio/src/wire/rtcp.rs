@@ -12,7 +12,6 @@ pub fn is_rtcp(datagram: &[u8]) -> bool {
     matches!(datagram, [0x80..=0xbf, 192..=223, ..])
 }
 
-/// What a sender says about its own stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SenderInfo {
     /// The time of the report, in seconds since 1900 with 32 bits of fraction.
@@ -24,7 +23,6 @@ pub struct SenderInfo {
     pub byte_count: u32,
 }
 
-/// What a receiver says about one stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ReportBlock {
     /// The stream.

@@ -5,7 +5,6 @@ pub const HEADER_LEN: usize = 12;
 /// The longest datagram, in bytes. The socket cuts a longer one, which then fails the checks or is not audio.
 pub const PACKET_LEN_MAX: usize = 1_500;
 
-/// The header fields that media uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Header {
     /// Set on the first packet of a talk spurt (audio), or of a key press (telephone-event).
@@ -29,10 +28,8 @@ pub struct Packet<'a> {
     pub payload_start: usize,
 }
 
-/// Why a datagram is not an RTP packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum RtpError {
-    /// It is shorter than its header says.
     #[error("too short")]
     Short,
     #[error("not version 2")]

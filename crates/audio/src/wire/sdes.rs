@@ -59,7 +59,6 @@ pub struct Keys {
     pub theirs: Key,
 }
 
-/// One `a=crypto` line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Crypto {
     /// The number by which an answer names the line of the offer that it takes.

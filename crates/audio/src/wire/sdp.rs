@@ -39,7 +39,6 @@ pub struct Local<'a> {
     pub profile: Profile,
 }
 
-/// How the streams that we offer are sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Profile {
     /// As RTP: `RTP/AVP`.
@@ -50,7 +49,6 @@ pub enum Profile {
     Either,
 }
 
-/// Where the other side receives RTCP.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RtcpRoute {
     /// On its RTP port (RFC 5761).
@@ -65,16 +63,13 @@ impl RtcpRoute {
     }
 }
 
-/// The audio parameters negotiated by SDP offer and answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NegotiatedAudio {
     /// The address on which the other side receives audio. `0.0.0.0` is the old way to hold (RFC 3264 §8.4).
     pub remote: SocketAddr,
-    /// Where the other side receives RTCP.
     pub rtcp: RtcpRoute,
     /// The codec in both directions. With `g722`, the codec to and from which the media plane transcodes.
     pub codec: Codec,
-    /// Whether the wire carries G.722.
     pub g722: bool,
     /// The codec's payload type towards the other side.
     pub payload_type: u8,
@@ -93,12 +88,10 @@ impl NegotiatedAudio {
     }
 }
 
-/// The audio stream in the other side's description.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Audio {
     /// The number of its media line, from 0.
     pub index: usize,
-    /// The address on which the other side receives audio.
     pub address: SocketAddr,
     /// Where the other side receives RTCP. We agree to `a=rtcp-mux` in every offer and answer.
     pub rtcp: RtcpRoute,

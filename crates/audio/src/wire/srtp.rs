@@ -26,10 +26,8 @@ const RTCP_TAG_LEN: usize = 10;
 /// The bit beside the SRTCP index that says that the packet is encrypted.
 const RTCP_ENCRYPTED: u32 = 1 << 31;
 
-/// Why a datagram was not decrypted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum SrtpError {
-    /// It is no RTP or RTCP packet.
     Malformed,
     /// Its tag is wrong: it was encrypted with another key, not at all, or changed on the way.
     Unauthentic,
@@ -37,7 +35,6 @@ pub enum SrtpError {
     Replayed,
 }
 
-/// Encrypts the packets of one leg.
 pub struct Sealer {
     keys: SessionKeys,
     sent: ReplayWindow,
@@ -82,7 +79,6 @@ impl Sealer {
     }
 }
 
-/// Decrypts the packets of one peer.
 pub struct Opener {
     keys: SessionKeys,
     mki_len: usize,
@@ -109,9 +105,6 @@ impl Opener {
     }
 
     /// Checks and decrypts an SRTCP datagram in place. Returns the length of the plain compound packet.
-    ///
-    /// # Errors
-    /// When the packet is not to be read.
     pub fn open_rtcp(&mut self, datagram: &mut [u8]) -> Result<usize, SrtpError> {
         let ssrc = rtcp_ssrc(datagram).ok_or(SrtpError::Malformed)?;
         let end = datagram.len().checked_sub(4 + self.mki_len + RTCP_TAG_LEN);
@@ -192,7 +185,6 @@ fn rtcp_ssrc(packet: &[u8]) -> Option<u32> {
     packet.get(4..)?.first_chunk().map(|ssrc| u32::from_be_bytes(*ssrc))
 }
 
-/// The latest packets of a stream.
 #[derive(Debug, Clone, Copy, Default)]
 struct ReplayWindow {
     highest: u64,

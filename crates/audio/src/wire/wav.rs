@@ -6,19 +6,14 @@ use super::resample::at_8_khz;
 
 const RATE_MAX: u32 = 192_000;
 
-/// Why a file cannot be played.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum WavError {
-    /// The file does not begin with RIFF and WAVE.
     #[error("not a WAV file")]
     NotWav,
-    /// A chunk is longer than the rest of the file.
     #[error("the file ends within its `{0}` chunk")]
     Cut(String),
-    /// The file ends without a format or without data.
     #[error("it has no `{0}` chunk")]
     Missing(&'static str),
-    /// The file has a format that media does not play.
     #[error("it has {0}; expected PCM of 16 bits, µ-law or A-law, one or two channels, 8 to 192 kHz")]
     Unsupported(String),
 }
@@ -27,9 +22,6 @@ pub enum WavError {
 ///
 /// Accepts the format tags 1 (PCM, 16 bits), 6 (A-law), 7 (µ-law) and 0xFFFE (extensible, with one of these). Two channels are
 /// mixed.
-///
-/// # Errors
-/// When the file is not a WAV file, is cut, or has another format.
 pub fn samples(file: &[u8]) -> Result<Vec<i16>, WavError> {
     let riff = file.first_chunk::<12>().ok_or(WavError::NotWav)?;
     if &riff[..4] != b"RIFF" || &riff[8..] != b"WAVE" {
@@ -188,7 +180,6 @@ pub fn ulaw_owner(file: &[u8]) -> Option<&str> {
     (empty == ulaw_header(owner, 0)).then_some(owner)
 }
 
-/// Writes the number of samples into a header.
 fn set_ulaw_length(header: &mut [u8; ULAW_HEADER_LEN], data_len: u32) {
     let whole = (ULAW_HEADER_LEN as u32 - 8).saturating_add(data_len);
     for (at, length) in [(4, whole), (FACT_AT, data_len), (ULAW_HEADER_LEN - 4, data_len)] {

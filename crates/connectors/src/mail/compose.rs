@@ -13,7 +13,6 @@ use crate::{ProviderError, files};
 /// The most ids in `References`: the first of the thread and the latest.
 const REFERENCE_COUNT_MAX: usize = 20;
 
-/// A reply before it is encoded.
 #[derive(Debug, Clone)]
 pub struct Draft<'a> {
     /// The inbox's address.
@@ -38,7 +37,6 @@ pub struct Draft<'a> {
     pub automatic: bool,
 }
 
-/// A message that is ready for SMTP.
 #[derive(Debug, Clone)]
 pub struct ComposedMail {
     pub(super) envelope: Envelope,
@@ -46,10 +44,6 @@ pub struct ComposedMail {
 }
 
 impl Draft<'_> {
-    /// Encodes the reply.
-    ///
-    /// # Errors
-    /// When an address is not valid.
     pub fn compose(&self) -> Result<ComposedMail, ProviderError> {
         let name = Some(self.from_name.to_owned()).filter(|it| !it.is_empty());
         let mut builder = Message::builder()

@@ -21,7 +21,6 @@ const FETCHED_BYTES_MAX: u32 = 60_000_000;
 /// How often a server without IDLE is asked.
 const POLL_INTERVAL: Duration = Duration::from_secs(15);
 
-/// A message from a mailbox.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FetchedMail {
     /// Its bytes; the first 60 MB of a larger one.
@@ -30,7 +29,6 @@ pub struct FetchedMail {
     pub received_at_s: Option<i64>,
 }
 
-/// A connection with one folder open for reading.
 pub struct ImapSession {
     session: Session<Box<dyn Stream>>,
     /// The folder's UIDs are comparable only while this number stays the same.
@@ -97,9 +95,6 @@ impl ImapSession {
     }
 
     /// The UIDs above `uid`, ascending.
-    ///
-    /// # Errors
-    /// When the connection is lost or the server refuses.
     pub async fn uids_after(&mut self, uid: u32) -> Result<Vec<u32>, ProviderError> {
         self.announced = false;
         let mut found = self.search(&format!("UID {}:*", uid.saturating_add(1))).await?;
@@ -109,9 +104,6 @@ impl ImapSession {
     }
 
     /// The UIDs of the messages received since a Unix time in seconds, and of some up to two days older, ascending.
-    ///
-    /// # Errors
-    /// When the connection is lost or the server refuses.
     pub async fn uids_since(&mut self, since_s: i64) -> Result<Vec<u32>, ProviderError> {
         const MONTHS: [&str; 12] =
             ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
@@ -122,9 +114,6 @@ impl ImapSession {
     }
 
     /// A message, without marking it as seen. `None` if another client has deleted it.
-    ///
-    /// # Errors
-    /// When the connection is lost or the server refuses.
     pub async fn fetch(&mut self, uid: u32) -> Result<Option<FetchedMail>, ProviderError> {
         let (mut size, mut received_at_s, mut raw) = (None, None, None);
         self.command(&format!("UID FETCH {uid} (RFC822.SIZE INTERNALDATE)"), |response| {
@@ -155,9 +144,6 @@ impl ImapSession {
     }
 
     /// Waits until the server announces a message, but no longer than `time_max`.
-    ///
-    /// # Errors
-    /// When the connection is lost.
     pub async fn wait(&mut self, time_max: Duration) -> Result<(), ProviderError> {
         if self.announced {
             return Ok(());

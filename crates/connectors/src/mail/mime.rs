@@ -38,7 +38,6 @@ impl Unreadable {
     }
 }
 
-/// An attachment or inline image.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MailFile {
     /// Its name, made safe.

@@ -21,7 +21,6 @@ pub use quotation::{Forwarded, forwarded, split_quotation};
 pub use sanitise::{SafeHtml, render_html};
 pub use smtp::SmtpClient;
 
-/// What signs in at a mail server.
 #[derive(Clone)]
 pub struct MailLogin {
     pub user: String,

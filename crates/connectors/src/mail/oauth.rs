@@ -26,10 +26,6 @@ pub struct AccessToken {
 }
 
 impl TokenRequest<'_> {
-    /// Asks the token endpoint.
-    ///
-    /// # Errors
-    /// When it cannot be reached or refuses.
     pub async fn send(&self, dialer: &Dialer) -> Result<AccessToken, ProviderError> {
         let fields = [
             ("grant_type", if self.refresh_token.is_some() { "refresh_token" } else { "client_credentials" }),

@@ -16,7 +16,6 @@ const LIST_LEN_MAX: usize = 50;
 /// How much of a report is searched for signs.
 const SEARCHED_BYTES_MAX: usize = 64 << 10;
 
-/// A sender or recipient.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MailAddress {
     /// The display name; may be empty.
@@ -47,7 +46,6 @@ pub struct Mail {
     pub subject: String,
     /// Its text, with quotations.
     pub text: String,
-    /// Whether it has an HTML part.
     pub html: bool,
     /// Its attachments and inline images.
     pub files: Vec<MailFile>,

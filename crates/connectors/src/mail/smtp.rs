@@ -10,7 +10,6 @@ use super::{ComposedMail, MailLogin};
 use crate::dialer::{CONNECT_TIMEOUT, REQUEST_TIMEOUT, ServerUrl, UPLOAD_TIMEOUT, root_cause};
 use crate::{Dialer, FailureKind, ProviderError};
 
-/// A client of one submission server. It connects anew for each message.
 pub struct SmtpClient {
     dialer: Dialer,
     server: ServerUrl,
@@ -19,9 +18,6 @@ pub struct SmtpClient {
 
 impl SmtpClient {
     /// A client for `smtps://HOST`, or for `smtp://HOST` with STARTTLS.
-    ///
-    /// # Errors
-    /// When the URL is not valid or TLS cannot be set up.
     pub fn new(dialer: &Dialer, url: &str) -> Result<Self, ProviderError> {
         let server = ServerUrl::parse(url)?;
         let no_tls = |error: Error| ProviderError::misconfigured(format!("could not set up TLS: {error}"));
@@ -32,8 +28,6 @@ impl SmtpClient {
         Ok(Self { dialer: dialer.clone(), server, tls: tls.build().map_err(no_tls)? })
     }
 
-    /// Submits a message.
-    ///
     /// # Errors
     /// A 5xx reply to the message is final. After any other failure, even a lost reply to DATA, the caller sends the same message
     /// again: receivers drop a second copy by its Message-ID.

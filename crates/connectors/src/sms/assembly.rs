@@ -45,7 +45,6 @@ impl SmsPart {
     }
 }
 
-/// The texts of one inbox that are being received.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct SmsAssembly {
     sets: Vec<PartSet>,
@@ -79,7 +78,6 @@ impl SmsAssembly {
         self.bound_at_ms = Some(now_ms);
     }
 
-    /// Adds a part.
     pub fn add(&mut self, part: SmsPart, now_ms: i64) {
         let digest = part.digest_v1();
         let first_after_bind = self.bound_at_ms.take().is_some_and(|at| now_ms - at < REDELIVERY_MS);

@@ -88,7 +88,6 @@ pub fn submit(from: &str, to: &str, coding: u8, header: &[u8], data: &[u8], rece
     [&[0][..], &address(from), &address(to), &fields, header, data].concat()
 }
 
-/// What a `deliver_sm` carries.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Delivered {
     Part(SmsPart),

@@ -19,7 +19,6 @@ const ENQUIRE_INTERVAL: Duration = Duration::from_secs(30);
 /// How long the link submits nothing after the SMS centre has throttled it.
 const THROTTLE_PAUSE: Duration = Duration::from_secs(1);
 
-/// An account at an SMS centre.
 pub struct SmppAccount<'a> {
     /// `smpp://HOST:PORT`, or `smpps://` with TLS.
     pub url: &'a str,
@@ -46,7 +45,6 @@ pub fn segments(from: &str, to: &str, text: &str, reference: u8) -> Vec<SmsSegme
     numbered.collect()
 }
 
-/// What the SMS centre delivers.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SmppEvent {
     Part(SmsPart),
@@ -86,9 +84,6 @@ pub struct SmppSender(mpsc::Sender<Submission>);
 
 impl SmppSender {
     /// Submits one SMS and returns the id that its receipt will name.
-    ///
-    /// # Errors
-    /// When the link is down, or the SMS centre refuses or does not answer.
     pub async fn submit(&self, segment: SmsSegment) -> SubmitResult {
         // The link answers each submission that it has written, so a dropped one never left.
         let down = || ProviderError::unavailable("the link to the SMS centre is down");
@@ -110,10 +105,6 @@ pub struct SmppLink {
 }
 
 impl SmppLink {
-    /// Connects and binds.
-    ///
-    /// # Errors
-    /// When the SMS centre cannot be reached or refuses the account.
     pub async fn bind(
         dialer: &Dialer,
         account: &SmppAccount<'_>,

@@ -41,9 +41,6 @@ impl TwilioAccount<'_> {
     }
 
     /// Sends a text. Each of its statuses names `callback_id`, so a status also settles a send that got no answer.
-    ///
-    /// # Errors
-    /// When the provider cannot be reached, refuses or does not answer.
     pub async fn send(
         &self,
         dialer: &Dialer,

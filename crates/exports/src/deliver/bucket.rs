@@ -14,7 +14,6 @@ use super::ExportFile;
 /// A file is sent in parts of this size, one after the other.
 const PART_BYTES: usize = 8 * 1024 * 1024;
 
-/// A bucket, and the folder in it that files go to.
 #[derive(Debug, Clone)]
 pub struct Bucket {
     store: Arc<AmazonS3>,
@@ -22,20 +21,16 @@ pub struct Bucket {
     folder: String,
 }
 
-/// Why a bucket cannot be used, or an upload failed.
 #[derive(Debug, thiserror::Error)]
 pub enum BucketError {
-    /// A setting is missing or wrong.
     #[error(transparent)]
     Settings(#[from] SettingsError),
-    /// The file cannot be read.
     #[error("could not read {}", path.display())]
     Io {
         path: PathBuf,
         #[source]
         source: std::io::Error,
     },
-    /// The service cannot be reached, or refused.
     #[error("could not put {key} into the bucket {bucket}")]
     Put {
         key: String,
@@ -47,9 +42,6 @@ pub enum BucketError {
 
 impl Bucket {
     /// Builds a bucket client; no request is made.
-    ///
-    /// # Errors
-    /// When a setting is missing or wrong.
     pub fn new(settings: BucketSettings<'_>) -> Result<Self, BucketError> {
         Ok(Self {
             store: Arc::new(connect(settings)?),

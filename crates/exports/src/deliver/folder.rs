@@ -6,13 +6,11 @@ use std::path::{Path, PathBuf};
 
 use super::ExportFile;
 
-/// Why delivery to a folder failed.
 #[derive(Debug, thiserror::Error)]
 pub enum FolderError {
     /// The folder does not exist. It is not created: if it is an unmounted share, the file would be lost.
     #[error("the folder {} is not there", _0.display())]
     Missing(PathBuf),
-    /// A file system operation failed.
     #[error("could not write {}", path.display())]
     Io {
         path: PathBuf,

@@ -11,7 +11,6 @@ const PART_COUNT_MAX: usize = 10;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Key(Vec<String>);
 
-/// Why a text is not the name of a file or folder.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{name:?} cannot be the name of a file or folder: {reason}")]
 pub struct KeyError {
@@ -36,7 +35,6 @@ impl Key {
         self.0.last().map_or("", String::as_str)
     }
 
-    /// The full path under `root`.
     pub fn below(&self, root: &Path) -> PathBuf {
         self.0.iter().fold(root.to_owned(), |path, part| path.join(part))
     }

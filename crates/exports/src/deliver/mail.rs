@@ -64,10 +64,8 @@ pub struct Email {
     id: String,
 }
 
-/// Why an e-mail cannot be built.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LetterError {
-    /// The recipient's address is invalid.
     #[error("{0:?} is no mail address")]
     Address(String),
     #[error("a subject is one line of at most 200 characters")]
@@ -76,10 +74,8 @@ pub enum LetterError {
     Id,
 }
 
-/// Why the e-mail did not arrive.
 #[derive(Debug, thiserror::Error)]
 pub enum MailError {
-    /// The file cannot be read.
     #[error("could not read {}", path.display())]
     Io {
         path: PathBuf,
@@ -88,13 +84,10 @@ pub enum MailError {
     },
     #[error("the file has {0} bytes, a mail takes {ATTACHMENT_BYTES_MAX}; use a folder or a bucket")]
     TooLarge(u64),
-    /// The sender's address is invalid.
     #[error("{0:?} is no sender")]
     Sender(String),
-    /// The e-mail cannot be put together.
     #[error("could not put the mail together")]
     Message(#[from] lettre::error::Error),
-    /// The server cannot be reached, or refused.
     #[error("the mail server did not take the mail")]
     Server(#[from] lettre::transport::smtp::Error),
     /// The server stopped responding, as one that expects implicit TLS does when the client uses STARTTLS.
@@ -113,10 +106,6 @@ impl MailError {
     }
 }
 
-/// Checks a mail address.
-///
-/// # Errors
-/// When the address is invalid.
 pub fn mail_address(text: &str) -> Result<(), LetterError> {
     address(text).map(|_| ())
 }
@@ -149,9 +138,6 @@ impl Email {
 
 impl MailServer {
     /// Checks what can be checked without the server.
-    ///
-    /// # Errors
-    /// When the sender or the certificate is invalid.
     pub fn check(&self) -> Result<(), MailError> {
         self.sender()?;
         self.transport().map(|_| ())

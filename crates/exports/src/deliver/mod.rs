@@ -15,7 +15,6 @@ pub use trunkline_buckets::BucketSettings;
 
 use crate::attempts::Failure;
 
-/// A finished file on this machine's disk.
 #[derive(Debug, Clone)]
 pub struct ExportFile {
     pub path: PathBuf,
@@ -33,7 +32,6 @@ pub enum Target<'a> {
     Mail(&'a MailServer, &'a Email),
 }
 
-/// Why a file did not arrive.
 #[derive(Debug, thiserror::Error)]
 pub enum DeliveryError {
     #[error(transparent)]
@@ -73,9 +71,6 @@ impl DeliveryError {
 
 /// Delivers a file atomically. After an error the file may still have arrived, if only the response was lost; a second delivery
 /// replaces it.
-///
-/// # Errors
-/// When it did not arrive.
 pub async fn deliver(target: Target<'_>, parcel: &ExportFile) -> Result<(), DeliveryError> {
     let parcel = parcel.clone();
     match target {

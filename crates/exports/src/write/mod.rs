@@ -24,7 +24,6 @@ pub enum Format {
 impl Format {
     pub const ALL: [Format; 4] = [Format::Csv, Format::CsvSpreadsheet, Format::Xlsx, Format::Parquet];
 
-    /// The format's name in requests.
     pub fn as_str(self) -> &'static str {
         match self {
             Format::Csv => "csv",
@@ -59,7 +58,6 @@ impl Format {
 /// Why a file could not be written. Rows count from 1, excluding the header.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
-    /// An I/O operation failed.
     #[error("could not write {}", path.display())]
     Io {
         path: PathBuf,
@@ -99,9 +97,6 @@ pub struct TableFile {
 
 impl TableFile {
     /// Creates the file, or empties it. A workbook needs a temporary file beside it, about six times its size.
-    ///
-    /// # Errors
-    /// When the file cannot be created.
     pub fn create(path: &Path, format: Format, table: Table) -> Result<Self, WriteError> {
         let file = File::create(path).map_err(|source| WriteError::Io { path: path.to_owned(), source })?;
         let writer: Box<dyn RowWriter> = match format {
@@ -115,8 +110,6 @@ impl TableFile {
         Ok(Self { table, path: path.to_owned(), writer, row_count: 0 })
     }
 
-    /// Appends a row.
-    ///
     /// # Errors
     /// When the row does not fit the table or the format, or the file cannot be written. The file is of no use then.
     pub fn write(&mut self, row: &[Value]) -> Result<(), WriteError> {
@@ -140,9 +133,6 @@ impl TableFile {
     }
 
     /// Writes what is left, and makes the file durable.
-    ///
-    /// # Errors
-    /// When the file cannot be written.
     pub fn finish(self) -> Result<Written, WriteError> {
         let failed = |source| WriteError::Io { path: self.path.clone(), source };
         let file = self.writer.finish()?;

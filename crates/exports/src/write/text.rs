@@ -17,7 +17,6 @@ pub(super) enum Style {
 /// What a spreadsheet takes for the beginning of a formula, or skips in front of one.
 const FORMULA_STARTS: [char; 6] = ['=', '+', '-', '@', '\t', '\r'];
 
-/// Whether a spreadsheet might take a text for a formula.
 pub(super) fn formula_like(text: &str) -> bool {
     text.starts_with(FORMULA_STARTS)
 }

@@ -8,7 +8,6 @@ use toml::de::{DeTable, DeValue};
 
 use super::ConfigError;
 
-/// Where a value came from.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Origin {
     Default,
@@ -135,7 +134,6 @@ pub(super) fn merge(into: &mut BTreeMap<String, Node>, key: String, node: Node) 
     }
 }
 
-/// Reads a TOML document with the line of every value.
 pub(super) fn parse(name: &str, text: &str) -> Result<BTreeMap<String, Node>, ConfigError> {
     let line_at = |offset: usize| 1 + text.bytes().take(offset).filter(|byte| *byte == b'\n').count();
     let root = DeTable::parse(text).map_err(|error| {

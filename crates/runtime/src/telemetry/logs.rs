@@ -7,29 +7,23 @@ use tracing_subscriber::util::SubscriberInitExt;
 
 use super::TelemetryConfig;
 
-/// The form of log lines.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
     /// For people.
     #[default]
     Text,
-    /// One JSON object a line.
     Json,
 }
 
-/// Why log lines cannot be written.
 #[derive(Debug, thiserror::Error)]
 pub enum LogsError {
-    /// The filter is wrong.
     #[error("could not read the log filter: {0}")]
     Filter(String),
-    /// Logging was already initialised.
     #[error("log lines are set up already")]
     Twice,
 }
 
-/// What is wrong with a filter.
 pub(super) fn check_filter(filter: &str) -> Result<(), String> {
     EnvFilter::try_new(filter).map(|_| ()).map_err(|error| error.to_string())
 }

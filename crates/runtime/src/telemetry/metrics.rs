@@ -56,7 +56,6 @@ impl Counter {
         self.add(1);
     }
 
-    /// `count` more.
     pub fn add(&self, count: u64) {
         self.0.fetch_add(count, Ordering::Relaxed);
     }
@@ -71,7 +70,6 @@ impl Gauge {
         self.0.store(value, Ordering::Relaxed);
     }
 
-    /// Adds `by`.
     pub fn add(&self, by: i64) {
         self.0.fetch_add(by, Ordering::Relaxed);
     }
@@ -100,7 +98,6 @@ impl Histogram {
         self.observe(std::time::Duration::from_millis(u64::try_from(span.0).unwrap_or(0)));
     }
 
-    /// The number of recorded durations.
     pub fn count(&self) -> u64 {
         self.0.counts.iter().map(|count| count.load(Ordering::Relaxed)).sum()
     }

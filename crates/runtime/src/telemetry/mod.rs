@@ -62,8 +62,6 @@ impl Default for TelemetryConfig {
 }
 
 impl TelemetryConfig {
-    /// # Errors
-    /// The key that is wrong, and why.
     pub fn check(&self) -> Result<(), String> {
         logs::check_filter(&self.log_filter).map_err(|why| format!("log_filter: {why}"))?;
         if !self.otlp_endpoint.is_empty() {
@@ -114,9 +112,6 @@ impl Telemetry {
     }
 
     /// As [`Telemetry::start`], with an environment of its own.
-    ///
-    /// # Errors
-    /// As of [`Telemetry::start`].
     pub fn start_in(
         config: &TelemetryConfig,
         name: &'static str,
@@ -145,7 +140,6 @@ impl Telemetry {
         Self { shared: Arc::clone(&self.shared), tracer }
     }
 
-    /// The metrics of the process.
     pub fn metrics(&self) -> &Registry {
         &self.shared.registry
     }

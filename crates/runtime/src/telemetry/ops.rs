@@ -12,7 +12,6 @@ use super::{Telemetry, names};
 use crate::health::Health;
 use crate::shutdown::Shutdown;
 
-/// Why the operations server ended unexpectedly.
 #[derive(Debug, thiserror::Error)]
 #[error("could not serve metrics and health")]
 pub struct OpsError(#[source] std::io::Error);
@@ -23,7 +22,6 @@ struct Process {
     telemetry: Telemetry,
 }
 
-/// The routes, for a process that serves them beside others.
 pub fn routes(health: Health, telemetry: Telemetry) -> Router {
     Router::new()
         .route("/livez", get(livez))
@@ -33,9 +31,6 @@ pub fn routes(health: Health, telemetry: Telemetry) -> Router {
 }
 
 /// Serves on an open socket until shutdown begins.
-///
-/// # Errors
-/// When the socket cannot be used.
 pub async fn serve(
     listener: std::net::TcpListener,
     health: Health,

@@ -10,7 +10,6 @@ use super::TelemetryConfig;
 /// A trace-specific variable overrides the general one.
 const PREFIXES: [&str; 2] = ["OTEL_EXPORTER_OTLP_TRACES_", "OTEL_EXPORTER_OTLP_"];
 
-/// Why telemetry did not start.
 #[derive(Debug, thiserror::Error)]
 #[error("could not set up the export of spans to {endpoint}: {reason}")]
 pub struct TelemetryError {

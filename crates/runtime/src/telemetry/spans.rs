@@ -84,14 +84,12 @@ impl Span {
         }
     }
 
-    /// Notes that something happened, now.
     pub fn event(&self, name: &'static str) {
         if let Some(mut span) = self.lock() {
             span.add_event(Cow::Borrowed(name), Vec::new());
         }
     }
 
-    /// Marks the span as failed, with the reason.
     pub fn fail(&self, why: &str) {
         if let Some(mut span) = self.lock() {
             span.set_status(Status::error(why.to_owned()));

@@ -24,7 +24,6 @@ const HANDSHAKE: u8 = 0x16;
 /// The pause after a failed `accept`, such as for lack of file descriptors.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// A TCP connection, with or without TLS.
 pub enum TlsConnection {
     Open(TcpStream),
     /// TLS. On the server side it has the services that the client's certificate names.

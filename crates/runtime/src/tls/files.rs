@@ -15,7 +15,6 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 const PROTOCOL: &[u8] = b"h2";
 
-/// Why the certificates cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum FilesError {
     #[error("could not read {}", path.display())]
@@ -24,7 +23,6 @@ pub enum FilesError {
         #[source]
         source: std::io::Error,
     },
-    /// A file has the wrong content.
     #[error("{} holds no {expected}", path.display())]
     Pem { path: PathBuf, expected: &'static str },
     /// The key is not that of the certificate, or an authority is unusable.
@@ -32,7 +30,6 @@ pub enum FilesError {
     Unfit { dir: PathBuf, reason: String },
 }
 
-/// The current TLS configurations for clients and servers.
 #[derive(Clone)]
 pub struct Current {
     pub client: Arc<ClientConfig>,

@@ -60,8 +60,6 @@ impl Default for TlsConfig {
 }
 
 impl TlsConfig {
-    /// # Errors
-    /// The key that is wrong, and why.
     pub fn check(&self) -> Result<(), String> {
         let valid = Identity::ALL.iter().all(|identity| identity.server_name(&self.domain).is_some());
         match valid && !self.domain.contains('*') {
@@ -88,7 +86,6 @@ pub enum Identity {
 }
 
 impl Identity {
-    /// All of them.
     pub const ALL: [Self; 11] = [
         Self::AgentState,
         Self::Billing,
@@ -103,7 +100,6 @@ impl Identity {
         Self::Workforce,
     ];
 
-    /// The name of the service.
     pub const fn name(self) -> &'static str {
         match self {
             Self::AgentState => "agent-state",
@@ -137,7 +133,6 @@ struct Shared {
     files: Files,
 }
 
-/// Why an encrypted connection could not be made.
 #[derive(Debug, thiserror::Error)]
 enum ConnectError {
     #[error("could not connect to {address}")]
@@ -158,10 +153,6 @@ enum ConnectError {
 }
 
 impl Tls {
-    /// Reads the files.
-    ///
-    /// # Errors
-    /// When one of them is missing, or they do not fit together.
     pub fn open(config: &TlsConfig) -> Result<Self, FilesError> {
         let files = Files::open(&config.files)?;
         Ok(Self(Arc::new(Shared { config: config.clone(), files })))
@@ -178,7 +169,6 @@ impl Tls {
         OF_PROCESS.get()
     }
 
-    /// The stage of the migration to TLS.
     pub fn mode(&self) -> Mode {
         self.0.config.mode
     }
@@ -196,7 +186,6 @@ impl Tls {
         Ok(TokioIo::new(TlsConnection::Secured(Box::new(secured.into()), Arc::default())))
     }
 
-    /// The connector for tonic.
     pub(crate) fn connector(
         self,
         service: Identity,
@@ -214,7 +203,6 @@ impl Tls {
         TlsAcceptor::from(self.0.files.current().server)
     }
 
-    /// The services that a certificate names.
     fn identities(&self, certificate: &[u8]) -> Vec<Identity> {
         files::names(certificate, |name| {
             let service = name.strip_suffix(self.0.config.domain.as_str())?.strip_suffix('.')?;

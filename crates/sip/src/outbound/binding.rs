@@ -20,7 +20,6 @@ const RECEIVED: &str = ";received=";
 /// Begins the user part of a browser phone's URI, `sip:webrtc-<secret>.<home node>@…`.
 const BROWSER: &str = "sip:webrtc-";
 
-/// How a registered phone is reached.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Binding {
     /// The phone's Contact: the Request-URI of calls to it.

@@ -8,14 +8,10 @@ use ring::hmac;
 
 use crate::peer::Peer;
 
-/// A node's secret key for flow tokens.
 pub struct FlowKey(hmac::Key);
 
 impl FlowKey {
     /// Reads the key from a file, or creates it there. The key outlives the process because UDP flows do.
-    ///
-    /// # Errors
-    /// When the file can be neither read nor written.
     pub fn open(path: &Path) -> io::Result<Self> {
         let mut secret = [0; 32];
         match std::fs::read(path) {
@@ -32,7 +28,6 @@ impl FlowKey {
         Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, &secret)))
     }
 
-    /// The token of the flow to `peer`.
     pub fn sign(&self, peer: &Peer) -> String {
         hex::encode(hmac::sign(&self.0, signed_text(peer).as_bytes()))
     }

@@ -46,7 +46,6 @@ const ARRIVED_AT: &str = "trunkline-arrived-at-ms";
 /// Returns the gRPC address of a media node.
 type NodeLocator = Box<dyn Fn(&NodeId) -> Option<String> + Send + Sync>;
 
-/// A node's end of the relay.
 pub(crate) struct Relay {
     node_id: NodeId,
     key: FlowKey,
@@ -228,7 +227,6 @@ impl Stack {
     }
 }
 
-/// The gRPC service of the relay.
 pub struct SipRelayApi(pub Stack);
 
 #[tonic::async_trait]

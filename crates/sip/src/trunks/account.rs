@@ -9,7 +9,6 @@ use trunkline_model::facts::Trunk;
 use crate::fields::split_list;
 use crate::message::Message;
 
-/// The name and password of an account at a carrier.
 #[derive(Clone)]
 pub struct Account {
     pub user: String,

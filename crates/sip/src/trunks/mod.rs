@@ -25,7 +25,6 @@ pub fn uri_at(user: &str, address: &str) -> String {
     format!("sip:{user}{at}{host}{}", transport.unwrap_or_default())
 }
 
-/// The state of a node's trunks.
 #[derive(Default)]
 pub struct Trunks {
     silent: BTreeSet<TrunkId>,
@@ -51,7 +50,6 @@ impl Trunks {
         }
     }
 
-    /// A trunk was found at these addresses.
     pub fn set_peers(&mut self, trunk_id: &TrunkId, peers: Vec<Peer>) {
         self.unreachable.remove(trunk_id);
         self.peers.insert(trunk_id.clone(), peers);
@@ -81,7 +79,6 @@ impl Trunks {
         self.peers.iter().find(|(_, peers)| here(peers)).map(|(trunk_id, _)| trunk_id)
     }
 
-    /// Forgets trunks that are no longer defined.
     pub fn retain(&mut self, defined: &[Trunk]) {
         let there = |trunk_id: &TrunkId| defined.iter().any(|trunk| trunk.trunk_id == *trunk_id);
         self.silent.retain(there);

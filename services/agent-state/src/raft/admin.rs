@@ -32,7 +32,6 @@ impl Admin {
         Err(status_of(RejectionKind::FailedPrecondition, "OTHER_CLUSTER", message))
     }
 
-    /// A member's self-reported status.
     async fn look_at(&self, member: Member) -> api::RaftMemberView {
         let Member { node_id, address, voting } = member;
         let wall = || self.0.clocks.wall();

@@ -21,7 +21,6 @@ use crate::clocks::Clocks;
 /// unresponsive voter delays no election.
 pub const ANSWER_TIME_MAX: Duration = Duration::from_millis(400);
 
-/// A replica's role in its term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
     /// It follows a leader, or waits for one.
@@ -35,7 +34,6 @@ pub enum Role {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Identity {
     pub node_id: u64,
-    /// Whether it belongs to a formed cluster.
     pub formed: bool,
     /// Its further details; empty for a version that reports none.
     pub told: Option<PeerReport>,

@@ -37,29 +37,18 @@ pub enum ChangeError {
     },
     #[error("this replica does not lead: {0}")]
     Clock(#[from] ClockError),
-    /// Another change or a hand-over is under way.
     #[error("another change of the members is under way")]
     UnderWay,
     #[error("no replica of this cluster answers at {address}: {cause}")]
     Silent { address: String, cause: String },
-    /// The replica has belonged to a cluster before.
     #[error(
         "replica {node_id} at {address} belonged to a cluster before; start it with an empty data directory to add it"
     )]
     Foreign { node_id: u64, address: String },
-    /// The replica runs a version that is too old.
     #[error(
         "replica {node_id} at {address} knows the rules up to level {known}, and those of level {held} hold; run a newer version there"
     )]
-    Older {
-        node_id: u64,
-        address: String,
-        /// The highest feature level that it supports.
-        known: u32,
-        /// The feature level in force.
-        held: u32,
-    },
-    /// The replica is already a voter.
+    Older { node_id: u64, address: String, known: u32, held: u32 },
     #[error("{0} votes; remove it first, and add it with an empty data directory")]
     Votes(u64),
     #[error("no member of the cluster has the node id {0}")]
@@ -68,15 +57,8 @@ pub enum ChangeError {
     Last(u64),
     #[error("the cluster has {0} voters already, which is the most there may be")]
     Full(usize),
-    /// The resulting voters would have no quorum.
     #[error("of the {count} voters there would be, {answering} answer and {} must", count / 2 + 1)]
-    Minority {
-        /// How many there would be.
-        count: usize,
-        /// How many of them answer.
-        answering: usize,
-    },
-    /// No other voter can lead in place of this replica.
+    Minority { count: usize, answering: usize },
     #[error("no other voter can lead now: {0}")]
     NoSuccessor(String),
     #[error("no quorum confirmed the change in time")]
@@ -120,9 +102,6 @@ impl Consensus {
 
     /// Makes the replica at an address a voter, replacing `replaced` if given. Waits a limited time for it to catch up as a
     /// learner; a retry continues from there.
-    ///
-    /// # Errors
-    /// See [`ChangeError`].
     pub async fn add(&self, address: &str, replaced: Option<u64>) -> Result<Added, ChangeError> {
         let _changing = self.begin_change().await?;
         let newcomer = self.newcomer(address).await?;
@@ -163,9 +142,6 @@ impl Consensus {
 
     /// Makes the replica at an address a learner, which it stays until it is [added](Consensus::add). Waits a limited time for
     /// it to catch up. Returns its id and how many entries it lacks.
-    ///
-    /// # Errors
-    /// See [`ChangeError`].
     pub async fn add_learner(&self, address: &str) -> Result<(u64, u64), ChangeError> {
         let _changing = self.begin_change().await?;
         let newcomer = self.newcomer(address).await?;
@@ -212,9 +188,6 @@ impl Consensus {
     }
 
     /// Removes a member. Returns whether it was one, and the number of voters.
-    ///
-    /// # Errors
-    /// See [`ChangeError`].
     pub async fn remove(&self, node_id: u64) -> Result<(bool, usize), ChangeError> {
         let _changing = self.begin_change().await?;
         let mut voters = self.voters();
@@ -241,9 +214,6 @@ impl Consensus {
 
     /// A new leader's first task: completes a membership change that its predecessor began, and updates its own address in the
     /// membership.
-    ///
-    /// # Errors
-    /// See [`ChangeError`].
     pub async fn settle(&self, address: &str) -> Result<(), ChangeError> {
         let moved = || self.members().iter().any(|it| it.node_id == self.node_id && it.address != address);
         if !self.half_changed() && !moved() {

@@ -17,28 +17,21 @@ const FORM: u8 = 1;
 pub struct Chunk {
     /// The leader's.
     pub vote: Vote,
-    /// The snapshot's metadata.
     pub meta: SnapshotMeta,
     /// Where in the state's bytes it begins.
     pub offset: u64,
-    /// The bytes.
     pub data: Vec<u8>,
-    /// Whether it is the last.
     pub done: bool,
 }
 
-/// Why a message cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum MessageError {
-    /// Its binary part.
     #[error("message is malformed")]
     Codec(#[from] CodecError),
-    /// Its JSON part.
     #[error("message is malformed")]
     Json(#[from] serde_json::Error),
 }
 
-/// An append request.
 pub fn append(mut request: AppendEntriesRequest<TypeConfig>) -> Vec<u8> {
     let entries = std::mem::take(&mut request.entries);
     let mut out = vec![FORM];
@@ -47,10 +40,6 @@ pub fn append(mut request: AppendEntriesRequest<TypeConfig>) -> Vec<u8> {
     out
 }
 
-/// Reads an append request.
-///
-/// # Errors
-/// When it is malformed or of another version.
 pub fn read_append(bytes: &[u8]) -> Result<AppendEntriesRequest<TypeConfig>, MessageError> {
     let mut rest = bytes;
     let mut request: AppendEntriesRequest<TypeConfig> = head(&mut rest)?;
@@ -58,7 +47,6 @@ pub fn read_append(bytes: &[u8]) -> Result<AppendEntriesRequest<TypeConfig>, Mes
     Ok(request)
 }
 
-/// A chunk of a snapshot.
 pub fn install(mut chunk: Chunk) -> Vec<u8> {
     let data = std::mem::take(&mut chunk.data);
     let mut out = vec![FORM];
@@ -67,10 +55,6 @@ pub fn install(mut chunk: Chunk) -> Vec<u8> {
     out
 }
 
-/// Reads a chunk of a snapshot.
-///
-/// # Errors
-/// When it is malformed or of another version.
 pub fn read_install(bytes: &[u8]) -> Result<Chunk, MessageError> {
     let mut rest = bytes;
     let mut chunk: Chunk = head(&mut rest)?;

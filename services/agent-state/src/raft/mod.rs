@@ -53,26 +53,21 @@ use crate::store::{MachineStore, Store};
 /// How long a heartbeat may take before it counts as lost.
 const HEARTBEAT_TIME_MAX_MS: u64 = 500;
 
-/// Why a replica does not run.
 #[derive(Debug, thiserror::Error)]
 pub enum ConsensusError {
-    /// The timer settings are inconsistent.
     #[error("raft configuration is wrong")]
     Config(#[from] openraft::ConfigError),
-    /// It stopped, or could not start.
     #[error("raft replica failed")]
     Fatal(#[from] openraft::error::Fatal<TypeConfig>),
     #[error("could not form the cluster: {0}")]
     Form(String),
 }
 
-/// The leader, as far as this replica knows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Leader {
     Me {
         term: u64,
     },
-    /// Another replica, at this address.
     Other {
         /// The address, as in the membership.
         address: String,
@@ -95,9 +90,7 @@ impl Leader {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReplicaStatus {
     pub leader: Leader,
-    /// The replica that leads, as far as this one knows.
     pub leader_id: Option<u64>,
-    /// This replica's role in the current term.
     pub role: Role,
     pub term: u64,
     pub last_index: u64,
@@ -151,9 +144,6 @@ pub struct Consensus {
 impl Consensus {
     /// Starts the replica whose data is in `store`. It follows; it leads only once it [campaigns](Consensus::campaign), unless
     /// it is alone.
-    ///
-    /// # Errors
-    /// When the timers do not fit or the replica cannot start.
     pub async fn start(config: &Config, store: Store, clocks: Clocks) -> Result<Self, ConsensusError> {
         let raft_config = openraft::Config {
             cluster_name: config.cluster.clone(),
@@ -279,15 +269,11 @@ impl Consensus {
         Server { consensus: self.clone(), closing: closing.clone() }
     }
 
-    /// The gRPC service for operators.
     pub fn admin(&self) -> Admin {
         Admin(self.clone())
     }
 
     /// Proposes a client's command and waits for the index of its entry and the result of applying it.
-    ///
-    /// # Errors
-    /// See [`ProposeError`].
     pub async fn propose(
         &self,
         party: Party,
@@ -351,7 +337,6 @@ impl Consensus {
         applied.map(drop).map_err(|_| ProposeError::NoQuorum)
     }
 
-    /// This replica's current Raft status.
     pub fn standing(&self) -> ReplicaStatus {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -404,10 +389,6 @@ impl Consensus {
         Changes(self.raft.metrics())
     }
 
-    /// Whether this replica belongs to a formed cluster.
-    ///
-    /// # Errors
-    /// When it has stopped.
     pub async fn formed(&self) -> Result<bool, ConsensusError> {
         Ok(self.raft.is_initialized().await?)
     }
@@ -442,7 +423,6 @@ impl Consensus {
     }
 }
 
-/// Notifies of changes in a replica's status.
 pub struct Changes(MetricsReceiver);
 
 impl Changes {

@@ -46,10 +46,8 @@ const GIVEN_UP_AFTER: Duration = Duration::from_secs(2);
 /// How long a voter may be silent before that is logged. A late message or a quick restart is not worth a line.
 const SILENT_AFTER: Duration = Duration::from_secs(2);
 
-/// The result of an append request.
 type Appended = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
-/// Makes a connection to each replica.
 pub struct Peers {
     pub cluster: String,
     pub node_id: u64,
@@ -83,7 +81,6 @@ impl RaftNetworkFactory<TypeConfig> for Peers {
     }
 }
 
-/// A client of the replica at an address.
 pub fn client(address: &str) -> RaftServiceClient<Channel> {
     RaftServiceClient::new(grpc::channel_given_up_after(Identity::AgentState, address, GIVEN_UP_AFTER))
         .max_decoding_message_size(MESSAGE_BYTES_MAX)
@@ -285,7 +282,6 @@ impl Drop for InFlightRequest {
     }
 }
 
-/// The reachability of the voter at one address.
 struct Voter {
     /// When it last answered; when it was first contacted, if it never did.
     since: Instant,
@@ -294,7 +290,6 @@ struct Voter {
     told: bool,
 }
 
-/// A voter's reachability, to be logged.
 #[derive(Debug, PartialEq, Eq)]
 enum ReachabilityChange {
     Answers {

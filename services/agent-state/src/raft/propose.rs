@@ -25,7 +25,6 @@ const WAITING_COUNT_MIN: usize = 256;
 /// Within these bounds, the queue holds as many commands as are committed in this time: half of a client's timeout for one
 /// attempt. After a longer wait the client would time out before the reply.
 const WAIT_MAX: Duration = Duration::from_secs(1);
-/// Maximum number of commands in one entry.
 const BATCH_COUNT_MAX: usize = 256;
 /// Approximate maximum size of one entry, in bytes.
 const BATCH_BYTES_MAX: usize = 1 << 20;
@@ -40,7 +39,6 @@ pub enum ProposeError {
         /// The leader's address; empty if there is none.
         leader: String,
     },
-    /// This replica leads, and no majority answers it.
     #[error("no quorum: too few voters answer the leader")]
     NoQuorum,
     #[error("too many commands wait")]
@@ -113,7 +111,6 @@ pub struct Proposer {
     rider: Arc<DeferredCommand>,
 }
 
-/// The queue of commands that wait for the next entry.
 struct ProposalQueue {
     lines: parking_lot::Mutex<(FairQueue<Waiting>, Pace)>,
     came: Notify,
@@ -138,7 +135,6 @@ impl ProposalQueue {
         }
     }
 
-    /// The number of queued commands.
     fn count(&self) -> usize {
         self.lines().0.count()
     }
@@ -201,9 +197,6 @@ impl Proposer {
     }
 
     /// Proposes a client's command and waits for the index of its entry and the result of applying it.
-    ///
-    /// # Errors
-    /// See [`ProposeError`].
     pub async fn propose(
         &self,
         party: Party,

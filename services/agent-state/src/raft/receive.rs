@@ -30,14 +30,12 @@ pub struct Receiver {
     installing: Arc<Mutex<()>>,
 }
 
-/// The chunks received so far.
 struct Partial {
     vote: Vote,
     meta: SnapshotMeta,
     state: Vec<u8>,
 }
 
-/// The response to the snapshot's sender.
 pub type Answer = Result<SnapshotResponse<TypeConfig>, RaftError<TypeConfig>>;
 
 impl Receiver {

@@ -12,7 +12,6 @@ use tonic::{Code, Request, Status, Streaming};
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::raft_service_client::RaftServiceClient;
 
-/// The replication stream to one follower, opened on demand.
 pub struct ReplicationStream {
     client: RaftServiceClient<Channel>,
     call: Option<Call>,
@@ -26,7 +25,6 @@ struct Call {
 }
 
 impl ReplicationStream {
-    /// A stream to the replica behind this client.
     pub fn new(client: RaftServiceClient<Channel>) -> Self {
         Self { client, call: None, apart: false }
     }

@@ -13,7 +13,6 @@ use super::network::MESSAGE_BYTES_MAX;
 use super::{Consensus, Member, message};
 use crate::store::raft_types::to_json;
 
-/// The Raft gRPC service of one replica.
 pub struct Server {
     pub(super) consensus: Consensus,
     /// Ends the streaming calls.
@@ -41,7 +40,6 @@ fn meant_for(consensus: &Consensus, cluster: &str, target: u64) -> Result<(), St
     Err(status_of(RejectionKind::FailedPrecondition, "OTHER_REPLICA", message))
 }
 
-/// openraft's reply to an append request.
 async fn append(consensus: &Consensus, payload: &[u8]) -> Result<Vec<u8>, Status> {
     let rpc = message::read_append(payload).map_err(|error| malformed(&error))?;
     let answer = consensus.raft.append_entries(rpc).await;

@@ -35,11 +35,9 @@ const LEAVE_TIME_MAX: Duration = Duration::from_millis(1_500);
 /// Time limit for the successor's reply; it waits for its disk.
 const TAKE_OVER_TIME_MAX: Duration = Duration::from_millis(500);
 
-/// The result of a leadership transfer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandedOver {
     pub node_id: u64,
-    /// The new leader's address.
     pub address: String,
     /// Whether it was already the leader.
     pub led_before: bool,
@@ -52,10 +50,8 @@ pub struct HandedOver {
 pub enum TakeOverError {
     #[error(transparent)]
     Clock(#[from] crate::clocks::ClockError),
-    /// It follows another leader.
     #[error("it does not follow {0} in term {1}")]
     OtherLeader(u64, u64),
-    /// It lacks entries.
     #[error("its log ends before {0}")]
     Behind(u64),
     #[error("it does not vote")]
@@ -194,9 +190,6 @@ impl Consensus {
     }
 
     /// Stands for election at once, at the request of the leader with this term and last log index.
-    ///
-    /// # Errors
-    /// See [`TakeOverError`].
     pub async fn take_over(&self, leader: u64, term: u64, last_index: u64) -> Result<(), TakeOverError> {
         self.clocks.trust().permits()?;
         if self.leaving.load(Ordering::Relaxed) {
@@ -245,7 +238,6 @@ struct PeerView<'a> {
 }
 
 impl PeerView<'_> {
-    /// Whether a voter has all of this leader's log.
     fn has_all(&self, node_id: u64) -> bool {
         let has = self.metrics.replication.as_ref().and_then(|them| *them.get(&node_id)?);
         has.map(|log_id| log_id.index) >= self.metrics.last_log_index

@@ -32,7 +32,6 @@ pub struct FairQueue<T> {
 }
 
 impl<T> FairQueue<T> {
-    /// Creates queues with a total capacity of `count_max`.
     pub fn new(count_max: usize) -> Self {
         let places = Places {
             next: 0,
@@ -68,7 +67,6 @@ impl<T> FairQueue<T> {
         self.count_max = count_max;
     }
 
-    /// The number of queued commands.
     pub fn count(&self) -> usize {
         self.count
     }

@@ -22,18 +22,14 @@ use trunkline_proto::convert::WireFact;
 /// The version written. A change of any table below raises it, and older bytes stay readable.
 pub const VERSION: u8 = 8;
 
-/// Why bytes cannot be decoded.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CodecError {
     #[error("value ends too early")]
     Short,
-    /// There are trailing bytes after the value.
     #[error("{0} bytes behind the value")]
     Long(usize),
-    /// They were written by a newer program.
     #[error("version {0} is not known")]
     Version(u8),
-    /// The state has a feature level that this version does not support.
     #[error("the rules of feature level {0} are not known")]
     FeatureLevel(u32),
     #[error("bad {0}")]
@@ -55,9 +51,6 @@ pub fn encode(value: &impl Wire) -> Vec<u8> {
 }
 
 /// The value of versioned bytes.
-///
-/// # Errors
-/// When they are not exactly one value of a known version.
 pub fn decode<T: Wire>(bytes: &[u8]) -> Result<T, CodecError> {
     let (version, bytes) = bytes.split_first().ok_or(CodecError::Short)?;
     if !(1..=VERSION).contains(version) {
@@ -68,7 +61,6 @@ pub fn decode<T: Wire>(bytes: &[u8]) -> Result<T, CodecError> {
     if input.bytes.is_empty() { Ok(value) } else { Err(CodecError::Long(input.bytes.len())) }
 }
 
-/// The bytes that remain to be decoded.
 pub struct Input<'a> {
     pub bytes: &'a [u8],
     /// The format version that they were written in.
@@ -85,13 +77,8 @@ impl Input<'_> {
     }
 }
 
-/// A type that has an encoding.
 pub trait Wire: Sized {
     fn put(&self, out: &mut Vec<u8>);
-    /// Takes the value from the front.
-    ///
-    /// # Errors
-    /// When the input does not begin with a valid value.
     fn get(input: &mut Input<'_>) -> Result<Self, CodecError>;
 }
 
@@ -148,16 +135,11 @@ ids!(
     SiteId
 );
 
-/// Appends bytes with their length.
 pub fn put_bytes(bytes: &[u8], out: &mut Vec<u8>) {
     (bytes.len() as u32).put(out);
     out.extend_from_slice(bytes);
 }
 
-/// Takes bytes with their length.
-///
-/// # Errors
-/// When the input is too short.
 pub fn get_bytes<'a>(input: &mut &'a [u8]) -> Result<&'a [u8], CodecError> {
     let (len, rest) = input.split_first_chunk().ok_or(CodecError::Short)?;
     *input = rest;

@@ -15,49 +15,18 @@ pub type SharedDisk = Arc<dyn Disk>;
 /// Directory operations. None is durable before [`Disk::sync_dir`]; a file's own sync covers only its bytes.
 pub trait Disk: Send + Sync {
     /// Makes one directory. It may be there already.
-    ///
-    /// # Errors
-    /// When the disk refuses.
     fn make_dir(&self, dir: &Path) -> io::Result<()>;
     /// Makes the names in a directory durable, as they are now.
-    ///
-    /// # Errors
-    /// When the disk refuses.
     fn sync_dir(&self, dir: &Path) -> io::Result<()>;
     /// The names in a directory, in order.
-    ///
-    /// # Errors
-    /// When the disk refuses.
     fn list(&self, dir: &Path) -> io::Result<Vec<PathBuf>>;
-    /// Whether the path exists.
-    ///
-    /// # Errors
-    /// When the disk refuses.
     fn exists(&self, path: &Path) -> io::Result<bool>;
-    /// All bytes of a file.
-    ///
-    /// # Errors
-    /// When it is not there or the disk refuses.
     fn read(&self, path: &Path) -> io::Result<Vec<u8>>;
     /// Creates an empty file, truncating an existing one.
-    ///
-    /// # Errors
-    /// When the disk refuses.
     fn create(&self, path: &Path) -> io::Result<Box<dyn DiskFile>>;
-    /// Opens an existing file for writing.
-    ///
-    /// # Errors
-    /// When it is not there or the disk refuses.
     fn open(&self, path: &Path) -> io::Result<Box<dyn DiskFile>>;
     /// Renames a file atomically.
-    ///
-    /// # Errors
-    /// When it is not there or the disk refuses.
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
-    /// Unlinks a file.
-    ///
-    /// # Errors
-    /// When it is not there or the disk refuses.
     fn remove(&self, path: &Path) -> io::Result<()>;
 }
 
@@ -68,21 +37,12 @@ pub trait DiskFile: Send {
     /// On an I/O error; some of the bytes may have been written.
     fn write_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<()>;
     /// Truncates the file, or extends it with zeros.
-    ///
-    /// # Errors
-    /// When the disk refuses.
     fn set_len(&mut self, len: u64) -> io::Result<()>;
     /// Makes its bytes and its length durable. After a failure the state on disk is unknown, so there is no retry.
-    ///
-    /// # Errors
-    /// When the disk refuses.
     fn sync(&mut self) -> io::Result<()>;
 }
 
 /// Creates a directory and its missing parents, syncing each one's parent.
-///
-/// # Errors
-/// On an I/O error.
 pub fn make_durably(disk: &dyn Disk, dir: &Path) -> io::Result<()> {
     let above = match dir.parent() {
         Some(above) if above.as_os_str().is_empty() => Path::new("."),
@@ -96,7 +56,6 @@ pub fn make_durably(disk: &dyn Disk, dir: &Path) -> io::Result<()> {
     disk.sync_dir(above)
 }
 
-/// The operating system's files.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct RealDisk;
 

@@ -30,7 +30,6 @@ impl Failure {
         });
     }
 
-    /// The first failure, if there was one.
     pub fn seen(&self) -> Option<Arc<StoreError>> {
         self.0.borrow().clone()
     }

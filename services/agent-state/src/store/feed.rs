@@ -17,7 +17,6 @@ pub struct Feed {
 }
 
 impl Feed {
-    /// An empty feed that begins after `index`.
     pub fn beginning_at(index: u64) -> Self {
         Self { since: index, changes: VecDeque::new() }
     }

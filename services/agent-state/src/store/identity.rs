@@ -49,10 +49,6 @@ pub fn read(disk: &dyn Disk, dir: &Path) -> Result<Option<Identity>, StoreError>
     found().map(Some).ok_or_else(|| StoreError::NotANodeId { path })
 }
 
-/// Writes the id durably.
-///
-/// # Errors
-/// On an I/O error.
 pub fn write(disk: &dyn Disk, dir: &Path, id: u64) -> Result<(), StoreError> {
     let path = path(dir);
     let partial = dir.join("node_id.partial");

@@ -122,9 +122,6 @@ impl MachineStore {
     }
 
     /// Writes the present state as a snapshot file, durable when this returns.
-    ///
-    /// # Errors
-    /// When the file cannot be written.
     pub(super) fn write_snapshot(&self) -> Result<(SnapshotMeta, Vec<u8>), StoreError> {
         let began = Instant::now();
         let (last_log_id, last_membership, state) = {

@@ -38,7 +38,6 @@ use self::wal::{Wal, WalError};
 use crate::store::raft_types::LogId;
 use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
 
-/// Why a replica cannot use its disk.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
     #[error("could not {action} {}", path.display())]
@@ -48,7 +47,6 @@ pub enum StoreError {
         #[source]
         source: std::io::Error,
     },
-    /// The log cannot be used.
     #[error(transparent)]
     Wal(#[from] WalError),
     /// The node id is invalid, or is missing although the log exists.
@@ -73,14 +71,12 @@ pub enum StoreError {
         #[source]
         source: codec::CodecError,
     },
-    /// An entry cannot be read by this program.
     #[error("could not apply entry {index}")]
     Entry {
         index: u64,
         #[source]
         source: crate::convert::DoorError,
     },
-    /// A snapshot cannot be decoded.
     #[error("could not read a snapshot")]
     Snapshot(#[from] codec::CodecError),
     #[error("snapshot {snapshot_id} was changed on its way")]
@@ -101,7 +97,6 @@ fn io_error<'a>(action: &'static str, path: &'a Path) -> impl Fn(std::io::Error)
     move |source| StoreError::Io { action, path: path.to_owned(), source }
 }
 
-/// A replica's open storage.
 pub struct Store {
     pub node_id: u64,
     /// Votes and entries.
@@ -124,9 +119,6 @@ impl Store {
     }
 
     /// As [`Store::open`], with everything but the state database on the given disk.
-    ///
-    /// # Errors
-    /// See [`Store::open`].
     pub fn open_on(
         disk: SharedDisk,
         dir: &Path,

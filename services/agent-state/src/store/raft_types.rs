@@ -8,7 +8,6 @@ use crate::store::MachineStore;
 use crate::store::codec::{self, Wire};
 
 openraft::declare_raft_types!(
-    /// How agent-state uses openraft.
     pub TypeConfig:
         D = Proposed,
         R = Applied,
@@ -16,25 +15,18 @@ openraft::declare_raft_types!(
         Node = openraft::BasicNode,
 );
 
-/// One replica, as openraft runs it.
 pub type Raft = openraft::Raft<TypeConfig, MachineStore>;
-/// An entry of the log.
 pub type Entry = alias::EntryOf<TypeConfig>;
 /// The origin of an entry: term and leader.
 pub type LeaderId = alias::CommittedLeaderIdOf<TypeConfig>;
 /// Term, leader and index of an entry.
 pub type LogId = alias::LogIdOf<TypeConfig>;
-/// This replica's vote.
 pub type Vote = alias::VoteOf<TypeConfig>;
 /// The cluster's membership, and the entry that set it.
 pub type StoredMembership = alias::StoredMembershipOf<TypeConfig>;
-/// A replica's Raft metrics.
 pub type Metrics = openraft::RaftMetrics<TypeConfig>;
-/// Follows [`Metrics`].
 pub type MetricsReceiver = alias::WatchReceiverOf<TypeConfig, Metrics>;
-/// A snapshot.
 pub type Snapshot = alias::SnapshotOf<TypeConfig, SnapshotData>;
-/// openraft's snapshot metadata.
 pub type BareSnapshotMeta = alias::SnapshotMetaOf<TypeConfig>;
 /// The error that openraft gets when the disk fails.
 pub type StorageError = openraft::StorageError<TypeConfig>;
@@ -51,12 +43,10 @@ pub struct SnapshotMeta {
     pub snapshot_id: String,
 }
 
-/// A snapshot's encoded state and its id.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SnapshotData {
     /// See [`crate::store::snapshot::id`].
     pub snapshot_id: String,
-    /// The state.
     pub state: Vec<u8>,
 }
 

@@ -19,17 +19,12 @@ const MAGIC: &[u8; 8] = b"TKSNAP\x01\n";
 /// How often to list the directory again after a file vanished; each time, another writer has finished a snapshot meanwhile.
 const LOOKS_MAX: u32 = 100;
 
-/// The state as bytes, for a snapshot on disk or on the wire.
 pub fn encode_state(state: &State) -> Vec<u8> {
     let rows: Vec<(Bytes, Bytes)> =
         rows::rows(state).into_iter().map(|(key, value)| (Bytes(key), Bytes(value))).collect();
     codec::encode(&rows)
 }
 
-/// The state of such bytes.
-///
-/// # Errors
-/// When they are not what [`encode_state`] made.
 pub fn decode_state(bytes: &[u8]) -> Result<State, codec::CodecError> {
     let rows: Vec<(Bytes, Bytes)> = codec::decode(bytes)?;
     rows::state(rows.into_iter().map(|(key, value)| (key.0, value.0)))
@@ -61,9 +56,6 @@ pub fn fits(meta: &SnapshotMeta, state: &[u8]) -> bool {
 }
 
 /// Writes a snapshot, durable when this returns, and removes older ones.
-///
-/// # Errors
-/// When the files cannot be written.
 pub fn write(disk: &dyn Disk, dir: &Path, meta: &SnapshotMeta, state: &[u8]) -> Result<(), StoreError> {
     let index = meta.last_log_id.map_or(0, |log_id| log_id.index);
     let mut head = Vec::with_capacity(1024);
@@ -137,9 +129,6 @@ fn parse(bytes: &[u8]) -> Result<(SnapshotMeta, Vec<u8>), Option<codec::CodecErr
 /// Removes files that a crash left half-written, and syncs the directory: the previous process may have ended between a rename
 /// and its sync, and the log must not be purged on the basis of a snapshot that can vanish. Call it before any write: one
 /// snapshot may be written while another is read.
-///
-/// # Errors
-/// When a file cannot be removed or the directory cannot be synced.
 pub fn tidy(disk: &dyn Disk, dir: &Path) -> Result<(), StoreError> {
     for path in paths(disk, dir, "partial")? {
         disk.remove(&path).map_err(io_error("remove", &path))?;

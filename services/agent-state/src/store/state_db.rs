@@ -30,7 +30,6 @@ const FIRST_BATCH_LEN_MAX: usize = 256;
 /// How long to wait for a lock that another process holds.
 const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
 
-/// The database's metadata, stored beside the rows.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Meta {
     pub last_applied: Option<LogId>,
@@ -181,9 +180,6 @@ impl StateDb {
     }
 
     /// Replaces everything, in one batch.
-    ///
-    /// # Errors
-    /// See [`StateDb::write`].
     pub fn replace(&mut self, state: &State, meta: &Meta) -> Result<(), StoreError> {
         let fresh: BTreeMap<_, _> = rows::rows(state).into_iter().collect();
         let mut changes = Vec::new();
@@ -199,7 +195,6 @@ impl StateDb {
     }
 }
 
-/// Why the rows cannot be loaded as a state.
 enum Unloaded {
     Damaged(String),
     Newer(CodecError),

@@ -18,7 +18,6 @@ struct Version {
 
 use Activity::{NotReady, Reserved, SignedOut, Talking, WrapUp};
 
-/// The first version.
 const FIRST: Version = Version {
     wal: include_str!("golden/first.wal.txt"),
     state: include_str!("golden/first.state.txt"),

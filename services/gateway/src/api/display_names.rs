@@ -28,8 +28,6 @@ const RECENT: Millis = Millis(7 * 24 * 3_600_000);
 #[derive(Default)]
 pub(crate) struct ServingAgents(Mutex<BTreeMap<CompanyId, (Timestamp, BTreeSet<AgentId>)>>);
 
-/// Answers an admitted request.
-///
 /// # Errors
 /// NOT_FOUND for an unknown company, or the status of reporting when a client's agents cannot be listed.
 pub(crate) async fn answer(

@@ -21,7 +21,6 @@ use crate::problem::Problem;
 use crate::surface::Route;
 use crate::upstream::Messages;
 
-/// The header that a reconnecting client sends.
 const LAST_EVENT_ID: &str = "last-event-id";
 /// The request field that the event id fills, and the response field that it comes from.
 const PLACES: [(&str, &str); 2] = [("after_index", "raft_index"), ("after_position", "position")];
@@ -74,7 +73,6 @@ pub(crate) fn response(
     event_stream(Body::from_stream(events))
 }
 
-/// A response whose body is server-sent events.
 pub(crate) fn event_stream(body: Body) -> Response {
     let mut response = Response::new(body);
     let headers = response.headers_mut();

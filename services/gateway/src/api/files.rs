@@ -25,9 +25,6 @@ use crate::surface::Route;
 use crate::upstream::Messages;
 
 /// The answer with a file. A file that breaks off is shorter than its `Content-Length`, so that no client takes it for whole.
-///
-/// # Errors
-/// When the service fails before it has sent anything.
 pub(crate) async fn response(
     gateway: &Arc<Gateway>,
     route: &Route,

@@ -26,13 +26,11 @@ use crate::problem::Problem;
 use crate::surface::Route;
 use crate::upstream::codec::DynamicCodec;
 
-/// Whether a request is gRPC.
 pub(crate) fn grpc(headers: &HeaderMap) -> bool {
     let kind = headers.get(CONTENT_TYPE).and_then(|kind| kind.to_str().ok()).unwrap_or_default();
     kind == "application/grpc" || kind.starts_with("application/grpc+proto")
 }
 
-/// Whether a request is gRPC-Web, the form of it for pages in browsers.
 pub(crate) fn grpc_web(headers: &HeaderMap) -> bool {
     headers.get(CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().starts_with(b"application/grpc-web"))
 }

@@ -115,7 +115,6 @@ async fn rest(gateway: &Arc<Gateway>, request: Request<Body>, span: &Span) -> Re
     Ok(etag::answer(&head.headers, &content, || fresh_json(content.clone())))
 }
 
-/// Whether a client may use a route, by the company in the path.
 fn may_use(caller: &Caller, route: &Route, bound: &Bound) -> Access {
     let company_id = bound.iter().find(|(field, _)| field == "company_id").map(|(_, text)| text.as_str());
     access(caller, route, company_id)

@@ -17,17 +17,14 @@ use crate::upstream::Messages;
 /// How often an idle stream checks that its client is still authorised.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// The next item of a client's stream.
 pub(crate) enum StreamItem {
     Message(DynamicMessage),
     /// The service ended the stream, the gateway is stopping, or the client's access has changed: the client reconnects.
     End,
-    /// The person signed out, or the key is no longer valid.
     SignedOut,
     Failed(Status),
 }
 
-/// Whether a client is still authorised for its stream.
 enum AccessCheck {
     Yes,
     SignedOut,
@@ -35,7 +32,6 @@ enum AccessCheck {
     Changed,
 }
 
-/// The next message of a client's stream.
 pub(crate) async fn next(gateway: &Gateway, visitor: &Principal, messages: &mut Messages) -> StreamItem {
     loop {
         let next = tokio::select! {

@@ -14,7 +14,6 @@ use crate::surface::Route;
 /// How often the use of a key is audited.
 const KEY_NOTED_EVERY: Millis = Millis(3_600_000);
 
-/// The client behind an action.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Actor {
     /// `person` or `key`.
@@ -46,7 +45,6 @@ impl Actor {
     }
 }
 
-/// The gateway's writer of the audit log.
 pub(crate) struct Audit {
     trail: AuditTrail,
     /// When the use of each key was last audited.

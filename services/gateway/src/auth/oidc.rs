@@ -28,7 +28,6 @@ const AWAY_MAX: Millis = Millis(600_000);
 const HEARD_EVERY: Duration = Duration::from_millis(5);
 const HEARD_WITHIN: Duration = Duration::from_secs(2);
 
-/// The identity provider to sign in with, and the view to open afterwards.
 #[derive(Deserialize)]
 pub(crate) struct SignInQuery {
     provider: String,
@@ -36,7 +35,6 @@ pub(crate) struct SignInQuery {
     to: String,
 }
 
-/// The query parameters of the provider's redirect back to the gateway.
 #[derive(Deserialize)]
 pub(crate) struct CallbackQuery {
     #[serde(default)]
@@ -84,7 +82,6 @@ impl From<ProviderError> for SignInError {
     }
 }
 
-/// Redirects a person to a provider.
 pub(crate) async fn start(State(gateway): State<Arc<Gateway>>, Query(start): Query<SignInQuery>) -> Response {
     let Some(provider) = gateway.provider(&start.provider) else { return Problem::nothing().into_response() };
     let (to, until) = (view(&start.to), gateway.platform.clock.now() + AWAY_MAX);

@@ -11,7 +11,6 @@ use crate::surface::Route;
 const PREFIX: &str = "sealed-";
 const PURPOSE: &str = "page tokens";
 
-/// Seals an answer's `next_page_token`, if it has one.
 pub(crate) fn seal(keys: &Keys, route: &Route, answer: &mut DynamicMessage) -> Result<(), Status> {
     let Some(token) = token(answer, "next_page_token") else { return Ok(()) };
     let key =
@@ -20,7 +19,6 @@ pub(crate) fn seal(keys: &Keys, route: &Route, answer: &mut DynamicMessage) -> R
     Ok(())
 }
 
-/// Opens a request's `page_token`, if it is sealed.
 pub(crate) fn open(keys: &Keys, route: &Route, request: &mut DynamicMessage) -> Result<(), Status> {
     let Some(token) = token(request, "page_token") else { return Ok(()) };
     let Some(sealed) = token.strip_prefix(PREFIX) else { return Ok(()) };

@@ -26,7 +26,6 @@ const FORWARDED_FOR: &str = "x-forwarded-for";
 const ACCESS: &str = "AccessService";
 const CONFIGURATION: &str = "ConfigurationService";
 
-/// The other end of a connection.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Peer(pub(crate) SocketAddr);
 
@@ -178,7 +177,6 @@ pub(crate) fn masked(caller: &Caller, keys: &Keys, at: Timestamp) -> bool {
     matches!(caller, Caller::Person(person) if person.role == Role::Reader) && !shown()
 }
 
-/// The session token in a request's cookies.
 pub(crate) fn cookie(headers: &HeaderMap) -> Option<&str> {
     cookie_named(headers, COOKIE_NAME)
 }

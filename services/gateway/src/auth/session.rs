@@ -40,7 +40,6 @@ const ID_TOKEN_COOKIE: &str = "trunkline_id_token";
 /// A longer token is not kept: nginx refuses a response with more than 4 kB of headers.
 const ID_TOKEN_BYTES_MAX: usize = 2_800;
 
-/// The credentials of a sign-in: a password or a sign-in link.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, untagged)]
 enum SignIn {
@@ -109,12 +108,10 @@ pub(crate) async fn ways(State(gateway): State<Arc<Gateway>>) -> Response {
     fresh_json(json!({ "password": gateway.passwords, "providers": providers }).to_string())
 }
 
-/// Signs a person in.
 pub(crate) async fn post(State(gateway): State<Arc<Gateway>>, request: Request<Body>) -> Response {
     sign_in(&gateway, request).await.unwrap_or_else(Problem::into_response)
 }
 
-/// Signs the person of the cookie out, everywhere.
 pub(crate) async fn delete(
     State(gateway): State<Arc<Gateway>>,
     extensions: Extensions,

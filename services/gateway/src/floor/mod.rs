@@ -51,8 +51,6 @@ impl Default for FloorCache {
     }
 }
 
-/// Answers an admitted request.
-///
 /// # Errors
 /// INVALID_ARGUMENT for a malformed filter, or the status of reporting when it has no figures.
 pub(crate) async fn answer(

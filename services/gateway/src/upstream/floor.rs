@@ -23,7 +23,6 @@ impl Upstreams {
         Ok(self.agent_state.list_agents(request).await?.agents)
     }
 
-    /// Every queue's state.
     pub(crate) async fn queues(&self) -> Result<Vec<QueueView>, Status> {
         let client = self.queue_client("", None)?;
         Ok(Box::pin(client.list(ListQueuesRequest::default())).await?.queues)

@@ -13,9 +13,6 @@ use super::Upstreams;
 
 impl Upstreams {
     /// Hands a provider's webhook request to the owner of its inbox.
-    ///
-    /// # Errors
-    /// As of [`Upstreams::call`].
     pub(crate) async fn provider_webhook(
         &self,
         request: ReceiveProviderWebhookRequest,

@@ -52,7 +52,6 @@ use crate::upstream::media_nodes::MediaNodes;
 /// The field that makes a retry recognisable.
 const COMMAND_ID: &str = "command_id";
 
-/// The messages of a stream from a service.
 pub(crate) struct Messages(BoxStream<'static, Result<DynamicMessage, Status>>);
 
 impl Messages {
@@ -62,7 +61,6 @@ impl Messages {
     }
 }
 
-/// Connections to every service.
 pub(crate) struct Upstreams {
     services: BTreeMap<Service, Owners>,
     media: MediaNodes,
@@ -105,7 +103,6 @@ impl Upstreams {
         }
     }
 
-    /// The processes of a service that has owners.
     fn owners(&self, service: Service) -> Result<&Owners, Status> {
         let owners =
             self.services.get(&service).ok_or_else(|| Status::internal("the service has no owners"))?;
@@ -247,9 +244,6 @@ impl Upstreams {
     }
 
     /// Opens the stream of a route; only its beginning has a deadline.
-    ///
-    /// # Errors
-    /// As of [`Upstreams::call`].
     pub(crate) async fn open(
         &self,
         route: &Route,
@@ -283,9 +277,6 @@ impl Upstreams {
     }
 
     /// Has the directory record that a session token is revoked.
-    ///
-    /// # Errors
-    /// As of [`Upstreams::call`].
     pub(crate) async fn end_pass(&self, pass: &SessionToken) -> Result<(), Status> {
         let ask = |channel: Channel, time_max: Duration| {
             let (pass_id, expires_at_ms) = (pass.pass_id.clone(), pass.expires_at.0);
@@ -297,9 +288,6 @@ impl Upstreams {
     }
 
     /// Has the directory set the password that the person of a link chose; returns the login.
-    ///
-    /// # Errors
-    /// As of [`Upstreams::call`].
     pub(crate) async fn set_password(&self, link: &str, password_hash: &str) -> Result<String, Status> {
         let ask = |channel: Channel, time_max: Duration| {
             let (link, password_hash) = (link.to_owned(), password_hash.to_owned());
@@ -311,9 +299,6 @@ impl Upstreams {
     }
 
     /// Has the directory admit a person as an identity provider describes it; returns the login.
-    ///
-    /// # Errors
-    /// As of [`Upstreams::call`].
     pub(crate) async fn admit(
         &self,
         person: &AdmitPersonRequest,
@@ -330,9 +315,6 @@ impl Upstreams {
 
     /// Connects the visitor of a call button, and returns the SDP answer. A button's visitors go to the same node first, so that
     /// its limits hold for the cluster.
-    ///
-    /// # Errors
-    /// As of [`Upstreams::call`].
     pub(crate) async fn connect_visitor(&self, visitor: ConnectVisitorRequest) -> Result<String, Status> {
         let ask = |channel: Channel, time_max: Duration| {
             let mut request = Request::new(visitor.clone());
@@ -353,9 +335,6 @@ impl Upstreams {
     }
 
     /// Asks reporting for a report on behalf of a client.
-    ///
-    /// # Errors
-    /// As of [`Upstreams::call`].
     pub(crate) async fn report(
         &self,
         report: &GetReportRequest,

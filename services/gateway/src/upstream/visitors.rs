@@ -11,9 +11,6 @@ use super::Upstreams;
 
 impl Upstreams {
     /// Makes a call at the owners of channels, until one has the inbox or the case. Of a stream only the beginning has a deadline.
-    ///
-    /// # Errors
-    /// As of [`Upstreams::call`].
     pub(crate) async fn for_visitor<R: Clone, A, F>(
         &self,
         request: R,

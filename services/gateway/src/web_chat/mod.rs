@@ -102,7 +102,6 @@ impl AsRef<[u8]> for Download {
     }
 }
 
-/// Reads the definition of a web chat.
 fn read_inbox<T>(
     gateway: &Gateway,
     inbox_id: &str,

@@ -20,10 +20,8 @@ use crate::intake::outbound::{self, NotPlaced, OutboundCall};
 use crate::node::Node;
 use crate::node::inbox::{CallMessage, LegControl};
 
-/// How many DTMF digits one request may send.
 const DIGIT_COUNT_MAX: usize = 32;
 
-/// Answers `trunkline.media.v1.CallService`.
 pub(crate) struct CallApi(pub Arc<Node>);
 
 impl CallApi {

@@ -17,7 +17,6 @@ use crate::call::open_lines::OpenLines;
 use crate::intake::lead::{Permit, PermittedCall, dial_lead};
 use crate::node::Node;
 
-/// Answers `trunkline.media.v1.CampaignCallService`.
 pub(crate) struct CampaignApi {
     pub node: Arc<Node>,
     pub lines: OpenLines,

@@ -25,7 +25,6 @@ const DAY: i64 = 86_400_000;
 /// How far ahead a callback can be arranged.
 const DUE_AHEAD_MAX: Millis = Millis(31 * DAY);
 
-/// Answers `trunkline.media.v1.ContactService`.
 pub(crate) struct ContactApi(pub Arc<Node>);
 
 pub(crate) fn refused(code: &'static str, why: impl Into<String>) -> Status {

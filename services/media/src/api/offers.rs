@@ -20,7 +20,6 @@ use trunkline_runtime::telemetry;
 use crate::node::Node;
 use crate::node::inbox::{CallMessage, ask};
 
-/// Answers `trunkline.media.v1.MediaService`.
 pub(crate) struct MediaApi(pub Arc<Node>);
 
 impl MediaApi {

@@ -6,7 +6,6 @@ use trunkline_model::vocabulary::{Key, MonitorMode};
 use crate::plane::{Audience, DEFAULT_MUSIC, LegHandle, MediaPlane, PlaneError};
 use crate::recording::Recording;
 
-/// A call's connections in the media plane.
 pub(super) struct Audio {
     plane: MediaPlane,
     /// The caller, the agent and a third party, in this order. Empty while the caller talks to no one.
@@ -58,7 +57,6 @@ impl Audio {
         self.update();
     }
 
-    /// Ends the caller's conversation.
     pub fn disconnect(&mut self, caller: LegHandle) {
         log_refusal(self.plane.unbridge(caller), "unbridge");
         self.conversation.clear();
@@ -84,7 +82,6 @@ impl Audio {
         }
     }
 
-    /// Forgets a leg that ends.
     pub fn remove(&mut self, leg: LegHandle) {
         if self.conversation.contains(&leg) {
             self.conversation.clear();
@@ -110,7 +107,6 @@ impl Audio {
         self.capture();
     }
 
-    /// Whether the recording with this number is in progress.
     pub fn records(&self, number: u32) -> bool {
         self.recording.as_ref().is_some_and(|it| it.number == number)
     }

@@ -103,7 +103,6 @@ impl ContactTask {
         self.engine.talks_with().filter(|_| self.own_offer() == Some(offer_id)).cloned()
     }
 
-    /// Resolves a name or digits that an agent has dialled.
     pub(super) fn target(&self, dialled: &str) -> Result<Target, CallRefusal> {
         dialled_target(&self.node.directory.read(), dialled, self.node.now())
             .ok_or(CallRefusal::UnknownTarget)

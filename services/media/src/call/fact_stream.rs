@@ -18,7 +18,6 @@ pub(crate) struct FactStream {
 }
 
 impl FactStream {
-    /// The stream of a contact that has no facts yet.
     pub fn new(contact_id: ContactId, cell: Cell) -> Self {
         Self { contact_id, cell, company_id: None, sequence: 0, last_event_id: None }
     }

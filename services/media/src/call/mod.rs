@@ -47,7 +47,6 @@ use crate::node::{Node, watch_audio};
 use crate::plane::LegHandle;
 use crate::recording::voicemail::VoicemailRecording;
 
-/// The role of a leg in a contact's call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Role {
     /// A party that the state machine knows.
@@ -62,7 +61,6 @@ pub(crate) enum Role {
 
 pub(crate) const CALLER: Role = Role::Party(LegRef::Caller);
 
-/// What a contact's task starts with.
 pub(crate) struct CallStart {
     /// The contact's id and cell, and the number of its next fact.
     pub stream: FactStream,
@@ -201,7 +199,6 @@ struct ContactTask {
     language: String,
     /// How many prompts have begun without the media plane having reported their end.
     play_count: u32,
-    /// The voicemail that the caller is leaving.
     recording: Option<VoicemailRecording>,
     trace: Trace,
     /// Inputs that came from the contact's own effects. The engine takes them before the next message.
@@ -344,7 +341,6 @@ impl ContactTask {
         self.legs.handle(&CALLER)
     }
 
-    /// Begins to watch the caller's leg for missing audio.
     fn watch_caller(&self) {
         if let Some(leg) = self.caller() {
             tokio::spawn(watch_audio(Arc::clone(&self.node), leg, self.outbox.clone()));

@@ -25,7 +25,6 @@ use crate::node::follow::stop;
 use crate::node::followed_state::KnownContacts;
 use crate::node::inbox::CallMessage;
 
-/// The followers of all cells.
 #[derive(Clone)]
 pub(crate) struct Standby(Arc<Mutex<Vec<mpsc::Sender<Fence>>>>);
 
@@ -37,7 +36,6 @@ struct Fence {
 }
 
 impl Standby {
-    /// Begins to follow every cell.
     pub fn begin(node: &Arc<Node>, followers: &Shutdown) -> Self {
         let standby = Self(Arc::default());
         let (known, all, group) = (Arc::clone(node), standby.clone(), followers.clone());

@@ -29,7 +29,6 @@ pub(crate) struct OpenRequest {
     pub callback: ScheduledCallback,
 }
 
-/// A callback at a time that was arranged.
 pub(crate) struct ScheduledCallback {
     pub number: PhoneNumber,
     pub terms: CallbackTerms,

@@ -12,7 +12,6 @@ use crate::leg::Leg;
 use crate::node::Node;
 use crate::node::availability::availability;
 
-/// Why an agent's call is not made.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NotPlaced {
     #[error(transparent)]

@@ -23,7 +23,6 @@ use crate::sip::trunks::uri_at;
 /// Sequence numbers left to the PRACKs of an early dialog, below that of a NOTIFY.
 const PRACK_COUNT_MAX: u32 = 10;
 
-/// The party of a new leg.
 pub(crate) enum DialTarget<'a> {
     Phones(PhoneCall<'a>),
     Number(NumberCall<'a>),
@@ -68,7 +67,6 @@ pub(crate) struct NumberCall<'a> {
     pub lead: Option<&'a LeadRoute>,
 }
 
-/// How a campaign's call leaves the node.
 pub(crate) struct LeadRoute {
     pub contact_id: ContactId,
     /// The trunk on which the permit has a line.
@@ -81,7 +79,6 @@ pub(crate) struct LeadRoute {
     pub pooled: bool,
 }
 
-/// Why no INVITE was sent.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum DialError {
     #[error("the agent has no registered device")]
@@ -94,7 +91,6 @@ pub(crate) enum DialError {
     Ports(#[from] PlaneError),
 }
 
-/// Whether a device's URI is that of a browser phone.
 pub(crate) fn is_browser(uri: &str) -> bool {
     uri.starts_with("sip:webrtc-")
 }

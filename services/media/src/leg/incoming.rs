@@ -39,7 +39,6 @@ impl Incoming {
     }
 }
 
-/// Refuses an INVITE for which no leg is made.
 pub(crate) fn refuse(invite: &ServerTransaction, status: u16) {
     invite.responder.respond(Message::response(&invite.request, status, "trunkline"));
 }

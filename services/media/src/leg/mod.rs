@@ -98,7 +98,6 @@ struct Dialling {
 }
 
 pub(crate) enum LegEvent {
-    /// The dialled party's phone rings.
     Alerting,
     /// A carrier sends audio before the answer (RFC 3960).
     EarlyMedia,
@@ -107,16 +106,13 @@ pub(crate) enum LegEvent {
     Failed(Option<u16>),
     /// The session was renegotiated. Whether the party now holds the call.
     Held(bool),
-    /// A DTMF digit came as SIP INFO.
     Dtmf(Key),
-    /// The party asks for a transfer.
     Refer(Box<Referral>),
     /// The result of [`Legs::resume`]: whether the party holds the call, or `None` when it did not answer.
     Resumed(Option<bool>),
     Ended(EndReason),
 }
 
-/// How a leg ended without a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum EndReason {
     HungUp,
@@ -128,7 +124,6 @@ pub(crate) enum EndReason {
     Broken,
 }
 
-/// The meaning of a [`LegEvent::Failed`] of a number.
 pub(crate) fn call_failure(status: Option<u16>) -> CallFailure {
     match status {
         Some(486 | 600) => CallFailure::Busy,

@@ -173,7 +173,6 @@ impl Leg {
     }
 }
 
-/// Brings the ACK of a re-INVITE to the leg.
 async fn forward_ack(mut signals: mpsc::UnboundedReceiver<ServerSignal>, key: LegKey, inbox: Inbox) {
     while let Some(signal) = signals.recv().await {
         if let ServerSignal::Acked(ack) = signal {

@@ -47,7 +47,6 @@ pub(crate) fn invitation(
 /// transaction cancelled" (RFC 3261 §9.1).
 const CANCELLED_WAIT_MAX: Millis = Millis(64 * 500);
 
-/// How many redirects of a carrier one attempt follows.
 pub(crate) const REDIRECT_COUNT_MAX: u32 = 2;
 
 /// How long a BYE waits for a phone that has lost its flow. Without the BYE, the phone stays in a silent call.
@@ -300,7 +299,6 @@ pub(super) fn credentials(
     node.account(&trunk?)?.answer(response, request.method()?.as_str(), request.uri()?, &node.stack.unique())
 }
 
-/// Sends a request inside a dialog.
 pub(crate) async fn send(node: &Node, dialog: &Dialog, request: Message) -> ClientTransaction {
     match try_next_hop(node, dialog).await {
         Some(target) => node.stack.request(request, target).await,

@@ -15,7 +15,6 @@ use crate::wire::Codec;
 use crate::wire::sdes::{Key, MASTER_LEN, Suite};
 use crate::wire::sdp::{self, Direction, Local, NegotiatedAudio, Profile, SdpError};
 
-/// The content type of a session description.
 pub(crate) const SDP: &str = "application/sdp";
 
 /// The codecs that we offer to a caller. When the caller makes the offer, its order decides.
@@ -69,7 +68,6 @@ impl Session {
         ))
     }
 
-    /// Opens ports for a call to a peer.
     pub fn towards(node: &Node, other: Option<&Self>, near: Option<&Peer>) -> Result<Self, PlaneError> {
         Self::open(node, other, near.map_or(node.audio, |peer| node.audio_near(peer.address.ip())))
     }
@@ -154,7 +152,6 @@ impl Session {
         Ok(text)
     }
 
-    /// Takes the answer to our offer.
     pub fn accept(&mut self, answer: &[u8]) -> Result<(), ()> {
         let session = sdp::parse(answer).map_err(refused)?;
         self.agree(sdp::accept(&session, &self.local()).map_err(refused)?)
@@ -225,7 +222,6 @@ impl Cancel {
         self.token.is_cancelled()
     }
 
-    /// Waits until the call is cancelled.
     pub async fn cancelled(&self) {
         self.token.cancelled().await;
     }

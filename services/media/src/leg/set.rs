@@ -101,10 +101,6 @@ impl<R: Clone + PartialEq> Legs<R> {
         self.legs.first().map(|(_, leg)| leg)
     }
 
-    /// Calls a party.
-    ///
-    /// # Errors
-    /// When no INVITE can be sent.
     pub fn dial(&mut self, role: R, leg_id: LegId, target: DialTarget<'_>) -> Result<(), DialError> {
         let (node, inbox) = (&self.node, &self.inbox);
         let hops = self.iter().map(|(_, leg)| leg.hops_left).min().unwrap_or(HOPS_MAX);

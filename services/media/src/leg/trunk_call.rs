@@ -23,7 +23,6 @@ const RESPONSE_TIME_MAX: Millis = Millis(3_000);
 /// How long a trunk that has sent 100 Trying may take until the number rings. Then the next one is tried, if there is one.
 const POST_DIAL_DELAY_MAX: Millis = Millis(8_000);
 
-/// A route to a number through one trunk.
 pub(crate) struct Route {
     pub trunk: Trunk,
     /// The address of the request there.
@@ -37,7 +36,6 @@ pub(crate) struct Route {
     pub offer: String,
 }
 
-/// The result of trying one trunk.
 enum Attempt {
     /// The contact has been told how the call went.
     Over,

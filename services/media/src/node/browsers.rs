@@ -24,7 +24,6 @@ impl Browsers {
         self.visitor_calls.lock().get(call_id).cloned()
     }
 
-    /// Learns from a fact of the agents log.
     pub fn fold(&self, fact: &AgentFact, now: Timestamp) {
         match fact {
             AgentFact::AgentSignedOut { agent_id, .. } => {

@@ -33,7 +33,6 @@ pub(crate) struct LookupRequest {
     pub digits: Option<String>,
 }
 
-/// The HTTP client for CRM lookups in companies' systems.
 pub(crate) struct CrmLookup {
     client: OnceLock<Result<HttpClient, String>>,
     /// For a request that has a token and no TLS. It connects only to the allowed networks.
@@ -53,8 +52,6 @@ impl CrmLookup {
         }
     }
 
-    /// Looks the caller up at `url`.
-    ///
     /// # Errors
     /// Why the lookup failed, for the contact's story. It never quotes the response, which may hold personal data.
     pub async fn ask(&self, url: &str, wait_ms: Millis, asked: &LookupRequest) -> Result<Customer, String> {

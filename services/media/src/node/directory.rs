@@ -7,10 +7,6 @@ use trunkline_model::vocabulary::Destination;
 use crate::node::Node;
 
 impl Node {
-    /// Resolves a destination in the current directory.
-    ///
-    /// # Errors
-    /// As [`DestinationResolver::resolve_destination`].
     pub fn resolve_destination(
         &self,
         to: &Destination,

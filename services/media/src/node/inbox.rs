@@ -19,7 +19,6 @@ use crate::sip::stack::{ServerSignal, ServerTransaction};
 /// Messages that may wait for one call. A SIP request beyond this is answered 500.
 pub(crate) const INBOX_LEN_MAX: usize = 256;
 
-/// The sending end of a call's inbox.
 pub(crate) type Inbox = mpsc::Sender<CallMessage>;
 
 /// Takes the result of a command, once its facts are durable.
@@ -27,7 +26,6 @@ pub(crate) type Reply = oneshot::Sender<Result<(), CallRefusal>>;
 
 pub(crate) enum CallMessage {
     Leg(LegSignal),
-    /// A dialled leg rang, answered or failed.
     Phone {
         called: CalledPhone,
         signal: PhoneSignal,
@@ -38,12 +36,10 @@ pub(crate) enum CallMessage {
         leg: LegHandle,
         played_ms: Millis,
     },
-    /// A DTMF digit came in a leg's audio.
     Dtmf {
         leg: LegHandle,
         key: Key,
     },
-    /// An agent's feature code came in its audio.
     FeatureCode {
         leg: LegHandle,
         command: KeyCommand,
@@ -62,19 +58,16 @@ pub(crate) enum CallMessage {
         offer_id: OfferId,
         reply: oneshot::Sender<()>,
     },
-    /// Routing sends the contact out of its queue.
     Leave {
         visit: u32,
         reason: FlowOutReason,
         to: NextDestination,
         reply: oneshot::Sender<()>,
     },
-    /// An agent or an API client acts on a contact.
     Action {
         action: ContactAction,
         reply: Reply,
     },
-    /// A command of an agent or a supervisor about the call.
     Control {
         agent_id: AgentId,
         command: CallControl,
@@ -93,7 +86,6 @@ pub(crate) enum CallMessage {
     },
     /// A device of an agent on this call has registered or unregistered.
     DevicesChanged(AgentId),
-    /// Agent-state granted or refused an agent's answer.
     Accept {
         offer_id: OfferId,
         granted: bool,
@@ -102,9 +94,7 @@ pub(crate) enum CallMessage {
     Lead(LeadSignal),
     /// An agent of a campaign may be free, or may have to leave.
     PoolsChanged,
-    /// Another node has taken the contact over.
     TakenOver,
-    /// The result of the IVR lookup with this number.
     Answered {
         number: u32,
         answer: Answer,
@@ -133,7 +123,6 @@ pub(crate) struct LegKey(pub u64);
 
 /// Signalling for a leg. A call's task passes it to [`Legs::signal`](crate::leg::Legs::signal) unread.
 pub(crate) enum LegSignal {
-    /// A request inside the leg's dialog.
     Request(Box<ServerTransaction>),
     /// The leg's INVITE was cancelled, or our answer to it was acknowledged, or never was.
     Invite(LegKey, ServerSignal),
@@ -147,7 +136,6 @@ pub(crate) enum LegSignal {
     Expired(LegKey),
 }
 
-/// The leg that media dials.
 #[derive(Clone)]
 pub(crate) enum CalledPhone {
     Agent(LegKey),
@@ -168,7 +156,6 @@ impl fmt::Display for CalledPhone {
     }
 }
 
-/// The progress of a call that media makes to a phone.
 pub(crate) enum PhoneSignal {
     /// The trunk has the call (100).
     Trying,
@@ -193,7 +180,6 @@ pub(crate) enum PhoneSignal {
     Gone,
 }
 
-/// An action of an agent or an API client on a contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum ContactAction {
     /// This agent asks for the contact. A call is answered on a phone, so this succeeds only for the agent that has it.
@@ -208,10 +194,7 @@ pub(crate) enum ContactAction {
 /// A command of an agent about its own leg. It changes no fact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum LegControl {
-    /// Makes the ringing phone answer.
     Answer,
-    /// Mutes or unmutes the agent.
     Mute(bool),
-    /// Sends digits to the parties that the agent talks to.
     SendDtmf(Vec<Key>),
 }

@@ -88,7 +88,6 @@ pub(crate) struct Node {
     pub routing_owners: Mutex<RoutingOwners>,
     /// The leases of the other media nodes.
     pub neighbours: Mutex<Neighbours>,
-    /// What this node knows of the operator's trunks.
     pub trunks: Mutex<Trunks>,
     pub draining: AtomicBool,
     pub browsers: browsers::Browsers,
@@ -179,7 +178,6 @@ impl Node {
         }
     }
 
-    /// The URIs of an agent's registered phones.
     pub fn phones_of(&self, agent_id: &AgentId) -> Vec<String> {
         let phones = self.phones.read();
         let registered = phones.registered(agent_id, self.now());
@@ -217,7 +215,6 @@ impl Node {
         self.contacts.lock().len()
     }
 
-    /// How many contacts have no caller on a line.
     pub fn detached_count(&self) -> usize {
         self.contacts.lock().detached_count()
     }
@@ -279,7 +276,6 @@ impl Node {
         }
     }
 
-    /// The contact that hears about the audio of a leg.
     pub fn listener(&self, leg: LegHandle) -> Option<mpsc::Sender<CallMessage>> {
         self.listeners.lock().get(&leg).cloned()
     }
@@ -298,7 +294,6 @@ impl Node {
         }
     }
 
-    /// Counts the audio of a leg that is over.
     fn meter_audio(&self, leg: &LegStats) {
         let telemetry = &self.platform.telemetry;
         telemetry.counter(names::RTP_PACKETS_RECEIVED, &[]).add(leg.rtp_received_count);
@@ -317,7 +312,6 @@ impl Node {
         }
     }
 
-    /// Counts contacts that arrive and end.
     pub fn meter(&self, fact: &ContactFact) {
         match fact {
             ContactFact::ContactArrived { .. } => {

@@ -17,7 +17,6 @@ use crate::node::Node;
 /// The timeout of one request. The caller hears nothing meanwhile.
 const ASK_TIME_MAX: Duration = Duration::from_millis(500);
 
-/// A caller's queue position and expected wait.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Waiting {
     /// The place in the queue, from 1.

@@ -60,7 +60,6 @@ impl ContactRegistry {
         self.len() - self.detached.len()
     }
 
-    /// As [`CallLoad::admits`].
     pub fn admits(&self, company_id: &CompanyId, capacity: usize, shared: bool) -> bool {
         self.load.admits(company_id, self.call_count(), capacity, shared)
     }

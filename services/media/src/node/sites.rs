@@ -22,7 +22,6 @@ const ASKED_EVERY: Duration = Duration::from_secs(2);
 pub(crate) const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 
 impl Node {
-    /// This node's status, for the other nodes.
     pub fn described(&self) -> DescribeNodeResponse {
         let now = self.now();
         let up = self.sites.lock().own_uptime(now);
@@ -56,7 +55,6 @@ impl Node {
     }
 }
 
-/// Polls the other media nodes for their status.
 pub(crate) async fn watch(node: Arc<Node>) {
     if node.config.site.is_empty() {
         return std::future::pending().await;

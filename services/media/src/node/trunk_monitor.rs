@@ -195,7 +195,6 @@ impl MonitoredTrunk {
         self.request(node, Method::Options, &headers).await.is_some()
     }
 
-    /// Where the carrier reaches this node.
     fn contact(&self, node: &Node) -> String {
         let peer = node.trunks.lock().peer(&self.trunk.trunk_id).cloned();
         let peer = peer.unwrap_or_else(|| node.stack.peer_hint(&uri_at("", &self.trunk.address)));

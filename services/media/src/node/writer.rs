@@ -22,7 +22,6 @@ use trunkline_runtime_log::spool::{SpoolError, SpooledWriter};
 /// its readers as much as one with several.
 const HELD_MAX: Duration = Duration::from_millis(20);
 
-/// Writes this node's facts under its lease.
 pub(crate) struct LeasedWriter {
     /// One lane for each cell, in order.
     lanes: RwLock<Vec<Arc<Lane>>>,
@@ -87,7 +86,6 @@ impl LeasedWriter {
         self.lanes.write().push(Arc::new(lane));
     }
 
-    /// The number of cells that have a lane.
     pub fn cell_count(&self) -> u32 {
         self.lanes.read().len() as u32
     }

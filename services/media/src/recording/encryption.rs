@@ -39,9 +39,6 @@ pub(crate) struct RecordingKey {
 
 impl MasterKey {
     /// The key in a file: 64 hex digits.
-    ///
-    /// # Errors
-    /// One sentence that says what is wrong with the file.
     pub fn read(path: &Path) -> Result<Self, String> {
         let text = std::fs::read_to_string(path)
             .map_err(|error| format!("could not read {}: {error}", path.display()))?;
@@ -52,9 +49,6 @@ impl MasterKey {
     }
 
     /// The key in a file, which is made when there is none.
-    ///
-    /// # Errors
-    /// As [`MasterKey::read`], or when the file cannot be written.
     pub fn read_or_make(path: &Path) -> Result<Self, String> {
         let made = || {
             let mut key = [0; 32];
@@ -94,7 +88,6 @@ fn nonce(part: u64) -> Nonce {
     Nonce::assume_unique_for_key(bytes)
 }
 
-/// A recording that is being written.
 pub(super) struct EncryptingWriter {
     file: File,
     path: PathBuf,

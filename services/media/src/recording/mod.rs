@@ -44,9 +44,6 @@ pub(crate) struct Recording {
 
 impl Recording {
     /// Begins to record. `on_cut` runs when the disk fails or the recording reaches its longest length.
-    ///
-    /// # Errors
-    /// When the disk refuses the file.
     pub async fn begin(
         store: &RecordingStore,
         company_id: &CompanyId,
@@ -77,7 +74,6 @@ impl Drop for Recording {
     }
 }
 
-/// The task that writes one call recording.
 struct Recorder {
     writer: RecordingWriter,
     track: Track,

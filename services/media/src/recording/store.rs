@@ -70,9 +70,6 @@ impl RecordingsConfig {
     }
 
     /// Checks the settings. Files are read when the node starts.
-    ///
-    /// # Errors
-    /// One sentence that begins with the name of the wrong setting.
     pub fn check(&self) -> Result<(), String> {
         if self.place()?.is_some() && self.key_file.as_os_str().is_empty() {
             return Err(
@@ -128,10 +125,8 @@ pub(crate) struct RecordingStore(Arc<Inner>);
 
 struct Inner {
     master: MasterKey,
-    /// The folder of the recordings that are not uploaded yet.
     spool: PathBuf,
     place: Arc<dyn ArchiveStore>,
-    /// The recordings that are being written.
     in_progress: Mutex<BTreeSet<RecordingName>>,
     finished: Notify,
     /// Held while files leave the spool.
@@ -139,8 +134,6 @@ struct Inner {
 }
 
 impl RecordingStore {
-    /// The recording store of a node with this directory.
-    ///
     /// # Errors
     /// When the key cannot be read or made.
     pub fn open(config: &RecordingsConfig, dir: &Path) -> Result<Self, String> {
@@ -166,7 +159,6 @@ impl RecordingStore {
         })))
     }
 
-    /// The key of a recording.
     pub fn key(&self, name: &RecordingName) -> RecordingKey {
         self.0.master.of(name)
     }
@@ -227,7 +219,6 @@ impl RecordingStore {
         }
     }
 
-    /// Where finished recordings are.
     pub(super) fn place(&self) -> &dyn ArchiveStore {
         &*self.0.place
     }
@@ -292,9 +283,6 @@ impl RecordingStore {
 
 impl RecordingStore {
     /// Deletes the recordings and voicemails that an erasure covers, on this node and in the place. Returns how many.
-    ///
-    /// # Errors
-    /// When the disk or the place refuses.
     pub async fn delete_erased(&self, erasure: &Erasure) -> Result<usize, String> {
         let company_id = CompanyId::parse(&erasure.company_id).map_err(|error| error.to_string())?;
         let erased_at = Timestamp(erasure.erased_at_ms);
@@ -346,7 +334,6 @@ impl RecordingStore {
     }
 }
 
-/// The recordings in a node's spool.
 fn names_in(spool: &Path) -> io::Result<Vec<RecordingName>> {
     let mut names = Vec::new();
     for folder in std::fs::read_dir(spool)? {
@@ -376,7 +363,6 @@ impl RecordingWriter {
         Ok(())
     }
 
-    /// Deletes the recording.
     pub(super) async fn discard(self) {
         let path = self.store.path(&self.name);
         if let Err(error) = on_disk(move || std::fs::remove_file(path)).await {

@@ -22,14 +22,12 @@ pub(super) enum Side {
     Others,
 }
 
-/// Buffered audio that is not yet written to the recording.
 pub(super) struct Track {
     begins_at: Instant,
     /// How late packets may come. Others are placed when they come.
     late_max: Duration,
     sources: BTreeMap<u32, (Timeline, ToneDetector)>,
     buffered: VecDeque<[i16; 2]>,
-    /// How many samples were drained.
     drained: u64,
     /// The ranges that contain DTMF tones.
     muted: Vec<(Side, Range<u64>)>,

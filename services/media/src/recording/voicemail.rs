@@ -43,9 +43,6 @@ pub(crate) struct VoicemailRecording {
 impl VoicemailRecording {
     /// Begins to record. The tone has to begin now, and the message begins after it. `on_over` runs when the caller has fallen
     /// silent or the disk has failed.
-    ///
-    /// # Errors
-    /// When the disk refuses the file.
     pub async fn begin(
         store: &RecordingStore,
         company_id: &CompanyId,
@@ -84,7 +81,6 @@ impl Drop for VoicemailRecording {
     }
 }
 
-/// A message as clients get it.
 pub(super) struct VoicemailFile {
     pub voicemail: Voicemail,
     /// Mono µ-law.
@@ -110,9 +106,6 @@ impl VoicemailFile {
     }
 
     /// The message of a contact. `None` when there is none, or it is still being recorded.
-    ///
-    /// # Errors
-    /// When the store cannot be read, or the file is damaged.
     pub async fn read(
         store: &RecordingStore,
         company_id: &CompanyId,
@@ -148,7 +141,6 @@ impl RecordingStore {
     }
 }
 
-/// The task that writes one message.
 struct VoicemailRecorder {
     name: RecordingName,
     writer: RecordingWriter,

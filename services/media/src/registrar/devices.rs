@@ -31,10 +31,6 @@ struct Device {
     phone: Phone,
 }
 
-/// Registers a device with this node as its home node.
-///
-/// # Errors
-/// When agent-state refuses or does not answer.
 pub(crate) async fn register_local(
     node: &Node,
     agent_id: &AgentId,
@@ -63,10 +59,6 @@ pub(crate) async fn register_local(
     Ok(())
 }
 
-/// Unregisters a device.
-///
-/// # Errors
-/// When agent-state refuses or does not answer.
 pub(crate) async fn unregister_local(
     node: &Node,
     agent_id: &AgentId,

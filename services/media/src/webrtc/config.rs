@@ -39,10 +39,6 @@ impl Default for WebrtcConfig {
 }
 
 impl WebrtcConfig {
-    /// Checks every setting.
-    ///
-    /// # Errors
-    /// One sentence that begins with the name of the wrong setting.
     pub fn check(&self) -> Result<(), String> {
         if let Some(address) = self.advertised.filter(|it| it.ip().is_unspecified() || it.port() == 0) {
             return Err(format!("advertised: {address} is no address that a browser could use"));

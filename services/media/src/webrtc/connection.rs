@@ -37,9 +37,6 @@ pub(super) struct Negotiated {
 }
 
 /// Answers an offer. `candidate` is the address that the browser is told.
-///
-/// # Errors
-/// What is wrong with the offer.
 pub(super) fn negotiate(
     offer: &str,
     candidate: SocketAddr,
@@ -185,7 +182,6 @@ impl Connection {
         }
     }
 
-    /// Runs the timers that are due.
     pub fn wake(&mut self, now: Instant) {
         if self.wake_at <= now {
             self.drive(|rtc| rtc.handle_input(Input::Timeout(now)));

@@ -43,7 +43,6 @@ use crate::sip::stack::ServerTransaction;
 
 const DEFAULT_PORT: u16 = 7600;
 
-/// A message to a phone's task.
 enum Command {
     /// A new connection. `admitted` is told false when another browser has the phone.
     Connect {
@@ -52,7 +51,6 @@ enum Command {
         take_over: bool,
         admitted: oneshot::Sender<bool>,
     },
-    /// A SIP request to the phone's URI.
     Request(Box<ServerTransaction>),
     /// An event of the call with this id.
     Call(u64, CallSignal),
@@ -61,7 +59,6 @@ enum Command {
     Close(CloseReason),
 }
 
-/// What all phones share.
 struct Context {
     node: Arc<Node>,
     port: Arc<IcePort>,
@@ -196,7 +193,6 @@ impl BrowserPhones {
         passed
     }
 
-    /// Starts the task of a new phone.
     fn spawn(self: &Arc<Self>, registry: &mut PhoneRegistry, owner: Owner) -> mpsc::UnboundedSender<Command> {
         let user = registration::new_user(&self.context.node);
         let (sender, commands) = mpsc::unbounded_channel();

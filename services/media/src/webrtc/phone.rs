@@ -21,7 +21,6 @@ use crate::sip::message::{Message, Method};
 use crate::sip::stack::ServerTransaction;
 
 pub(super) const HEARTBEAT: Duration = Duration::from_millis(500);
-/// How many packets may wait for one phone.
 const INBOX_LEN: usize = 256;
 /// How many packets a visitor may send between two heartbeats: five times its audio.
 const VISITOR_PACKETS_PER_HEARTBEAT: u32 = 125;
@@ -29,7 +28,6 @@ const VISITOR_PACKETS_PER_HEARTBEAT: u32 = 125;
 const ECHO_FOR: Duration = Duration::from_secs(6);
 const ECHO_DELAY_FRAMES: usize = 50;
 
-/// The person at a phone.
 #[derive(Debug, Clone)]
 pub(super) enum Owner {
     /// An agent, with the login of the person that the agent was when the phone began.
@@ -63,7 +61,6 @@ struct Phone {
     closed: Option<CloseReason>,
 }
 
-/// Runs a phone until it ends.
 pub(super) async fn run(
     context: Arc<Context>,
     owner: Owner,

@@ -28,7 +28,6 @@ const SOURCE_COUNT_MAX: usize = 16;
 /// How many TCP connections may wait for their first check. One more closes the oldest.
 const UNIDENTIFIED_COUNT_MAX: usize = 256;
 const IDENTIFY_WITHIN: Duration = Duration::from_secs(5);
-/// How many packets may wait for one TCP connection.
 const TCP_QUEUE_LEN: usize = 64;
 /// Audio that has waited so long for a TCP connection is dropped, so that the delay does not grow.
 const TCP_AUDIO_WAIT_MAX: Duration = Duration::from_millis(200);
@@ -37,7 +36,6 @@ const TCP_BUFFER_BYTES: u32 = 16 * 1024;
 /// The kernel's buffer for the UDP port: the packets of all browsers during a pause of the thread.
 const UDP_BUFFER_BYTES: usize = 4 << 20;
 
-/// A packet from a browser.
 pub(super) struct Datagram {
     /// The id of the connection, as in [`Route::id`].
     pub connection: u64,
@@ -98,7 +96,6 @@ impl Table {
     }
 }
 
-/// The counters of dropped packets, by reason.
 pub(super) struct Drops {
     unknown_source: Counter,
     bad_check: Counter,

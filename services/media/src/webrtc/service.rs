@@ -23,7 +23,6 @@ use super::{BrowserPhones, Command, registration};
 
 const INSTANCE_ID_LEN_MAX: usize = 64;
 
-/// The RPCs of browsers.
 pub(crate) struct PhoneApi(pub Arc<BrowserPhones>);
 
 impl PhoneApi {

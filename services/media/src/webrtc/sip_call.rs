@@ -20,7 +20,6 @@ const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, UPDATE, NOTIFY";
 /// Tells the contact's node that the agent did not hang up (RFC 3326).
 const DEVICE_LOST: &str = "SIP;cause=408;text=\"Device lost\"";
 
-/// What the network reports about a call, some time after a request.
 pub(super) enum CallSignal {
     /// The call was cancelled or refused, or the other side no longer knows it.
     Ended,
@@ -30,7 +29,6 @@ pub(super) enum CallSignal {
     Reinvited(u64, bool),
 }
 
-/// What a request inside the dialog means for the phone.
 pub(super) enum InDialog {
     Nothing,
     Ended,
@@ -38,7 +36,6 @@ pub(super) enum InDialog {
     Answer,
 }
 
-/// One call, incoming or outgoing.
 pub(super) struct SipCall {
     pub id: u64,
     /// What the phone shows of the other party.
@@ -299,12 +296,10 @@ impl SipCall {
         }
     }
 
-    /// Whether a request belongs to this call.
     pub fn owns(&self, request: &Message) -> bool {
         self.dialog.as_ref().is_some_and(|dialog| dialog.matches(request))
     }
 
-    /// Answers a request inside the dialog.
     pub fn take(&mut self, transaction: ServerTransaction) -> InDialog {
         let ServerTransaction { request, source, responder, .. } = transaction;
         if let Some(Err(status)) = self.dialog.as_mut().map(|dialog| dialog.admit(&request)) {

@@ -19,7 +19,6 @@ const END_COUNT: usize = 3;
 /// The level of an event: -10 dBm0.
 const VOLUME: u8 = 10;
 
-/// The digits that a leg has yet to send.
 #[derive(Debug, Default)]
 pub(in crate::plane) struct DtmfSender {
     queue: VecDeque<Key>,
@@ -36,7 +35,6 @@ pub(in crate::plane) struct DtmfFrame {
 }
 
 impl DtmfSender {
-    /// Whether a digit is being sent.
     pub fn active(&self) -> bool {
         !self.queue.is_empty()
     }

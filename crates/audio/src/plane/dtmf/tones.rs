@@ -38,7 +38,6 @@ pub struct ToneDetector {
     previous: Option<(Header, usize)>,
 }
 
-/// What a packet of audio holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Detection {
     /// The digit whose press is recognised in this packet.
@@ -48,7 +47,6 @@ pub struct Detection {
 }
 
 impl ToneDetector {
-    /// Takes a packet of audio.
     pub fn detect(&mut self, header: &Header, codec: Codec, payload: &[u8]) -> Detection {
         let payload = if self.follow(header, payload.len()) { payload } else { &[] };
         let mut found = Detection { pressed: None, sounding: self.pressed.is_some() };
@@ -88,14 +86,12 @@ impl ToneDetector {
     }
 }
 
-/// Sample `n` of a digit's two tones.
 pub(super) fn tone_sample(key: Key, n: usize) -> i16 {
     let at = EVENTS.as_flattened().iter().position(|event| *event == key.event()).unwrap_or_default();
     let wave = |frequency: f32| (TAU * frequency * n as f32 / 8_000.0).sin();
     (AMPLITUDE * (wave(LOW[at / 4]) + wave(HIGH[at % 4]))) as i16
 }
 
-/// The digit whose tones a block has.
 fn key_of(block: &[f32]) -> Option<Key> {
     let half = BLOCK as f32 / 2.0;
     let power_min = (AMPLITUDE_MIN * half).powi(2);

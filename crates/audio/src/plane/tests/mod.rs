@@ -62,7 +62,6 @@ impl Fixture {
     }
 }
 
-/// A phone: one socket that talks to one leg.
 struct Peer {
     socket: UdpSocket,
     leg: SocketAddr,

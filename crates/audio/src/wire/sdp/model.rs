@@ -5,12 +5,9 @@ use std::net::IpAddr;
 
 use crate::wire::sdes::Crypto;
 
-/// How many media lines a description may have.
 const MEDIA_COUNT_MAX: usize = 32;
-/// How many keys of one stream are read.
 const CRYPTO_COUNT_MAX: usize = 16;
 
-/// Why a description cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SdpError {
     /// The line number, from 1. 0 when the whole description is meant.
@@ -61,7 +58,6 @@ impl Direction {
             .find(|direction| direction.as_str() == attribute)
     }
 
-    /// The attribute's name.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::SendRecv => "sendrecv",
@@ -108,11 +104,9 @@ pub struct Session {
     pub connection: Option<Host>,
     /// The direction of the whole session, for media that have none.
     pub direction: Direction,
-    /// The media, in order.
     pub media: Vec<Media>,
 }
 
-/// One media line, with the lines that belong to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Media {
     /// The number of the line, from 1.

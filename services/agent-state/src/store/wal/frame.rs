@@ -13,12 +13,10 @@
 use crate::store::codec::{self, CodecError, Wire};
 use crate::store::raft_types::{Entry, LogId, Vote};
 
-/// The length of the header, in bytes.
 pub const HEADER_LEN: usize = 16;
 /// The largest payload, in bytes: a snapshot of the directory's roster fits many times.
 pub const PAYLOAD_LEN_MAX: usize = 64 << 20;
 
-/// A record of the write-ahead log.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Record {
     Vote(Vote),
@@ -96,7 +94,6 @@ impl Wire for Record {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Place {
-    /// The segment's number.
     pub segment: u64,
     /// Bytes from its beginning.
     pub offset: u64,
@@ -147,10 +144,6 @@ pub fn read(bytes: &[u8], place: Place) -> Option<Frame<'_>> {
     })
 }
 
-/// The record of a payload.
-///
-/// # Errors
-/// When it is not exactly one record of a known version.
 pub fn record(payload: &[u8]) -> Result<Record, CodecError> {
     codec::decode(payload)
 }

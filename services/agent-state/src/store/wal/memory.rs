@@ -24,8 +24,6 @@ impl Memory {
         self.entries.last_key_value().map(|(_, entry)| entry.log_id).or(self.head.purged)
     }
 
-    /// Applies a record.
-    ///
     /// # Errors
     /// When the record is out of sequence: an entry that leaves a hole, or a vote or purge that goes back.
     pub fn apply(&mut self, record: Record) -> Result<(), String> {

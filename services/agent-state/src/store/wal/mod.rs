@@ -39,7 +39,6 @@ use crate::store::raft_types::LogId;
 
 const QUARANTINE_MARK: &str = "QUARANTINED";
 
-/// Why the log cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum WalError {
     #[error("could not {action} {}", path.display())]
@@ -68,10 +67,6 @@ fn sync_dir(disk: &dyn Disk, dir: &Path) -> Result<(), WalError> {
     disk.sync_dir(dir).map_err(io_error("sync", dir))
 }
 
-/// Whether there is a log in `dir`, damaged or not.
-///
-/// # Errors
-/// When the directory cannot be read.
 pub fn begun(disk: &dyn Disk, dir: &Path) -> Result<bool, WalError> {
     if !disk.exists(dir).map_err(io_error("look for", dir))? {
         return Ok(false);
@@ -110,17 +105,11 @@ impl Drop for WriterThread {
 
 impl Wal {
     /// Opens the log in `dir`, creating it if needed. A segment is rotated when it exceeds `segment_bytes`.
-    ///
-    /// # Errors
-    /// See [`recover`]; also when the writer cannot be started.
     pub fn open(dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
         Self::open_on(Arc::new(RealDisk), dir, segment_bytes)
     }
 
     /// As [`Wal::open`], on the given disk. The recovered data is durable when this returns.
-    ///
-    /// # Errors
-    /// See [`Wal::open`].
     pub fn open_on(disk: SharedDisk, dir: &Path, segment_bytes: u64) -> Result<Self, WalError> {
         make_durably(&*disk, dir).map_err(io_error("make", dir))?;
         let recovered = recover(&*disk, dir)?;
@@ -160,9 +149,6 @@ impl Wal {
     }
 
     /// Records the commit index as a hint for the next start. It is written together with the next write.
-    ///
-    /// # Errors
-    /// See [`Wal::write`].
     pub fn note_committed(&self, committed: Option<LogId>) -> Result<(), String> {
         let mut memory = self.memory();
         memory.apply(Record::Committed(committed))?;

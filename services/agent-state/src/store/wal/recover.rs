@@ -7,7 +7,6 @@ use super::memory::Memory;
 use super::{QUARANTINE_MARK, WalError, io_error, segment_path, sync_dir};
 use crate::store::disk::Disk;
 
-/// The result of recovering the write-ahead log.
 #[derive(Debug)]
 pub struct Recovered {
     pub memory: Memory,

@@ -26,7 +26,6 @@ pub type WriteCallback = Box<dyn FnOnce(io::Result<()>) + Send>;
 
 pub enum Job {
     Write {
-        /// In this order.
         records: Vec<Record>,
         /// Whether `done` waits for them to be durable, or only for them to be written.
         sync: bool,
@@ -116,7 +115,6 @@ impl Writer {
         Ok(writer)
     }
 
-    /// Processes jobs until it is stopped.
     pub fn run(mut self, jobs: &Receiver<Job>) {
         let mut stopped = false;
         while !stopped {

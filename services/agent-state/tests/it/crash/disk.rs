@@ -14,7 +14,6 @@ use super::simulated_disk::Image;
 /// A file, independent of its name.
 pub type Inode = usize;
 
-/// A recorded disk operation.
 #[derive(Debug, Clone)]
 pub enum Op {
     MakeDir(PathBuf),

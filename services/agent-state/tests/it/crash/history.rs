@@ -20,7 +20,6 @@ use super::disk::{Fault, Mark, Op, SimDisk};
 use super::oracle::{Oracle, place};
 use super::simulated_disk::{Image, SimulatedDisk, SyncHonesty, UnsyncedSurvival};
 
-/// Counts of the cases that were run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
     pub histories: u64,
@@ -33,7 +32,6 @@ pub struct Tally {
     pub whole: u64,
     /// Faults that struck: processes killed, syncs failed, disks full, power cut.
     pub faults: u64,
-    /// Bits flipped.
     pub flips: u64,
     /// The flips that were detected and refused; the others hit bytes that were never acknowledged.
     pub refused: u64,

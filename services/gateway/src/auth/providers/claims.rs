@@ -14,7 +14,6 @@ use super::config::role_of;
 /// The longest login, in bytes, as the directory takes one.
 const LOGIN_LEN_MAX: usize = 100;
 
-/// The claims that an identity provider made about a person.
 pub(crate) type Claims = Map<String, Value>;
 
 /// Adds the user information to the claims of the ID token, which take precedence.

@@ -60,8 +60,6 @@ impl Default for ProviderConfig {
 }
 
 impl ProviderConfig {
-    /// # Errors
-    /// The problem, to be appended to the provider's path.
     pub(crate) fn check(&self) -> Result<(), String> {
         let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         if self.id.is_empty() || self.id.len() > 32 || !self.id.bytes().all(plain) {
@@ -87,7 +85,6 @@ impl ProviderConfig {
     }
 }
 
-/// The role of a word.
 pub(super) fn role_of(word: &str) -> Option<Role> {
     Role::ALL.into_iter().find(|role| role.as_str() == word)
 }

@@ -27,7 +27,6 @@ pub(super) struct JsonWebKey {
     y: String,
 }
 
-/// What a token must agree with.
 pub(super) struct Expected<'a> {
     pub issuer: &'a str,
     /// The algorithms that the provider announces. A token cannot choose another.
@@ -39,7 +38,6 @@ pub(super) struct Expected<'a> {
     pub now: Timestamp,
 }
 
-/// Why an ID token is refused.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum TokenError {
     #[error("the ID token is no signed JWT")]
@@ -70,7 +68,6 @@ struct Header {
     crit: Option<Value>,
 }
 
-/// The claims of a valid token.
 pub(super) fn validate(token: &str, expected: &Expected<'_>) -> Result<Claims, TokenError> {
     let (signed, signature) = token.rsplit_once('.').ok_or(TokenError::Malformed)?;
     let (header, payload) = signed.split_once('.').ok_or(TokenError::Malformed)?;

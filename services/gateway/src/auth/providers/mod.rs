@@ -30,7 +30,6 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The largest response of a provider.
 const RESPONSE_BYTES_MAX: usize = 1 << 20;
 
-/// Why an identity provider cannot sign users in at the moment.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ProviderError {
     #[error("the identity provider does not answer: {0}")]
@@ -86,9 +85,6 @@ struct TokenResponse {
 
 impl Provider {
     /// `address` is that of the portal, as people see it.
-    ///
-    /// # Errors
-    /// One sentence about what cannot be used.
     pub(crate) fn new(config: ProviderConfig, address: &str) -> Result<Self, String> {
         let redirect_uri = format!("{address}/session/callback");
         redirect_uri.parse::<Uri>().map_err(|error| format!("address: {error}"))?;

@@ -46,7 +46,6 @@ pub const QUIET: u64 = 1_000;
 /// How long the report of the period `slow` takes.
 const SLOW_REPORT: Duration = Duration::from_millis(1_500);
 
-/// What the services behind the gateway were asked.
 #[derive(Clone, Default)]
 pub struct RecordedCalls(pub Arc<Mutex<Vec<String>>>);
 
