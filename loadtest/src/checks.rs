@@ -25,11 +25,8 @@ const TALK_OFF_MS_MAX: i64 = 20;
 #[derive(Debug, Clone, Serialize)]
 pub struct Check {
     pub name: String,
-    /// The value from the recount.
     pub expected: String,
-    /// The value from the cluster.
     pub got: String,
-    /// Whether they agree.
     pub ok: bool,
 }
 
@@ -51,7 +48,6 @@ impl Check {
     }
 }
 
-/// Everything the checks look at.
 #[derive(Debug)]
 pub struct Findings<'a> {
     pub plan: &'a Plan,
@@ -150,7 +146,6 @@ impl<'a> Findings<'a> {
         (0..self.plan.calls.len()).map(outcome).collect()
     }
 
-    /// All checks over the run.
     pub fn checks(&self) -> Vec<Check> {
         let mut checks = self.signalling();
         checks.extend(self.contacts());
@@ -282,7 +277,6 @@ impl<'a> Findings<'a> {
         checks
     }
 
-    /// Compares each company's report with the recount of its calls.
     fn report_of_each_company(&self) -> Check {
         let (mut counted, mut reported) = (Vec::new(), Vec::new());
         for company_id in company_ids() {

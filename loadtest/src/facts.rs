@@ -33,9 +33,7 @@ pub struct Contact {
     pub talk_between_facts_ms: i64,
     /// How long the caller heard prompts, in ms.
     pub heard_ms: i64,
-    /// Offers the agent refused.
     pub declined_count: usize,
-    /// Offers that rang out.
     pub unanswered_count: usize,
     pub withdrawn_count: usize,
     pub failed_count: usize,
@@ -84,9 +82,6 @@ pub struct History {
 
 impl History {
     /// Reads the logs of a data directory up to where they end now; a cluster may be writing them.
-    ///
-    /// # Errors
-    /// When there is no log, or a record cannot be read.
     pub async fn read(data: &Path) -> Result<Self, Failure> {
         let log = open_to_read(data).await?;
         let mut by_contact = BTreeMap::<String, Contact>::new();
@@ -217,9 +212,6 @@ pub async fn open_to_read(data: &Path) -> Result<SharedLog, Failure> {
 }
 
 /// Visits every fact of one log up to its current end, cell by cell, in order.
-///
-/// # Errors
-/// When a record cannot be read.
 pub async fn each_fact<F: WireFact>(
     log: &SharedLog,
     mut take: impl FnMut(Recorded<F>),

@@ -45,7 +45,6 @@ pub struct Floor {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Offer {
-    /// The agent's number.
     pub agent: usize,
     /// The name used in the ids of offer and contact.
     pub name: String,
@@ -53,9 +52,6 @@ pub struct Offer {
 
 impl Floor {
     /// Acquires the leases, defines the roster and makes `agent_count` agents ready.
-    ///
-    /// # Errors
-    /// When agent-state refuses.
     pub async fn open(voters: &[String], agent_count: usize) -> Result<Self, Failure> {
         let mint = IdGenerator::system(Clock::system());
         let client = AgentStateClient::new(voters, mint.clone());
@@ -213,7 +209,6 @@ pub fn logged_bytes(action: Logged) -> usize {
     api::LoggedCommand { proposed_at_ms, traceparent: String::new(), action: Some(action) }.encoded_len()
 }
 
-/// The number of an agent of the floor, from its id.
 pub fn agent_number(agent_id: &str) -> Option<usize> {
     agent_id.strip_prefix("agt_")?.parse().ok()
 }

@@ -104,9 +104,6 @@ fn of_day(day: Date, zone: &TimeZone, chance: &mut Rng) -> Result<Vec<PastCall>,
 
 impl PastMonth {
     /// Writes the log of the month into a folder.
-    ///
-    /// # Errors
-    /// When it cannot be written.
     pub fn write(&self, folder: &Path) -> Result<PathBuf, Failure> {
         std::fs::create_dir_all(folder)?;
         let path = folder.join(format!("{}.queue_log", self.company.trim_start_matches("cmp_")));
@@ -201,9 +198,6 @@ pub struct PastInvoice {
 }
 
 /// Imports the last month, issues its invoices and writes their PDFs into `invoices` in the run's folder.
-///
-/// # Errors
-/// When any of it fails.
 pub async fn invoices(options: &Options) -> Result<Vec<PastInvoice>, Failure> {
     let (month, months) = before(unix_ms(), options.seed)?;
     say(&format!("importing the calls of {month}"));

@@ -7,9 +7,7 @@ pub(crate) use trunkline_model::kernel::Rng;
 /// An agent of `deploy/demo/operator.yaml`.
 #[derive(Debug, Clone, Copy)]
 pub struct DemoAgent {
-    /// Its id.
     pub id: &'static str,
-    /// User of its phone.
     pub sip_user: &'static str,
     /// Its phone's codec: half of the phones use A-law, so that legs differ.
     pub codec: (&'static str, u8),
@@ -33,26 +31,21 @@ pub const AGENTS: [DemoAgent; 8] = [
 /// The team that Cygnus pays for by signed-in time.
 pub const CYGNUS_TEAM: [&str; 3] = ["agt_emma", "agt_felix", "agt_greta"];
 
-/// A company of the demo, and its key.
 #[derive(Debug, Clone, Copy)]
 pub struct DemoCompany {
-    /// Its id.
     pub id: &'static str,
     /// Its API key.
     pub key: &'static str,
 }
 
-/// The companies.
 pub const COMPANIES: [DemoCompany; 3] = [
     DemoCompany { id: "cmp_aurora", key: "demo-aurora-key" },
     DemoCompany { id: "cmp_borealis", key: "demo-borealis-key" },
     DemoCompany { id: "cmp_cygnus", key: "demo-cygnus-key" },
 ];
 
-/// The operator's own key.
 pub const OPERATOR_KEY: &str = "demo-operator-key";
 
-/// A number that can be dialled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DemoNumber {
     /// E.164.
@@ -63,14 +56,12 @@ pub struct DemoNumber {
     pub prompt: &'static str,
 }
 
-/// Numbers that are open.
 pub const OPEN: [DemoNumber; 4] = [
     DemoNumber { number: "+493023125100", company: "cmp_aurora", prompt: "hello-world" },
     DemoNumber { number: "+493023125101", company: "cmp_aurora", prompt: "hello-world" },
     DemoNumber { number: "+493023125200", company: "cmp_borealis", prompt: "hello" },
     DemoNumber { number: "+493023125300", company: "cmp_cygnus", prompt: "one-moment-please" },
 ];
-/// The number that is always closed.
 pub const CLOSED: DemoNumber =
     DemoNumber { number: "+493023125109", company: "cmp_aurora", prompt: "please-try-call-later" };
 /// A number that no company owns.
@@ -78,7 +69,6 @@ pub const UNKNOWN: DemoNumber = DemoNumber { number: "+493023125999", company: "
 /// Callers who hear busy: the first everywhere, the second at Borealis.
 pub const BLOCKED: [&str; 2] = ["+491713920066", "+491713920067"];
 
-/// A caller's planned behaviour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Intent {
     /// Talk until the agent hangs up.
@@ -89,15 +79,12 @@ pub enum Intent {
     LeaveWaiting,
     /// Hang up within the greeting.
     LeaveInGreeting,
-    /// Call the closed number.
     Closed,
-    /// Call while on the blocklist.
     Blocked,
     /// Call a number that no company owns.
     Unknown,
 }
 
-/// One call.
 #[derive(Debug, Clone)]
 pub struct PlannedCall {
     /// From 0.
@@ -106,7 +93,6 @@ pub struct PlannedCall {
     pub at_ms: u64,
     /// The caller's number, E.164; no two calls have the same.
     pub caller: String,
-    /// What is dialled.
     pub dialled: DemoNumber,
     /// What the caller means to do.
     pub intent: Intent,
@@ -127,10 +113,8 @@ pub struct PlannedAnswer {
     pub talk: u8,
 }
 
-/// A whole run.
 #[derive(Debug, Clone)]
 pub struct Plan {
-    /// The seed of the plan.
     pub seed: u64,
     /// The calls, by time.
     pub calls: Vec<PlannedCall>,

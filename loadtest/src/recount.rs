@@ -11,14 +11,12 @@ const CROSSING_US: i64 = 5_000;
 
 #[derive(Debug, Clone, Default)]
 pub struct CallerLog {
-    /// sipp's exit code.
     pub code: i32,
     pub messages: Vec<Message>,
 }
 
 #[derive(Debug, Clone, Default)]
 pub struct AgentLog {
-    /// sipp's exit code.
     pub code: i32,
     /// What it sent and received, over all its calls.
     pub messages: Vec<Message>,
@@ -43,15 +41,12 @@ pub struct AgentCall {
     pub refused: Option<(u16, i64)>,
 }
 
-/// The outcome of one planned call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recounted {
     /// The cause the contact record should have.
     pub cause: &'static str,
     pub ended_by: &'static str,
-    /// The final status of the INVITE.
     pub status: u16,
-    /// Which agent served it.
     pub agent: Option<usize>,
     /// From ACK on the agent's phone to the BYE of the side that hung up, in µs.
     pub talk: Option<(i64, i64)>,

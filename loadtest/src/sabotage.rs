@@ -12,14 +12,10 @@ use trunkline_runtime_log::settings::log_settings;
 use trunkline_runtime_log::{AppendTicket, EventLog, KafkaLog, ReadFrom, Record};
 
 const PREFIX: &str = "sabotaged.";
-/// Maximum number of records in flight.
 const UNDER_WAY_MAX: usize = 512;
 
 /// Copies the Kafka logs of the data directory `from` into sabotaged topics on the same brokers, and makes `to` a data directory
 /// that uses them. Returns the number of surplus records.
-///
-/// # Errors
-/// When the logs cannot be read, or the others not be written.
 pub async fn sabotage(from: &Path, to: &Path) -> Result<u64, Failure> {
     // On brokers with authentication, only the administrator may create topics.
     let of_admin = from.join(trunkline_rig::ADMIN);

@@ -40,7 +40,6 @@ pub struct Options {
 pub struct Stage {
     pub plan: Plan,
     pub cluster: ClusterGuard,
-    /// The operator's view.
     pub operator: Rest,
     phones: Vec<Sipp>,
     shifts: Vec<Shift>,
@@ -98,9 +97,6 @@ pub(crate) async fn make_cluster(dir: &Path, program: &Path, shape: Shape) -> Re
 }
 
 /// Starts an empty cluster in the options' directory and applies the document.
-///
-/// # Errors
-/// When either fails; the message says what, and where to look.
 pub async fn start(options: &Options) -> Result<ClusterGuard, Failure> {
     match options.shape.brokers {
         0 => say("starting all services in one process"),
@@ -115,9 +111,6 @@ pub async fn start(options: &Options) -> Result<ClusterGuard, Failure> {
 
 impl Stage {
     /// Registers the phones at a cluster from [`start`], and makes the agents ready.
-    ///
-    /// # Errors
-    /// When any of it fails; the message says what, and where to look.
     pub async fn open(options: Options, cluster: ClusterGuard) -> Result<Self, Failure> {
         let greeting_ms = |prompt: &str| prompt_ms(&options.prompt_dir, prompt);
         let plan = Plan::new(options.seed, options.call_count, greeting_ms);
@@ -144,9 +137,6 @@ impl Stage {
     }
 
     /// Places the calls of the plan and waits until every caller has ended.
-    ///
-    /// # Errors
-    /// When a caller cannot be started.
     pub async fn place_calls(&mut self) -> Result<Evidence, Failure> {
         let last_ms = self.plan.calls.last().map_or(0, |call| call.at_ms);
         let (count, seconds, seed) = (self.plan.calls.len(), last_ms / 1_000, self.plan.seed);
@@ -214,9 +204,6 @@ impl Stage {
     }
 
     /// Ends the phones and reads their logs.
-    ///
-    /// # Errors
-    /// When a phone cannot be ended.
     pub async fn collect(&mut self, evidence: &mut Evidence) -> Result<(), Failure> {
         let logs = self.phones.iter_mut().map(async |phone| {
             let code = phone.finish().await?;
@@ -247,9 +234,6 @@ pub async fn phone(dir: &Path, agent: usize, plan: &str, server: &str) -> Result
 }
 
 /// The same at a site.
-///
-/// # Errors
-/// See [`phone`].
 pub async fn phone_at(
     site: usize,
     dir: &Path,

@@ -44,7 +44,6 @@ pub trait Model {
 
 pub type OperationOf<M> = Operation<<M as Model>::Key, <M as Model>::Call, <M as Model>::Reply>;
 
-/// The result of checking a history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
     /// A valid order exists.
@@ -52,7 +51,6 @@ pub enum Verdict {
         /// Configurations visited, over all keys.
         visited: usize,
     },
-    /// No valid order exists.
     Violation(Box<UnplacedOperation>),
     /// The search of a key reached its limit. This is not a pass.
     Unknown {
@@ -140,7 +138,6 @@ enum Candidate {
     Unanswered(u32),
 }
 
-/// One step of the depth-first search.
 struct Step<M: Model> {
     placed: PlacedSet,
     state: M::State,

@@ -31,7 +31,6 @@ const COMPANY: &str = "cmp_linear";
 /// The names of a history on the wire. No two histories on one group share any.
 #[derive(Debug, Clone, Copy)]
 pub struct Names {
-    /// The number of the history.
     pub history: u32,
 }
 

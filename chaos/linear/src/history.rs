@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 pub enum OperationResult<R> {
     /// A reply came. A rejection counts too: it shows the state at some instant between call and return.
     Ok {
-        /// The answer.
         reply: R,
         /// When the reply was received.
         returned_at: u64,
@@ -29,11 +28,9 @@ pub struct Operation<K, C, R> {
     pub client: u32,
     /// The key. Operations on different keys never touch the same state.
     pub key: K,
-    /// The request.
     pub call: C,
     /// When it was sent for the first time.
     pub called_at: u64,
-    /// The result.
     pub fate: OperationResult<R>,
     /// The Raft index in the reply, if it is that of this operation itself.
     pub index: Option<Index>,
@@ -50,7 +47,6 @@ pub enum Index {
 }
 
 impl<K, C, R> Operation<K, C, R> {
-    /// When it returned; `None` for one that did not.
     pub fn returned_at(&self) -> Option<u64> {
         match &self.fate {
             OperationResult::Ok { returned_at, .. } => Some(*returned_at),
@@ -58,7 +54,6 @@ impl<K, C, R> Operation<K, C, R> {
         }
     }
 
-    /// The reply; `None` if there was none.
     pub fn reply(&self) -> Option<&R> {
         match &self.fate {
             OperationResult::Ok { reply, .. } => Some(reply),

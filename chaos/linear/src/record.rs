@@ -18,7 +18,6 @@ use crate::workload::{Board, Width, Workload};
 /// The resource and holder of a lease that offers need.
 const ROUTING: (&str, &str) = ("routing/0", "nod_linear-routing");
 const MEDIA: (&str, &str) = ("media/nod_linear-media", NODE);
-/// How long preparations may take.
 const PREPARED_WITHIN: Duration = Duration::from_secs(30);
 /// The time until offers expire, in ms; the state machine allows at most 600 s.
 const OFFER_MS: i64 = 540_000;
@@ -42,7 +41,6 @@ pub struct Recorded {
     pub history: Vec<Op>,
     /// How many operations that was, a read counted once.
     pub operations: u64,
-    /// The faults injected meanwhile.
     pub faults: Vec<&'static str>,
     pub lasted: Duration,
 }

@@ -25,7 +25,6 @@ const SETTINGS: &[&str] =
 #[derive(Debug, Clone)]
 pub struct Suite {
     pub histories: u32,
-    /// The parameters of each history.
     pub shape: Shape,
     /// Where voters keep data and logs; emptied first. Histories that do not pass are kept there.
     pub dir: PathBuf,
@@ -35,7 +34,6 @@ pub struct Suite {
     pub plant: Option<PlantedFault>,
 }
 
-/// The result of checking one history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Judgement {
     Passed {
@@ -179,9 +177,6 @@ fn said(number: u32, recorded: &Recorded, judgement: &Judgement) -> Value {
 }
 
 /// Writes a history to a file, one operation per line; returns the path.
-///
-/// # Errors
-/// When it cannot be written.
 pub fn keep(dir: &Path, number: u32, history: &[Op]) -> Result<String, Failure> {
     let path = dir.join(format!("history-{number}.jsonl"));
     let mut text = String::new();
@@ -193,10 +188,6 @@ pub fn keep(dir: &Path, number: u32, history: &[Op]) -> Result<String, Failure> 
     Ok(path.display().to_string())
 }
 
-/// Reads a history from a file.
-///
-/// # Errors
-/// When it cannot be read.
 pub fn kept(path: &Path) -> Result<Vec<Op>, Failure> {
     let unreadable =
         |error: &dyn std::fmt::Display| Failure::new(format!("could not read {}: {error}", path.display()));

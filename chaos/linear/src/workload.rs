@@ -26,7 +26,6 @@ pub struct Workload {
     client: u32,
     width: Width,
     rng: Rng,
-    /// How many marks this client has generated.
     marks: u64,
     /// The epochs of each lease that this client has received, the newest last.
     epochs: Vec<Vec<u64>>,
@@ -40,7 +39,6 @@ pub struct Board(Mutex<Vec<Offers>>);
 /// Offers of one agent, the newest last.
 type Offers = Vec<(Mark, Option<u64>)>;
 
-/// How many offers of an agent are remembered.
 const OFFER_COUNT_MAX: usize = 4;
 
 impl Board {

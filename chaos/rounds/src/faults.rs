@@ -13,7 +13,6 @@ use crate::raft::netns;
 
 /// How long a killed process stays down: long enough for leases and elections to move on.
 const DEAD: Duration = Duration::from_secs(4);
-/// How long a process stays paused.
 const PAUSED: Duration = Duration::from_secs(10);
 
 /// How long a machine stays away. By then everything works without it.
@@ -24,7 +23,6 @@ const SITE_AWAY: Duration = Duration::from_secs(16);
 
 /// The setting that starts a process with its clock an hour ahead.
 const AN_HOUR_AHEAD: &str = "process.clock_offset_ms=3600000";
-/// How long a clock stays wrong.
 const WRONG: Duration = Duration::from_secs(8);
 
 pub struct Fault {
@@ -42,7 +40,6 @@ pub enum FaultTarget {
     Nobody,
     /// The first media node.
     Media,
-    /// The routing process that owns the cell.
     RoutingOwner,
     RoutingStandby,
     Leader,
@@ -53,7 +50,6 @@ pub enum FaultTarget {
     BackOffice,
     /// Every process but the brokers, after the beginning of the log has moved to the archive.
     Everybody,
-    /// The broker that leads the contacts log.
     BrokerLeader,
     AllBrokers,
     /// Everything at the first of two sites with calls: a media node, an owner of routing, two of five voters, a broker.
@@ -237,7 +233,6 @@ fn broker_leader(cluster: &Cluster) -> Result<&Broker, Failure> {
 }
 
 impl Fault {
-    /// Whether the fault needs its own network namespaces.
     pub fn needs_namespaces(&self) -> bool {
         self.deed == FaultAction::Vanish || self.needs_sites()
     }
@@ -254,9 +249,6 @@ impl Fault {
 
 impl FaultAction {
     /// Injects the fault into the victims. `phones` has the ports of the agents' phones at each site.
-    ///
-    /// # Errors
-    /// When one of them does not run.
     pub async fn inflict(
         self,
         cluster: &Cluster,

@@ -36,10 +36,8 @@ pub struct Baseline {
     taken_count: usize,
 }
 
-/// The observations recorded during a round.
 pub struct RoundRecord {
     pub fault: &'static Fault,
-    /// The names of the processes that were hit.
     pub named: Vec<String>,
     /// Unix times, in ms.
     pub hit_at: i64,
@@ -77,7 +75,6 @@ impl Outcome {
         })
     }
 
-    /// Whether every promise held.
     pub fn passed(&self) -> bool {
         self.failed.is_empty()
     }
@@ -108,9 +105,6 @@ impl Outcome {
 }
 
 /// Takes the baseline before a round.
-///
-/// # Errors
-/// When the logs cannot be read.
 pub async fn before(scene: &Scene) -> Result<Baseline, Failure> {
     let history = History::read(&scene.cluster.dir).await?;
     let taken_count = takings(scene).await?.len();
@@ -124,10 +118,6 @@ async fn takings(scene: &Scene) -> Result<Vec<i64>, Failure> {
     Ok(facts.filter_map(|fact| fact["occurred_at_ms"].as_i64()).collect())
 }
 
-/// Runs all checks.
-///
-/// # Errors
-/// When the logs cannot be read or replayed.
 pub async fn judge(
     scene: &Scene,
     before: &Baseline,

@@ -27,9 +27,6 @@ pub struct LongLivedContacts {
 
 impl LongLivedContacts {
     /// Opens both.
-    ///
-    /// # Errors
-    /// When the cluster refuses.
     pub async fn begin(cluster: &Cluster, trunkline: &Trunkline) -> Result<Self, Failure> {
         let mut document = std::fs::read_to_string(DOCUMENT)?;
         for (before, more) in CHANGES {

@@ -5,7 +5,6 @@
 
 /// The most by which a round may exceed a time limit and still be repeated, in ms.
 pub const OVERSHOOT_MS_MAX: i64 = 750;
-/// How often one round is repeated at most.
 pub const REPEAT_COUNT_MAX: usize = 2;
 
 /// The largest overshoot of a round that may be repeated: every check that failed is a time limit, missed by at most

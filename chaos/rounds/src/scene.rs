@@ -45,7 +45,6 @@ pub struct Scene {
     pub cluster: ClusterGuard,
     /// The command line, on the cluster's directory.
     pub trunkline: Trunkline,
-    /// The operator's view.
     pub operator: Rest,
     pub(crate) dir: PathBuf,
     /// Measures how long the test machine stalled the run.
@@ -58,9 +57,6 @@ pub struct Scene {
 impl Scene {
     /// Creates a cluster in `dir`, emptied first, with the demo's operator, its phones registered and its agents ready. If
     /// `archived`, its logs drop records after some seconds.
-    ///
-    /// # Errors
-    /// When any of it fails; the message says what, and where to look.
     pub async fn open(
         dir: &Path,
         program: &Path,

@@ -25,11 +25,8 @@ pub struct Call {
     pub placed_at: i64,
     /// Unix time at which the caller had left, in ms.
     pub over_at: i64,
-    /// sipp's exit code.
     pub code: i32,
-    /// sipp's last output.
     pub last_words: String,
-    /// What it sent and received.
     pub messages: Vec<Message>,
     /// When it heard each packet, Unix time in ms.
     pub heard_at: Vec<i64>,
@@ -49,7 +46,6 @@ impl Call {
     }
 }
 
-/// Calls under way.
 pub struct Wave {
     dir: PathBuf,
     servers: Vec<String>,
@@ -62,7 +58,6 @@ pub struct Wave {
 }
 
 impl Wave {
-    /// A wave without calls yet.
     pub fn new(scene: &Scene, round: usize, seed: u64) -> Self {
         Self {
             dir: scene.dir.join(format!("round-{round:03}")),
@@ -120,9 +115,6 @@ impl Wave {
     }
 
     /// Waits until all callers have left; returns the calls in the order in which they were placed.
-    ///
-    /// # Errors
-    /// When a caller could not be started.
     pub async fn ended(mut self) -> Result<Vec<Call>, Failure> {
         let mut calls = Vec::new();
         while let Some(joined) = self.callers.join_next().await {

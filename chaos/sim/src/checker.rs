@@ -346,7 +346,6 @@ fn count_contacts(history: &History, tally: &mut Tally) {
     }
 }
 
-/// The tally name of an outcome.
 fn outcome_name(outcome: &'static str) -> &'static str {
     match outcome {
         "completed" => "released: completed",

@@ -135,7 +135,6 @@ impl Fault {
 }
 
 impl World {
-    /// Injects the next fault.
     pub(crate) fn storm(&mut self) {
         if self.sight.phase != Phase::Storm {
             return;
@@ -305,7 +304,6 @@ impl World {
         self.rng.pick(&up).copied()
     }
 
-    /// The leader of the highest term.
     fn leader(&self) -> Option<u32> {
         self.voters.values().filter(|it| it.leads()).max_by_key(|it| it.term()).map(|it| it.id)
     }

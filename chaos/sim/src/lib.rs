@@ -46,7 +46,6 @@ use crate::world::World;
 
 pub const STORM: Millis = Millis(14_000);
 
-/// The parameters of a simulation run.
 #[derive(Debug, Clone, Copy)]
 pub struct Plan {
     pub seed: u64,

@@ -14,7 +14,6 @@ use trunkline_runtime_log::Record;
 
 use crate::voter::disk::{Entry, Snapshot};
 
-/// The address of an actor that sends and receives messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Address {
     Voter(u32),

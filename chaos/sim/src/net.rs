@@ -7,7 +7,6 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use crate::message::Address;
 use crate::rng::Rng;
 
-/// The current network conditions.
 #[derive(Debug, Default)]
 pub(crate) struct Net {
     /// In a thousand.
@@ -36,7 +35,6 @@ pub(crate) struct Route {
 }
 
 impl Net {
-    /// Removes all network faults.
     pub(crate) fn heal(&mut self) {
         let conns = std::mem::take(&mut self.conns);
         *self = Self { conns, ..Self::default() };

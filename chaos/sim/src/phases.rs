@@ -63,7 +63,6 @@ impl World {
         self.trace.say(self.phase_since, format_args!("phase {phase:?}"));
     }
 
-    /// Ends all faults.
     pub(crate) fn calm(&mut self) {
         self.net.heal();
         self.slow_disks.clear();

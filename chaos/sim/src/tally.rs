@@ -16,19 +16,16 @@ impl Tally {
         *self.0.entry(what).or_default() += count;
     }
 
-    /// How often something happened.
     pub fn get(&self, what: &str) -> u64 {
         self.0.get(what).copied().unwrap_or_default()
     }
 
-    /// Adds another run's counts.
     pub fn add(&mut self, other: &Tally) {
         for (what, count) in &other.0 {
             self.many(what, *count);
         }
     }
 
-    /// Every name with its count.
     pub fn iter(&self) -> impl Iterator<Item = (&'static str, u64)> {
         self.0.iter().map(|(what, count)| (*what, *count))
     }

@@ -99,7 +99,6 @@ pub(crate) struct ClientView {
     pub(crate) phase: Phase,
     pub(crate) voters: Vec<u32>,
     pub(crate) agents: Vec<(AgentId, Cell)>,
-    /// The blind media nodes.
     pub(crate) medias: Vec<NodeId>,
     /// The media nodes of the routed cell.
     pub(crate) nodes: Vec<NodeId>,

@@ -31,7 +31,6 @@ const AGENT_COUNT: u32 = 6;
 const PROCESS_COUNT: u32 = 2;
 /// The cell whose owners and media nodes are blind; the other is the routed one.
 const BLIND: Cell = Cell(1);
-/// Between two ticks of all clients.
 const CLIENT_TICK: Millis = Millis(100);
 #[derive(Debug)]
 pub(crate) enum Event {
@@ -407,7 +406,6 @@ impl World {
         Ok(())
     }
 
-    /// Refreshes the clients' view.
     fn look(&mut self) {
         self.sight.voters = self.voters.keys().copied().collect();
         self.sight.medias = self.medias.iter().map(|it| it.node_id.clone()).collect();
@@ -442,7 +440,6 @@ impl World {
     }
 }
 
-/// A node's id from a short name.
 pub(crate) fn node(name: &str) -> NodeId {
     NodeId::from_name(name).expect("letters, digits and dashes")
 }

@@ -31,9 +31,6 @@ pub struct AudioProbe {
 
 impl AudioProbe {
     /// Opens a socket and begins to listen.
-    ///
-    /// # Errors
-    /// When no port is free.
     pub async fn open(tone_hz: u32) -> std::io::Result<Self> {
         let socket = UdpSocket::bind(("127.0.0.1", 0)).await?;
         let port = socket.local_addr()?.port();

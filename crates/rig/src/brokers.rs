@@ -14,44 +14,31 @@ use crate::{Failure, SITES};
 /// Apache Kafka on loopback; no broker where the log is embedded.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Brokers {
-    /// Where they keep their data.
     pub dir: PathBuf,
     /// In order.
     pub brokers: Vec<Broker>,
 }
 
-/// One of them.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Broker {
     /// Its name within the cluster, as `kafka-1`.
     pub name: String,
-    /// Its directory.
     pub dir: PathBuf,
-    /// Its address.
     pub address: String,
 }
 
 impl Brokers {
     /// Starts the brokers that are not running, and waits until all serve.
-    ///
-    /// # Errors
-    /// When one does not come up.
     pub async fn up(dir: &Path, count: usize) -> Result<Self, Failure> {
         Self::started(dir, count, &[]).await
     }
 
     /// As [`Brokers::up`], for new brokers that require authentication.
-    ///
-    /// # Errors
-    /// As of [`Brokers::up`].
     pub async fn secure(dir: &Path, count: usize) -> Result<Self, Failure> {
         Self::started(dir, count, &["--secure"]).await
     }
 
     /// As [`Brokers::up`], with one new broker at each site.
-    ///
-    /// # Errors
-    /// As of [`Brokers::up`].
     pub async fn at_sites(dir: &Path) -> Result<Self, Failure> {
         Self::started(dir, SITES.len(), &["--sites"]).await
     }
@@ -77,9 +64,6 @@ impl Brokers {
     }
 
     /// Stops all of them; their data stays.
-    ///
-    /// # Errors
-    /// When they cannot be stopped.
     pub async fn down(&self) -> Result<(), Failure> {
         if self.brokers.is_empty() {
             return Ok(());
@@ -103,7 +87,6 @@ impl Brokers {
 }
 
 impl Broker {
-    /// Its process id, when it runs.
     pub fn pid(&self) -> Option<i32> {
         let pid: i32 = std::fs::read_to_string(self.dir.join("pid")).ok()?.trim().parse().ok()?;
         let settings = self.dir.join("server.properties").display().to_string();
@@ -111,9 +94,6 @@ impl Broker {
     }
 
     /// Every port that it listens at.
-    ///
-    /// # Errors
-    /// When its settings cannot be read.
     pub fn ports(&self) -> Result<Vec<u16>, Failure> {
         let settings = std::fs::read_to_string(self.dir.join("server.properties"))?;
         let listeners = settings.lines().find_map(|line| line.strip_prefix("listeners=")).unwrap_or_default();

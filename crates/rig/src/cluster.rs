@@ -27,14 +27,12 @@ use crate::{Broker, Brokers, Failure, Place, Process, State, Trunkline, caught_u
 /// The name of the file that describes a cluster.
 const FILE: &str = "rig.json";
 
-/// How many processes a cluster has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shape {
     /// Voters of agent-state.
     pub voters: usize,
     /// Brokers of Kafka: 1 or 3. With none the log is embedded, and all services are in one process.
     pub brokers: usize,
-    /// Media nodes.
     pub media: usize,
     /// Owners of routing, all but one of which stand by.
     pub routing: usize,
@@ -59,7 +57,6 @@ impl Default for Shape {
     }
 }
 
-/// The processes of a cluster.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Cluster {
     /// Its directory, absolute.
@@ -70,7 +67,6 @@ pub struct Cluster {
     pub shape: Shape,
     /// In start order: dependencies first.
     pub processes: Vec<Process>,
-    /// The brokers.
     pub brokers: Brokers,
 }
 
@@ -135,9 +131,6 @@ impl Cluster {
 
     /// Creates a cluster of only agent-state voters in an empty directory, one per place and all with these settings. Starts
     /// them and waits until they are ready.
-    ///
-    /// # Errors
-    /// When one does not come up; the message says why, and where its log is.
     pub async fn voters(
         dir: &Path,
         program: &Path,
@@ -177,9 +170,6 @@ impl Cluster {
 
     /// Makes processes that start from now on archive old records in this directory; the log retains them for `kept_ms` after
     /// that. `snapshot_every` is the number of new records between snapshots; `None` for the default.
-    ///
-    /// # Errors
-    /// When the common settings cannot be written.
     pub fn archive(&self, kept_ms: u64, snapshot_every: Option<u64>) -> Result<(), Failure> {
         let (archive, config) = (self.dir.join("archive"), self.dir.join("trunkline.toml"));
         std::fs::create_dir(&archive)?;
@@ -194,17 +184,11 @@ impl Cluster {
     }
 
     /// Starts whatever does not run, brokers included, and waits until everything is ready.
-    ///
-    /// # Errors
-    /// When something does not come up; the message says what, why, and where its log is.
     pub async fn up(&self) -> Result<(), Failure> {
         self.up_within(crate::PATIENCE).await
     }
 
     /// As [`Self::up`], for processes that have a long history to read before they are ready.
-    ///
-    /// # Errors
-    /// See [`Self::up`].
     pub async fn up_within(&self, limit: std::time::Duration) -> Result<(), Failure> {
         Brokers::up(&self.brokers.dir, self.shape.brokers).await?;
         for process in self.processes.iter().filter(|process| process.pid().is_none()) {
@@ -242,9 +226,6 @@ impl Cluster {
     }
 
     /// As [`caught_up()`], of this cluster.
-    ///
-    /// # Errors
-    /// As [`caught_up()`].
     pub async fn caught_up(&self, operator: &Rest) -> Result<[String; 2], Failure> {
         let billing = self.of("billing").next().ok_or_else(|| Failure::new("no process runs billing"))?;
         caught_up(&self.trunkline(), operator, billing).await
@@ -271,12 +252,10 @@ impl Cluster {
         })
     }
 
-    /// The processes that run a service.
     pub fn of<'a>(&'a self, service: &'a str) -> impl Iterator<Item = &'a Process> {
         self.processes.iter().filter(move |process| process.runs(service))
     }
 
-    /// The gRPC addresses of a service's processes.
     pub fn grpc(&self, service: &str) -> Vec<String> {
         self.of(service).map(|process| process.grpc.clone()).collect()
     }

@@ -19,7 +19,6 @@ pub struct Rest {
 /// Why a request brought no JSON.
 #[derive(Debug, thiserror::Error)]
 pub enum RestError {
-    /// The server was not reached or broke off.
     #[error("could not {attempt} {path}: {error}")]
     Network { attempt: String, path: String, error: std::io::Error },
     /// The answer is neither HTTP nor, where it must be, JSON.
@@ -50,9 +49,6 @@ impl Rest {
     }
 
     /// `POST path` with a JSON body.
-    ///
-    /// # Errors
-    /// As [`Rest::get`].
     pub async fn post(&self, path: &str, body: &Value) -> Result<Value, RestError> {
         self.demand("POST", path, Some(body)).await
     }

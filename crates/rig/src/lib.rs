@@ -49,13 +49,11 @@ pub use self::trunkline::{Output, Trunkline, beside_us};
 pub use self::verdict::{Bar, BenchVerdict};
 pub use self::wait::{PATIENCE, until, within};
 
-/// Why an operation failed, in one sentence.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 pub struct Failure(String);
 
 impl Failure {
-    /// Creates a failure from a message.
     pub fn new(what: impl std::fmt::Display) -> Self {
         Self(what.to_string())
     }

@@ -23,9 +23,6 @@ impl Ports {
     pub const COUNT: u16 = BLOCK_LEN - 1;
 
     /// Takes the next free block.
-    ///
-    /// # Errors
-    /// When none is free.
     pub fn take() -> Result<Self, Failure> {
         static NEXT: AtomicU32 = AtomicU32::new(0);
         for _ in 0..BLOCK_COUNT {

@@ -27,7 +27,6 @@ pub struct Process {
     pub name: String,
     /// The service it runs; `dev` when it runs all of them.
     pub service: String,
-    /// Its data directory.
     pub data: PathBuf,
     /// The file of settings that it has in common with others; `trunkline.toml` of its data directory when absent.
     pub config: Option<PathBuf>,
@@ -58,16 +57,13 @@ pub struct Process {
     _ports: Option<Arc<Ports>>,
 }
 
-/// The state of a process.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum State {
-    /// It does not run.
     Down,
     /// It runs and does not answer.
     Silent,
     /// It runs, and says why it does not serve: component and reason.
     NotReady {
-        /// Component and reason.
         reasons: Vec<(String, String)>,
     },
     /// It serves.
@@ -97,9 +93,6 @@ impl fmt::Display for State {
 
 impl Process {
     /// A process that runs one service, or all of them when that is `dev`; on free ports of this address. It is not started.
-    ///
-    /// # Errors
-    /// When no ports are free.
     pub fn new(name: &str, service: &str, data: &Path, host: &str) -> Result<Self, Failure> {
         let ports = Ports::take()?;
         let address = |nth: u16, wanted: bool| match wanted {
@@ -125,30 +118,20 @@ impl Process {
     }
 
     /// All services in one process.
-    ///
-    /// # Errors
-    /// When no ports are free.
     pub fn all_in_one(data: &Path) -> Result<Self, Failure> {
         Self::new("trunkline", ALL, data, "127.0.0.1")
     }
 
-    /// Whether it runs this service.
     pub fn runs(&self, service: &str) -> bool {
         self.service == service || self.service == ALL
     }
 
     /// Starts the process, appending to its existing log.
-    ///
-    /// # Errors
-    /// When the program cannot be run.
     pub fn start(&self, program: &Path) -> Result<(), Failure> {
         self.start_with(&[], program)
     }
 
     /// Starts it with additional settings, for this run only.
-    ///
-    /// # Errors
-    /// When the program cannot be run.
     pub fn start_with(&self, more: &[&str], program: &Path) -> Result<(), Failure> {
         std::fs::create_dir_all(self.home())?;
         let log = OpenOptions::new().create(true).append(true).open(self.log())?;
@@ -198,7 +181,6 @@ impl Process {
         self.child.lock()
     }
 
-    /// Its process id, when it runs.
     pub fn pid(&self) -> Option<i32> {
         if let Some(child) = self.child().as_mut() {
             let runs = matches!(child.try_wait(), Ok(None));
@@ -214,12 +196,10 @@ impl Process {
         Some(status.code().unwrap_or(-1))
     }
 
-    /// Where it logs.
     pub fn log(&self) -> PathBuf {
         self.home().join("trunkline.log")
     }
 
-    /// All its addresses, as text.
     pub fn addresses(&self) -> String {
         let all = [("http", &self.http), ("sip", &self.sip), ("grpc", &self.grpc), ("ops", &self.ops)];
         let all = all.into_iter().filter(|(_, address)| !address.is_empty());
@@ -232,7 +212,6 @@ impl Process {
         serde_json::from_str(said.lines().next()?).ok()
     }
 
-    /// Its current state.
     pub async fn state(&self) -> State {
         if self.pid().is_none() {
             return State::Down;
@@ -303,7 +282,6 @@ impl Process {
         Failure::new(format!("{name} has ended{code}; the last line of {} is: {words}", log.display()))
     }
 
-    /// The last line of its log.
     pub fn last_words(&self) -> String {
         let log = std::fs::read(self.log()).unwrap_or_default();
         String::from_utf8_lossy(&log).lines().last().unwrap_or_default().to_owned()
@@ -338,7 +316,6 @@ impl Process {
         }
     }
 
-    /// Waits until it is gone.
     pub async fn gone(&self) {
         while self.pid().is_some() {
             tokio::time::sleep(Duration::from_millis(5)).await;

@@ -41,9 +41,6 @@ pub(crate) fn site_of(service: &str, nth: usize, count: usize) -> usize {
 
 impl Cluster {
     /// Every listening port at a site, except those of phones.
-    ///
-    /// # Errors
-    /// When the settings of a broker cannot be read.
     fn ports_at(&self, site: usize) -> Result<Vec<u16>, Failure> {
         let port = |address: &String| address.rsplit_once(':')?.1.parse().ok();
         let here = self.processes.iter().filter(|it| it.site == Some(site));
@@ -87,9 +84,6 @@ impl Cluster {
 }
 
 /// Starts marking connections with the site that opens them. Must be called before anything runs at a site.
-///
-/// # Errors
-/// When the firewall refuses the rules.
 pub fn tell_sites_apart() -> Result<(), Failure> {
     let mut rules = vec![
         format!("add table {TABLE}"),
@@ -104,9 +98,6 @@ pub fn tell_sites_apart() -> Result<(), Failure> {
 }
 
 /// Lets everything pass between the sites again.
-///
-/// # Errors
-/// When the firewall refuses it.
 pub fn join_sites() -> Result<(), Failure> {
     nft(&format!("flush chain {TABLE} leaving"))
 }

@@ -14,7 +14,6 @@ pub struct Trunkline {
     pub data: PathBuf,
 }
 
-/// A command's output and exit code.
 #[derive(Debug, Clone)]
 pub struct Output {
     /// The exit code; -1 when ended by a signal.
@@ -25,9 +24,6 @@ pub struct Output {
 
 impl Trunkline {
     /// Runs a command on the data directory.
-    ///
-    /// # Errors
-    /// When the program cannot be run.
     pub async fn run(&self, args: &[&str]) -> Result<Output, Failure> {
         let mut command = Command::new(&self.program);
         command.args(args).arg("--data").arg(&self.data).stdin(Stdio::null()).kill_on_drop(true);

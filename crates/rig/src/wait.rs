@@ -7,7 +7,6 @@ use crate::Failure;
 
 /// The timeout for anything whose duration is not under test. It is very generous: what takes longer will never happen.
 pub const PATIENCE: Duration = Duration::from_secs(120);
-/// The minimum pause between two polls.
 const PAUSE_MIN: Duration = Duration::from_millis(50);
 
 /// Polls until the result is `Ok`, for at most [`PATIENCE`]. An `Err` says what is still missing.
@@ -19,9 +18,6 @@ pub async fn until<T, E: Display>(what: &str, ask: impl AsyncFnMut() -> Result<T
 }
 
 /// As [`until`], with a time limit that is itself under test.
-///
-/// # Errors
-/// As [`until`].
 pub async fn within<T, E: Display>(
     limit: Duration,
     what: &str,

@@ -41,7 +41,6 @@ pub enum IceTransport {
 pub struct Voice {
     /// Payloads of 20 ms in the connection's codec, repeated for ever.
     pub frames: Vec<Vec<u8>>,
-    /// The time between two packets.
     pub interval: Duration,
     /// One in this many packets is lost; 0 for none.
     pub lose_every: u64,
@@ -74,9 +73,6 @@ pub struct BrowserOffer {
 
 impl BrowserOffer {
     /// An offer of PCMU and Opus, with a data channel.
-    ///
-    /// # Errors
-    /// When str0m cannot make one.
     pub fn create() -> Result<Self, Failure> {
         static CERTIFICATE: OnceLock<Option<DtlsCert>> = OnceLock::new();
         let certificate = CERTIFICATE
@@ -165,7 +161,6 @@ pub struct Browser {
     orders: mpsc::UnboundedSender<Order>,
     state: watch::Receiver<Value>,
     heard: Arc<Mutex<VecDeque<HeardPacket>>>,
-    /// Whether the node chose Opus.
     pub opus: bool,
     task: JoinHandle<Result<(), Failure>>,
 }
@@ -196,9 +191,6 @@ impl Browser {
     }
 
     /// Waits until the call is `ringing`, `dialing`, `talking` or `held`.
-    ///
-    /// # Errors
-    /// As [`Browser::until`].
     pub async fn until_call(&self, state: &str) -> Result<Value, Failure> {
         self.until(state, |it| it["call"]["state"] == state).await
     }
@@ -275,7 +267,6 @@ impl Socket {
     }
 }
 
-/// The task behind a [`Browser`].
 struct Peer {
     rtc: Box<Rtc>,
     socket: Socket,

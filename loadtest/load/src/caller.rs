@@ -24,11 +24,9 @@ pub(crate) enum Outcome {
     Completed,
     Abandoned,
     Failed(Failure),
-    /// The run was stopped first.
     Interrupted,
 }
 
-/// Why a call failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Failure {
     Refused(u16),

@@ -38,7 +38,6 @@ pub enum Stop {
 pub struct Progress {
     /// Since the start of the run.
     pub seconds: u64,
-    /// Calls placed.
     pub calls: u64,
     /// Callers who wait for an agent now.
     pub waiting: u64,
@@ -48,7 +47,6 @@ pub struct Progress {
     pub completed: u64,
     /// Callers who hung up before an agent answered.
     pub abandoned: u64,
-    /// Calls that failed.
     pub failed: u64,
 }
 
@@ -70,7 +68,6 @@ pub(crate) struct LiveCall {
 pub(crate) struct Generator {
     pub trunk: Arc<Endpoint>,
     pub phones: Arc<Endpoint>,
-    /// The dialled number.
     pub number: String,
     /// The SIP addresses of the media nodes; never empty.
     pub nodes: Mutex<Vec<SocketAddr>>,

@@ -6,7 +6,6 @@ use serde::Deserialize;
 use trunkline_model::kernel::Rng;
 use trunkline_replay::random::{exponential, uniform};
 
-/// The longest duration in a scenario.
 pub(crate) const SPAN_MAX: Duration = Duration::from_secs(7 * 24 * 3600);
 /// An exponential duration is cut off at this multiple of its mean, so that a run ends. That lowers the mean by 0.7 %.
 const MEANS_MAX: f64 = 5.0;

@@ -72,7 +72,6 @@ const fn all() -> Percent {
     Percent(100.0)
 }
 
-/// How calls are spaced.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Arrivals {
@@ -96,7 +95,6 @@ impl Stage {
         self.ramp_to.unwrap_or(self.rate)
     }
 
-    /// The expected number of its calls.
     pub(crate) fn call_count(&self) -> f64 {
         self.duration.0.as_secs_f64() * (self.rate + self.end_rate()) / 2.0
     }

@@ -25,13 +25,11 @@ pub struct Size {
     /// Leads, at most [`LEAD_COUNT_MAX`].
     pub lead_count: usize,
     pub agent_count: usize,
-    /// The most attempts at a lead.
     pub attempt_count_max: u32,
 }
 
 pub struct CampaignFloor {
     pub cluster: ClusterGuard,
-    /// The operator's client.
     pub rest: Rest,
     pub carriers: Vec<Sipp>,
     pub voices: Vec<Voice>,
@@ -100,9 +98,6 @@ fn carrier_plan(seed: u64) -> String {
 
 impl CampaignFloor {
     /// Starts a cluster in an emptied directory, with agents that are ready, and starts the campaign.
-    ///
-    /// # Errors
-    /// When a process does not start, or a request is refused.
     pub async fn start(dir: &Path, program: &Path, shape: Shape, size: Size) -> Result<Self, Failure> {
         clear(dir)?;
         std::fs::create_dir_all(dir)?;
@@ -202,9 +197,6 @@ impl CampaignFloor {
     }
 
     /// The facts of one name, as `trunkline tail --json` prints them.
-    ///
-    /// # Errors
-    /// When the log cannot be read.
     pub async fn facts(&self, log: &str, name: &str) -> Result<Vec<Value>, Failure> {
         let lines = self.cluster.trunkline().demand(&["tail", log, "--json", "--name", name]).await?;
         Ok(lines.lines().filter_map(|line| serde_json::from_str(line).ok()).collect())
@@ -219,9 +211,6 @@ impl CampaignFloor {
     }
 
     /// What `trunkline verify` finds.
-    ///
-    /// # Errors
-    /// When it cannot be run.
     pub async fn violations(&self) -> Result<Vec<String>, Failure> {
         let verified = self.cluster.trunkline().run(&["verify", "--json"]).await?;
         let checks: Value = serde_json::from_str(&verified.stdout).unwrap_or_default();

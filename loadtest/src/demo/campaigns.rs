@@ -95,9 +95,6 @@ fn list(prefix: &str, row_count: usize) -> String {
 }
 
 /// Imports the lists from files in `dir`, and starts the campaigns.
-///
-/// # Errors
-/// When the dialler refuses a list or the start.
 pub async fn start(cluster: &Cluster, dir: &Path) -> Result<(), Failure> {
     for (company, campaign, file, text) in [
         ("cmp_cygnus", "cpg_cygnus-renewals", "renewals.csv", list("6990009", 1_000)),

@@ -18,7 +18,6 @@ use crate::stage::{agent_does, say};
 const SIMULATED: [&str; 2] = ["agt_aurora-jakob", "agt_aurora-kira"];
 /// The chat agent that the visitor plays. The queue prefers it.
 const VISITOR: &str = "agt_aurora-leon";
-/// Its login.
 pub const VISITOR_LOGIN: &str = "leon";
 const AURORA: &str = "/v1/companies/cmp_aurora";
 
@@ -124,9 +123,6 @@ pub struct Chats {
 
 impl Chats {
     /// Makes the simulated agents available.
-    ///
-    /// # Errors
-    /// When the cluster refuses an agent.
     pub async fn start(site: TcpListener, cluster: &Cluster, seed: u64) -> Result<Self, Failure> {
         let api = cluster.rest(OPERATOR_KEY);
         for agent_id in SIMULATED {
@@ -137,7 +133,6 @@ impl Chats {
         Ok(Self { site, page, api, rng: Rng(seed) })
     }
 
-    /// Runs until the future is dropped.
     pub async fn run(self) {
         let Self { site, page, api, rng } = self;
         futures::future::join(Box::pin(serve(&site, &page)), Box::pin(converse(&api, rng))).await;

@@ -15,7 +15,6 @@ use crate::tariffs::ZONE;
 
 /// The history has at least this many days, and the whole last month.
 const DAY_COUNT_MIN: i64 = 42;
-/// The first opening hour.
 const OPENS: i64 = 7;
 /// Calls of each opening hour, in percent of the busiest hour.
 const PROFILE: [i64; 15] = [35, 65, 90, 100, 100, 85, 80, 85, 85, 80, 70, 60, 45, 35, 25];
@@ -31,7 +30,6 @@ const THRESHOLD: i64 = 20;
 const PUBLISHED_AFTER: i64 = 15 * 60;
 const HOUR: i64 = 3_600;
 
-/// A client company's calls.
 #[derive(Debug)]
 pub struct Client {
     pub company: &'static str,

@@ -34,9 +34,6 @@ const AURORA: &str = CLIENTS[0].company;
 const READ_TIME_MAX: Duration = Duration::from_secs(600);
 
 /// Prints the links and a summary, and stays up until Ctrl-C. Without `keep_calling` it places the options' calls first, and no more.
-///
-/// # Errors
-/// When the cluster or a call cannot be started, or a process ends.
 pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
     let (cluster, simulation) = tokio::select! {
         biased;

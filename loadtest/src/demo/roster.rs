@@ -12,9 +12,7 @@ use crate::plan::AGENTS;
 pub const VISITOR: &str = "agt_anna";
 /// The number of the queue that only the visitor's agent serves.
 pub const VISITOR_NUMBER: &str = "+493023125103";
-/// Aurora's number with an IVR menu.
 pub const MENU_NUMBER: &str = "+493023125102";
-/// The flow behind the call-us button.
 pub const CALL_BUTTON_FLOW: &str = "flw_aurora-menu";
 
 /// A team, which works for the client at the same index of [`CLIENTS`].
@@ -61,10 +59,8 @@ const TEAMS: [Team; 3] = [
 const SURNAMES: &str = "Berg Weber Lindt Petrov Nair Schneider Yilmaz Nowak Fischer Costa Hoffmann Kaya Richter \
                         Marsh Albers Vogel Brandt Rossi Keller Haddad Sommer Winkler Jansen";
 
-/// An agent of the demo.
 #[derive(Debug, Clone)]
 pub struct RosterAgent {
-    /// Its id.
     pub id: String,
     /// The user of its phone. The password is `demo-` and the user.
     pub sip_user: String,

@@ -22,7 +22,6 @@ use super::user_agent::{Dialog, UserAgent};
 use crate::plan::{OPERATOR_KEY, Rng};
 use crate::stage::{agent_does, say};
 
-/// A number that callers dial.
 #[derive(Debug)]
 struct Line {
     number: &'static str,
@@ -72,9 +71,6 @@ pub struct Endpoints {
 
 impl Endpoints {
     /// Listens on loopback.
-    ///
-    /// # Errors
-    /// When there is no socket.
     pub async fn open() -> Result<Self, Failure> {
         let ((phones, to_phones), (carrier, to_carrier)) =
             (UserAgent::open().await?, UserAgent::open().await?);

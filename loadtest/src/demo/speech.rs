@@ -129,9 +129,6 @@ impl Voices {
     }
 
     /// A voice on a free loopback port.
-    ///
-    /// # Errors
-    /// When there is no socket.
     pub fn add(&self, side: Side) -> Result<Arc<Voice>, Failure> {
         let socket = UdpSocket::bind(("127.0.0.1", 0))?;
         let voice =

@@ -35,9 +35,6 @@ pub struct UserAgent {
 
 impl UserAgent {
     /// Listens on a free loopback port. The receiver gets the calls that come in.
-    ///
-    /// # Errors
-    /// When there is no socket.
     pub async fn open() -> Result<(Arc<Self>, mpsc::Receiver<Dialog>), Failure> {
         let socket = UdpSocket::bind(("127.0.0.1", 0)).await?;
         let address = socket.local_addr()?;
@@ -238,7 +235,6 @@ impl Dialog {
         true
     }
 
-    /// Sends a DTMF digit.
     pub fn press(&self, digit: u8) {
         if let Some(voice) = &self.voice {
             voice.press(digit);

@@ -45,7 +45,6 @@ impl BillingConfig {
         self.invoice_fonts.iter().map(read).collect()
     }
 
-    /// The time to live of a lease.
     pub(crate) fn lease_ttl(&self) -> Millis {
         Millis(self.lease_ttl_ms)
     }

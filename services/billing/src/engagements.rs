@@ -11,7 +11,6 @@ use trunkline_model::facts::{AgentFact, Outcome};
 pub(crate) struct SharedEngagements(Arc<Mutex<Engagements>>);
 
 impl SharedEngagements {
-    /// Wraps a saved fold.
     pub fn new(engagements: Engagements) -> Self {
         Self(Arc::new(Mutex::new(engagements)))
     }

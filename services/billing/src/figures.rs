@@ -19,7 +19,6 @@ use crate::ledger_log::Stopped;
 use crate::store::{Store, StoreError};
 use crate::view::SharedView;
 
-/// The retry delay after a failed read.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
 /// Publications written to the store in one batch.
 const RECORD_COUNT: usize = 256;

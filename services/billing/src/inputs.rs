@@ -50,7 +50,6 @@ pub(crate) struct Inputs {
 }
 
 impl Inputs {
-    /// Resumes from the saved open work.
     pub async fn open(log: &SharedLog, cell: Cell, open_work: OpenWork) -> Result<Self, LogError> {
         let mark = |name: LogName| open_work.marks.0.get(&(name, cell));
         Ok(Self {

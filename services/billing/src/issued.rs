@@ -78,9 +78,6 @@ pub(crate) struct InvoiceMonth {
 
 impl InvoiceMonth {
     /// Reads it. Blocks.
-    ///
-    /// # Errors
-    /// When the store cannot be used.
     pub fn read(
         store: &Store,
         terms: &Terms,

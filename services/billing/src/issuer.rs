@@ -40,7 +40,6 @@ use crate::view::SharedView;
 pub(crate) const LANE: &str = "billing/documents";
 /// Everything that was issued is in this partition, whatever the cell of its company.
 const PARTITION: Cell = Cell(0);
-/// The capacity of the command queue.
 const ORDER_COUNT_MAX: usize = 256;
 /// The number of other writers' records after which the read position is saved to the store.
 const PASSED_COUNT_MAX: u32 = 4_096;

@@ -16,13 +16,11 @@ use crate::store::{ReadPosition, Store, StoreError, Waiting};
 /// Facts written to the store in one batch.
 const FACT_COUNT: usize = 4_096;
 
-/// Why billing cannot continue.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Stopped {
     /// A log cannot be read or written, or a newer owner has begun.
     #[error(transparent)]
     Log(#[from] LogError),
-    /// The store cannot be read or written.
     #[error(transparent)]
     Store(#[from] StoreError),
 }

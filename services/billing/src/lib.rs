@@ -53,19 +53,14 @@ pub const STORE_FILE: &str = "billing/ledger.redb";
 /// Why billing stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
 pub enum BillingError {
-    /// A font of the settings cannot be read.
     #[error("{0}")]
     Fonts(String),
-    /// gRPC cannot be served.
     #[error("could not serve bills")]
     Serve(#[from] ServeError),
-    /// The store cannot be opened.
     #[error("could not keep the ledger")]
     Store(#[from] StoreError),
-    /// A log cannot be read.
     #[error("could not look at a log")]
     Log(#[from] LogError),
-    /// The owner of a cell ended.
     #[error("could not price: {0}")]
     Offline(String),
     #[error("could not finish a blocking task")]
@@ -76,9 +71,6 @@ pub enum BillingError {
 ///
 /// Ready once every cell has caught up: it is owned here and has priced everything that was there when its owner began, or this
 /// process has everything that another one has priced.
-///
-/// # Errors
-/// When gRPC cannot be served, or the store cannot be opened.
 pub fn run(
     config: BillingConfig,
     listener: TcpListener,

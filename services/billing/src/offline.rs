@@ -18,14 +18,10 @@ use crate::view::SharedView;
 #[derive(Debug, Clone, Copy)]
 pub struct Priced {
     pub item_count: u64,
-    /// Pieces of work without a price.
     pub waiting_count: u64,
 }
 
 /// Prices everything in the logs of the first cell under an unused epoch, resuming from the store at `path`.
-///
-/// # Errors
-/// When the store or a log cannot be used.
 pub async fn price_all(platform: &Platform, path: &Path, epoch: Epoch) -> Result<Priced, BillingError> {
     let path = path.to_owned();
     let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
@@ -54,7 +50,6 @@ pub async fn price_all(platform: &Platform, path: &Path, epoch: Epoch) -> Result
 /// What a ledger knows of issued documents.
 #[derive(Debug, Clone)]
 pub struct Series {
-    /// The last number of each seller.
     pub last_numbers: Vec<(String, u64)>,
     /// How many records of the partition with the documents it has read.
     pub record_count: u64,
@@ -77,9 +72,6 @@ pub fn read_series(path: &Path) -> Result<Series, BillingError> {
 
 /// Reads a copy of a stopped process's ledger, and may change or move it. `None` when it has records that `log` lacks, so that the next
 /// start sets it aside.
-///
-/// # Errors
-/// When the file or a log cannot be read.
 pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<StoreSummary>, BillingError> {
     let (path, cell_count) = (path.to_owned(), log.cell_count());
     let store = tokio::task::spawn_blocking(move || Store::open(&path)).await??;

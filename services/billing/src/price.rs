@@ -14,7 +14,6 @@ use crate::ledger_log::Stopped;
 use crate::owner::Owner;
 use crate::store::{ItemStatus, Waiting};
 
-/// The stored state of work that is to be priced.
 struct StoredWork {
     items: BTreeMap<ItemId, ItemStatus>,
     sequences: BTreeMap<CompanyId, u64>,

@@ -9,7 +9,6 @@ use crate::inputs::Inputs;
 use crate::ledger_log::Stopped;
 use crate::owner::Owner;
 
-/// The result of releasing a piece of work.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Released {
     pub charged: bool,

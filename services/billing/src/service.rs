@@ -96,7 +96,6 @@ impl BillingApi {
         Self { reporting, quality, folder, ..self }
     }
 
-    /// Adds fonts for PDFs.
     pub fn with_fonts(self, fonts: Vec<Vec<u8>>) -> Self {
         Self { fonts: fonts.into(), ..self }
     }

@@ -353,7 +353,6 @@ pub(crate) fn refused(rejection: &AccessRejection) -> Status {
     refuse(&Refused(rejection))
 }
 
-/// The status for a link that is no longer valid.
 pub(crate) fn link_void() -> Status {
     let reason = "this link was used, is too old, or was replaced by a new password: ask for another one";
     status_of(RejectionKind::FailedPrecondition, "LINK_VOID", reason)

@@ -37,7 +37,6 @@ const REVISION_PAGE_SIZES: PageSizes = PageSizes::new(50, 200);
 const LISTED_DIFFERENCE_COUNT: usize = 5;
 /// How often a change set is planned again because another revision came between its plan and its append.
 const ATTEMPT_COUNT: usize = 4;
-/// The caller of a trial that names none.
 const TRIAL_CALLER: &str = "+493000000000";
 
 /// A copy of the owner's state. Long computations use it, so that the owner stays free.

@@ -68,10 +68,8 @@ impl DirectoryConfig {
 /// Why directory stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
 pub enum DirectoryError {
-    /// Its socket or server failed.
     #[error("directory could not serve")]
     Serve(#[from] grpc::ServeError),
-    /// Its socket has no address.
     #[error("directory could not tell its own address")]
     Address(#[source] std::io::Error),
 }
@@ -127,7 +125,6 @@ pub fn run(
     })
 }
 
-/// A request to the directory's owner.
 pub(crate) enum OwnerRequest {
     /// Plans a request without applying it.
     Plan { order: Box<ApplyRequest>, answer: Answer<Planned> },
@@ -178,7 +175,6 @@ pub(crate) struct ApplyRequest {
 }
 
 impl ApplyRequest {
-    /// Problems at their places in the document, if there is one.
     pub(crate) fn place(&self, problems: &[core::Problem]) -> Vec<PlacedProblem> {
         let whole = |it: &core::Problem| PlacedProblem {
             line_number: 0,
@@ -200,7 +196,6 @@ pub(crate) struct Planned {
 }
 
 impl Planned {
-    /// Adds notices.
     pub(crate) fn noting(mut self, notices: Vec<PlacedProblem>) -> Self {
         self.notices.extend(notices);
         self
@@ -218,7 +213,6 @@ impl Default for OwnerHandle {
 }
 
 impl OwnerHandle {
-    /// Opens the channel and returns its receiver.
     pub(crate) fn open(&self) -> mpsc::Receiver<OwnerRequest> {
         let (sender, receiver) = mpsc::channel(ASKS_MAX);
         self.0.send_replace(Some(sender));
@@ -229,13 +223,11 @@ impl OwnerHandle {
         self.0.send_replace(None);
     }
 
-    /// Returns when it is open.
     pub(crate) async fn opened(&self) {
         // Cannot fail: `self` holds the sender.
         let _ = self.0.subscribe().wait_for(Option::is_some).await;
     }
 
-    /// Returns when it is closed.
     pub(crate) async fn closed(&self) {
         let _ = self.0.subscribe().wait_for(Option::is_none).await;
     }
@@ -277,7 +269,6 @@ pub(crate) struct Api {
     trail: AuditTrail,
 }
 
-/// A document as a request brings it.
 struct SubmittedDocument {
     file_name: String,
     text: String,

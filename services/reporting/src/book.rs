@@ -171,7 +171,6 @@ impl Folded for BillingFact {
 }
 
 impl ReportState {
-    /// A book whose history is in `store`.
     pub fn new(store: Option<Store>) -> Self {
         Self { store, ..Self::default() }
     }
@@ -214,7 +213,6 @@ impl ReportState {
         self.changed.partitions.insert(partition);
     }
 
-    /// Reloads an evicted contact.
     fn recall(&mut self, contact_id: &ContactId) {
         let Reporting { contacts, agents, .. } = &self.reporting;
         if contacts.get(contact_id).is_some() || agents.handlings.of_contact(contact_id).is_some() {
@@ -343,7 +341,6 @@ impl ReportState {
         self.store.as_ref()
     }
 
-    /// Whether its store is of an earlier version.
     pub fn outdated(&self) -> bool {
         self.store.as_ref().is_some_and(|store| store.file.outdated())
     }
@@ -357,7 +354,6 @@ impl ReportState {
         }
     }
 
-    /// The contacts to evict now.
     fn over(&self) -> BTreeSet<ContactId> {
         let heard_to = self.heard_to();
         let over = self.ended.iter().take_while(|(ended_at, _)| *ended_at + CLOSED_AFTER <= heard_to);
@@ -464,9 +460,6 @@ impl ReportState {
     }
 
     /// What the store holds now, and the contacts in memory that it does not hold.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn whole(&self) -> Result<(Option<StoreSnapshot>, impl Iterator<Item = &ContactRecord>), StoreError> {
         let past = self.store.as_ref().map(Store::past).transpose()?;
         let unwritten = self.unwritten(past.as_ref());

@@ -16,7 +16,6 @@ pub struct CallState {
 }
 
 impl CallState {
-    /// Applies the contact's next fact.
     pub fn fold(&mut self, fact: &ContactFact) {
         match fact {
             ContactFact::RecordingStarted { .. } | ContactFact::RecordingResumed { .. } => {

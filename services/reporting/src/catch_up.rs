@@ -146,7 +146,6 @@ impl CatchUp {
         self.until(near).await;
     }
 
-    /// Marks a partition as having reached its target.
     pub fn caught_up(&self, partition: Partition) {
         let mut behind = self.behind();
         let was_behind = behind.partitions.remove(&partition).is_some();

@@ -10,9 +10,6 @@ use crate::store::{Checkpoint, Store, StoreError};
 const BATCH_LEN: usize = 20_000;
 
 /// Writes contacts into a new store in a data directory; gives how many. Blocks.
-///
-/// # Errors
-/// When the store cannot be made or written.
 pub fn write(data_dir: &Path, contacts: impl IntoIterator<Item = ContactRecord>) -> Result<u64, StoreError> {
     let (store, _) = Store::open(&data_dir.join(crate::STORE_FILE))?;
     let (mut batch, mut count) = (Checkpoint::default(), 0);

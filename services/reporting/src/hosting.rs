@@ -32,7 +32,6 @@ pub(crate) fn copy_name(config: &ReportingConfig) -> String {
     format!("reporting{cells}")
 }
 
-/// Prepares the host of the store at `path`.
 pub(crate) async fn host(
     platform: &Platform,
     config: &ReportingConfig,
@@ -51,7 +50,6 @@ pub(crate) async fn host(
     StoreHost::prepare::<ReportSchema>(platform, shutdown, spec).await
 }
 
-/// The reports, as the host sees them.
 pub(crate) struct HostedReports {
     pub platform: Platform,
     pub config: ReportingConfig,

@@ -68,16 +68,13 @@ pub const STORE_FILE: &str = "reporting/store.redb";
 /// Why reporting stopped without a shutdown request.
 #[derive(Debug, thiserror::Error)]
 pub enum ReportingError {
-    /// The store cannot be opened or written.
     #[error("could not keep the report store")]
     Store(#[from] StoreError),
     /// A log's end position cannot be read.
     #[error("could not look at a log")]
     Log(#[from] LogError),
-    /// Exports cannot be stored.
     #[error("could not keep exports")]
     Exports(#[from] exports::ExportStoreError),
-    /// gRPC cannot be served.
     #[error("could not serve reports")]
     Serve(#[from] ServeError),
     #[error("could not finish a blocking task")]
@@ -87,9 +84,6 @@ pub enum ReportingError {
 /// Runs reporting until shutdown: answers on `listener`, folds every partition of every log, stores as it goes.
 ///
 /// Ready once every partition was folded up to the end it had at the start.
-///
-/// # Errors
-/// When the store, the logs or the socket cannot be used.
 pub fn run(
     config: ReportingConfig,
     listener: TcpListener,

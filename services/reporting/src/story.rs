@@ -44,9 +44,6 @@ pub struct ContactStory {
 }
 
 /// Reads the facts of a contact in the records `chapters`. Without `keys`, as for an erased contact, they have no personal values.
-///
-/// # Errors
-/// When a log cannot be read or a record not understood.
 pub async fn tell(
     log: &SharedLog,
     keys: Option<&KeyStore>,
@@ -82,9 +79,6 @@ pub async fn tell(
 }
 
 /// Reads what agents wrote about a contact, and nothing else.
-///
-/// # Errors
-/// As [`tell`].
 pub async fn notes(
     log: &SharedLog,
     keys: &KeyStore,

@@ -14,9 +14,6 @@ use crate::{ReportingError, is_ahead};
 
 /// Reads a copy of a stopped process's store, and may change it. `None` when it has records that `log` lacks, so that the next start
 /// sets it aside.
-///
-/// # Errors
-/// When the file or a log cannot be read.
 pub async fn summary_of_file(log: &SharedLog, path: &Path) -> Result<Option<StoreSummary>, ReportingError> {
     let path = path.to_owned();
     let (_, book) = tokio::task::spawn_blocking(move || Store::open(&path)).await??;

@@ -38,7 +38,6 @@ pub(crate) struct Addresses {
     pub ops: String,
     /// gRPC, by service.
     pub grpc: BTreeMap<String, String>,
-    /// The process.
     pub pid: u32,
     /// The directory of prompts, if media runs here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -78,7 +77,6 @@ impl Addresses {
             .map_err(|error| Failure::world(format!("could not read {}: {error}", path.display())))
     }
 
-    /// The gRPC address of a service.
     pub(crate) fn service(&self, name: &str) -> Result<String, Failure> {
         self.grpc.get(name).cloned().ok_or_else(|| Failure::world(format!("no address of service {name}")))
     }
@@ -165,7 +163,6 @@ impl Target {
         })
     }
 
-    /// A channel for a generated client.
     pub(crate) fn channel(&self) -> OwnerChannel {
         self.owners.channel(self.time_max)
     }

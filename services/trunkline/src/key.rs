@@ -9,7 +9,6 @@ use tonic::{Request, Status};
 
 use crate::Failure;
 
-/// The environment variable with the key itself.
 const KEY: &str = "TRUNKLINE_KEY";
 
 #[derive(Args, Default)]

@@ -138,7 +138,6 @@ enum Command {
 
 /// Why a command failed, in one sentence, and with which exit code.
 pub(crate) struct Failure {
-    /// The process exit code.
     code: u8,
     /// One sentence, lower case, without a full stop.
     message: String,

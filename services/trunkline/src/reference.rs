@@ -64,7 +64,6 @@ fn sections() -> impl IntoIterator<Item = Section> {
     }
 }
 
-/// The whole reference, as Markdown.
 pub(crate) fn text() -> String {
     let mut text = String::from(INTRODUCTION);
     for part in reference() {
@@ -133,7 +132,6 @@ fn write_part(text: &mut String, part: &Part) {
     }
 }
 
-/// A text in a cell of a table.
 fn cell(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     words.join(" ").replace('|', "\\|")

@@ -114,8 +114,6 @@ impl Default for ProcessSection {
 }
 
 impl ProcessSection {
-    /// # Errors
-    /// The network that is none.
     pub(crate) fn keyless(&self) -> Result<Vec<Network>, String> {
         let network =
             |text: &String| Network::parse(text).map_err(|error| format!("keyless_networks: {error}"));
@@ -287,7 +285,6 @@ pub(crate) struct Config {
 }
 
 impl Config {
-    /// The certificate files that the settings name.
     pub(crate) fn certificates(&self) -> Vec<CertificateFile> {
         let tls = |file| (!self.tls.files.as_os_str().is_empty()).then(|| self.tls.files.join(file));
         let sip = self.media.sip_tls.listen.map(|_| self.media.sip_tls.certificate.clone());

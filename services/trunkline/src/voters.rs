@@ -33,11 +33,8 @@ pub(crate) struct VoterArgs {
     pub key: KeyArgs,
 }
 
-/// The voters of one cluster.
 pub(crate) struct Group {
-    /// The name of the cluster.
     pub cluster: String,
-    /// Where its voters answer.
     pub voters: Vec<String>,
     /// What people on other machines show them.
     pub key: Key,

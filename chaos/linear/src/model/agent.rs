@@ -7,61 +7,41 @@ use super::{Answer, Mark, Reply, refused};
 /// This many offers missed in a row make an agent not ready, as configured in the workload's queue.
 pub const MISS_COUNT_MAX: u32 = 2;
 
-/// An operation on an agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AgentCall {
-    /// Begins a session.
     SignIn {
-        /// Of this name.
         session: Mark,
     },
-    /// Ends it.
     SignOut,
-    /// Takes contacts.
     GoReady,
-    /// Takes none.
     GoNotReady {
-        /// For this reason.
         reason: Mark,
     },
     /// Reserves the agent for an offer; a retry names the same offer.
     Reserve {
-        /// Which.
         offer: Mark,
     },
-    /// The agent answered.
     Accept {
-        /// Which offer.
         offer: Mark,
-        /// Its token.
         token: u64,
     },
     /// The contact went on hold, or was retrieved.
     Hold {
-        /// Which offer.
         offer: Mark,
-        /// Its token.
         token: u64,
         /// Whether it is on hold now.
         on_hold: bool,
     },
-    /// The reservation is over.
     Release {
-        /// Which offer.
         offer: Mark,
-        /// Its token.
         token: u64,
-        /// How it ended.
         ending: ReservationEnd,
     },
-    /// Wrap-up is over.
     FinishWrapUp,
-    /// A linearizable read.
     Read,
 }
 
-/// How a client may end a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ReservationEnd {
@@ -73,7 +53,6 @@ pub enum ReservationEnd {
     MediaLost,
 }
 
-/// An agent's activity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Activity {
@@ -86,7 +65,6 @@ pub enum Activity {
     WrapUp,
 }
 
-/// Why an agent is not ready.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reason {
@@ -98,14 +76,10 @@ pub enum Reason {
     Said(Mark),
 }
 
-/// An agent as a read returns it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AgentView {
-    /// What it does.
     pub activity: Activity,
-    /// Why it is not ready.
     pub reason: Option<Reason>,
-    /// Its session.
     pub session: Option<Mark>,
     /// The offer of its contact, reserved, talking, on hold or in wrap-up.
     pub contact: Option<Mark>,

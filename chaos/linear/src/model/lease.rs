@@ -10,19 +10,14 @@ use super::{Answer, Reply, refused};
 pub enum LeaseCall {
     /// Acquires it; the holder itself gets a newer epoch.
     Acquire,
-    /// Keeps it.
     Renew {
-        /// Under this epoch.
         epoch: u64,
     },
-    /// Releases the lease.
     Release {
-        /// Under this epoch.
         epoch: u64,
     },
 }
 
-/// A lease and its holder.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Default)]
 pub struct Lease {
     /// The client, and its epoch if a reply showed it.

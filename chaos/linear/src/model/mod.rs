@@ -47,9 +47,7 @@ impl fmt::Debug for Mark {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Key {
-    /// An agent.
     Agent(u32),
-    /// A resource with an owner.
     Lease(u32),
 }
 
@@ -62,44 +60,33 @@ impl fmt::Display for Key {
     }
 }
 
-/// A request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Call {
-    /// About an agent.
     Agent(AgentCall),
-    /// About a lease.
     Lease(LeaseCall),
 }
 
-/// A reply.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
     /// Success, without a value.
     Done,
-    /// The session that began or ended.
     Session(Mark),
-    /// The token of the reservation.
     Token(u64),
     /// Whether this call ended the reservation.
     Released(bool),
-    /// The agent as a read returns it.
     Seen(AgentView),
-    /// The epoch of the lease.
     Epoch(u64),
     /// Another client holds the lease.
     HeldBy(u32),
-    /// A rejection, by its code.
     Refused(String),
 }
 
 /// The state of one key.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum State {
-    /// Of an agent.
     Agent(Agent),
-    /// Of a lease.
     Lease(Lease),
 }
 
@@ -107,7 +94,6 @@ pub enum State {
 #[derive(Debug)]
 pub struct AgentState;
 
-/// An operation on agent-state.
 pub type Op = Operation<Key, Call, Reply>;
 
 impl Model for AgentState {
@@ -142,7 +128,6 @@ impl Model for AgentState {
     }
 }
 
-/// The reply that the model expects.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Answer {
     /// Exactly this.

@@ -8,7 +8,6 @@ use trunkline_linear::check::Model;
 use trunkline_linear::model::{Activity, AgentCall, AgentState, Call, Key, Reply, State};
 use trunkline_linear::workload::{Board, Width, Workload};
 
-/// The name of a reply's kind, for coverage.
 fn kind(reply: &Reply) -> String {
     match reply {
         Reply::Refused(code) => code.clone(),

@@ -85,9 +85,6 @@ impl Round {
 }
 
 /// Plays the chosen rounds, and prints how each came out.
-///
-/// # Errors
-/// When a cluster cannot be set up.
 pub async fn play(names: &[String], dir: &Path, program: &Path) -> Result<Vec<Outcome>, Failure> {
     let (mut outcomes, mut on_kafka) = (Vec::new(), None);
     for round in ROUNDS.iter().filter(|it| it.chosen(names)) {

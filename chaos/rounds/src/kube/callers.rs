@@ -107,7 +107,6 @@ fn scenario(given: &Value) -> Value {
     })
 }
 
-/// Calls under way.
 pub struct Callers {
     pod: String,
     pid: String,

@@ -14,7 +14,6 @@ const MANIFEST_STAYS: Duration = Duration::from_secs(40);
 
 pub enum Injection {
     Signal(&'static Fault),
-    /// A rolling restart of every service.
     RestartAll,
     /// The release's pods are evicted from the machine of a media node.
     DrainNode,

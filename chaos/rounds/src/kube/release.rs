@@ -68,7 +68,6 @@ impl Release {
         Duration::from_secs(self.timeout)
     }
 
-    /// The label selector of one component.
     pub fn component(&self, name: &str) -> String {
         format!("app.kubernetes.io/instance={},app.kubernetes.io/component={name}", self.release)
     }

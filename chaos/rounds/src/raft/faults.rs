@@ -21,7 +21,6 @@ const BACK_US_MAX: u64 = 1_500_000;
 /// Kills in one storm of restarts, and the longest pause between two of them, in µs.
 const STORM_COUNT: u64 = 9;
 const STORM_PAUSE_US: u64 = 400_000;
-/// How long a clock stays wrong.
 const WRONG: Duration = Duration::from_secs(4);
 const FAKETIME: &str = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
 /// The voter that is cut off from both others, in both directions.
@@ -67,9 +66,6 @@ impl VoterFault {
     }
 
     /// Prepares the environment for `count` voters.
-    ///
-    /// # Errors
-    /// When it cannot be prepared.
     pub fn prepare(self, dir: &Path, count: usize) -> Result<VoterEnvironment, Failure> {
         let usual = vec![Place::default(); count];
         let (places, settings): (_, &[&str]) = match self {
@@ -249,7 +245,6 @@ async fn begin_anew(stage: &Stage, voter: &Process, replaced: Option<&str>) -> R
     add(stage, &voter.grpc, replaced).await
 }
 
-/// Makes the replica at this address a voter.
 async fn add(stage: &Stage, address: &str, replaced: Option<&str>) -> Result<(), Failure> {
     let mut words = vec!["add", address];
     words.extend(replaced.iter().flat_map(|id| ["--replace", id]));

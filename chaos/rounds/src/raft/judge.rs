@@ -24,15 +24,8 @@ pub struct Fact {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FactKind {
-    Reserved {
-        offer: u64,
-        token: u64,
-    },
-    Released {
-        token: u64,
-        outcome: ReleaseOutcome,
-    },
-    /// Nothing about a reservation.
+    Reserved { offer: u64, token: u64 },
+    Released { token: u64, outcome: ReleaseOutcome },
     Other,
 }
 

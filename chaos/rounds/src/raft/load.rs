@@ -56,7 +56,6 @@ pub struct Granted {
     pub released: bool,
 }
 
-/// The running clients, and their journal.
 pub struct Load {
     floor: Floor,
     began: Instant,
@@ -199,7 +198,6 @@ impl Load {
     }
 }
 
-/// The number of the first agent of a flood.
 pub const fn first_flooded() -> usize {
     AGENT_COUNT
 }

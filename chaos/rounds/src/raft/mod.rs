@@ -138,7 +138,6 @@ pub const ROUNDS: &[Round] = &[
 ];
 
 impl Round {
-    /// Whether it needs networks or disks of its own.
     pub fn needs_namespaces(&self) -> bool {
         self.deed.needs_namespaces()
     }

@@ -37,9 +37,6 @@ pub fn enter() -> Result<(), Failure> {
 }
 
 /// Creates a bridge and one namespace per voter; returns where each voter runs.
-///
-/// # Errors
-/// When a step is refused.
 pub fn open(count: usize) -> Result<Vec<Place>, Failure> {
     static OPENED: AtomicUsize = AtomicUsize::new(0);
     match OPENED.swap(count, Ordering::Relaxed) {
@@ -89,9 +86,6 @@ pub struct Cut {
 
 impl Cut {
     /// From now on.
-    ///
-    /// # Errors
-    /// When the route is refused.
     pub fn begin(self) -> Result<(), Failure> {
         self.route("add")
     }
@@ -111,9 +105,6 @@ impl Cut {
 }
 
 /// Drops all packets from and to these ports.
-///
-/// # Errors
-/// When the filter is refused.
 pub fn drop_packets(ports: &[u16]) -> Result<(), Failure> {
     let ports: Vec<_> = ports.iter().map(ToString::to_string).collect();
     let ports = ports.join(", ");
@@ -134,10 +125,6 @@ pub fn pass_packets() -> Result<(), Failure> {
     run(&["nft", "delete table inet vanished"])
 }
 
-/// Runs a command of the system.
-///
-/// # Errors
-/// When it fails; includes its output.
 pub fn run(words: &[&str]) -> Result<(), Failure> {
     let failed = |said: String| Failure::new(format!("`{}` failed: {said}", words.join(" ")));
     let (program, arguments) = words.split_first().ok_or_else(|| Failure::new("no command"))?;

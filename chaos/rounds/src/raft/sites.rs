@@ -24,7 +24,6 @@ const SITES: [&str; 3] = ["north", "south", "west"];
 const NOTICED_WITHIN: Duration = Duration::from_millis(2_500);
 /// From then on an answer takes no longer than this.
 const SAID_WITHIN: Duration = Duration::from_millis(500);
-/// The pause between two requests.
 const ASKED_EVERY: Duration = Duration::from_millis(100);
 const NO_QUORUM: &str = "NO_QUORUM";
 
@@ -89,7 +88,6 @@ struct IsolatedAnswer {
     count: u64,
     /// The time from the cut until its first such answer.
     noticed: Duration,
-    /// Its slowest answer after that.
     slowest: Duration,
 }
 

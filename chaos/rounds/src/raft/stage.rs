@@ -23,16 +23,13 @@ pub struct FaultRecord {
     pub terms: u64,
 }
 
-/// A round under way.
 pub struct Stage {
     pub voters: ClusterGuard,
     pub load: Arc<Load>,
     pub rng: Rng,
-    /// Where the round keeps its files.
     pub dir: PathBuf,
     /// How long a pause or a partition lasts at most.
     pub span_max: Duration,
-    /// The notes that a fault records.
     pub notes: Vec<Value>,
 }
 
@@ -63,9 +60,6 @@ impl Stage {
     }
 
     /// A random follower.
-    ///
-    /// # Errors
-    /// As of [`Stage::leader`].
     pub async fn follower(&mut self) -> Result<Process, Failure> {
         let leader = self.leader().await?;
         let others: Vec<_> =
@@ -75,9 +69,6 @@ impl Stage {
     }
 
     /// The leader or a follower, at random.
-    ///
-    /// # Errors
-    /// As of [`Stage::leader`].
     pub async fn anybody(&mut self) -> Result<(Process, bool), Failure> {
         match self.once_in(2) {
             true => Ok((self.leader().await?, true)),
@@ -86,9 +77,6 @@ impl Stage {
     }
 
     /// The term of the leader.
-    ///
-    /// # Errors
-    /// As of [`Stage::leader`].
     pub async fn term(&self) -> Result<u64, Failure> {
         Ok(term(&self.leader().await?).await)
     }

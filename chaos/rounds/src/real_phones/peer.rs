@@ -24,10 +24,6 @@ struct Event {
 }
 
 impl Peer {
-    /// Starts the peer and collects its events.
-    ///
-    /// # Errors
-    /// When its program cannot be run.
     pub fn start(command: &mut Command) -> Result<Self, Failure> {
         let spawned = command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true).spawn();
         let program = command.as_std().get_program().display();
@@ -69,9 +65,6 @@ impl Peer {
     }
 
     /// Closes the peer's input, on which it cleans up and ends.
-    ///
-    /// # Errors
-    /// When the process cannot be waited for.
     pub async fn stop(mut self) -> Result<(), Failure> {
         self.child.wait().await?;
         Ok(())

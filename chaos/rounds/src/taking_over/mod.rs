@@ -91,9 +91,6 @@ fn document() -> String {
 }
 
 /// Plays the round on a cluster of its own.
-///
-/// # Errors
-/// When it cannot be carried through.
 pub async fn play(dir: &Path, program: &Path) -> Result<Outcome, Failure> {
     let began = Instant::now();
     let dir: PathBuf = dir.join(NAME);
@@ -132,7 +129,6 @@ pub async fn play(dir: &Path, program: &Path) -> Result<Outcome, Failure> {
     judge(&cluster, &pairs, (hit_at, gone_at), began).await
 }
 
-/// Signs the agents in, each with its phone.
 async fn sign_in(cluster: &ClusterGuard, agents: &[Party]) -> Result<(), Failure> {
     let client = AgentStateClient::new(&cluster.grpc("agent-state"), IdGenerator::system(Clock::system()));
     for (nth, phone) in agents.iter().enumerate() {

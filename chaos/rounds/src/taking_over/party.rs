@@ -17,9 +17,7 @@ use trunkline_rig::{AudioProbe, Failure, ReceivedAudio, tone_share};
 const TONE_SHARE_MIN: f64 = 0.8;
 /// The retransmission interval (RFC 3261 T1).
 const AGAIN: Duration = Duration::from_millis(500);
-/// Maximum number of transmissions of a request.
 const SENT_COUNT_MAX: usize = 20;
-/// Maximum number of call attempts.
 const CALLED_COUNT_MAX: usize = 20;
 
 /// A party with one call at a time, which plays its own tone.
@@ -50,7 +48,6 @@ struct Dialog {
     target: String,
     cseq: u32,
     answered: bool,
-    /// Whether the party's INVITE was refused.
     refused: bool,
     /// How many re-INVITEs the party has received from another node.
     again_count: u32,
@@ -65,9 +62,6 @@ impl Drop for Party {
 
 impl Party {
     /// Begins to listen. It answers every call at once.
-    ///
-    /// # Errors
-    /// When there is no port.
     pub async fn open(tone_hz: u32) -> Result<Self, Failure> {
         let socket = UdpSocket::bind(("127.0.0.1", 0)).await?;
         let local = socket.local_addr()?;
@@ -125,7 +119,6 @@ impl Party {
         self.line.insist(&bye, address_of(&target), |dialog| dialog.over).await
     }
 
-    /// Whether its last call is over.
     pub fn is_over(&self) -> bool {
         self.line.dialog().over
     }

@@ -12,7 +12,6 @@ use crate::bug::Bug;
 use crate::message::{Message, Offer};
 use crate::turn::{Effect, Phase, Turn};
 
-/// Maximum number of waiting contacts.
 const WAITING_COUNT_MAX: usize = 3;
 
 #[derive(Debug)]
@@ -75,7 +74,6 @@ impl Media {
         Self { node_id, asks, lease, epoch: None, calls, contact_count, untold }
     }
 
-    /// The contacts that wait on this node.
     pub(crate) fn waiting(&self) -> impl Iterator<Item = &ContactId> {
         let waits = |call: &Call| matches!(call.stage, Stage::Waiting { .. });
         self.calls.iter().filter(move |(_, call)| waits(call)).map(|(id, _)| id)

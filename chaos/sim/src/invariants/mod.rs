@@ -31,5 +31,4 @@ pub(crate) struct Committed<'a> {
     pub(crate) repeated: bool,
 }
 
-/// The result of checking an invariant.
 pub(crate) type Verdict = Result<(), String>;

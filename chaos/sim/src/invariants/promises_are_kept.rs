@@ -28,7 +28,6 @@ pub(crate) fn called(history: &History, contact_id: &ContactId) -> Verdict {
     Ok(())
 }
 
-/// Checks the logs at the end.
 pub(crate) fn end(history: &History) -> Result<(), Violation> {
     let found = OF_THE_LOGS.iter().flat_map(|it| (it.check)(history)).next();
     found.map_or(Ok(()), |it| {

@@ -47,7 +47,6 @@ pub(crate) enum Write {
     Snapshot(Rc<Snapshot>),
 }
 
-/// The contents of a simulated disk.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Image {
     pub(crate) term: u64,
@@ -63,7 +62,6 @@ impl Image {
         self.snapshot.as_ref().map_or((0, 0), |it| (it.index, it.term))
     }
 
-    /// Index and term of the last entry.
     pub(crate) fn last(&self) -> (u64, u64) {
         self.entries.last().map_or(self.base(), |it| (it.index, it.term))
     }
@@ -142,7 +140,6 @@ impl Disk {
         self.cached.push_back((self.write_count, write));
     }
 
-    /// The number of the last write.
     pub(crate) fn write_count(&self) -> u64 {
         self.write_count
     }

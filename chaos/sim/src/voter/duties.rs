@@ -27,7 +27,6 @@ pub(super) struct Leading {
     /// Up to which index the leader's own disk has everything.
     pub(super) matched: u64,
     pub(super) peers: BTreeMap<u32, Peer>,
-    /// Commands of the next entry.
     waiting: Vec<(Command, Origin)>,
     /// The clients to answer when the entry at an index is applied.
     pending: BTreeMap<u64, Vec<Origin>>,
@@ -230,7 +229,6 @@ impl Voter {
         }
     }
 
-    /// Generates a unique command id.
     pub(super) fn mint(&mut self) -> CommandId {
         self.minted += 1;
         CommandId::from_name(&format!("v{}-{}", self.id, self.minted)).expect("letters, digits and a dash")

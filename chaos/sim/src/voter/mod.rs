@@ -30,10 +30,8 @@ use crate::turn::{Effect, Turn};
 
 /// Between two ticks of a voter.
 pub(crate) const TICK: Millis = Millis(60);
-/// The range of the election timeout.
 const ELECTION: (i64, i64) = (600, 1_200);
 
-/// A voter, up or down.
 #[derive(Debug)]
 pub(crate) struct Voter {
     pub(crate) id: u32,

@@ -8,7 +8,6 @@ use super::{Deferred, Role, Voter};
 use crate::message::{Address, Change, Message, Raft};
 use crate::turn::{Applied, Effect, Turn};
 
-/// Entries in one message.
 const ENTRY_COUNT_MAX: usize = 32;
 /// The whole state is compared at every index that is a multiple of this.
 pub(crate) const SAMPLE_EVERY: u64 = 64;

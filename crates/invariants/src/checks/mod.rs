@@ -95,7 +95,6 @@ pub const INVARIANTS: &[Invariant] = &[
     campaigns::rows_add_up::INVARIANT,
 ];
 
-/// All violations, invariant by invariant.
 pub fn check_all(history: &History) -> Vec<Violation> {
     INVARIANTS.iter().flat_map(|it| (it.check)(history)).collect()
 }

@@ -229,7 +229,6 @@ fn sorted(required_skills: &[Clause]) -> Vec<Clause> {
     skills
 }
 
-/// The valid reasons for skipping a contact.
 struct Reasons<'a> {
     reoffer: BTreeMap<&'a QueueId, Millis>,
     leases: BTreeMap<NodeId, Vec<(Timestamp, bool)>>,

@@ -11,12 +11,10 @@ const REFUSED: &str = include_str!("../../sipp/refused.xml");
 const PHONE: &str = include_str!("../../sipp/phone.xml");
 const REGISTER: &str = include_str!("../../sipp/register.xml");
 
-/// A caller with one call.
 #[derive(Debug, Clone)]
 pub struct Caller<'a> {
     /// Its number, E.164.
     pub number: &'a str,
-    /// The number it dials.
     pub dialled: &'a str,
     /// How long it stays after the answer, unless the other side hangs up before.
     pub stay: Duration,
@@ -30,9 +28,6 @@ pub struct Caller<'a> {
 
 impl Caller<'_> {
     /// Places the call.
-    ///
-    /// # Errors
-    /// When sipp cannot be started.
     pub fn call(&self, dir: &Path, server: &str) -> Result<Sipp, Failure> {
         let (stay, audio) = (self.stay.as_millis().to_string(), self.audio_port.unwrap_or(0).to_string());
         let call_id = format!("{}%u@%s", self.call_id_prefix);
@@ -52,9 +47,7 @@ impl Caller<'_> {
 /// An agent's phone, which echoes the audio that it receives.
 #[derive(Debug, Clone)]
 pub struct Phone<'a> {
-    /// Its user.
     pub user: &'a str,
-    /// Its password.
     pub password: &'a str,
     /// The name and payload type of its codec.
     pub codec: (&'a str, u8),
@@ -76,17 +69,11 @@ impl Phone<'_> {
     }
 
     /// Starts it without registering it.
-    ///
-    /// # Errors
-    /// When it cannot be started.
     pub async fn listen(&self, dir: &Path) -> Result<Sipp, Failure> {
         self.listen_with(dir, None).await
     }
 
     /// Starts it without registering it. With a port, its audio goes there and is not echoed.
-    ///
-    /// # Errors
-    /// When it cannot be started.
     pub async fn listen_with(&self, dir: &Path, audio_port: Option<u16>) -> Result<Sipp, Failure> {
         let scenario = audio_port
             .map_or_else(|| PHONE.to_owned(), |port| PHONE.replace("[media_port]", &port.to_string()));

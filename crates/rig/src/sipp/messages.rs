@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-/// One SIP message as sipp's timeline has it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Message {
     /// Unix time, in µs.
@@ -10,7 +9,6 @@ pub struct Message {
     /// Sent by this sipp, or received.
     pub sent: bool,
     pub call_id: String,
-    /// The method of CSeq.
     pub method: String,
     /// The status, for a response.
     pub status: Option<u16>,

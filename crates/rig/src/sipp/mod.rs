@@ -25,7 +25,6 @@ pub struct Sipp {
 
 #[derive(Debug)]
 pub struct Start<'a> {
-    /// The scenario, as XML.
     pub scenario: &'a str,
     pub dir: &'a Path,
     pub args: Vec<String>,
@@ -96,9 +95,6 @@ impl Sipp {
     }
 
     /// Lets a phone finish its calls and end; gives its exit code.
-    ///
-    /// # Errors
-    /// When it cannot be signalled.
     pub async fn finish(&mut self) -> Result<i32, Failure> {
         if self.exit_code().is_none() {
             self.signal(Signal::USR1)?;
@@ -116,7 +112,6 @@ impl Sipp {
         timeline(&self.read("timeline.txt"))
     }
 
-    /// Its error log and its last output.
     pub fn last_words(&self) -> String {
         let output = self.read("output.txt");
         let last = output.lines().rfind(|line| !line.trim().is_empty()).unwrap_or_default();

@@ -60,7 +60,6 @@ struct Call {
     /// The last message sent, for retransmission.
     sent: String,
     sent_count: u32,
-    /// The prepared 200 response.
     ok: String,
     bye: String,
     /// The answer to the INVITE when it is cancelled.
@@ -96,7 +95,6 @@ impl Phones {
         }
     }
 
-    /// Handles a received datagram.
     pub fn take(&mut self, now: i64, peer: SocketAddr, datagram: &[u8]) {
         let Some(message) = Message::parse(datagram) else { return };
         let Some(call_id) = message.header("call-id") else { return };
@@ -183,7 +181,6 @@ impl Phones {
         }
     }
 
-    /// Fires the due timers.
     pub fn tick(&mut self, now: i64) {
         while let Some((at, call_id)) = self.due.first().filter(|(at, _)| *at <= now).cloned() {
             self.due.pop_first();
@@ -229,9 +226,6 @@ pub(super) struct PhoneThread {
 
 impl PhoneThread {
     /// Begins to listen; what comes to `audio_port` is not read here.
-    ///
-    /// # Errors
-    /// When there is no socket or no thread.
     pub fn open(audio_port: u16, timing: PhoneTiming) -> Result<Self, Failure> {
         let socket = UdpSocket::bind(("127.0.0.1", 0))?;
         let local = socket.local_addr()?;

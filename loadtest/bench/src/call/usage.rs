@@ -52,7 +52,6 @@ fn cpu_ms(pid: &str) -> [u64; 2] {
     [sum(0), sum(2)]
 }
 
-/// The busy time of all processors.
 fn busy_ms() -> u64 {
     let ticks = all_ticks();
     // user, nice, system, idle, iowait, irq, softirq, steal (proc(5)).

@@ -37,30 +37,21 @@ pub struct Options {
     brokers: Option<String>,
 }
 
-/// Why a benchmark failed.
 #[derive(Debug, thiserror::Error)]
 pub enum BenchError {
-    /// An I/O error.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// What was attempted.
         action: &'static str,
-        /// On what.
         path: PathBuf,
-        /// What it said.
         #[source]
         source: io::Error,
     },
-    /// The log could not be opened.
     #[error("could not open the log")]
     Open(#[from] OpenError),
-    /// The log on Kafka could not be opened.
     #[error("could not open the log")]
     OpenKafka(#[from] trunkline_runtime_log::KafkaOpenError),
-    /// The plain producer failed.
     #[error("could not produce beside the log")]
     Produce(#[from] rdkafka::error::KafkaError),
-    /// The log refused an append.
     #[error("could not append to the log")]
     Append(#[from] LogError),
     /// A task of the bench ended before its time.

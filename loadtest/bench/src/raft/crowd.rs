@@ -12,7 +12,6 @@ use trunkline_rig::{Bar, BenchVerdict, Cluster, DirectoryLock, Failure, Place};
 use super::VOTER_COUNT;
 use crate::Paths;
 
-/// The number of agents that [`BAR`] is for.
 pub(super) const AGENT_COUNT: usize = 10_000;
 /// Reservations asked for at the same time.
 const AT_ONCE: usize = 64;
@@ -60,7 +59,6 @@ impl Needs {
 #[derive(Debug, Serialize)]
 struct ResultLine {
     ours: Needs,
-    /// The largest snapshot file, in bytes.
     snapshot_bytes: u64,
     /// Agents that were signed in, given a phone and made ready, a second.
     sign_ins_per_s: u64,
@@ -152,7 +150,6 @@ async fn reserve(floor: &Floor, agent: usize) -> Result<(), Failure> {
     }
 }
 
-/// The size of the largest file in a directory, in bytes.
 fn largest(dir: &Path) -> Result<u64, Failure> {
     let mut largest = 0;
     for entry in fs::read_dir(dir)? {

@@ -75,7 +75,6 @@ struct Halves {
     peer_p99_us: u64,
 }
 
-/// One round of one of them.
 #[derive(Debug, Clone, Copy)]
 struct Round {
     reserve: Figures,

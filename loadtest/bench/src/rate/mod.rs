@@ -23,7 +23,6 @@ pub async fn run(options: &Options, dir: &Path, verdict: &mut BenchVerdict) -> R
     day::run(dir, options.calls, verdict).await
 }
 
-/// How many a second.
 fn per_second(count: u64, took: Duration) -> u64 {
     (count as f64 / took.as_secs_f64().max(0.001)) as u64
 }

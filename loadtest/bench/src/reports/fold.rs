@@ -29,7 +29,6 @@ pub struct Options {
     contacts: u64,
 }
 
-/// Writes facts of one log.
 struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,

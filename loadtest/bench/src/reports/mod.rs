@@ -28,7 +28,6 @@ pub struct Options {
     contacts: Vec<u64>,
 }
 
-/// How often each question is asked.
 const ASKED: usize = 21;
 const MEMORY_MIB_MAX: u64 = 300;
 const READY_MS_MAX: u64 = 5_000;

@@ -26,7 +26,6 @@ pub struct Talk {
 }
 
 impl Talk {
-    /// The share of packets that did not arrive.
     pub fn lost_share(&self) -> f64 {
         self.sent.saturating_sub(self.heard) as f64 / self.sent.max(1) as f64
     }
@@ -48,9 +47,6 @@ impl Counts {
 
 impl Phones {
     /// On free ports of this machine.
-    ///
-    /// # Errors
-    /// When there is no free port.
     pub fn new() -> Result<Self, Failure> {
         let socket = || {
             let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
@@ -61,9 +57,6 @@ impl Phones {
     }
 
     /// Where the callers and the agents receive their audio.
-    ///
-    /// # Errors
-    /// When the system does not know.
     pub fn ports(&self) -> Result<[u16; 2], Failure> {
         Ok([self.0[0].local_addr()?.port(), self.0[1].local_addr()?.port()])
     }

@@ -9,7 +9,6 @@ use super::{Interval, Percentiles, Report, Summary, duration_text, percent_text}
 const STYLE: &str = include_str!("report.css");
 
 impl Report {
-    /// The page.
     pub fn html(&self) -> String {
         let Self { agents, media_nodes, summary, .. } = self;
         let (company, started_at) = (escape(&self.company), escape(&self.started_at));

@@ -12,26 +12,20 @@ use serde::{Deserialize, Serialize};
 pub(crate) use figures::timeline;
 pub(crate) use text::{duration_text, percent_text, rate_text};
 
-/// Everything that a run measured.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Report {
     /// Whether the run came to its end and met every threshold.
     pub passed: bool,
-    /// Whether it was stopped early.
     pub stopped: bool,
-    /// The test company.
     pub company: String,
-    /// Simulated agents.
     pub agents: u32,
     /// Media nodes that were called at the end.
     pub media_nodes: usize,
     /// When the calls began, in RFC 3339.
     pub started_at: String,
-    /// The thresholds, with their results.
     pub thresholds: Vec<Check>,
     /// Of all calls; in a capacity search, of the highest step that passed.
     pub summary: Summary,
-    /// The result of a capacity search.
     pub capacity: Option<Capacity>,
     /// What a reader should know beside the figures.
     pub warnings: Vec<String>,
@@ -41,7 +35,6 @@ pub struct Report {
     pub timeline: Vec<Interval>,
 }
 
-/// A threshold and its result.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Check {
     /// Its key in the scenario.
@@ -50,7 +43,6 @@ pub struct Check {
     pub limit: String,
     /// The measurement, with its unit.
     pub measured: String,
-    /// Whether the limit held.
     pub passed: bool,
 }
 
@@ -63,9 +55,7 @@ pub struct Summary {
     pub completed: u64,
     /// Callers who hung up before an agent answered.
     pub abandoned: u64,
-    /// Calls that failed.
     pub failed: u64,
-    /// The same by cause.
     pub failures: BTreeMap<String, u64>,
     /// From the first INVITE to the answer of a media node.
     pub setup_ms: Option<Percentiles>,
@@ -84,28 +74,21 @@ pub struct Summary {
 /// Nearest-rank percentiles of a duration, in milliseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Percentiles {
-    /// The median.
     pub p50: f64,
-    /// The 95th percentile.
     pub p95: f64,
-    /// The 99th percentile.
     pub p99: f64,
-    /// The maximum.
     pub max: f64,
 }
 
-/// One interval of the timeline.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Interval {
     /// Callers who waited for an agent, on average.
     pub waiting: f64,
     /// Callers who talked to an agent, on average.
     pub talking: f64,
-    /// The calls that began in it.
     pub summary: Summary,
 }
 
-/// The result of a capacity search.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Capacity {
     /// The highest rate that met the thresholds.
@@ -116,19 +99,15 @@ pub struct Capacity {
     pub steps: Vec<Step>,
 }
 
-/// One step of a capacity search.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct Step {
     /// Calls a second.
     pub rate: f64,
-    /// Its figures.
     pub summary: Summary,
-    /// Its checks.
     pub thresholds: Vec<Check>,
 }
 
 impl Step {
-    /// Whether it met every threshold.
     pub fn passed(&self) -> bool {
         self.thresholds.iter().all(|it| it.passed)
     }

@@ -18,7 +18,6 @@ const BACKLOG_MAX: usize = 16;
 /// The receive buffer that is asked for; the kernel grants up to `net.core.rmem_max`.
 const BUFFER_BYTES: usize = 8 << 20;
 
-/// A received message and its source.
 pub(super) type Datagram = (Vec<u8>, SocketAddr);
 
 pub(crate) struct Endpoint {

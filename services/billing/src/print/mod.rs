@@ -23,18 +23,14 @@ use lines::{ExplainedLine, LineId};
 use quantity::Quantity;
 use words::Translations;
 
-/// Why something cannot be printed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum PrintError {
-    /// The document violates an invoice rule.
     #[error(transparent)]
     Refused(#[from] Refused),
     #[error(transparent)]
     Currency(#[from] UnknownCurrency),
-    /// What is stored cannot be understood.
     #[error("`{0}` is not a day, month or VAT category of an invoice")]
     Unknown(String),
-    /// The printed tax would differ from the issued one.
     #[error("the VAT comes to {printed}, and {issued} was issued")]
     Tax {
         /// In the smallest unit of the currency.

@@ -15,7 +15,6 @@ use super::issued::company;
 use super::{BillingApi, caught_up, refused};
 use crate::issued::{IssuerCommand, IssuerResult};
 
-/// Costs in one request, at most.
 const COST_COUNT_MAX: usize = 1_000;
 const PAGE_SIZES: PageSizes = PageSizes::new(1_000, 10_000);
 /// A cost is dated at noon of its day, which is the same day in every contract's zone.

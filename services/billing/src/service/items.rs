@@ -20,7 +20,6 @@ use trunkline_runtime::paging::{PageSizes, Pager};
 
 use super::{BillingApi, bad_id, refused};
 
-/// Items in one answer, at most.
 const PAGE_SIZE_MAX: usize = 10_000;
 /// How long a list is cached for its next page.
 const LIST_KEPT: Duration = Duration::from_secs(60);

@@ -43,9 +43,6 @@ pub(super) fn put_document(
 
 impl Store {
     /// The last number of each seller.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn last_numbers(&self) -> Result<Vec<(String, u64)>, StoreError> {
         let series = self.reading()?.open_table(SERIES).map_err(failed("read"))?;
         let rows = series.iter().map_err(failed("read"))?;
@@ -56,9 +53,6 @@ impl Store {
     }
 
     /// Everything that was issued to a company.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn company_documents(&self, company_id: &CompanyId) -> Result<CompanyDocuments, StoreError> {
         let read = self.reading()?;
         let mut docs = CompanyDocuments::default();

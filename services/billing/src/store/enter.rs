@@ -29,7 +29,6 @@ pub(crate) struct ReadPosition {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Totals {
     pub entries: SetHash,
-    /// Items with a price.
     pub item_count: u64,
     /// Work that could not be priced.
     pub unrated_count: u64,
@@ -138,9 +137,6 @@ impl Store {
     }
 
     /// Stores the published figures that credits can depend on.
-    ///
-    /// # Errors
-    /// When the database fails.
     pub fn learn(
         &self,
         (log, cell): (LogName, Cell),

@@ -33,7 +33,6 @@ pub(crate) use self::settled::Settling;
 pub use self::tables::LedgerSchema;
 pub(crate) use self::waiting::{Place, Waiting};
 
-/// Why the store cannot be used.
 pub type StoreError = trunkline_runtime_host::store::StoreError<LedgerSchema>;
 
 /// The error of an attempt: `.map_err(failed("read"))`.
@@ -63,7 +62,6 @@ impl Store {
         StoreFile::<LedgerSchema>::open_or_quarantine(path, Self::open)
     }
 
-    /// Opens the store at `path`.
     pub fn open(path: &Path) -> Result<Self, StoreError> {
         let store = Self(StoreFile::open(path)?);
         // Detect a damaged file now rather than in the middle of the work.
@@ -71,7 +69,6 @@ impl Store {
         Ok(store)
     }
 
-    /// See [`StoreFile::session`].
     pub fn session(&self) -> Self {
         Self(self.0.session())
     }

@@ -19,9 +19,6 @@ pub(crate) struct OpenWork {
 
 impl Store {
     /// Saves the open work.
-    ///
-    /// # Errors
-    /// When the database fails.
     pub fn save_open_work(&self, cell: Cell, open_work: OpenWork) -> Result<(), StoreError> {
         let row = state_row(&((open_work.talks, open_work.engagements), open_work.marks.to_bytes()));
         self.write(|write| {
@@ -32,9 +29,6 @@ impl Store {
     }
 
     /// The open work as last saved; `None` before the first time.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn open_work(&self, cell: Cell) -> Result<Option<OpenWork>, StoreError> {
         let read = self.reading()?;
         let table = read.open_table(OPEN_WORK).map_err(failed("read"))?;

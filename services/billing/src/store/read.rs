@@ -18,15 +18,11 @@ use super::{ReadPosition, Store, StoreError, bad_row, failed};
 pub(crate) enum ItemStatus {
     /// Priced, measured or released; this status is final.
     Decided,
-    /// Its work could not be priced.
     Unrated,
 }
 
 impl Store {
     /// The ledger of a company with everything that happened within `reach` and all that was published of `month` and its quarter.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn ledger(
         &self,
         company_id: &CompanyId,
@@ -64,9 +60,6 @@ impl Store {
     }
 
     /// The status of each known item among these.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn standing(
         &self,
         item_ids: impl IntoIterator<Item = ItemId>,
@@ -85,9 +78,6 @@ impl Store {
     }
 
     /// Those of these items that are measured work or recorded costs.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn measured(
         &self,
         item_ids: impl IntoIterator<Item = ItemId>,
@@ -110,9 +100,6 @@ impl Store {
     }
 
     /// The decision about a released piece of work.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn released(
         &self,
         company_id: &CompanyId,
@@ -135,9 +122,6 @@ impl Store {
     }
 
     /// The last sequence in the stream of each of these companies.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn sequences(
         &self,
         company_ids: impl IntoIterator<Item = CompanyId>,
@@ -153,17 +137,11 @@ impl Store {
     }
 
     /// The totals of the whole ledger.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn totals(&self) -> Result<Totals, StoreError> {
         totals_of(&self.reading()?.open_table(META).map_err(failed("read"))?)
     }
 
     /// The digest of the whole ledger, as [`Ledger::state_hash`] computes it.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn state_hash(&self) -> Result<StateHash, StoreError> {
         let read = self.reading()?;
         let totals = totals_of(&read.open_table(META).map_err(failed("read"))?)?;
@@ -179,9 +157,6 @@ impl Store {
     }
 
     /// How far a fold has read a partition; `None` before its first record.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn read_to(&self, fold: &str, log: LogName, cell: Cell) -> Result<Option<ReadPosition>, StoreError> {
         read_position(&self.reading()?.open_table(MARKS).map_err(failed("read"))?, fold, log, cell)
     }

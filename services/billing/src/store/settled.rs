@@ -28,9 +28,6 @@ pub(crate) struct Settling {
 
 impl Store {
     /// The lines of a settled month, if it was added up under the same definitions and no fact has affected it since.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn settled(
         &self,
         company_id: &CompanyId,
@@ -47,9 +44,6 @@ impl Store {
     }
 
     /// Writes the placeholder for a month whose lines depend on facts within `reach`. Read those facts afterwards.
-    ///
-    /// # Errors
-    /// When the database refuses.
     pub fn begin_settling(
         &self,
         company_id: &CompanyId,
@@ -79,9 +73,6 @@ impl Store {
     }
 
     /// Stores the lines of a month, unless a fact has removed its placeholder.
-    ///
-    /// # Errors
-    /// When the database refuses.
     pub fn settle(&self, settling: &Settling, lines: Vec<InvoiceLine>) -> Result<(), StoreError> {
         self.write(|write| {
             let mut companies = Companies::open(write)?;

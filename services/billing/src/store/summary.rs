@@ -14,9 +14,6 @@ use super::{Store, StoreError, bad_row, failed};
 
 impl Store {
     /// The totals of the whole store, and how far it has read the logs of so many cells.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn summary(&self, cell_count: u32) -> Result<StoreSummary, StoreError> {
         let (read, mut summary) = (self.reading()?, StoreSummary::default());
         let marks = read.open_table(MARKS).map_err(failed("read"))?;

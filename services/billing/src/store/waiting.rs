@@ -28,7 +28,6 @@ pub(crate) type Place = (Timestamp, String);
 type Row = (Cell, Work, Vec<UnpricedPart>);
 type UnpricedList<'t> = Table<'t, Key, &'static [u8]>;
 
-/// The tables of such work in one transaction.
 pub(super) struct UnpricedTables<'t> {
     suspended: UnpricedList<'t>,
     uncharged: UnpricedList<'t>,
@@ -110,9 +109,6 @@ fn count_of((work_count, measured_ms): (u64, i64)) -> Count {
 
 impl Store {
     /// The time without a price: of all companies, or of one.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn unpriced(&self, only: Option<&CompanyId>) -> Result<Unpriced, StoreError> {
         let read = self.reading()?;
         let counts = read.open_table(UNPRICED).map_err(failed("read"))?;
@@ -142,9 +138,6 @@ impl Store {
     }
 
     /// A page of a company's unpriced work, starting at `after`: only suspended work, or `all` of it.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn waiting(
         &self,
         company_id: &CompanyId,
@@ -176,9 +169,6 @@ impl Store {
     }
 
     /// A suspended piece of work by its item.
-    ///
-    /// # Errors
-    /// When the store cannot be read.
     pub fn suspended(&self, company_id: &CompanyId, item_id: &ItemId) -> Result<Option<Waiting>, StoreError> {
         let read = self.reading()?;
         let items = read.open_table(ITEMS).map_err(failed("read"))?;

@@ -25,7 +25,6 @@ pub(crate) use self::writer::run;
 const LANE: &str = "audit/0";
 /// The whole audit log is in this partition.
 const CELL: Cell = Cell(0);
-/// The capacity of the writer's queue of batches.
 const BATCHES_MAX: usize = 32;
 
 /// Entries to write, and the answer when they are durable.

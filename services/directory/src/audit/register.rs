@@ -22,7 +22,6 @@ pub(crate) struct Chunk {
     /// The record before the first one, and the reader's fencing state there; `None` for the beginning of the log.
     pub before: Option<(Position, FenceState)>,
     pub last: Position,
-    /// The number of the first entry.
     pub first_number: u64,
     /// When its earliest and its latest action was. Entries of several processes are not quite in the order of time.
     pub from: Timestamp,

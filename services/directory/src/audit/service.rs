@@ -9,7 +9,6 @@ use trunkline_runtime_log::SharedLog;
 
 use super::{AuditDoor, search};
 
-/// Entries of one request, at most.
 const ENTRIES_MAX: usize = 10_000;
 
 pub(crate) struct Auditor {

@@ -80,7 +80,6 @@ impl Transition {
         }
     }
 
-    /// The keys whose values differ.
     pub(crate) fn changed_keys(&self, zone: &str) -> Vec<String> {
         let [before, after] =
             [&self.before, &self.after].map(|it| it.as_ref().map(|it| fields(it, zone)).unwrap_or_default());

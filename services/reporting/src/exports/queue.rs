@@ -24,9 +24,7 @@ const ERASURE_KNOWN_MS: i64 = 10_000;
 const WAITING_COUNT_MAX: usize = 10;
 /// The most retained exports per company; beyond that the oldest is deleted.
 const KEPT_COUNT_MAX: usize = 500;
-/// The most schedules per company.
 const SCHEDULE_COUNT_MAX: usize = 50;
-/// The most concurrent deliveries.
 const DELIVERING_COUNT_MAX: usize = 4;
 
 #[derive(Debug, Clone, Copy)]
@@ -81,7 +79,6 @@ struct State {
     delivering: BTreeSet<(String, usize)>,
 }
 
-/// The queue's state and the directory that stores it.
 pub(super) struct ExportQueue {
     store: ExportStore,
     limits: Limits,
@@ -279,7 +276,6 @@ impl ExportQueue {
         self.clock.clone()
     }
 
-    /// How large a file may be.
     pub(super) fn bytes_max(&self) -> u64 {
         self.limits.kept_bytes
     }

@@ -7,7 +7,6 @@ use trunkline_model::vocabulary::Timestamp;
 use trunkline_reporting_api::v1::ListContactsRequest;
 use trunkline_reporting_rules::{Period, PeriodError, Step, StepSpan};
 
-/// A table that can be exported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum ExportTable {
@@ -87,11 +86,9 @@ impl ExportRequest {
     }
 }
 
-/// One export.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ExportRecord {
     pub(super) export_id: String,
-    /// The command that created it.
     #[serde(default)]
     pub(super) command_id: String,
     pub(super) order: ExportRequest,
@@ -105,7 +102,6 @@ pub(super) struct ExportRecord {
     /// The time of the last erasure that its file reflects; zero for none.
     #[serde(default)]
     pub(super) erased_at_ms: i64,
-    /// The schedule that asked for it.
     #[serde(default)]
     pub(super) schedule_id: Option<String>,
     #[serde(default)]
@@ -121,7 +117,6 @@ pub(super) enum Outcome {
     Failed { reason: String },
 }
 
-/// One destination of a file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Delivery {
     pub(super) to: Destination,
@@ -132,7 +127,6 @@ pub(super) struct Delivery {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Destination {
-    /// A mail address.
     Mail(String),
     /// A name in the settings.
     Target(String),
@@ -157,7 +151,6 @@ impl ExportRecord {
     }
 }
 
-/// A regular export.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ScheduleRecord {
     pub(super) schedule_id: String,
@@ -182,9 +175,6 @@ pub(super) struct ScheduleRecord {
 
 impl ScheduleRecord {
     /// When it is due.
-    ///
-    /// # Errors
-    /// What is wrong with it.
     pub(super) fn schedule(&self) -> Result<Schedule, String> {
         let day = |most: u32| {
             let day = self.on_day.max(1);

@@ -27,13 +27,11 @@ use super::record::{Destination, ExportRecord, ExportRequest, ExportTable, Outco
 use super::source::Source;
 use super::targets::Targets;
 
-/// Mail addresses of a schedule.
 const RECIPIENT_COUNT_MAX: usize = 20;
 /// Bytes of a file in one message, and messages that wait for a slow reader.
 const PART_BYTES: usize = 256 * 1024;
 const PART_COUNT_MAX: usize = 2;
 
-/// Answers from the export queue.
 pub struct ExportApi {
     desk: Arc<ExportQueue>,
     source: Arc<dyn Source>,

@@ -23,12 +23,10 @@ use crate::store::ContactFilter;
 /// Receives one row; returns `Break` when no more are needed.
 pub(crate) type RowSink<'a, T> = &'a mut dyn FnMut(&T) -> ControlFlow<()>;
 
-/// Why rows cannot be read.
 pub(crate) type SourceError = Box<dyn Error + Send + Sync>;
 
 /// Reports, row by row, about `from..to`: one local day. The methods block, and hold no lock while a row is taken.
 pub(crate) trait Source: Send + Sync + 'static {
-    /// Whether the directory has, or had, this company.
     fn knows(&self, company_id: &CompanyId) -> bool;
 
     /// The operator's time zone, an IANA name.

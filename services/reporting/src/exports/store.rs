@@ -9,10 +9,8 @@ use serde::de::DeserializeOwned;
 
 use super::record::{ExportRecord, ScheduleRecord};
 
-/// Why exports cannot be stored.
 #[derive(Debug, thiserror::Error)]
 pub enum ExportStoreError {
-    /// A disk operation failed.
     #[error("could not {action} {}", path.display())]
     Io {
         action: &'static str,

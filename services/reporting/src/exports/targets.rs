@@ -44,7 +44,6 @@ impl Targets {
         self.mail.is_some()
     }
 
-    /// Whether there is a folder or bucket of this name.
     pub(super) fn has(&self, name: &str) -> bool {
         self.places.contains_key(name)
     }

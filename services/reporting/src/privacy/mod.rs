@@ -36,10 +36,8 @@ use crate::story;
 const FOUND_COUNT_MAX: usize = 100;
 const EXPORT_PAGE_LEN: usize = 50;
 const ERASURE_PAGE_SIZES: PageSizes = PageSizes::new(1_000, 1_000);
-/// Open contacts that a refusal names.
 const NAMED_COUNT_MAX: usize = 5;
 
-/// Answers `PrivacyService`.
 #[derive(Clone)]
 pub(crate) struct PrivacyApi {
     reports: ReportingApi,

@@ -155,9 +155,6 @@ impl Revisions {
     }
 
     /// Deletes the file and starts empty. Blocks.
-    ///
-    /// # Errors
-    /// When the file cannot be deleted or made.
     pub(super) fn begin_anew(self) -> Result<Self, StoreError> {
         let path = self.0.path.clone();
         drop(self);
@@ -174,7 +171,6 @@ impl Revisions {
         self.0.unread.lock()
     }
 
-    /// Marks a cell's log as being read.
     pub(super) fn begin(&self, cell: Cell) {
         self.unread().insert(cell);
     }
@@ -189,7 +185,6 @@ impl Revisions {
         self.unread().is_empty()
     }
 
-    /// The read position in a cell's log.
     pub(super) fn mark(&self, cell: Cell) -> Result<Mark, StoreError> {
         let read = self.0.db.begin_read().map_err(failed("read"))?;
         let marks = read.open_table(MARKS).map_err(failed("read"))?;

@@ -20,9 +20,6 @@ pub(crate) struct TailReader {
 
 impl TailReader {
     /// Reads after `after`, or from the start when that is absent or no longer retained.
-    ///
-    /// # Errors
-    /// When the partition cannot be read.
     pub async fn open(
         log: &SharedLog,
         name: LogName,
@@ -42,9 +39,6 @@ impl TailReader {
     }
 
     /// Reads up to a record of this partition; does nothing if the record belongs to another partition or was already read.
-    ///
-    /// # Errors
-    /// When a record cannot be read or understood.
     pub async fn hear_to(
         &mut self,
         reached: &InputPosition,

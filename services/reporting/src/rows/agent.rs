@@ -10,7 +10,6 @@ use trunkline_reporting_rules::{
 
 use super::RowError;
 
-/// A [`Timesheet`].
 #[derive(Clone, PartialEq, Message)]
 pub struct SheetRow {
     #[prost(uint64, tag = "1")]
@@ -171,7 +170,6 @@ impl TryFrom<SessionRow> for Session {
     }
 }
 
-/// A [`Quarter`].
 #[derive(Clone, PartialEq, Message)]
 pub struct QuarterRow {
     #[prost(message, repeated, tag = "1")]

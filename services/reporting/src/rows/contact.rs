@@ -11,7 +11,6 @@ use trunkline_reporting_rules::{ContactEnd, ContactRecord, LeftVoicemail, Messag
 use super::RowError;
 use super::contact_v6::{self, ConversationRow, VisitRow};
 
-/// A [`ContactRecord`].
 #[derive(Clone, PartialEq, Message)]
 pub struct ContactRow {
     #[prost(string, tag = "1")]
@@ -95,7 +94,6 @@ struct EndRow {
     sip_status: Option<u32>,
 }
 
-/// A party's name in rows and responses.
 pub fn party_word(party: Party) -> &'static str {
     match party {
         Party::Caller => "caller",

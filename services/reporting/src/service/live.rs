@@ -25,7 +25,6 @@ use crate::book::ReportState;
 /// The minimum interval between computing counts, and the maximum between sending them.
 const MADE_EVERY: Duration = Duration::from_millis(250);
 const TOLD_EVERY: Duration = Duration::from_secs(10);
-/// Waiting contacts in one message.
 const WAIT_COUNT_MAX: usize = 100;
 
 /// The last counts of each company that is watched.
@@ -68,7 +67,6 @@ fn teams(
     queues.map(team).collect()
 }
 
-/// The live counts of a company.
 pub(super) fn board(book: &ReportState, company_id: &CompanyId, now: Timestamp) -> GetLiveBoardResponse {
     board_of(book, company_id, &teams(&book.directory, company_id, now))
 }

@@ -412,7 +412,6 @@ impl ReportingApi {
         Ok((company_id, self.folder(contact_id)?))
     }
 
-    /// A contact's stored data.
     pub(crate) fn folder(&self, contact_id: &ContactId) -> Result<StoredContact, Status> {
         let book = self.book.lock();
         if book.reporting.contacts.get(contact_id).is_some() {

@@ -87,9 +87,6 @@ impl ReportingApi {
     }
 
     /// Gives a filter by number the keys that it needs.
-    ///
-    /// # Errors
-    /// When the keys of its period cannot be read.
     pub(crate) fn with_keys(
         &self,
         company_id: &CompanyId,
@@ -143,9 +140,6 @@ impl ReportingApi {
     }
 
     /// One contact of a company; `None` when it has no such contact.
-    ///
-    /// # Errors
-    /// When the store or the keys cannot be read.
     pub(crate) fn contact_of(
         &self,
         company_id: &CompanyId,

@@ -17,7 +17,6 @@ use super::{ReportingApi, bad_id, unreadable};
 
 /// Interval cells in one answer, at most: a queue's for 100 days. A client that asks for more is told to narrow the range.
 const CELL_COUNT_MAX: usize = 9_600;
-/// Rows in one report, at most.
 const ROW_COUNT_MAX: usize = 50_000;
 
 /// A bound beyond any real time, past or future: 146 million years.

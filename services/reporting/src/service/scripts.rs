@@ -30,7 +30,6 @@ pub struct ScriptApi {
 }
 
 impl ScriptApi {
-    /// The service of a reporting process.
     pub fn new(reports: ReportingApi, platform: &Platform) -> Self {
         Self {
             reports,

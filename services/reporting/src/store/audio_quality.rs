@@ -100,9 +100,6 @@ pub(super) fn add(write: &WriteTransaction, quarters: &AudioQuarters) -> Result<
 
 impl StoreSnapshot {
     /// Adds the totals of the quarter-hours that begin in `from..to` to `sums`.
-    ///
-    /// # Errors
-    /// When the database fails or a row cannot be read.
     pub fn add_audio_quality(
         &self,
         (from, to): (Timestamp, Timestamp),

@@ -234,7 +234,6 @@ pub(super) fn short(span: i64) -> u32 {
     u32::try_from(span.max(0)).unwrap_or(u32::MAX)
 }
 
-/// A contact's outcome code.
 pub(super) fn outcome_of(record: &ContactRecord) -> u8 {
     let abandoned = record.end.is_some_and(|end| end.cause == ContactEndCause::Abandoned);
     match () {
@@ -244,7 +243,6 @@ pub(super) fn outcome_of(record: &ContactRecord) -> u8 {
     }
 }
 
-/// A contact's index row.
 fn line_of(names: &Names, record: &ContactRecord, work: &ContactHandlings, begin: i64) -> IndexRow {
     IndexRow {
         arrived: short(record.arrived_at.0 - begin),

@@ -7,7 +7,6 @@
 use trunkline_model::vocabulary::PhoneNumber;
 use trunkline_reporting_rules::ContactRecord;
 
-/// Contacts in a chunk, at most.
 pub const CHUNK_LEN: usize = 4_096;
 
 /// The tombstone of a line or stay whose contact was reopened; its content is elsewhere now.
@@ -18,9 +17,7 @@ pub const WORK: u8 = 0x40;
 /// The last byte of a [`ResponseLine`], which no [`StayLine`] has.
 pub const RESPONSE: u8 = 0x41;
 
-/// The outcome code of an answered contact.
 pub const ANSWERED: u8 = 0;
-/// The caller gave up.
 pub const ABANDONED: u8 = 1;
 /// Neither.
 pub const LEFT: u8 = 2;
@@ -45,11 +42,9 @@ pub struct IndexRow {
 /// A visit of a closed contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct StayLine {
-    /// The line of its contact.
     pub line: u32,
     /// Where it waited.
     pub queue: u32,
-    /// The agent that answered.
     pub agent: u32,
     /// The name of the reason why it left without an agent.
     pub reason: u32,
@@ -69,7 +64,6 @@ pub struct StayLine {
 /// One agent's work in the preceding visit. It is stored among the stays, and has their width.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct WorkLine {
-    /// The line of its contact.
     pub line: u32,
     pub agent: u32,
     /// Talk without hold.
@@ -89,7 +83,6 @@ pub struct WorkLine {
 /// Every digital contact has at least its resolution, so these rows also say the channel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ResponseLine {
-    /// The line of its contact.
     pub line: u32,
     /// The agent that ended the wait.
     pub agent: u32,
@@ -100,7 +93,6 @@ pub struct ResponseLine {
     /// When the wait began: milliseconds since the beginning of the contact's day.
     pub from: u32,
     pub duration: u32,
-    /// Whether it ended with an answer.
     pub answered: bool,
 }
 

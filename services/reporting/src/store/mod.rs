@@ -36,7 +36,6 @@ pub use self::tables::ReportSchema;
 pub use self::write::{Applied, Checkpoint, Recalled};
 use crate::book::ReportState;
 
-/// Why the store cannot be used.
 pub type StoreError = trunkline_runtime_host::store::StoreError<ReportSchema>;
 
 /// The error of an attempt: `.map_err(failed("read"))`.

@@ -19,7 +19,6 @@ use super::tables::{ChunkKey, HEADS, IDS, LINES, STAYS};
 use super::{StoreError, bad_row, failed};
 use crate::rows::{RowError, unseal};
 
-/// A filter for contacts; unset fields match everything.
 #[derive(Debug, Clone, Default)]
 pub struct ContactFilter {
     /// Arrived at or after this.
@@ -59,7 +58,6 @@ pub struct Page {
     pub total: u64,
 }
 
-/// The [`IndexRow::outcome`] code for an outcome's name.
 fn outcome_code(word: &str) -> Option<u8> {
     [("answered", ANSWERED), ("abandoned", ABANDONED), ("left", LEFT)]
         .into_iter()
@@ -181,9 +179,6 @@ impl IndexFilter {
 impl StoreSnapshot {
     /// A company's matching closed contacts, newest first: at most `size` that arrived before `before` (arrival, then id), and
     /// the total number of matches.
-    ///
-    /// # Errors
-    /// When the database fails or a row cannot be read.
     pub fn contacts(
         &self,
         company_id: &CompanyId,

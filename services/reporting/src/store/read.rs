@@ -34,9 +34,6 @@ pub struct StoreSnapshot {
 
 impl Store {
     /// Takes a snapshot of the store.
-    ///
-    /// # Errors
-    /// When the database fails.
     pub fn past(&self) -> Result<StoreSnapshot, StoreError> {
         let read = self.file.reading()?;
         let number = stored_number(&read.open_table(META).map_err(failed("read"))?)?.unwrap_or(0);
@@ -52,9 +49,6 @@ impl Store {
     }
 
     /// An evicted contact. `None` also when its caller was erased, after which it takes no more facts.
-    ///
-    /// # Errors
-    /// When the database refuses or the row cannot be read.
     pub fn closed(&self, contact_id: &ContactId) -> Result<Option<Recalled>, StoreError> {
         let read = self.file.reading()?;
         self.file.rebuild().watch(closed(&read, contact_id))
@@ -134,9 +128,6 @@ impl StoreSnapshot {
     }
 
     /// The stored data of an evicted contact.
-    ///
-    /// # Errors
-    /// When the database refuses or the row cannot be read.
     pub fn folder(&self, contact_id: &ContactId) -> Result<Option<StoredContact>, StoreError> {
         self.noted(self.read_folder(contact_id))
     }
@@ -149,9 +140,6 @@ impl StoreSnapshot {
     }
 
     /// Gives all visits of each of a company's closed contacts that has a visit beginning in `from..to`.
-    ///
-    /// # Errors
-    /// When the database refuses or a row cannot be read.
     pub fn stays(
         &self,
         company_id: &CompanyId,
@@ -193,9 +181,6 @@ impl StoreSnapshot {
     }
 
     /// The closed contacts of a company whose callers left a message before `before` (when, then id), newest first.
-    ///
-    /// # Errors
-    /// When the database refuses or a row cannot be read.
     pub fn voicemails(
         &self,
         company_id: &CompanyId,
@@ -222,17 +207,11 @@ impl StoreSnapshot {
     }
 
     /// The time booked in the quarter-hours that begin in `from..to`, by agent.
-    ///
-    /// # Errors
-    /// When the database refuses or a row cannot be read.
     pub fn quarters(&self, from: Timestamp, to: Timestamp) -> Result<BTreeMap<AgentId, Quarter>, StoreError> {
         self.noted(self.read_quarters(from, to))
     }
 
     /// The time and the spans that one agent booked in the quarter-hours that begin in `from..=to`.
-    ///
-    /// # Errors
-    /// When the database refuses or a row cannot be read.
     pub fn agent_quarters(
         &self,
         agent_id: &AgentId,

@@ -104,9 +104,6 @@ impl Store {
 
 impl StoreSnapshot {
     /// A company's closed contacts that arrived before a day, and ended on it or later.
-    ///
-    /// # Errors
-    /// When the database fails or a row cannot be read.
     pub fn ended_since(&self, company_id: &CompanyId, day: i32) -> Result<Vec<ContactId>, StoreError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(Vec::new()) };
         let table = |definition| self.read.open_table(definition).map_err(failed("read"));

@@ -62,7 +62,6 @@ impl Digest {
     }
 }
 
-/// The result of writing a checkpoint.
 #[derive(Debug, Default)]
 pub struct Applied {
     /// The contacts of `late` that are in the store.
@@ -121,9 +120,6 @@ impl Store {
     }
 
     /// Records that this store replaces one from which figures may have been published until `at`. Blocks.
-    ///
-    /// # Errors
-    /// When the database fails.
     pub fn mark_rebuilt(&self, at: Timestamp) -> Result<(), StoreError> {
         self.file.write(|write| {
             let mut meta = write.open_table(META).map_err(failed("write"))?;
@@ -216,7 +212,6 @@ impl Store {
     }
 }
 
-/// The number of the last checkpoint in the store.
 pub(super) fn stored_number(
     meta: &impl ReadableTable<&'static str, &'static [u8]>,
 ) -> Result<Option<u64>, StoreError> {

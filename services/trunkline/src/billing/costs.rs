@@ -16,7 +16,6 @@ use crate::billing::invoice::{Billing, Server};
 use crate::input::NotationArgs;
 use crate::{Failure, table};
 
-/// Costs in one request.
 const COST_COUNT_MAX: usize = 1_000;
 
 #[derive(Args)]

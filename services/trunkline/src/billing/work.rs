@@ -11,7 +11,6 @@ use crate::billing::invoice::{Billing, Server};
 use crate::live::span;
 use crate::table;
 
-/// Pieces of work in one answer.
 const PAGE_SIZE: u32 = 1_000;
 
 #[derive(Args)]

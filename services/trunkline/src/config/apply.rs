@@ -72,7 +72,6 @@ pub(crate) struct ApplyArgs {
     sounds: SoundArgs,
 }
 
-/// The cluster that is asked.
 struct Cluster {
     address: String,
     channel: OwnerChannel,

@@ -59,7 +59,6 @@ pub(crate) fn run(args: &CheckArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The text of a document's file.
 pub(crate) fn read(file: &Path) -> Result<String, Failure> {
     let bytes = std::fs::read(file)
         .map_err(|error| Failure::usage(format!("could not read {}: {error}", file.display())))?;

@@ -191,7 +191,6 @@ async fn show(cluster: &ClusterArgs, json: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-/// One site's row.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Row {
     site: String,

@@ -11,7 +11,6 @@ use trunkline_runtime::clock::Clock;
 
 use crate::{Failure, table};
 
-/// The timeout of a voter's status request.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(2);
 /// The timeout when the voter hashes its whole state.
 const HASH_TIME_MAX: Duration = Duration::from_secs(10);
@@ -99,7 +98,6 @@ impl Status {
         self.members.iter().find(|it| it.address == address && !answers(it.node_id)).map(|it| it.node_id)
     }
 
-    /// The feature levels of those that answered.
     fn levels(&self) -> BTreeSet<u32> {
         self.voters.iter().filter_map(|it| Some(it.told.as_ref().ok()?.1.feature_level)).collect()
     }

@@ -253,7 +253,6 @@ impl Importer {
         self.keys.flush().await
     }
 
-    /// Writes the calls at some positions.
     async fn write_calls(&self, log: &SharedLog, missing: &[usize]) -> Result<(), LogError> {
         if missing.is_empty() {
             return Ok(());

@@ -30,7 +30,6 @@ pub(crate) struct StoreReading {
     summary: Result<StoreSummary, StoreFailure>,
 }
 
-/// The result of comparing stores.
 #[derive(Default)]
 pub(crate) struct Comparison {
     /// One for each store, company and day that differ, and for each damaged store.

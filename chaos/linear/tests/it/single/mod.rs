@@ -250,7 +250,6 @@ fn translated(reply: core::Reply) -> Reply {
     }
 }
 
-/// The bug to simulate in a group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Flaw {
     None,

@@ -13,7 +13,6 @@ use super::CELL;
 use super::external::WaitingAgent;
 use crate::rng::Rng;
 
-/// A contact under way.
 #[derive(Debug)]
 pub(super) struct Call {
     contact: Contact,
@@ -26,7 +25,6 @@ pub(super) struct Call {
     /// The number of its last fact.
     fact_count: u64,
     pub(super) number: PhoneNumber,
-    /// The token of each offer that was made.
     pub(super) tokens: BTreeMap<OfferId, u64>,
     /// The agents whose phones ring: called, and neither answered nor cancelled.
     pub(super) ringing: BTreeSet<OfferId>,

@@ -12,7 +12,6 @@ use crate::rng::Rng;
 #[derive(Debug)]
 pub(super) struct WaitingAgent {
     offer_id: OfferId,
-    /// When the ringing times out.
     until: Timestamp,
 }
 

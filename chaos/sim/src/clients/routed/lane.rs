@@ -18,7 +18,6 @@ pub(crate) struct Lane {
     cell: Cell,
     name: String,
     epoch: Epoch,
-    /// The last sequence number assigned.
     sequence: u64,
     /// What the log has not acknowledged, in order.
     waiting: VecDeque<(u64, Outcomes)>,
@@ -42,12 +41,10 @@ impl Lane {
         self.opened_at
     }
 
-    /// Whether a record is in the log.
     pub(crate) fn durable(&self, sequence: u64) -> bool {
         self.waiting.front().is_none_or(|(first, _)| sequence < *first)
     }
 
-    /// Whether all records are in the log.
     pub(crate) fn all_durable(&self) -> bool {
         self.waiting.is_empty()
     }

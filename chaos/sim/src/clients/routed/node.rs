@@ -337,7 +337,6 @@ impl Tenure {
     }
 }
 
-/// The reservation that a command is about.
 fn offer_of(action: &Action) -> Option<&OfferId> {
     match action {
         Action::AcceptReservation { offer_id, .. }

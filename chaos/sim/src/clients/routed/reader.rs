@@ -6,7 +6,6 @@ use trunkline_runtime_log::{FenceState, Verdict};
 use crate::event_log::EventLog;
 use crate::message::StoredRecord;
 
-/// A read position in one partition.
 #[derive(Debug)]
 pub(crate) struct Reader {
     log: LogName,

@@ -23,7 +23,6 @@ type Day<'a> = (&'a CampaignId, &'a str);
 
 #[derive(Default)]
 struct Budget {
-    /// The highest limit of the day.
     limit_basis_points: u32,
     settled_abandoned: u64,
     connected: u64,

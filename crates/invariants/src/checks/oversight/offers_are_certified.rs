@@ -17,7 +17,6 @@ pub const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// Finds offers to uncertified agents.
 pub fn check(history: &History) -> Vec<Violation> {
     let mut records = Vec::new();
     for (cell, record) in &history.routing {

@@ -35,7 +35,6 @@ const TICK: Millis = Millis(500);
 /// The campaign runs over midnight, and is paused then.
 const PAUSES_AT: Timestamp = Timestamp(OPENS_AT.0 + 18 * 60_000);
 
-/// What happens to the campaign at an instant.
 pub enum CampaignEvent {
     Tick,
     Fault,

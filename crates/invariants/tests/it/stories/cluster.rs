@@ -30,7 +30,6 @@ const ENDS_AT: Timestamp = Timestamp(CLOSES_AT.0 + 45 * 60_000);
 /// What happens at an instant, besides the timers of the cores and of each call.
 pub enum Event {
     NewCall,
-    /// A request reaches agent-state.
     Request(Action),
     /// A record or an answer reaches the router.
     Routing(routing::Input),

@@ -9,7 +9,6 @@ use trunkline_model::vocabulary::ContactId;
 
 use super::setup::MONTH_END;
 
-/// One contact's story.
 #[derive(Default)]
 struct Story {
     history: ContactHistory,

@@ -48,7 +48,6 @@ pub struct Call {
 }
 
 impl MediaNode {
-    /// The call in which something happens next.
     pub fn next_due(&self) -> Option<(Timestamp, ContactId)> {
         let due = |call: &Call| {
             call.pending

@@ -56,7 +56,6 @@ enum Case {
     Idle,
 }
 
-/// The measurements of a round.
 struct Round {
     inputs: u64,
     spent: Duration,
@@ -146,7 +145,6 @@ impl Cell {
         self.give(input);
     }
 
-    /// Ends the oldest conversation.
     fn ends(&mut self) {
         if let Some(talk) = self.talks.pop_front() {
             self.logs.ends(&talk).into_iter().for_each(|input| self.give(input));

@@ -4,7 +4,6 @@ use trunkline_tables::text::Text;
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-/// The most rows below the headings.
 const ROW_COUNT_MAX: usize = 10_000;
 const COLUMN_COUNT_MAX: usize = 200;
 /// The most rows of title and notes above the headings.

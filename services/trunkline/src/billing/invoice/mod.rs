@@ -26,7 +26,6 @@ use crate::key::{Key, KeyArgs};
 
 /// How an invoice begins that has no number: it is not issued.
 const PREVIEW: &str = "preview";
-/// Documents in one answer.
 const PAGE_SIZE: u32 = 500;
 
 #[derive(Args)]
@@ -153,7 +152,6 @@ pub(crate) async fn run(args: InvoiceArgs) -> Result<(), Failure> {
     }
 }
 
-/// Billing, which answers.
 pub(crate) struct Billing {
     address: String,
     pub client: BillingServiceClient<InterceptedService<OwnerChannel, LoginName>>,
@@ -188,7 +186,6 @@ impl Billing {
         }
     }
 
-    /// All documents of a company, newest first.
     async fn all(&mut self, company: &str) -> Result<Vec<Invoice>, Failure> {
         let (mut all, mut page_token) = (Vec::new(), String::new());
         loop {

@@ -13,7 +13,6 @@ use trunkline_runtime_host::agent_state_client::AgentStateClient;
 /// The delay before a broken stream is reopened.
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// The state received so far.
 #[derive(Debug, Default)]
 pub(super) struct Board {
     /// The current list, as a list request would return it.

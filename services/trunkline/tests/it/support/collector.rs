@@ -73,7 +73,6 @@ impl Collector {
         endpoint
     }
 
-    /// Everything that arrived so far.
     pub fn spans(&self) -> Vec<Span> {
         self.0.lock().clone()
     }
