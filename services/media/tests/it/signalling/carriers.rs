@@ -223,7 +223,6 @@ async fn a_caller_whose_carrier_wants_to_acknowledge_the_ringing_hears_it_until_
     node.stop().await;
 }
 
-/// The shortest session lasts 90 s, so the refresh comes after 45 s.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_hears_the_carriers_announcement_before_the_number_answers() {
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
