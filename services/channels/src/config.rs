@@ -100,7 +100,6 @@ impl ChannelsConfig {
         place(&self.place, key).map_err(|reason| format!("place: {reason}"))
     }
 
-    /// `allowed_networks`, parsed.
     pub(crate) fn networks(&self) -> Result<Vec<Network>, String> {
         let network =
             |text: &String| Network::parse(text).map_err(|error| format!("allowed_networks: {error}"));

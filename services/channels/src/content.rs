@@ -24,12 +24,9 @@ use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
 /// The entries of one generation of a cache.
 const CACHE_LEN: usize = 8_192;
-/// A longer message is not cached.
 const CACHED_BYTES_MAX: usize = 2_048;
-/// The number of locks for the creation of keys and customers.
 const LOCK_COUNT: usize = 64;
 
-/// Why an object cannot be read or written.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ContentError {
     #[error("no place for messages is configured: set channels.place")]
@@ -93,7 +90,6 @@ impl<K: Eq + Hash + Clone, V: Clone> Cache<K, V> {
     }
 }
 
-/// Reads and writes the objects.
 pub(crate) struct ContentStore {
     place: Option<Arc<dyn ArchiveStore>>,
     key_store: KeyStore,
@@ -359,13 +355,12 @@ impl ContentStore {
         Ok(self.place()?.remove(&sharded("customers", company_id, customer_id.as_str())).await?)
     }
 
-    pub async fn inbox_state(&self, inbox: &Inbox, name: &str) -> Result<Option<Bytes>, ContentError> {
-        let plain = self
-            .open(&inbox.company_id, "inboxes", inbox.inbox_id.as_str(), &state_path(inbox, name))
-            .await?;
-        Ok(plain.map(Bytes::from))
+    /// An encrypted value that an inbox's task keeps, such as a refresh token.
+    pub async fn inbox_state(&self, inbox: &Inbox, name: &str) -> Result<Option<Vec<u8>>, ContentError> {
+        self.open(&inbox.company_id, "inboxes", inbox.inbox_id.as_str(), &state_path(inbox, name)).await
     }
 
+    /// Empty bytes delete it.
     pub async fn set_inbox_state(&self, inbox: &Inbox, name: &str, plain: &[u8]) -> Result<(), ContentError> {
         let (place, path) = (self.place()?, state_path(inbox, name));
         if plain.is_empty() {

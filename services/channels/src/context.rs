@@ -26,7 +26,6 @@ use crate::inboxes::Inboxes;
 /// How long a timeline waits for a customer's calls.
 const CALLS_TIME_MAX: Duration = Duration::from_secs(2);
 
-/// The settings and the clients of a process.
 pub(crate) struct Context {
     host: ServiceContext,
     pub config: ChannelsConfig,

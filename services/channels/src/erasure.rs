@@ -13,9 +13,7 @@ use trunkline_runtime_host::key_store::Erasure;
 
 use crate::port::{Port, PortError};
 
-/// How many threads are erased together.
 const BATCH_LEN: usize = 100;
-/// How often retention is applied.
 const CHECK_EVERY: Duration = Duration::from_secs(60);
 /// How often the key store's erasures are looked through.
 const REPEAT_EVERY: Duration = Duration::from_secs(2);

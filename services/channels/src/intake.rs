@@ -45,7 +45,6 @@ pub(crate) struct IncomingMessage {
     pub references: Vec<String>,
     /// An e-mail's Message-ID.
     pub own_reference: Option<String>,
-    /// The case number in an e-mail's subject.
     pub case_number: Option<u64>,
     /// STOP or START.
     pub opt_out: Option<bool>,
@@ -53,11 +52,9 @@ pub(crate) struct IncomingMessage {
     pub position: Option<String>,
 }
 
-pub(crate) type Received = Added;
-
 impl Port {
     /// Takes a message in. Returns when it is durable, and the provider may get its acknowledgement.
-    pub async fn receive(&self, inbox: &Inbox, message: IncomingMessage) -> Result<Received, PortError> {
+    pub async fn receive(&self, inbox: &Inbox, message: IncomingMessage) -> Result<Added, PortError> {
         let sender = address::of_sender(inbox.kind(), &message.address);
         Box::pin(self.receive_from(inbox, &sender, message)).await
     }
@@ -68,7 +65,7 @@ impl Port {
         inbox: &Inbox,
         sender: &str,
         mut message: IncomingMessage,
-    ) -> Result<Received, PortError> {
+    ) -> Result<Added, PortError> {
         let (company_id, content) = (&inbox.company_id, self.content());
         let digests = content.digests(company_id, &inbox.inbox_id).await?;
         let dedup_digest = digests.of("incoming", &message.dedup_id);

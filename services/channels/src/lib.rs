@@ -11,7 +11,6 @@
 //! | gRPC; the tasks of mailboxes and messengers | `api/`; `inboxes/` |
 
 mod api;
-mod cells;
 mod config;
 mod content;
 mod context;
@@ -29,30 +28,23 @@ use std::sync::Arc;
 
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::cell_host;
+use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 use trunkline_runtime_log::archive::ArchiveStore;
 
-use crate::cells::Cells;
 pub use crate::config::{ChannelsConfig, OBJECTS_DIR};
 use crate::context::Context;
 
-/// Why channels ended without being asked to.
 #[derive(Debug, thiserror::Error)]
 pub enum ChannelsError {
-    /// gRPC cannot be served.
     #[error("could not serve threads")]
     Serve(#[from] ServeError),
-    /// The HTTP client cannot be made.
     #[error("could not set up the clients for inboxes and webhooks")]
     Webhooks(#[source] std::io::Error),
 }
 
 /// Runs channels until shutdown: answers on `listener`, owns its share of the cells, and stands by for the others. `place` is where
 /// the messages are stored; without it, only contacts whose text is in another system are served.
-///
-/// # Errors
-/// When gRPC cannot be served, or TLS cannot be set up.
 pub fn run(
     config: ChannelsConfig,
     place: Option<Arc<dyn ArchiveStore>>,
@@ -63,7 +55,7 @@ pub fn run(
     Box::pin(async move {
         let settings = config.host();
         let context = Context::new(config, place, &platform).map_err(ChannelsError::Webhooks)?;
-        let cells = Cells(cell_host::Cells::new(context, settings, &shutdown));
+        let cells = Cells::new(context, settings, &shutdown);
         Ok(cells.serve(listener, api::routes(&cells), &shutdown).await?)
     })
 }

@@ -4,12 +4,11 @@ use bytes::Bytes;
 use trunkline_channels_api::v1::{FileInfo, MessageContent};
 use trunkline_channels_rules::{Rejection, ThreadRecord};
 use trunkline_model::facts::{DeliveryStatus, Inbox, InboxKind, MessageKind};
-use trunkline_model::vocabulary::{InboxId, MessageId, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{MessageId, ThreadId, Timestamp};
 
 use crate::intake::reply_token;
 use crate::port::{Port, PortError};
 
-/// A message with everything that is needed to send it.
 #[derive(Debug, Clone)]
 pub(crate) struct OutgoingMessage {
     pub thread_id: ThreadId,
@@ -33,27 +32,16 @@ pub(crate) struct OutgoingMessage {
     pub case_number: Option<u64>,
 }
 
-/// What a provider said about a message.
 #[derive(Debug, Clone)]
 pub(crate) struct StatusReport {
     pub status: DeliveryStatus,
     /// Why it failed, as a code without personal data.
     pub reason: String,
-    /// The provider's ids for it, by which statuses and answers name it.
-    pub provider_ids: Vec<String>,
+    /// The provider's id for it, by which statuses and answers name it.
+    pub provider_id: Option<String>,
 }
 
 impl Port {
-    /// The oldest unsent message of each thread. It stays here until another status than `Sending` is reported.
-    pub async fn outgoing(&self, inbox_id: &InboxId) -> Result<Vec<(ThreadId, u64)>, PortError> {
-        self.read(|index| index.outgoing(inbox_id))
-    }
-
-    /// The customers' messages that the inbox's bot has not answered.
-    pub async fn bot_pending(&self, inbox_id: &InboxId) -> Result<Vec<(ThreadId, u64)>, PortError> {
-        self.read(|index| index.bot_pending(inbox_id))
-    }
-
     /// The content of a message; `None` if there is no such message, or after its erasure.
     pub async fn content_of(
         &self,
@@ -111,9 +99,9 @@ impl Port {
     ) -> Result<(), PortError> {
         let thread = self.query(|index| index.thread(thread_id).ok_or(Rejection::UnknownThread))?;
         let digests = self.content().digests(&thread.company_id, &thread.inbox_id).await?;
-        let StatusReport { status, reason, provider_ids } = report;
+        let StatusReport { status, reason, provider_id } = report;
         let provider_digests =
-            provider_ids.iter().filter(|it| !it.is_empty()).map(|it| digests.reference(it)).collect();
+            provider_id.iter().filter(|it| !it.is_empty()).map(|it| digests.reference(it)).collect();
         self.decide(move |it| it.report_status(&thread.thread_id, number, status, &reason, provider_digests))
             .await
     }
@@ -124,9 +112,8 @@ impl Port {
         inbox: &Inbox,
         provider_id: &str,
         status: DeliveryStatus,
-        reason: impl Into<String>,
+        reason: String,
     ) -> Result<bool, PortError> {
-        let reason: String = reason.into();
         let digest = self.content().digests(&inbox.company_id, &inbox.inbox_id).await?.reference(provider_id);
         self.act(move |it| {
             let found = it.index().referenced(&digest);

@@ -4,7 +4,6 @@ use std::io;
 use std::ops::Deref;
 use std::sync::Arc;
 
-use bytes::Bytes;
 use tokio::sync::{RwLock, watch};
 use tonic::{Request, Status};
 use trunkline_channels_rules::{Decision, Index, Rejection};
@@ -14,12 +13,10 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::{CellPort, RequestError};
 use trunkline_runtime_host::platform::Platform;
 
-use crate::config::ChannelsConfig;
 use crate::content::{ContentError, ContentStore};
 use crate::context::Context;
 use crate::watchers::Watchers;
 
-/// Why a request was not carried out.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PortError {
     /// It may or may not have had its effect, and can be repeated. A provider must not get an acknowledgement.
@@ -62,7 +59,6 @@ impl From<ContentError> for Status {
     }
 }
 
-/// The answer to a command that the rules refuse.
 pub(crate) fn refused(rejection: Rejection) -> Status {
     use Rejection as R;
     let kind = match &rejection {
@@ -128,10 +124,6 @@ impl Port {
 
     pub fn platform(&self) -> &Platform {
         &self.context().platform
-    }
-
-    pub fn config(&self) -> &ChannelsConfig {
-        &self.context().config
     }
 
     pub fn epoch(&self) -> Epoch {
@@ -203,27 +195,13 @@ impl Port {
     /// A secret of an inbox. It is read at each use, so that a rotation needs no restart.
     pub async fn secret(&self, inbox_id: &InboxId, name: &str) -> io::Result<String> {
         let text =
-            tokio::fs::read_to_string(self.config().secret_dir.join(format!("{inbox_id}.{name}"))).await?;
+            tokio::fs::read_to_string(self.context().config.secret_dir.join(format!("{inbox_id}.{name}")))
+                .await?;
         Ok(text.trim().to_owned())
-    }
-
-    /// The provider's cursor up to which an inbox was read.
-    pub async fn position(&self, inbox_id: &InboxId) -> Result<Option<String>, PortError> {
-        self.read(|index| index.position(inbox_id))
     }
 
     pub async fn set_position(&self, inbox: &Inbox, position: String) -> Result<(), PortError> {
         let inbox = inbox.clone();
         self.act(move |it| it.advance_inbox(&inbox, Some(position))).await
-    }
-
-    /// An encrypted value that an inbox's task keeps, such as a refresh token.
-    pub async fn get_state(&self, inbox: &Inbox, name: &str) -> Result<Option<Bytes>, PortError> {
-        Ok(self.content().inbox_state(inbox, name).await?)
-    }
-
-    /// Replaces such a value. Empty bytes delete it.
-    pub async fn put_state(&self, inbox: &Inbox, name: &str, value: Bytes) -> Result<(), PortError> {
-        Ok(self.content().set_inbox_state(inbox, name, &value).await?)
     }
 }

@@ -37,7 +37,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "channels",
         file: "index",
-        version: 1,
+        version: 2,
         writes: &[LogName::Threads, LogName::Contacts],
         reads: &[LogName::Agents],
         single: false,

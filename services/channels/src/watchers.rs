@@ -8,14 +8,12 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 use trunkline_model::vocabulary::{AgentId, Party, ThreadId};
 
-/// A typing signal is void after this time.
 const TYPING_LASTS: Duration = Duration::from_secs(6);
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Topic {
     /// A change of a thread or its contact. Only visitors' streams wait for it.
     Thread(ThreadId),
-    /// A change of an agent's contacts.
     Desk(AgentId),
     /// A message from a visitor's address, which may have opened a thread.
     Visitor(String),

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use tonic::transport::Channel;
 use trunkline_channels_api::v1::SendNoticeRequest;
 use trunkline_channels_api::v1::notice_service_client::NoticeServiceClient;
 use trunkline_dialler_rules::{AttemptRecord, DialAnswer, Effect, LeadValues, Permit, StandByDemand};
@@ -149,10 +148,7 @@ async fn send_notice(
     };
     let (attempt_id, inbox_id) = (permit.attempt.attempt_id.to_string(), inbox_id.to_string());
     let request = SendNoticeRequest { attempt_id, inbox_id, address, subject, text };
-    let ask = |channel: Channel, _: Duration| {
-        let request = request.clone();
-        async move { NoticeServiceClient::new(channel).send_notice(request).await }
-    };
+    let ask = |channel, _| async { NoticeServiceClient::new(channel).send_notice(request.clone()).await };
     match port.context().channels.ask(Some(port.cell()), NOTICE_TIME_MAX, ask).await {
         Ok(answer) if answer.opted_out => Dialled::Answered(DialAnswer::OptedOut, String::new()),
         Ok(_) => Dialled::Answered(DialAnswer::Sent, String::new()),
@@ -178,10 +174,8 @@ async fn request_stand_bys(port: &Port, demands: Vec<StandByDemand>) {
         cell: port.cell().0,
         demands: demands.into_iter().map(demand).collect(),
     };
-    let ask = |channel: Channel, _: Duration| {
-        let request = request.clone();
-        async move { StandByServiceClient::new(channel).request_stand_bys(request).await }
-    };
+    let ask =
+        |channel, _| async { StandByServiceClient::new(channel).request_stand_bys(request.clone()).await };
     if let Err(status) = port.context().routing.ask(Some(port.cell()), DEMAND_TIME_MAX, ask).await {
         tracing::debug!(cause = status.message(), "routing has not taken a demand for stand-bys");
     }

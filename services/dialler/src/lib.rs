@@ -33,12 +33,8 @@ use crate::api::DiallerApi;
 pub use crate::config::DiallerConfig;
 use crate::context::Context;
 use crate::lists::ListApi;
-use crate::reports::ReportApi;
 
 /// Runs the dialler until shutdown: answers on `listener`, owns its share of the cells, and stands by for the others.
-///
-/// # Errors
-/// When gRPC cannot be served.
 pub fn run(
     config: DiallerConfig,
     listener: TcpListener,
@@ -50,7 +46,7 @@ pub fn run(
         let api = DiallerApi::new(cells.clone());
         let routes = api::routes(api.clone())
             .add_service(LeadListServiceServer::new(ListApi::new(api.clone())))
-            .add_service(CampaignReportServiceServer::new(ReportApi(api)));
+            .add_service(CampaignReportServiceServer::new(api));
         cells.serve(listener, routes, &shutdown).await
     })
 }

@@ -20,7 +20,6 @@ use crate::context::Context;
 const RECORD_ROW_COUNT_MAX: usize = 100;
 const RECORD_BYTES_MAX: usize = 256 * 1024;
 
-/// The answer to a command that the rules refuse.
 pub(crate) fn refused(rejection: Rejection) -> Status {
     use Rejection as R;
     let kind = match &rejection {
@@ -95,7 +94,6 @@ impl Port {
         self.try_run(command).await?.map_err(refused)
     }
 
-    /// A company's keys, for digests.
     pub async fn keys(&self, company_id: &CompanyId) -> Result<CompanyKeys, Status> {
         let store = self.context().platform.keys.clone();
         let digests = Box::pin(store.digest_key(company_id)).await?;

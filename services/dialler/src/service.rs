@@ -20,7 +20,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "dialler",
         file: "leads",
-        version: 1,
+        version: 2,
         writes: &[LogName::Campaigns],
         reads: &[LogName::Contacts, LogName::Agents],
         single: false,

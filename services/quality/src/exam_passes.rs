@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use tonic::transport::Channel;
 use trunkline_directory_api::v1::RecordExamPassRequest;
 use trunkline_directory_api::v1::certification_service_client::CertificationServiceClient;
 use trunkline_directory_rules::CertificationChange;
@@ -50,9 +49,8 @@ pub(crate) async fn report(context: &Context, pass: &ExamPass) -> bool {
     ) {
         return true;
     }
-    let ask = |channel: Channel, _: Duration| {
-        let request = request.clone();
-        async move { CertificationServiceClient::new(channel).record_exam_pass(request).await }
+    let ask = |channel, _| async {
+        CertificationServiceClient::new(channel).record_exam_pass(request.clone()).await
     };
     let reported = Box::pin(context.directory_owner.ask(None, REQUEST_TIME_MAX, ask)).await;
     reported

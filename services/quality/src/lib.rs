@@ -31,9 +31,6 @@ use crate::service::{Cells, Context};
 pub use crate::speech::{Candidate, SpeechConfig, TranscriptIndex};
 
 /// Runs quality until shutdown: answers on `listener`, owns its share of the cells, and stands by for the others.
-///
-/// # Errors
-/// When gRPC cannot be served.
 pub fn run(
     config: QualityConfig,
     listener: TcpListener,

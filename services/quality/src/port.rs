@@ -2,23 +2,29 @@
 
 use std::ops::Deref;
 
+use tokio::sync::watch;
 use tonic::Status;
 use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::{CompanyId, ContactId, SEALED_PREFIX};
 use trunkline_quality_rules::{Decision, contact};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::CellPort;
+use trunkline_runtime_host::cell_host::request::blocking;
 
 use crate::service::Context;
+use crate::speech::IndexProgress;
 
 #[derive(Clone)]
-pub(crate) struct Port(pub CellPort<Context>);
+pub(crate) struct Port {
+    pub host: CellPort<Context>,
+    pub index: watch::Sender<IndexProgress>,
+}
 
 impl Deref for Port {
     type Target = CellPort<Context>;
 
     fn deref(&self) -> &Self::Target {
-        &self.0
+        &self.host
     }
 }
 
@@ -29,8 +35,7 @@ impl Port {
         query: impl FnOnce(&dyn Rows) -> T + Send + 'static,
     ) -> Result<T, Status> {
         let port = self.clone();
-        let read = tokio::task::spawn_blocking(move || port.rows(query)).await;
-        Ok(read.map_err(|error| Status::internal(error.to_string()))??)
+        blocking(move || Ok(port.rows(query)?)).await
     }
 
     /// Has the owner run a command. Returns when its facts are durable. A command that fails records nothing.

@@ -78,19 +78,14 @@ async fn state_month(port: &Port, companies: &[CompanyId], month: &LocalMonth) -
         });
         let (figures, company_id, month) = (measured.await?, company_id.clone(), month.clone());
         if !figures.is_empty() {
-            port.decide(move |decision| {
-                terms::publish(decision, &company_id, &month, figures);
-                Ok(())
-            })
-            .await?;
+            port.run(move |decision| terms::publish(decision, &company_id, &month, figures)).await?;
         }
     }
     for agents in agents_of(port, month).chunks(AGENT_COUNT_MAX) {
         let (statements, month) =
             (measure_kpis(port, agents.to_vec(), month, Adherence::Required).await?, month.clone());
-        port.decide(move |decision| {
+        port.run(move |decision| {
             statements.into_iter().for_each(|(agent_id, it)| kpis::state(decision, &agent_id, &month, it));
-            Ok(())
         })
         .await?;
     }

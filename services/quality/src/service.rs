@@ -22,7 +22,6 @@ use crate::speech::Speech;
 
 pub(crate) type Cells = cell_host::Cells<Context>;
 
-/// The settings and the clients of a process.
 pub(crate) struct Context {
     host: ServiceContext,
     pub config: QualityConfig,
@@ -60,7 +59,7 @@ impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "quality",
         file: "rows",
-        version: 1,
+        version: 2,
         writes: &[LogName::Quality],
         reads: &[LogName::Contacts, LogName::Agents],
         single: false,
@@ -85,8 +84,8 @@ impl CellService for Context {
         }
     }
 
-    fn begin(port: CellPort<Self>) -> ((), Port) {
-        ((), Port(port))
+    fn begin(host: CellPort<Self>) -> ((), Port) {
+        ((), Port { host, index: Default::default() })
     }
 
     fn decide(

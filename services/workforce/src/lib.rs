@@ -27,9 +27,6 @@ pub use crate::config::WorkforceConfig;
 use crate::service::{Context, Workforce};
 
 /// Runs workforce until shutdown: answers on `listener`, and owns the log or stands by for it.
-///
-/// # Errors
-/// When gRPC cannot be served.
 pub fn run(
     config: WorkforceConfig,
     listener: TcpListener,

@@ -44,7 +44,7 @@ impl CellService for Workforce {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "workforce",
         file: "rows",
-        version: 1,
+        version: 2,
         writes: &[LogName::Workforce],
         reads: &[],
         single: true,
@@ -114,7 +114,6 @@ impl Deref for Context {
 }
 
 impl Context {
-    /// Reads the owner's rows.
     pub fn read<T>(
         &self,
         read: impl FnOnce(&dyn Rows, &Directory, Timestamp) -> Result<T, Status>,

@@ -19,13 +19,12 @@ use super::follower::Follower;
 use super::rows::{RowSchema, RowStore};
 use super::{CellError, CellService, HostSettings, ServiceSpec, owner};
 use crate::cells::each_cell;
-use crate::owner::{Grant, IdleReason, OwnerSpec, hold};
+use crate::owner::{IdleReason, OwnerSpec, hold};
 use crate::owners::not_owned;
 use crate::placement::Placement;
 use crate::projection::ProjectionHost;
 use crate::store_host::{StoreHost, StoreSpec};
 
-/// The pause before a cell's file is opened again after a failure.
 const REOPEN_AFTER: Duration = Duration::from_secs(2);
 
 /// The role of a process in each cell of a service. Cheap to clone.
@@ -45,12 +44,13 @@ enum CellState<P> {
     Owner(P),
 }
 
-/// How a process gets a cell's lease.
 #[derive(Clone)]
-enum LeaseSource {
+pub(super) enum LeaseSource {
     Placement(Placement),
     Single(OwnerSpec),
-    Granted(Grant),
+    /// One tenure, without agent-state.
+    #[cfg(feature = "testing")]
+    Granted(crate::owner::Grant),
 }
 
 /// Keeps a cell among the owned ones until it is dropped.
@@ -91,9 +91,6 @@ impl<S: CellService> Cells<S> {
     }
 
     /// Until shutdown: answers `routes` on `listener`, owns this process's share of the cells, and stands by for the others.
-    ///
-    /// # Errors
-    /// When gRPC cannot be served.
     pub async fn serve(
         &self,
         listener: TcpListener,
@@ -113,11 +110,6 @@ impl<S: CellService> Cells<S> {
         platform.serve(listener, platform.audit_direct_calls(name, routes, shutdown), shutdown).await
     }
 
-    /// Owns a cell for one tenure without agent-state, as the tests of a service do.
-    pub fn own_with(&self, cell: Cell, grant: Grant, shutdown: &Shutdown) {
-        self.spawn(cell, LeaseSource::Granted(grant), shutdown);
-    }
-
     pub fn context(&self) -> &Arc<S> {
         &self.0.service
     }
@@ -131,7 +123,6 @@ impl<S: CellService> Cells<S> {
         }
     }
 
-    /// The ports of all cells that this process owns.
     pub fn ports(&self) -> Vec<S::Port> {
         let owned =
             |role: &_| if let CellState::Owner(port) = role { Some(S::Port::clone(port)) } else { None };
@@ -188,7 +179,7 @@ impl<S: CellService> Cells<S> {
         }
     }
 
-    fn spawn(&self, cell: Cell, lease: LeaseSource, shutdown: &Shutdown) {
+    pub(super) fn spawn(&self, cell: Cell, lease: LeaseSource, shutdown: &Shutdown) {
         self.set(cell, CellState::NotReady("starting".to_owned()));
         let (cells, group) = (self.clone(), shutdown.clone());
         shutdown.spawn(S::SPEC.name, async move {
@@ -207,18 +198,20 @@ impl<S: CellService> Cells<S> {
     async fn host(&self, cell: Cell, lease: &LeaseSource, shutdown: &Shutdown) -> Result<(), CellError> {
         let CellRoles { service, settings, store_health, .. } = &*self.0;
         let (platform, ServiceSpec { name, file, version, .. }) = (&service.platform, S::SPEC);
-        let path = platform.data_dir.join(name).join(format!("{file}-{cell}.v{version}.redb"));
+        let path_of =
+            |version: u32| platform.data_dir.join(name).join(format!("{file}-{cell}.v{version}.redb"));
+        let store_name = format!("{name}-{cell}-rows{version}");
         let spec = StoreSpec {
-            path: path.clone(),
+            path: path_of(version),
             cell: Some(cell),
-            copy_name: format!("{name}-{cell}-rows{version}"),
+            copy_name: store_name.clone(),
             copy_every_count: settings.copy_every_count,
             checkpoint_every: settings.checkpoint_every,
             health: store_health.clone(),
             rebuild_health: store_health.clone(),
         };
         let host = StoreHost::prepare::<RowSchema>(platform, shutdown, spec).await;
-        let rows = RowStore::open(path, settings.cache_bytes).await?;
+        let rows = RowStore::open(path_of(version), &store_name, settings.cache_bytes).await?;
         let store = host.host(rows.clone());
         let idle = |reason| match reason {
             IdleReason::NotReady(reason) => self.set(cell, CellState::NotReady(reason)),
@@ -230,6 +223,8 @@ impl<S: CellService> Cells<S> {
             Box::pin(async {
                 let follower =
                     Follower::begin(&platform.log, &S::SPEC, cell, rows.session(), S::fold).await?;
+                // The logs have given back all that the files of earlier versions held. Most starts find none.
+                (1..version).for_each(|older| drop(std::fs::remove_file(path_of(older))));
                 // An owner with a part of the configuration would apply old rules.
                 while !service.directory_health.is_ready() {
                     tokio::time::sleep(Duration::from_millis(10)).await;
@@ -251,6 +246,7 @@ impl<S: CellService> Cells<S> {
             match lease {
                 LeaseSource::Placement(placement) => placement.hold(cell, idle, stand_by, tenure).await,
                 LeaseSource::Single(lease) => hold(platform, lease, shutdown, idle, stand_by, tenure).await,
+                #[cfg(feature = "testing")]
                 LeaseSource::Granted(grant) => {
                     let once = async { tenure(grant.clone(), stand_by().await?).await };
                     tokio::select! {

@@ -16,7 +16,6 @@ use crate::sources::{Input, Sources};
 
 /// The most records that are folded in one transaction.
 const RECORD_COUNT_MAX: usize = 512;
-/// The row of [`Follower::decided`].
 const DECIDED: &str = "decided";
 
 /// A cell's rows, and the readers that feed them.
@@ -32,8 +31,6 @@ pub(super) struct Follower {
     pending: Vec<Input>,
     /// The lane's last record in each log that an owner folded when it decided it, ahead of the readers.
     decided: BTreeMap<LogName, Position>,
-    /// A file from before this host may be ahead of its marks. Quality's says how far; the other folds know their sequences.
-    folded_before: BTreeMap<LogName, Position>,
 }
 
 impl Follower {
@@ -47,12 +44,8 @@ impl Follower {
     ) -> Result<Self, CellError> {
         let partitions: Vec<_> = spec.writes.iter().chain(spec.reads).map(|name| (*name, cell)).collect();
         let marks = store.marks()?;
-        let (decided, folded_before) = store.read(|rows| {
-            let before =
-                |(name, _): &(LogName, Cell)| Some((*name, read(rows, &format!("position/{name}"))?));
-            let decided: BTreeMap<LogName, Position> = read(rows, DECIDED).unwrap_or_default();
-            (decided, partitions.iter().filter_map(before).collect())
-        })?;
+        let decided: BTreeMap<LogName, Position> =
+            store.read(|rows| read(rows, DECIDED))?.unwrap_or_default();
         let mut lost = recoveries(log).await?.iter().any(|recovery| {
             marks.0.iter().any(|((name, cell), mark)| {
                 let reached = decided.get(name).map_or(mark.position, |it| mark.position.max(*it));
@@ -72,8 +65,7 @@ impl Follower {
         };
         sources.pace(Pace::Background);
         let (lane, log, pending) = (format!("{}/{cell}", spec.name), log.clone(), Vec::new());
-        let mut follower =
-            Self { store, lane, log, partitions, sources, fold, pending, decided, folded_before };
+        let mut follower = Self { store, lane, log, partitions, sources, fold, pending, decided };
         follower.catch_up(&mut |_| {}).await?;
         Ok(follower)
     }
@@ -126,8 +118,7 @@ impl Follower {
     /// Whether the rows have a record that lies beyond their marks.
     fn has(&self, input: &Input) -> bool {
         let (name, lane, position) = input.origin();
-        let within = |ends: &BTreeMap<LogName, Position>| ends.get(&name).is_some_and(|end| position <= *end);
-        (lane == self.lane && within(&self.decided)) || within(&self.folded_before)
+        lane == self.lane && self.decided.get(&name).is_some_and(|end| position <= *end)
     }
 
     /// Commits the rows of a batch of commands, whose records end at these positions.

@@ -11,6 +11,8 @@
 //! | fold each record once | `follower.rs` |
 //! | the file of rows, which [`crate::store_host`] checkpoints and copies | `rows.rs` |
 //! | a tenure's handle for requests and workers | `port.rs` |
+//! | what the request handlers of the services share | `request.rs` |
+//! | run a service in its own tests | `testing/` |
 
 mod cells;
 mod context;
@@ -18,7 +20,10 @@ mod follower;
 mod lane;
 mod owner;
 mod port;
+pub mod request;
 mod rows;
+#[cfg(feature = "testing")]
+pub mod testing;
 
 use std::ops::Deref;
 use std::time::Duration;
@@ -98,13 +103,12 @@ pub trait CellService: Deref<Target = ServiceContext> + Send + Sync + Sized + 's
     }
 }
 
-/// What the host must know of a service.
 pub struct ServiceSpec {
     /// Names its leases and lanes, as `quality/0`, and its folder.
     pub name: &'static str,
     /// The file of a cell is `<file>-<cell>.v<version>.redb`.
     pub file: &'static str,
-    /// The version of the rows. A program of another version folds its own file.
+    /// The version of the rows. A program of another version folds its own file, and then deletes those of earlier versions.
     pub version: u32,
     /// The logs that it writes, in the order in which a command's records become durable. The first has no other writer.
     pub writes: &'static [LogName],
@@ -121,7 +125,6 @@ pub struct ServiceSpec {
     pub unavailable: &'static str,
 }
 
-/// The operator's settings of a hosted service.
 #[derive(Debug, Clone, Copy)]
 pub struct HostSettings {
     pub lease_ttl: Millis,
@@ -161,7 +164,6 @@ pub struct Turn<'a> {
     pub traceparent: &'a str,
 }
 
-/// The records of a batch of commands.
 pub struct Records {
     epoch: Epoch,
     outcomes: Vec<EncodedOutcome>,

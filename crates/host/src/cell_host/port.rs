@@ -16,7 +16,6 @@ use super::rows::RowStore;
 use crate::owner::Grant;
 use crate::owners::not_owned;
 
-/// Why the host did not carry a request out.
 #[derive(Debug, thiserror::Error)]
 pub enum RequestError {
     #[error("this process no longer owns the cell")]
@@ -155,9 +154,6 @@ impl<S: CellService> CellPort<S> {
     }
 
     /// Has the owner run a command. Returns when its facts are durable.
-    ///
-    /// # Errors
-    /// When the tenure ends first, or the record is too large.
     pub async fn run<T: Send + 'static>(
         &self,
         command: impl FnOnce(&mut S::Decision<'_>) -> T + Send + 'static,
@@ -167,9 +163,6 @@ impl<S: CellService> CellPort<S> {
     }
 
     /// As [`CellPort::run`], for a command that the rules may refuse.
-    ///
-    /// # Errors
-    /// As [`CellPort::run`].
     pub async fn try_run<T: Send + 'static, E: Send + 'static>(
         &self,
         command: impl FnOnce(&mut S::Decision<'_>) -> Result<T, E> + Send + 'static,

@@ -1,4 +1,6 @@
 //! A cell's rows, in a redb file. The file is disposable: it is folded from the logs, and holds no personal data in the clear.
+//!
+//! A row's checksum also covers its key and the store's name, so a row of another service or cell counts as damage.
 
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -41,6 +43,8 @@ impl Schema for RowSchema {
 #[derive(Clone)]
 pub(super) struct RowStore {
     file: StoreFile<RowSchema>,
+    /// The CRC-32C of the store's name.
+    seed: u32,
     /// Held by each writer. Redb's own lock would block a thread of the runtime for as long as a checkpoint takes.
     writing: Arc<Mutex<()>>,
     /// Ticks when the file is reopened or replaced.
@@ -48,11 +52,15 @@ pub(super) struct RowStore {
 }
 
 impl RowStore {
-    /// Opens or makes a cell's file. One that cannot be opened is quarantined.
-    pub async fn open(path: PathBuf, cache_bytes: usize) -> Result<Self> {
-        let open = move |path: &Path| StoreFile::open_with_cache(path, cache_bytes);
-        let file = blocking(move || StoreFile::open_or_quarantine(&path, open)).await?;
-        Ok(Self { file, writing: Arc::default(), replaced: watch::Sender::new(()) })
+    /// Opens or makes a cell's file. One that cannot be opened, or was written under another `name`, is quarantined.
+    pub async fn open(path: PathBuf, name: &str, cache_bytes: usize) -> Result<Self> {
+        let seed = crc32c::crc32c(name.as_bytes());
+        let open = move |path: &Path| {
+            let file = StoreFile::open_with_cache(path, cache_bytes)?;
+            let store = Self { file, seed, writing: Arc::default(), replaced: watch::Sender::new(()) };
+            store.check(1).map(|()| store)
+        };
+        blocking(move || StoreFile::open_or_quarantine(&path, open)).await
     }
 
     /// As [`StoreFile::session`].
@@ -75,9 +83,22 @@ impl RowStore {
     pub fn read<T>(&self, query: impl FnOnce(&dyn Rows) -> T) -> Result<T> {
         self.access(|| {
             let read = self.file.reading()?;
-            let rows = RowTable::new(guarded(|| read.open_table(ROWS))?);
+            let rows = RowTable::new(guarded(|| read.open_table(ROWS))?, self.seed);
             let result = query(&rows);
             rows.error.take().map_or(Ok(result), Err)
+        })
+    }
+
+    /// Checks the first `count_max` rows. Blocks.
+    fn check(&self, count_max: usize) -> Result<()> {
+        self.access(|| {
+            let read = self.file.reading()?;
+            let table = guarded(|| read.open_table(ROWS))?;
+            guarded(|| {
+                table.iter()?.take(count_max).try_for_each(|entry| {
+                    entry.and_then(|(key, row)| unseal(self.seed, key.value(), row.value()).map(drop))
+                })
+            })
         })
     }
 
@@ -153,9 +174,11 @@ impl StoreService for RowStore {
     /// Commands go on meanwhile: until the next checkpoint, redb overwrites no page of the last one.
     async fn copy_to(&self, path: PathBuf) -> Result<()> {
         self.checkpoint().await?;
-        let file = self.file.clone();
+        let store = self.clone();
         blocking(move || {
-            std::fs::copy(file.path(), &path).map(drop).map_err(|it| StoreError::file(&path, it))
+            // Damage that no request has met must not replace a good copy.
+            store.check(usize::MAX)?;
+            std::fs::copy(store.file.path(), &path).map(drop).map_err(|it| StoreError::file(&path, it))
         })
         .await
     }
@@ -182,7 +205,7 @@ pub(super) struct RowWrite {
 impl RowWrite {
     pub fn change<T>(&mut self, change: impl FnOnce(&mut dyn RowsMut) -> T) -> Result<T> {
         self.store.access(|| {
-            let mut rows = RowTable::new(guarded(|| self.write.open_table(ROWS))?);
+            let mut rows = RowTable::new(guarded(|| self.write.open_table(ROWS))?, self.store.seed);
             let result = change(&mut rows);
             self.changed |= rows.changed;
             rows.error.take().map_or(Ok(result), Err)
@@ -211,15 +234,25 @@ fn guarded<T, E: Into<redb::Error>>(work: impl FnOnce() -> std::result::Result<T
     }
 }
 
+fn row_seed(store_seed: u32, key: &str) -> u32 {
+    crc32c::crc32c_append(store_seed, key.as_bytes())
+}
+
+fn unseal<'a>(store_seed: u32, key: &str, row: &'a [u8]) -> std::result::Result<&'a [u8], StorageError> {
+    RowSchema::unseal_with(row_seed(store_seed, key), row)
+        .map_err(|_| StorageError::Corrupted("a row is damaged, or of another service or cell".to_owned()))
+}
+
 struct RowTable<T> {
     table: T,
+    seed: u32,
     error: RefCell<Option<StoreError<RowSchema>>>,
     changed: bool,
 }
 
 impl<T> RowTable<T> {
-    fn new(table: T) -> Self {
-        Self { table, error: RefCell::new(None), changed: false }
+    fn new(table: T, seed: u32) -> Self {
+        Self { table, seed, error: RefCell::new(None), changed: false }
     }
 
     fn or_default<V: Default>(&self, result: Result<V>) -> V {
@@ -232,16 +265,31 @@ impl<T> RowTable<T> {
 
 impl<T: ReadableTable<&'static str, &'static [u8]>> Rows for RowTable<T> {
     fn get(&self, key: &str) -> Option<Vec<u8>> {
-        self.or_default(guarded(|| self.table.get(key).map(|row| row.map(|row| row.value().to_vec()))))
+        let row = self.or_default(guarded(|| {
+            self.table.get(key)?.map(|row| unseal(self.seed, key, row.value()).map(Vec::from)).transpose()
+        }));
+        // The empty range checks the rows between which the key would be.
+        row.or_else(|| self.range(key, key, Order::Ascending, 1).pop())
     }
 
+    /// A damaged key hides its row, and may mislead the search for others. Such a search ends beside that key, so the row before
+    /// and the row after the range are checked too.
     fn range(&self, from: &str, to: &str, order: Order, count_max: usize) -> Vec<Vec<u8>> {
+        let ascending = order == Order::Ascending;
+        let start = if ascending { from } else { to };
         self.or_default(guarded::<_, StorageError>(|| {
-            let rows = self.table.range(from..to)?.map(|entry| entry.map(|(_, row)| row.value().to_vec()));
-            match order {
-                Order::Ascending => rows.take(count_max).collect(),
-                Order::Descending => rows.rev().take(count_max).collect(),
-            }
+            let (mut below, mut above) = (self.table.range(..start)?, self.table.range(start..)?);
+            let mut step = |up: bool| {
+                let entry = if up { above.next() } else { below.next_back() };
+                let Some((key, row)) = entry.transpose()? else { return Ok(None) };
+                let body = unseal(self.seed, key.value(), row.value())?;
+                if (key.value() >= start) != up {
+                    return Err(StorageError::Corrupted("the rows are out of order".to_owned()));
+                }
+                Ok((from..to).contains(&key.value()).then(|| body.to_vec()))
+            };
+            step(!ascending)?;
+            std::iter::from_fn(|| step(ascending).transpose()).take(count_max).collect()
         }))
     }
 }
@@ -249,6 +297,7 @@ impl<T: ReadableTable<&'static str, &'static [u8]>> Rows for RowTable<T> {
 impl RowsMut for RowTable<redb::Table<'_, &'static str, &'static [u8]>> {
     fn put(&mut self, key: &str, row: Vec<u8>) {
         self.changed = true;
+        let row = RowSchema::seal_with(row_seed(self.seed, key), &row);
         let written = guarded(|| self.table.insert(key, row.as_slice()).map(drop));
         self.or_default(written);
     }
@@ -257,5 +306,48 @@ impl RowsMut for RowTable<redb::Table<'_, &'static str, &'static [u8]>> {
         self.changed = true;
         let removed = guarded(|| self.table.remove(key).map(drop));
         self.or_default(removed);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The rows `key-1` to `key-3` of the store `dialler-0`, opened under `name` after `old` has become `new` in their file.
+    async fn reopened(dir: &Path, name: &str, old: &str, new: &str) -> RowStore {
+        let path = dir.join(format!("{name}-{new}.redb"));
+        let store = RowStore::open(path.clone(), "dialler-0", 1 << 20).await.unwrap();
+        let mut write = store.write().await.unwrap();
+        for nth in 1..=3 {
+            write.change(|rows| rows.put(&format!("key-{nth}"), format!("row-{nth}").into())).unwrap();
+        }
+        write.commit().unwrap();
+        store.checkpoint().await.unwrap();
+        drop(store);
+        crate::cell_host::testing::damage(&path, old, new);
+        RowStore::open(path, name, 1 << 20).await.unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_changed_byte_of_a_row_or_of_its_key_is_neither_served_nor_copied() {
+        let dir = tempfile::tempdir().unwrap();
+        for (old, new) in [("row-2", "row-7"), ("key-2", "key-7"), ("key-2", "kex-2")] {
+            let store = reopened(dir.path(), "dialler-0", old, new).await;
+            let listed = |order| store.read(|rows| rows.range("key-2", "key-3", order, 9)).map(drop);
+            let (got, copy) = (store.read(|rows| rows.get("key-2")).map(drop), dir.path().join("copy"));
+            for read in [got, listed(Order::Ascending), listed(Order::Descending), store.copy_to(copy).await]
+            {
+                assert!(read.unwrap_err().is_damage(), "{new}");
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn the_file_of_another_service_or_cell_is_replaced_by_an_empty_one() {
+        let dir = tempfile::tempdir().unwrap();
+        for (name, own) in [("dialler-0", true), ("dialler-1", false), ("quality-0", false)] {
+            let store = reopened(dir.path(), name, "row-2", "row-2").await;
+            assert_eq!(store.read(|rows| rows.get("key-2")).unwrap(), own.then(|| b"row-2".to_vec()));
+        }
     }
 }

@@ -38,7 +38,6 @@ struct Manifest {
 }
 saved_records!(Manifest { cluster, number, byte_count, digests });
 
-/// The size and part counts of a stored file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct UploadedCopy {
     pub byte_count: u64,
@@ -100,9 +99,6 @@ impl FileCopies {
 }
 
 /// Starts the download of the newest copy to `path`, which must not exist. `None` when the archive has no copy.
-///
-/// # Errors
-/// A message, when the copies cannot be looked at, or the file cannot be made.
 pub(crate) async fn fetch_file(
     snapshots: &Snapshots,
     name: &str,

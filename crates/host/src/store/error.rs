@@ -44,17 +44,14 @@ pub enum StoreError<S: Schema> {
 }
 
 impl<S: Schema> StoreError<S> {
-    /// The error for a failed database `action`.
     pub fn database(action: &'static str, source: impl Into<redb::Error>) -> Self {
         Self::Database { action, source: Box::new(source.into()) }
     }
 
-    /// The error for a failed file operation on `path`.
     pub fn file(path: &Path, source: std::io::Error) -> Self {
         Self::File { path: path.to_owned(), source }
     }
 
-    /// Whether the error indicates a corrupt store.
     pub fn is_damage(&self) -> bool {
         match self {
             Self::Row { .. } | Self::Panicked => true,
@@ -68,7 +65,6 @@ impl<S: Schema> StoreError<S> {
     }
 }
 
-/// Why a row cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum RowError {
     #[error("row of version {found}, this program reads {current}")]
@@ -84,12 +80,10 @@ pub enum RowError {
     Fact(#[from] DecodeError),
     #[error("row is no such state")]
     State,
-    /// Not the expected protobuf message.
     #[error("row is no such message")]
     Message(#[from] prost::DecodeError),
     #[error("row holds a bad id")]
     Id(#[from] IdError),
-    /// It has another invalid field.
     #[error("row holds a bad {0}")]
     Field(&'static str),
 }

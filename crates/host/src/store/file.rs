@@ -29,9 +29,6 @@ impl RebuildSignal {
     }
 
     /// Asks for a rebuild if `result` shows damage, and passes it on.
-    ///
-    /// # Errors
-    /// That of `result`.
     pub fn watch<T, S: Schema>(&self, result: Result<T, StoreError<S>>) -> Result<T, StoreError<S>> {
         if result.as_ref().is_err_and(StoreError::is_damage) {
             self.request();
@@ -128,7 +125,6 @@ impl<S: Schema> StoreFile<S> {
         self.shared.state.read().version < S::VERSION
     }
 
-    /// The signal that asks for a rebuild of this store.
     pub fn rebuild(&self) -> &RebuildSignal {
         &self.shared.rebuild
     }
@@ -153,17 +149,11 @@ impl<S: Schema> StoreFile<S> {
     }
 
     /// A consistent view for one query.
-    ///
-    /// # Errors
-    /// As [`Self::db`], or when the database refuses.
     pub fn reading(&self) -> Result<ReadTransaction, StoreError<S>> {
         self.db()?.begin_read().map_err(|error| StoreError::database("read", error))
     }
 
     /// Applies `change` atomically. It is readable at once, and durable after the next [`Self::sync`].
-    ///
-    /// # Errors
-    /// That of `change`, or when the database refuses.
     pub fn write<T>(
         &self,
         change: impl FnOnce(&WriteTransaction) -> Result<T, StoreError<S>>,
@@ -188,9 +178,6 @@ impl<S: Schema> StoreFile<S> {
     }
 
     /// Copies the file to `path`. Writers wait meanwhile.
-    ///
-    /// # Errors
-    /// When the store is closed, or the disk refuses.
     pub fn copy_to(&self, path: &Path) -> Result<(), StoreError<S>> {
         self.sync()?;
         let held = self.db()?.begin_write().map_err(|error| StoreError::<S>::database("copy", error))?;
@@ -200,9 +187,6 @@ impl<S: Schema> StoreFile<S> {
 
     /// Reopens the database after a failure, from which redb cannot recover in place. It then holds what was durable. Does
     /// nothing for a session that has already ended.
-    ///
-    /// # Errors
-    /// When it cannot be opened.
     pub fn reopen(&self) -> Result<(), StoreError<S>> {
         if matches!(self.db(), Err(StoreError::Replaced)) {
             return Ok(());
@@ -211,17 +195,11 @@ impl<S: Schema> StoreFile<S> {
     }
 
     /// Quarantines the file, and goes on with an empty store.
-    ///
-    /// # Errors
-    /// When the file cannot be moved or made.
     pub fn reset(&self) -> Result<(), StoreError<S>> {
         self.replace(quarantine)
     }
 
     /// Replaces the file by the closed store at `rebuilt`.
-    ///
-    /// # Errors
-    /// When the file cannot be moved or opened.
     pub fn replace_with(&self, rebuilt: &Path) -> Result<(), StoreError<S>> {
         self.replace(|path| rename_into_place(rebuilt, path))
     }

@@ -19,7 +19,6 @@ use redb::backends::FileBackend;
 use redb::{BackendError, StorageBackend};
 use tokio::sync::Notify;
 
-/// The pause after a failed download of a part.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// Where the parts of a file come from. All have the same size but the last.
@@ -35,7 +34,6 @@ pub(crate) trait Source: Send + 'static {
     fn part(&self, nth: u64) -> Result<Option<Vec<u8>>, String>;
 }
 
-/// A file that is still being downloaded.
 pub(crate) struct LazyDownload {
     path: PathBuf,
     file: File,
@@ -59,9 +57,6 @@ fn marker(path: &Path) -> PathBuf {
 }
 
 /// Removes the file at `path` when an earlier process had not received the whole of it.
-///
-/// # Errors
-/// When it cannot be removed.
 pub(crate) fn discard_unfinished(path: &Path) -> io::Result<()> {
     let marker = marker(path);
     if !marker.exists() {
@@ -107,9 +102,6 @@ fn make(path: &Path, byte_count: u64) -> io::Result<File> {
 
 impl LazyDownload {
     /// Creates a file at `path`, which must not exist, and starts downloading its parts.
-    ///
-    /// # Errors
-    /// When the file cannot be made.
     pub(crate) fn begin(path: &Path, source: impl Source) -> io::Result<Arc<Self>> {
         let file = make(path, source.byte_count()).inspect_err(|_| give_up(path))?;
         let part_bytes = source.part_bytes();

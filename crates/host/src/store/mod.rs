@@ -21,7 +21,6 @@ pub(crate) use self::log_ends::{are_logged, log_ends};
 
 /// Single values by name. Every store has this table.
 pub const META: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");
-/// The key of the store's version in [`META`].
 pub const VERSION_KEY: &str = "version";
 /// How long to wait for the file lock: the previous process, or a reader in this one, may not have closed the file yet.
 const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
@@ -37,35 +36,34 @@ pub trait Schema: Debug + Send + Sync + 'static {
     /// The oldest readable version. Such a store serves queries until its rebuild has caught up.
     const VERSION_READ_MIN: u8;
 
-    /// Creates the tables of an empty store.
-    ///
-    /// # Errors
-    /// When the database refuses.
     fn create_tables(write: &WriteTransaction) -> Result<(), TableError>;
 
     /// Prepares a store of an older version for queries, each time it is opened.
-    ///
-    /// # Errors
-    /// When the database refuses.
     fn adapt_outdated(_: &WriteTransaction) -> Result<(), TableError> {
         Ok(())
     }
 
     /// A row as it is stored: version, CRC-32C of the body, body.
     fn seal(body: &[u8]) -> Vec<u8> {
-        [&[Self::VERSION][..], &crc32c::crc32c(body).to_le_bytes(), body].concat()
+        Self::seal_with(0, body)
+    }
+
+    /// `seed` is the CRC-32C of what the checksum also covers, such as the row's key.
+    fn seal_with(seed: u32, body: &[u8]) -> Vec<u8> {
+        [&[Self::VERSION][..], &crc32c::crc32c_append(seed, body).to_le_bytes(), body].concat()
     }
 
     /// The body of a stored row.
-    ///
-    /// # Errors
-    /// When the row is of another version or damaged.
     fn unseal(row: &[u8]) -> Result<&[u8], RowError> {
+        Self::unseal_with(0, row)
+    }
+
+    fn unseal_with(seed: u32, row: &[u8]) -> Result<&[u8], RowError> {
         let (header, body) = row.split_at_checked(ROW_HEADER_LEN).ok_or(RowError::Damaged)?;
         if !(Self::VERSION_READ_MIN..=Self::VERSION).contains(&header[0]) {
             return Err(RowError::Version { found: header[0], current: Self::VERSION });
         }
-        if header[1..] != crc32c::crc32c(body).to_le_bytes() {
+        if header[1..] != crc32c::crc32c_append(seed, body).to_le_bytes() {
             return Err(RowError::Damaged);
         }
         Ok(body)
@@ -74,9 +72,6 @@ pub trait Schema: Debug + Send + Sync + 'static {
 
 /// Opens or makes the database at `path`, with a cache of `cache_bytes`. A file that is still being downloaded can be read at once.
 /// Blocks.
-///
-/// # Errors
-/// When its directory cannot be made, or the database refuses.
 pub fn open_database(path: &Path, cache_bytes: usize) -> Result<Database, DatabaseError> {
     if let Some(dir) = path.parent() {
         std::fs::create_dir_all(dir).map_err(redb::StorageError::from)?;
@@ -99,9 +94,6 @@ pub fn open_database(path: &Path, cache_bytes: usize) -> Result<Database, Databa
 }
 
 /// Puts a file aside as `<path>.quarantined-<n>`. Does nothing when there is none.
-///
-/// # Errors
-/// When the file cannot be renamed.
 pub fn quarantine(path: &Path) -> std::io::Result<()> {
     let aside = (1_u32..).map(|n| {
         let mut name = path.as_os_str().to_owned();
@@ -115,7 +107,6 @@ pub fn quarantine(path: &Path) -> std::io::Result<()> {
     }
 }
 
-/// Where the replacement of the store at `path` is built.
 pub fn rebuild_path(path: &Path) -> PathBuf {
     path.with_extension("new.redb")
 }

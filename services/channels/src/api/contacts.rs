@@ -102,8 +102,7 @@ impl ContactService for ChannelsApi {
             ..About::default()
         };
         let (company_id, queue_id): (CompanyId, QueueId) = (id(&it.company_id)?, id(&it.queue_id)?);
-        let port =
-            self.0.of_company(&company_id, Rejection::UnknownQueue(queue_id.clone()))?.traced(&request);
+        let port = self.of_company(&company_id, Rejection::UnknownQueue(queue_id.clone()))?.traced(&request);
         if port.platform().health.disk_full() {
             return Err(refused(Rejection::Full));
         }
@@ -134,7 +133,7 @@ impl ContactService for ChannelsApi {
         let it = request.get_ref();
         may_ask_about(&request, &it.company_id)?;
         let (company_id, contact_id): (CompanyId, ContactId) = (id(&it.company_id)?, id(&it.contact_id)?);
-        let port = self.0.of_company(&company_id, Rejection::UnknownContact)?.traced(&request);
+        let port = self.of_company(&company_id, Rejection::UnknownContact)?.traced(&request);
         port.decide(move |it| it.close(&company_id, &contact_id)).await?;
         Ok(Response::new(api::CloseContactResponse {}))
     }
@@ -145,7 +144,7 @@ impl ContactService for ChannelsApi {
     ) -> Result<Response<api::TakeContactResponse>, Status> {
         let it = request.get_ref();
         let (agent_id, contact_id): (AgentId, ContactId) = (id(&it.agent_id)?, id(&it.contact_id)?);
-        let port = self.0.of_agent(&agent_id)?.traced(&request);
+        let port = self.of_agent(&agent_id)?.traced(&request);
         reservations::take(port, agent_id, contact_id).await?;
         Ok(Response::new(api::TakeContactResponse {}))
     }
@@ -156,7 +155,7 @@ impl ContactService for ChannelsApi {
     ) -> Result<Response<api::DeclineContactResponse>, Status> {
         let it = request.get_ref();
         let (agent_id, contact_id): (AgentId, ContactId) = (id(&it.agent_id)?, id(&it.contact_id)?);
-        let port = self.0.of_agent(&agent_id)?.traced(&request);
+        let port = self.of_agent(&agent_id)?.traced(&request);
         port.decide(move |it| it.decline(&agent_id, &contact_id)).await?;
         Ok(Response::new(api::DeclineContactResponse {}))
     }
@@ -167,7 +166,7 @@ impl ContactService for ChannelsApi {
     ) -> Result<Response<api::CompleteContactResponse>, Status> {
         let it = request.get_ref();
         let (agent_id, contact_id): (AgentId, ContactId) = (id(&it.agent_id)?, id(&it.contact_id)?);
-        let (port, last_seen_number) = (self.0.of_agent(&agent_id)?.traced(&request), it.last_seen_number);
+        let (port, last_seen_number) = (self.of_agent(&agent_id)?.traced(&request), it.last_seen_number);
         port.decide(move |it| it.complete(&agent_id, &contact_id, last_seen_number)).await?;
         Ok(Response::new(api::CompleteContactResponse {}))
     }

@@ -33,7 +33,7 @@ struct Desk {
 impl ChannelsApi {
     fn desk<T>(&self, request: &Request<T>, agent_id: &str, contact_id: &str) -> Result<Desk, Status> {
         let (agent_id, contact_id): (AgentId, ContactId) = (id(agent_id)?, id(contact_id)?);
-        Ok(Desk { port: self.0.of_agent(&agent_id)?.traced(request), agent_id, contact_id })
+        Ok(Desk { port: self.of_agent(&agent_id)?.traced(request), agent_id, contact_id })
     }
 }
 
@@ -159,7 +159,7 @@ impl DeskService for ChannelsApi {
         request: Request<api::WatchWorkRequest>,
     ) -> Result<Response<Self::WatchWorkStream>, Status> {
         let agent_id: AgentId = id(&request.get_ref().agent_id)?;
-        Ok(Response::new(streams::work(self.0.of_agent(&agent_id)?, agent_id)))
+        Ok(Response::new(streams::work(self.of_agent(&agent_id)?, agent_id)))
     }
 
     async fn get_desk_thread(

@@ -18,7 +18,6 @@ const TOKEN_BYTES_MAX: usize = 4_096;
 /// A shorter secret could be guessed from one token (RFC 7518 §3.2).
 const SECRET_BYTES_MIN: usize = 32;
 
-/// The sender of a visitor's messages.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct VisitorIdentity {
     pub address: String,

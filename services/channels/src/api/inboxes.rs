@@ -7,31 +7,23 @@ use trunkline_channels_api::v1::{
     ReceiveProviderWebhookResponse,
 };
 
-use super::id;
-use crate::cells::Cells;
-use crate::inboxes::Inboxes;
-
-pub(super) struct InboxApi {
-    pub cells: Cells,
-    pub inboxes: Inboxes,
-}
+use super::{ChannelsApi, id};
 
 #[tonic::async_trait]
-impl InboxService for InboxApi {
+impl InboxService for ChannelsApi {
     async fn receive_provider_webhook(
         &self,
         request: Request<ReceiveProviderWebhookRequest>,
     ) -> Result<Response<ReceiveProviderWebhookResponse>, Status> {
-        let (inbox, port) = self.cells.of_inbox(&id(&request.get_ref().inbox_id)?)?;
+        let (inbox, port) = self.of_inbox(&id(&request.get_ref().inbox_id)?)?;
         let port = port.traced(&request);
-        let request = request.into_inner();
-        self.inboxes.receive_webhook(&port, inbox, &request).await.map(Response::new)
+        self.0.context().inboxes.receive_webhook(&port, inbox, request.get_ref()).await.map(Response::new)
     }
 
     async fn list_failing_inboxes(
         &self,
         _: Request<ListFailingInboxesRequest>,
     ) -> Result<Response<ListFailingInboxesResponse>, Status> {
-        Ok(Response::new(ListFailingInboxesResponse { inboxes: self.inboxes.failing() }))
+        Ok(Response::new(ListFailingInboxesResponse { inboxes: self.0.context().inboxes.failing() }))
     }
 }

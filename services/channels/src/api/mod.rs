@@ -7,13 +7,13 @@ mod inboxes;
 mod notices;
 mod privacy;
 mod streams;
+#[cfg(test)]
+mod tests;
 mod threads;
 mod views;
 mod visitor;
 
-use std::fmt::Display;
 use std::ops::RangeInclusive;
-use std::str::FromStr;
 
 use tonic::Status;
 use tonic::service::Routes;
@@ -25,48 +25,58 @@ use trunkline_channels_api::v1::notice_service_server::NoticeServiceServer;
 use trunkline_channels_api::v1::thread_service_server::ThreadServiceServer;
 use trunkline_channels_api::v1::visitor_service_server::VisitorServiceServer;
 use trunkline_channels_api::v1::webhook_service_server::WebhookServiceServer;
-use trunkline_channels_rules::reply;
+use trunkline_channels_rules::{Rejection, reply};
 use trunkline_media_api::v1::contact_service_server::ContactServiceServer;
 use trunkline_media_api::v1::media_service_server::MediaServiceServer;
 use trunkline_model::facts::Inbox;
-use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
+use trunkline_model::vocabulary::{AgentId, CompanyId, InboxId};
+use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
+use trunkline_runtime_host::cell_host::Cells;
+use trunkline_runtime_host::cell_host::request::{id, invalid, optional_id};
 
-use crate::cells::Cells;
-use crate::port::refused;
+use crate::context::Context;
+use crate::port::{Port, refused};
 
 const REQUEST_BYTES_MAX: usize = 4 * MESSAGE_BYTES_MAX;
 
-/// Answers every service of channels.
 #[derive(Clone)]
-struct ChannelsApi(Cells);
+struct ChannelsApi(Cells<Context>);
 
-pub(crate) fn routes(cells: &Cells) -> Routes {
-    let (api, inboxes) = (ChannelsApi(cells.clone()), cells.context().inboxes.clone());
+impl ChannelsApi {
+    /// `unknown` is the answer when the configuration has no such company.
+    fn of_company(&self, company_id: &CompanyId, unknown: Rejection) -> Result<Port, Status> {
+        let cell = self.0.context().with_directory(|it, now| Some(it.last_company(company_id, now)?.cell));
+        self.0.port(self.0.known(cell, || refused(unknown))?)
+    }
+
+    fn of_agent(&self, agent_id: &AgentId) -> Result<Port, Status> {
+        let cell = self.0.context().with_directory(|it, now| Some(it.last_agent(agent_id, now)?.cell));
+        self.0.port(self.0.known(cell, || refused(Rejection::UnknownContact))?)
+    }
+
+    /// An inbox that is in effect, and the port of its cell.
+    fn of_inbox(&self, inbox_id: &InboxId) -> Result<(Inbox, Port), Status> {
+        let inbox = self.0.context().with_directory(|it, now| it.inbox(inbox_id, now).cloned());
+        let inbox = self.0.known(inbox, || refused(Rejection::UnknownInbox))?;
+        let port = self.of_company(&inbox.company_id, Rejection::UnknownInbox)?;
+        Ok((inbox, port))
+    }
+}
+
+pub(crate) fn routes(cells: &Cells<Context>) -> Routes {
+    let api = ChannelsApi(cells.clone());
     let routes = Routes::new(MediaServiceServer::new(api.clone()))
         .add_service(ContactServiceServer::new(api.clone()))
         .add_service(ThreadServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(DeskServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
         .add_service(VisitorServiceServer::new(api.clone()).max_decoding_message_size(REQUEST_BYTES_MAX))
-        .add_service(InboxServiceServer::new(self::inboxes::InboxApi { cells: cells.clone(), inboxes }))
+        .add_service(InboxServiceServer::new(api.clone()))
         .add_service(NoticeServiceServer::new(api.clone()))
         .add_service(CustomerDataServiceServer::new(api));
     match cells.context().webhooks.clone() {
         Some(webhooks) => routes.add_service(WebhookServiceServer::new(webhooks)),
         None => routes,
     }
-}
-
-fn invalid(code: &'static str, why: impl Into<String>) -> Status {
-    status_of(RejectionKind::InvalidArgument, code, why)
-}
-
-fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
-    text.parse().map_err(|error: T::Err| invalid("MALFORMED_ID", error.to_string()))
-}
-
-/// An id, or `None` for the empty text.
-fn optional_id<T: FromStr<Err: Display>>(text: &str) -> Result<Option<T>, Status> {
-    if text.is_empty() { Ok(None) } else { id(text).map(Some) }
 }
 
 /// A text without outer white space, whose length in bytes is within bounds.
@@ -97,7 +107,6 @@ fn email(what: &str, typed: &str) -> Result<String, Status> {
     }
 }
 
-/// Checks a message against its inbox's limits.
 fn check_content(inbox: &Inbox, text: &str, files: &[FileUpload]) -> Result<(), Status> {
     let sizes: Vec<u64> = files.iter().map(|file| file.content.len() as u64).collect();
     reply::check_content(inbox, text, &sizes).map_err(refused)

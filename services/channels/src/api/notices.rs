@@ -18,7 +18,7 @@ impl NoticeService for ChannelsApi {
     ) -> Result<Response<api::SendNoticeResponse>, Status> {
         let it = request.into_inner();
         let ((inbox, port), attempt_id) =
-            (self.0.of_inbox(&id(&it.inbox_id)?)?, id::<AttemptId>(&it.attempt_id)?);
+            (self.of_inbox(&id(&it.inbox_id)?)?, id::<AttemptId>(&it.attempt_id)?);
         let sender_address = match inbox.kind() {
             InboxKind::Email => email("address", &it.address)?,
             InboxKind::Sms => it.address,

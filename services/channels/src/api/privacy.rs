@@ -80,7 +80,7 @@ impl CustomerDataService for ChannelsApi {
     ) -> Result<Response<api::ExportCustomerResponse>, Status> {
         let it = request.into_inner();
         let company_id: CompanyId = id(&it.company_id)?;
-        let port = self.0.of_company(&company_id, Rejection::UnknownThread)?;
+        let port = self.of_company(&company_id, Rejection::UnknownThread)?;
         let (_, thread_ids) = Box::pin(find(&port, &company_id, &it.address)).await?;
         let (mut threads, mut contact_ids) = (Vec::new(), Vec::new());
         for thread_id in &thread_ids {
@@ -103,7 +103,7 @@ impl CustomerDataService for ChannelsApi {
     ) -> Result<Response<api::EraseCustomerResponse>, Status> {
         let it = request.into_inner();
         let company_id: CompanyId = id(&it.company_id)?;
-        let port = self.0.of_company(&company_id, Rejection::UnknownThread)?;
+        let port = self.of_company(&company_id, Rejection::UnknownThread)?;
         let (customer_ids, thread_ids) = match it.everyone {
             true => (
                 Vec::new(),

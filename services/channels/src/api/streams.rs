@@ -51,7 +51,6 @@ pub(super) fn first_name(port: &Port, agent_id: &AgentId) -> String {
     })
 }
 
-/// An agent's digital contacts.
 pub(super) fn work(port: Port, agent_id: AgentId) -> ReceiverStream<Result<api::WatchWorkResponse, Status>> {
     let (sender, responses) = mpsc::channel(2);
     tokio::spawn(async move { run(&port, &sender, Box::pin(send_work(&port, &agent_id, &sender))).await });

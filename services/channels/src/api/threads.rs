@@ -26,7 +26,7 @@ impl ChannelsApi {
     fn company<T>(&self, request: &Request<T>, company_id: &str) -> Result<(Port, CompanyId), Status> {
         may_ask_about(request, company_id)?;
         let company_id: CompanyId = id(company_id)?;
-        Ok((self.0.of_company(&company_id, Rejection::UnknownThread)?.traced(request), company_id))
+        Ok((self.of_company(&company_id, Rejection::UnknownThread)?.traced(request), company_id))
     }
 
     fn company_thread<T>(
@@ -53,7 +53,7 @@ impl ThreadService for ChannelsApi {
         request: Request<api::PostMessageRequest>,
     ) -> Result<Response<api::PostMessageResponse>, Status> {
         may_ask_about(&request, &request.get_ref().company_id)?;
-        let (inbox, port) = self.0.of_inbox(&id(&request.get_ref().inbox_id)?)?;
+        let (inbox, port) = self.of_inbox(&id(&request.get_ref().inbox_id)?)?;
         let port = port.traced(&request);
         let it = request.into_inner();
         if inbox.company_id.as_str() != it.company_id {
@@ -111,7 +111,7 @@ impl ThreadService for ChannelsApi {
         {
             return Err(invalid("BAD_TEXT", "reason: expected at most 40 of a-z, 0-9 and _"));
         }
-        let report = StatusReport { status, reason: it.reason.clone(), provider_ids: Vec::new() };
+        let report = StatusReport { status, reason: it.reason.clone(), provider_id: None };
         port.report(&thread.thread_id, it.number, report).await?;
         Ok(Response::new(api::ReportMessageStatusResponse {}))
     }

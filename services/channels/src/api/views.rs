@@ -12,7 +12,6 @@ use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
 use crate::port::{Port, PortError, refused};
 
-/// The most messages of one response.
 const PAGE_LEN: usize = 200;
 /// How many messages are read from the store at once.
 const READ_COUNT: usize = 20;

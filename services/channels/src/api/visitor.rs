@@ -17,7 +17,6 @@ use crate::intake::IncomingMessage;
 use crate::port::{Port, refused};
 use crate::watchers::Topic;
 
-/// A visitor of a web chat.
 struct Visit {
     port: Port,
     inbox: Inbox,
@@ -27,7 +26,7 @@ struct Visit {
 
 impl ChannelsApi {
     fn web_chat(&self, inbox_id: &str) -> Result<(Port, Inbox, WebChatInbox), Status> {
-        let (inbox, port) = self.0.of_inbox(&id(inbox_id)?)?;
+        let (inbox, port) = self.of_inbox(&id(inbox_id)?)?;
         let InboxTransport::WebChat(chat) = inbox.transport.clone() else {
             return Err(refused(Rejection::UnknownInbox));
         };

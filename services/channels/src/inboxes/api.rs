@@ -15,7 +15,6 @@ use super::outbox::{self, Transport};
 use super::task::{InboxTask, not_stored};
 use crate::outbox::OutgoingMessage;
 
-/// The most posts to a bot that are under way at once.
 const BOT_POST_COUNT_MAX: usize = 32;
 /// A failed post is repeated after this time, until the bot's silence sends the thread to the queue.
 const BOT_RETRY_DELAY: Duration = Duration::from_secs(2);
@@ -47,7 +46,7 @@ pub(super) async fn post_to_bot(task: &InboxTask, url: &str) {
     let (mut busy_threads, mut posts) = (BTreeSet::new(), FuturesUnordered::new());
     loop {
         changes.mark_unchanged();
-        let Ok(pending) = task.port.bot_pending(&task.inbox.inbox_id).await else { return };
+        let Ok(pending) = task.port.read(|index| index.bot_pending(&task.inbox.inbox_id)) else { return };
         let pending: BTreeSet<(ThreadId, u64)> = pending.into_iter().collect();
         last_posted.retain(|thread_id, number| pending.contains(&(thread_id.clone(), *number)));
         for (thread_id, number) in pending {

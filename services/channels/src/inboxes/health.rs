@@ -15,7 +15,6 @@ use trunkline_runtime_host::platform::Platform;
 
 /// Servers drop connections as a matter of course. An outage counts once it has lasted this long; refused credentials count at once.
 const OUTAGE_MIN: Millis = Millis::from_secs(60);
-/// The most inboxes that the readiness remark names.
 const REMARK_COUNT_MAX: usize = 10;
 
 /// A job of an inbox that fails and recovers by itself.

@@ -52,7 +52,8 @@ impl<'a> MailCredentials<'a> {
             Err(error) if error.kind() == ErrorKind::NotFound => None,
             _ => Some(self.task.secret("refresh_token").await?),
         };
-        let stored = port.get_state(inbox, REFRESH_STATE).await.map_err(not_stored)?.unwrap_or_default();
+        let stored =
+            port.content().inbox_state(inbox, REFRESH_STATE).await.map_err(not_stored)?.unwrap_or_default();
         let stored = String::from_utf8_lossy(&stored);
         // A token that the operator has put into the file since wins over the stored one.
         let replaced = stored
@@ -69,7 +70,9 @@ impl<'a> MailCredentials<'a> {
         };
         let granted = request.send(dialer).await?;
         if let (Some(first), Some(latest)) = (&given, &granted.refresh_token) {
-            port.put_state(inbox, REFRESH_STATE, format!("{first}\n{latest}").into())
+            let state = format!("{first}\n{latest}");
+            port.content()
+                .set_inbox_state(inbox, REFRESH_STATE, state.as_bytes())
                 .await
                 .map_err(not_stored)?;
         }

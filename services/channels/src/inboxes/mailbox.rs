@@ -108,7 +108,8 @@ impl<'a> MailboxReader<'a> {
         let now_s = self.task.now().0 / 1_000;
         let mut end =
             Position { uid_validity: session.uid_validity, uid: session.last_uid, began_at_s: now_s };
-        match port.position(&inbox.inbox_id).await.map_err(not_stored)?.as_deref().and_then(Position::parse) {
+        let stored = port.read(|index| index.position(&inbox.inbox_id)).map_err(not_stored)?;
+        match stored.as_deref().and_then(Position::parse) {
             Some(stored) if stored.uid_validity == end.uid_validity => return Ok(stored),
             // The old position stays until all is read again, so a restart begins this anew. Known messages are duplicates.
             Some(stored) => {
@@ -204,17 +205,17 @@ impl<'a> MailboxReader<'a> {
     /// Parses off the async threads. The attempt is noted first, so that a message that ends the process cannot end every start.
     async fn parse(&self, place: Position, raw: Bytes) -> Result<Mail, ProviderError> {
         let InboxTask { port, inbox, .. } = self.task;
-        let noted = port.get_state(inbox, PARSING_STATE).await.map_err(not_stored)?.unwrap_or_default();
+        let content = port.content();
+        let noted = content.inbox_state(inbox, PARSING_STATE).await.map_err(not_stored)?.unwrap_or_default();
         let prefix = format!("{} ", place.text());
         let count: u32 =
             String::from_utf8_lossy(&noted).strip_prefix(&prefix).and_then(|it| it.parse().ok()).unwrap_or(0);
         if count < PARSE_ATTEMPTS_MAX {
-            port.put_state(inbox, PARSING_STATE, format!("{prefix}{}", count + 1).into())
-                .await
-                .map_err(not_stored)?;
+            let attempt = format!("{prefix}{}", count + 1);
+            content.set_inbox_state(inbox, PARSING_STATE, attempt.as_bytes()).await.map_err(not_stored)?;
             let (raw, charset) = (raw.clone(), self.mailbox.fallback_charset.clone());
             if let Ok(mail) = tokio::task::spawn_blocking(move || Mail::parse(&raw, &charset)).await {
-                port.put_state(inbox, PARSING_STATE, Bytes::new()).await.map_err(not_stored)?;
+                content.set_inbox_state(inbox, PARSING_STATE, b"").await.map_err(not_stored)?;
                 return Ok(mail);
             }
         }

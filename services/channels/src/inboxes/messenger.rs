@@ -91,7 +91,7 @@ pub(super) async fn report(task: &InboxTask, status: &ProviderStatus) -> Result<
         DeliveryState::Read => (DeliveryStatus::Read, ""),
     };
     let id = earlier.unwrap_or(&status.message_id);
-    task.port.report_by_provider_id(&task.inbox, id, state, reason).await.map_err(not_stored)
+    task.port.report_by_provider_id(&task.inbox, id, state, reason.to_owned()).await.map_err(not_stored)
 }
 
 /// What each request of a reply carries: its text if it has one, then each file.

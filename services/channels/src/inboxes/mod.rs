@@ -50,9 +50,6 @@ pub(crate) struct Inboxes {
 
 impl Inboxes {
     /// Inboxes that connect to public addresses, and to those in `allowed_networks`.
-    ///
-    /// # Errors
-    /// When TLS cannot be set up.
     pub(crate) fn new(config: &ChannelsConfig, platform: &Platform) -> io::Result<Self> {
         let allowed = config.networks().map_err(io::Error::other)?;
         let webhooks = Sender::new(allowed.clone())?;
@@ -118,7 +115,6 @@ impl Inboxes {
         Ok(ReceiveProviderWebhookResponse { content_type: content_type.to_owned(), body })
     }
 
-    /// The inboxes that cannot receive or send.
     pub(crate) fn failing(&self) -> Vec<FailingInbox> {
         self.health.failing()
     }

@@ -25,7 +25,6 @@ const TICK: Duration = Duration::from_secs(1);
 /// The way in which the replies of an inbox reach its provider.
 #[tonic::async_trait]
 pub(super) trait Transport: Sync {
-    /// How many replies are under way at once.
     const PARALLEL_COUNT: usize;
     /// Whether the receiver drops a second copy by its id, so that a reply without an answer can be sent again.
     const IDEMPOTENT: bool;
@@ -65,7 +64,7 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
     loop {
         changes.mark_unchanged();
         // Without its index the owner is about to end its tenure.
-        let Ok(queued) = task.port.outgoing(&task.inbox.inbox_id).await else { return };
+        let Ok(queued) = task.port.read(|index| index.outgoing(&task.inbox.inbox_id)) else { return };
         let now = Instant::now();
         if queued.is_empty() {
             task.worked(Job::Send);
@@ -123,9 +122,9 @@ async fn send<T: Transport>(
     transport: &T,
     key: &ReplyKey,
     progress: &mut Progress,
-) -> Result<Option<Outcome>, ProviderError> {
-    let outcome =
-        |status, reason: &str| Ok(Some(Outcome { status, reason: reason.to_owned(), provider_id: None }));
+) -> Result<Option<StatusReport>, ProviderError> {
+    let report = |status, reason: &str| StatusReport { status, reason: reason.to_owned(), provider_id: None };
+    let outcome = |status, reason: &str| Ok(Some(report(status, reason)));
     let reply = match task.port.load(&key.0, key.1).await {
         Ok(reply) => reply,
         Err(PortError::Rejected(_)) => return outcome(DeliveryStatus::Failed, "content_gone"),
@@ -145,12 +144,7 @@ async fn send<T: Transport>(
         return outcome(DeliveryStatus::Failed, "window_closed");
     }
     if !progress.begun && !T::IDEMPOTENT {
-        record(
-            task,
-            key,
-            Outcome { status: DeliveryStatus::Sending, reason: String::new(), provider_id: None },
-        )
-        .await?;
+        record(task, key, report(DeliveryStatus::Sending, "")).await?;
     }
     progress.begun = true;
     let mut provider_id = None;
@@ -171,26 +165,16 @@ async fn send<T: Transport>(
         progress.next_step += 1;
         task.worked(Job::Send);
     }
-    Ok(Some(Outcome { status: DeliveryStatus::Sent, reason: String::new(), provider_id }))
-}
-
-struct Outcome {
-    status: DeliveryStatus,
-    reason: String,
-    provider_id: Option<String>,
+    Ok(Some(StatusReport { provider_id, ..report(DeliveryStatus::Sent, "") }))
 }
 
 /// Waits until the status is durable: a reply whose result was forgotten would be sent twice.
 async fn record(
     task: &InboxTask,
     (thread_id, number): &ReplyKey,
-    outcome: Outcome,
+    report: StatusReport,
 ) -> Result<(), ProviderError> {
-    let attempt = || {
-        let provider_ids = outcome.provider_id.iter().cloned().collect();
-        let report = StatusReport { status: outcome.status, reason: outcome.reason.clone(), provider_ids };
-        task.port.report(thread_id, *number, report)
-    };
+    let attempt = || task.port.report(thread_id, *number, report.clone());
     let again = |error: &PortError| matches!(error, PortError::Unavailable(_) | PortError::Host(_));
     Backoff::fixed(TICK).retry(attempt, again).await.map(drop).map_err(not_stored)
 }

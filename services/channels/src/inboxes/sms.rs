@@ -23,7 +23,6 @@ use crate::outbox::OutgoingMessage;
 
 /// The name of the sealed state with the parts that have been acknowledged and are no message yet.
 const PARTS_STATE: &str = "sms-parts";
-/// The most deliveries that wait to be stored.
 const DELIVERY_COUNT_MAX: usize = 256;
 /// A receipt can overtake the fact that names its id. It is tried this often, every [`RECEIPT_INTERVAL`].
 const RECEIPT_ATTEMPTS_MAX: usize = 40;
@@ -65,7 +64,8 @@ impl SmsCentre<'_> {
 
     async fn session(&self, failure_count: &mut u32) -> Result<Infallible, ProviderError> {
         let InboxTask { port, inbox, dialer, .. } = self.task;
-        let stored = port.get_state(inbox, PARTS_STATE).await.map_err(not_stored)?.unwrap_or_default();
+        let stored =
+            port.content().inbox_state(inbox, PARTS_STATE).await.map_err(not_stored)?.unwrap_or_default();
         let mut assembly: SmsAssembly = serde_json::from_slice(&stored).unwrap_or_default();
         let password = self.task.secret("password").await?;
         let account = SmppAccount {
@@ -127,7 +127,12 @@ impl SmsCentre<'_> {
 
     async fn save(&self, assembly: &SmsAssembly) -> Result<(), ProviderError> {
         let state = serde_json::to_vec(assembly).expect("numbers, texts and lists are JSON");
-        self.task.port.put_state(&self.task.inbox, PARTS_STATE, state.into()).await.map_err(not_stored)
+        self.task
+            .port
+            .content()
+            .set_inbox_state(&self.task.inbox, PARTS_STATE, &state)
+            .await
+            .map_err(not_stored)
     }
 }
 

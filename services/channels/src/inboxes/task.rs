@@ -10,7 +10,7 @@ use trunkline_runtime::retry::Backoff;
 use trunkline_webhooks::Sender;
 
 use super::health::{InboxHealth, Job};
-use crate::port::{Port, PortError};
+use crate::port::Port;
 
 const RECONNECT: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(60));
 
@@ -62,7 +62,7 @@ pub(super) fn asked_pause(error: &ProviderError) -> Duration {
 }
 
 /// The provider keeps what could not be stored, so the task tries again.
-pub(super) fn not_stored(error: PortError) -> ProviderError {
+pub(super) fn not_stored(error: impl std::fmt::Display) -> ProviderError {
     ProviderError::new(FailureKind::Transient, "not_stored", format!("could not store a message: {error}"))
 }
 

@@ -14,7 +14,6 @@ use trunkline_runtime_host::owners::{not_owned, selected_cell};
 use super::DiallerApi;
 use crate::port::Port;
 
-/// The most due leads that are counted.
 pub(super) const DUE_COUNT_MAX: usize = 10_000;
 
 fn view(

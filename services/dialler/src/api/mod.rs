@@ -5,9 +5,9 @@ mod desk;
 mod explain;
 mod leads;
 mod privacy;
+#[cfg(test)]
+mod tests;
 
-use std::fmt::Display;
-use std::str::FromStr;
 use std::sync::Arc;
 
 use tonic::Status;
@@ -21,11 +21,11 @@ use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{AgentId, CompanyId};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::Cells;
+pub(crate) use trunkline_runtime_host::cell_host::request::{id, invalid};
 
 use crate::context::Context;
 use crate::port::{Port, refused};
 
-/// Answers every service of the dialler.
 #[derive(Clone)]
 pub(crate) struct DiallerApi {
     pub context: Arc<Context>,
@@ -50,7 +50,6 @@ impl DiallerApi {
         Ok((self.cells.of_company(&company_id)?, company_id))
     }
 
-    /// A company's campaign, and the port of its cell.
     pub fn campaign(
         &self,
         company_id: &str,
@@ -68,12 +67,4 @@ impl DiallerApi {
         let unknown = || status_of(RejectionKind::NotFound, "UNKNOWN_AGENT", "no such agent");
         Ok((self.cells.port(self.cells.known(cell, unknown)?)?, agent_id))
     }
-}
-
-pub(crate) fn invalid(code: &'static str, why: impl Into<String>) -> Status {
-    status_of(RejectionKind::InvalidArgument, code, why)
-}
-
-pub(crate) fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
-    text.parse().map_err(|error: T::Err| invalid("MALFORMED_ID", error.to_string()))
 }

@@ -18,7 +18,6 @@ const PART_BYTES: u64 = 256 * 1024;
 /// Parts that wait for a slow client.
 const PART_COUNT_MAX: usize = 4;
 
-/// The fields of a download's message.
 #[derive(Default)]
 pub(crate) struct FilePart {
     pub content: Bytes,

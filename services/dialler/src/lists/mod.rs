@@ -22,6 +22,7 @@ use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{CampaignId, ListId};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{PageSizes, Pager};
+pub(crate) use trunkline_runtime_host::cell_host::request::blocking;
 
 use self::import::Imports;
 use self::uploads::Uploads;
@@ -32,7 +33,6 @@ const PAGE_SIZES: PageSizes = PageSizes::new(200, 200);
 pub(crate) const READ_COUNT: usize = 1_000;
 const EXPIRE_EVERY: Duration = Duration::from_secs(60);
 
-/// Answers `LeadListService`.
 #[derive(Clone)]
 pub(crate) struct ListApi {
     api: DiallerApi,
@@ -69,14 +69,6 @@ fn disk_failed(error: &(dyn std::error::Error + 'static)) -> Status {
     Status::internal("the dialler could not use its folder for lists")
 }
 
-/// Runs work that reads files or many rows.
-pub(crate) async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, Status> + Send + 'static,
-) -> Result<T, Status> {
-    tokio::task::spawn_blocking(work).await.map_err(|error| Status::internal(error.to_string()))?
-}
-
-/// The zone of a campaign's days.
 pub(crate) fn zone_of(port: &Port, campaign: &Campaign) -> TimeZone {
     port.context().with_directory(|directory, now| {
         let operator = directory.operator(now).map_or("", |it| it.time_zone.as_str());

@@ -16,11 +16,8 @@ use self::attempts::Attempts;
 use crate::api::DiallerApi;
 use crate::lists::{blocking, scratch_file};
 
-/// Answers `CampaignReportService`.
-pub(crate) struct ReportApi(pub DiallerApi);
-
 #[tonic::async_trait]
-impl CampaignReportService for ReportApi {
+impl CampaignReportService for DiallerApi {
     type DownloadAttemptsStream = BoxStream<'static, Result<pb::DownloadAttemptsResponse, Status>>;
 
     async fn get_funnel(
@@ -29,7 +26,7 @@ impl CampaignReportService for ReportApi {
     ) -> Result<Response<pb::GetFunnelResponse>, Status> {
         let request = request.into_inner();
         let (port, _, Campaign { campaign_id, .. }) =
-            self.0.campaign(&request.company_id, &request.campaign_id)?;
+            self.campaign(&request.company_id, &request.campaign_id)?;
         port.read(|index| funnel::funnel(&index.lists(&campaign_id), &index.tallies(&campaign_id)))
             .map(Response::new)
     }
@@ -39,7 +36,7 @@ impl CampaignReportService for ReportApi {
         request: Request<pb::GetCampaignDayRequest>,
     ) -> Result<Response<pb::GetCampaignDayResponse>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.0.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, _, campaign) = self.campaign(&request.company_id, &request.campaign_id)?;
         let attempts = Attempts::of(port, &campaign, &request.day, "%Y-%m-%d")?;
         blocking(move || attempts.by_quarter()).await.map(Response::new)
     }
@@ -49,7 +46,7 @@ impl CampaignReportService for ReportApi {
         request: Request<pb::GetComplianceReportRequest>,
     ) -> Result<Response<pb::GetComplianceReportResponse>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.0.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, _, campaign) = self.campaign(&request.company_id, &request.campaign_id)?;
         let attempts = Attempts::of(port, &campaign, &request.period, "%Y-%m")?;
         blocking(move || attempts.compliance()).await.map(Response::new)
     }
@@ -59,9 +56,9 @@ impl CampaignReportService for ReportApi {
         request: Request<pb::DownloadAttemptsRequest>,
     ) -> Result<Response<Self::DownloadAttemptsStream>, Status> {
         let request = request.into_inner();
-        let (port, _, campaign) = self.0.campaign(&request.company_id, &request.campaign_id)?;
+        let (port, _, campaign) = self.campaign(&request.company_id, &request.campaign_id)?;
         let attempts = Attempts::of(port, &campaign, &request.period, "%Y-%m")?;
-        let parts = attempts.download(&scratch_file(&self.0), &request.format)?.map_ok(|it| {
+        let parts = attempts.download(&scratch_file(self), &request.format)?.map_ok(|it| {
             pb::DownloadAttemptsResponse {
                 content: it.content,
                 content_type: it.content_type,

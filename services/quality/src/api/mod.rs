@@ -4,9 +4,7 @@ mod exams;
 pub(crate) mod scoring;
 mod trials;
 
-use std::fmt::Display;
 use std::ops::RangeInclusive;
-use std::str::FromStr;
 
 use tonic::Status;
 use tonic::service::Routes;
@@ -17,12 +15,11 @@ use trunkline_quality_api::v1::figure_service_server::FigureServiceServer;
 use trunkline_quality_api::v1::kpi_service_server::KpiServiceServer;
 use trunkline_quality_api::v1::speech_service_server::SpeechServiceServer;
 use trunkline_quality_api::v1::trial_service_server::TrialServiceServer;
-use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_host::cell_host::request::{id, invalid, optional_id};
 
 use crate::service::Cells;
 use crate::speech::SpeechApi;
 
-/// Answers every service of quality.
 #[derive(Clone)]
 pub(crate) struct QualityApi(pub Cells);
 
@@ -36,19 +33,6 @@ pub(crate) fn routes(cells: &Cells) -> Routes {
         .add_service(SpeechServiceServer::new(SpeechApi(cells.clone())))
         .add_service(ExamServiceServer::new(api.clone()))
         .add_service(TrialServiceServer::new(api.clone()))
-}
-
-pub(crate) fn invalid(code: &'static str, why: impl Into<String>) -> Status {
-    status_of(RejectionKind::InvalidArgument, code, why)
-}
-
-pub(crate) fn id<T: FromStr<Err: Display>>(text: &str) -> Result<T, Status> {
-    text.parse().map_err(|error: T::Err| invalid("MALFORMED_ID", error.to_string()))
-}
-
-/// An id, or `None` for the empty text.
-pub(crate) fn optional_id<T: FromStr<Err: Display>>(text: &str) -> Result<Option<T>, Status> {
-    if text.is_empty() { Ok(None) } else { id(text).map(Some) }
 }
 
 /// A text without outer white space, whose length in characters is within bounds.

@@ -99,17 +99,13 @@ pub(super) fn not_audio() -> Status {
 pub(super) async fn analyse(port: &Port, key: &RecordingKey) -> Result<(), Status> {
     let context = port.context();
     let (conversation, file) = (Conversation::read(port, key).await?, context.speech.files.audio(key).await?);
-    let measured = blocking(move || Audio::from_wav(&file).map(|audio| conversation.measure(audio))).await?;
-    let (parts, analysis) = measured.ok_or_else(not_audio)?;
+    let (parts, analysis) =
+        blocking(move || Ok(conversation.measure(Audio::from_wav(&file).ok_or_else(not_audio)?))).await?;
     context.speech.files.store(key, RecordingFileKind::Analysis, analysis.encode_to_vec()).await?;
     let transcript_requested =
         !context.config.speech.url.is_empty() && transcription::consent(context, key).is_some();
     let RecordingKey { company_id, contact_id, recording } = key.clone();
     let analysed =
         QualityFact::RecordingAnalysed { company_id, contact_id, recording, parts, transcript_requested };
-    port.decide(move |it| {
-        it.record(analysed);
-        Ok(())
-    })
-    .await
+    Ok(port.run(move |it| it.record(analysed)).await?)
 }

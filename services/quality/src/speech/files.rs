@@ -42,17 +42,14 @@ impl RecordingFiles {
             contact_id: key.contact_id.to_string(),
             recording: key.recording,
         };
-        let file = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| {
-            let request = request.clone();
-            async move {
-                let mut parts =
-                    RecordingServiceClient::new(channel).get_recording(request).await?.into_inner();
-                let mut file = Vec::new();
-                while let Some(part) = parts.message().await? {
-                    file.extend_from_slice(&part.audio);
-                }
-                Ok(tonic::Response::new(Bytes::from(file)))
+        let file = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| async {
+            let mut parts =
+                RecordingServiceClient::new(channel).get_recording(request.clone()).await?.into_inner();
+            let mut file = Vec::new();
+            while let Some(part) = parts.message().await? {
+                file.extend_from_slice(&part.audio);
             }
+            Ok(tonic::Response::new(Bytes::from(file)))
         });
         file.await
     }
@@ -69,9 +66,8 @@ impl RecordingFiles {
             recording: key.recording,
             kind: kind.into(),
         };
-        let answer = self.0.ask_until_found(REQUEST_TIME_MAX, |channel, _| {
-            let request = request.clone();
-            async move { RecordingFileServiceClient::new(channel).get_recording_file(request).await }
+        let answer = self.0.ask_until_found(REQUEST_TIME_MAX, |channel, _| async {
+            RecordingFileServiceClient::new(channel).get_recording_file(request.clone()).await
         });
         match answer.await {
             Ok(file) => {
@@ -95,9 +91,8 @@ impl RecordingFiles {
             kind: kind.into(),
             content: content.into(),
         };
-        let answer = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| {
-            let request = request.clone();
-            async move { RecordingFileServiceClient::new(channel).store_recording_file(request).await }
+        let answer = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| async {
+            RecordingFileServiceClient::new(channel).store_recording_file(request.clone()).await
         });
         answer.await.map(drop)
     }
@@ -115,9 +110,8 @@ impl RecordingFiles {
             spans,
             original_kept,
         };
-        let answer = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| {
-            let request = request.clone();
-            async move { RecordingFileServiceClient::new(channel).redact_recording(request).await }
+        let answer = self.0.ask_until_found(AUDIO_TIME_MAX, |channel, _| async {
+            RecordingFileServiceClient::new(channel).redact_recording(request.clone()).await
         });
         answer.await.map(drop)
     }

@@ -1,6 +1,6 @@
 //! The search index on disk: for each company and day of UTC, one file of `trunkline_speech::search` entries. All methods block.
 //!
-//! It is a cache of the transcripts that media keeps, and is filled again when its folder is deleted.
+//! It is a cache of the transcripts that media keeps. A file that is deleted is filled again.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
@@ -35,14 +35,29 @@ impl TranscriptIndex {
         Self { dir, whole: Mutex::default() }
     }
 
-    pub(super) fn dir(&self) -> &Path {
-        &self.dir
+    fn path(&self, company_id: &CompanyId, day: i64) -> PathBuf {
+        self.dir.join(company_id.as_str()).join(day.to_string())
+    }
+
+    /// The length of a day's file in bytes; 0 without one.
+    pub(super) fn day_len(&self, company_id: &CompanyId, day: i64) -> u64 {
+        fs::metadata(self.path(company_id, day)).map_or(0, |it| it.len())
+    }
+
+    /// Returns the length of the day's entries.
+    pub(super) fn scan_day(
+        &self,
+        company_id: &CompanyId,
+        day: i64,
+        each: &mut dyn FnMut(Entry<'_>),
+    ) -> io::Result<u64> {
+        let (path, mut whole) = (self.path(company_id, day), self.whole.lock());
+        // The next entry must not follow bytes that cannot be read.
+        whole.remove(&path);
+        read(&path, None, each)
     }
 
     /// Durably adds entries of one company and day, unless `wanted` says no. A removal cannot come between the two.
-    ///
-    /// # Errors
-    /// When the disk refuses.
     pub fn add(
         &self,
         company_id: &CompanyId,
@@ -56,7 +71,7 @@ impl TranscriptIndex {
         }
         let dir = self.dir.join(company_id.as_str());
         fs::create_dir_all(&dir)?;
-        let path = dir.join(arrived_at_ms.div_euclid(DAY_MS).to_string());
+        let path = self.path(company_id, arrived_at_ms.div_euclid(DAY_MS));
         let mut file = OpenOptions::new().create(true).append(true).open(&path)?;
         if !whole.remove(&path) {
             // A crash or a full disk may have left part of an entry.
@@ -70,9 +85,6 @@ impl TranscriptIndex {
     }
 
     /// The newest `count_max` candidates that arrived in `period` and sort below `before`, newest first.
-    ///
-    /// # Errors
-    /// When the disk cannot be read.
     pub fn candidates(
         &self,
         company_id: &CompanyId,

@@ -1,57 +1,185 @@
-//! Adds each transcript of a cell to the search index, and removes those that erasure and retention have taken.
+//! Adds transcripts to the search index, and removes those that erasure and retention have taken.
+//!
+//! The index has no copy, so that an erasure has one place to clean. An owner adds the transcripts of its own tenure as they come.
+//! It compares a day's file with the rows when a search first needs that day, and fetches from media what the file lacks.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::path::PathBuf;
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::try_join_all;
 use tonic::Status;
 use trunkline_media_api::v1::RecordingFileKind;
+use trunkline_model::kernel::rows::{Order, Rows, between, read};
 use trunkline_model::vocabulary::CompanyId;
 use trunkline_quality_api::v1::Transcript;
-use trunkline_quality_rules::speech::{RecordingKey, transcripts};
-use trunkline_runtime::files::write_atomically;
+use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, each_result, transcripts};
+use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime_host::key_store::Erasure;
 use trunkline_speech::search::entry;
 
 use super::worker::POLL_INTERVAL;
-use super::{arrived_at, blocking, first_kept, is_deleted, speakers};
+use super::{DAY_MS, arrived_at, blocking, first_id, first_kept, is_deleted, kept_from, speakers};
 use crate::port::Port;
 use crate::service::Context;
 
-/// The transcripts between two writes of the position.
-const BATCH_LEN: usize = 100;
+/// The transcripts that are fetched at once for a day, and the new ones that are added between two days.
+const BATCH_LEN: usize = 16;
+/// How long a search waits for the index before it answers `incomplete`.
+const WAIT_MAX: Duration = Duration::from_secs(1);
+/// The ids of campaigns' calls tell no time, so their day is 0. They sort after the ids of this instant, in the year 3084.
+const UNTIMED_FROM_MS: i64 = 1 << 45;
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 const PRUNE_INTERVAL: Duration = Duration::from_secs(1);
 /// Retention is applied in one of this many rounds.
 const RETENTION_ROUND_COUNT: u64 = 60;
 
+/// A day of UTC, counted from the epoch, and a company.
+type CompanyDay = (i64, CompanyId);
+
+/// What a tenure knows of the index.
+#[derive(Default)]
+pub(crate) struct IndexProgress {
+    /// The transcripts after this number are still to be added. It begins with the last one of the tenure before.
+    number: Option<u64>,
+    /// The days that searches have asked for.
+    wanted: BTreeSet<CompanyDay>,
+    /// The days whose file has every transcript, each with the file's length. Any other length has the day compared again.
+    whole: BTreeMap<CompanyDay, u64>,
+}
+
+/// Has the days of a period indexed. Returns whether they are whole within [`WAIT_MAX`]; the work goes on afterwards.
+pub(super) async fn cover(port: &Port, company_id: &CompanyId, period: Range<i64>) -> Result<bool, Status> {
+    let first_ms = kept_from(port.context(), company_id).map_or(period.start, |it| it.0.max(period.start));
+    let (index, company_id) = (Arc::clone(&port.context().speech.index), company_id.clone());
+    let read = port.read(move |rows| {
+        let days = recorded_days(rows, &company_id, first_ms..period.end).into_iter();
+        let with_len = |day| ((day, company_id.clone()), index.day_len(&company_id, day));
+        (transcript_count(rows), days.map(with_len).collect::<BTreeMap<_, _>>())
+    });
+    let (count, days) = read.await?;
+    port.index.send_modify(|it| {
+        for (day, len) in &days {
+            if it.whole.get(day) != Some(len) {
+                it.whole.remove(day);
+                it.wanted.insert(day.clone());
+            }
+        }
+    });
+    let mut progress = port.index.subscribe();
+    let done =
+        progress.wait_for(|it| it.number >= Some(count) && days.keys().all(|day| !it.wanted.contains(day)));
+    let done = tokio::time::timeout(WAIT_MAX, done).await;
+    Ok(matches!(done, Ok(Ok(it)) if days.keys().all(|day| it.whole.contains_key(day))))
+}
+
+fn transcript_count(rows: &dyn Rows) -> u64 {
+    read(rows, "speech/transcript-count").unwrap_or(0)
+}
+
+/// The days of a period that may have transcripts. Reads one row for each.
+fn recorded_days(rows: &dyn Rows, company_id: &CompanyId, period: Range<i64>) -> Vec<i64> {
+    let row = |contact_id: &str| format!("speech/result/{company_id}/{contact_id}");
+    let (from, mut to) = (row(&first_id(period.start)), row(&first_id(period.end.min(UNTIMED_FROM_MS))));
+    let mut days = Vec::from_iter(period.contains(&0).then_some(0));
+    while let Some(SpeechResult { key, .. }) = between(rows, &from, &to, Order::Descending, 1).pop() {
+        let day = time_of(key.contact_id.as_str()).map(|at| at.0 / DAY_MS);
+        to = row(&day.map_or_else(|| key.contact_id.to_string(), |day| first_id(day * DAY_MS)));
+        days.extend(day);
+    }
+    days
+}
+
 /// Never returns.
 pub(super) async fn fill(port: Port) {
-    let mut failing = false;
+    let (mut progress, mut failing) = (port.index.subscribe(), false);
     loop {
-        let added = add_batch(&port).await;
+        let added = Box::pin(add_new(&port)).await.and(Box::pin(add_wanted(&port)).await);
         if let (Err(status), false) = (&added, std::mem::replace(&mut failing, added.is_err())) {
             tracing::warn!(reason = status.message(), "could not add transcripts to the search index");
         }
-        match added {
-            Ok(0) => tokio::time::sleep(POLL_INTERVAL).await,
-            Ok(_) => {}
-            Err(_) => tokio::time::sleep(RETRY_AFTER).await,
-        }
+        // Its own progress wakes it too.
+        tokio::time::timeout(POLL_INTERVAL, progress.changed()).await.ok();
     }
 }
 
-/// The next transcripts that the index lacks.
-pub(super) async fn missing(port: &Port, count_max: usize) -> Result<Vec<(u64, RecordingKey)>, Status> {
-    let path = position_path(port);
-    port.read(move |rows| {
-        let position = std::fs::read_to_string(path).unwrap_or_default();
-        let number = position.split(' ').next().and_then(|it| it.parse().ok()).unwrap_or(0);
-        // After a restore from a backup the number may be that of another transcript. Entries that are added twice count once.
-        let valid = transcripts(rows, number, 1).first().is_some_and(|it| position_text(it) == position);
-        transcripts(rows, if valid { number + 1 } else { 0 }, count_max)
+/// Adds the next transcripts of this tenure. One that fails is left to the next search of its day.
+async fn add_new(port: &Port) -> Result<(), Status> {
+    let Some(last) = port.index.borrow().number else {
+        let count = port.read(transcript_count).await?;
+        port.index.send_modify(|it| it.number = Some(count));
+        return Ok(());
+    };
+    for (number, key) in port.read(move |rows| transcripts(rows, last + 1, BATCH_LEN)).await? {
+        let day = (arrived_at(&key).0 / DAY_MS, key.company_id.clone());
+        let added = add(port.context(), key).await;
+        port.index.send_modify(|it| {
+            it.number = Some(number);
+            if let (Some(len), Ok(Some(added_len))) = (it.whole.remove(&day), &added) {
+                it.whole.insert(day, len + added_len);
+            }
+        });
+        added?;
+    }
+    Ok(())
+}
+
+/// Completes the newest day that is wanted.
+async fn add_wanted(port: &Port) -> Result<(), Status> {
+    // Only a day that is compared after the tenure's first number was read leaves no gap before it.
+    let begun = port.index.borrow().number.is_some();
+    let Some(day) = port.index.borrow().wanted.last().filter(|_| begun).cloned() else { return Ok(()) };
+    let whole = add_missing(port, day.clone()).await;
+    port.index.send_modify(|it| {
+        it.wanted.remove(&day);
+        it.whole.extend(whole.as_ref().ok().and_then(|len| Some((day, (*len)?))));
+    });
+    whole.map(drop)
+}
+
+/// Returns the length of the day's file, if it now has every transcript.
+async fn add_missing(port: &Port, (day, company_id): CompanyDay) -> Result<Option<u64>, Status> {
+    let (index, ms) = (Arc::clone(&port.context().speech.index), day * DAY_MS);
+    let compared = port.read(move |rows| {
+        let [first, end] =
+            if day == 0 { [UNTIMED_FROM_MS, i64::MAX] } else { [ms, ms + DAY_MS] }.map(first_id);
+        let (mut indexed, mut missing) = (BTreeSet::new(), Vec::new());
+        let len = index.scan_day(&company_id, day, &mut |it| {
+            indexed.insert((it.contact_id.to_vec(), it.recording));
+        })?;
+        each_result(rows, &company_id, (&first, &end), |SpeechResult { key, phrases, .. }| {
+            if phrases.is_some() && !indexed.contains(&(key.contact_id.as_str().into(), key.recording)) {
+                missing.push(key);
+            }
+        });
+        io::Result::Ok((Some(len), missing))
+    });
+    let (mut len, missing) = compared.await??;
+    for batch in missing.chunks(BATCH_LEN) {
+        let adding: Vec<_> = batch.iter().map(|key| add(port.context(), key.clone())).collect();
+        len = try_join_all(adding).await?.into_iter().chain([len]).sum();
+    }
+    Ok(len)
+}
+
+/// Returns the length of the entry, or `None` when no media node that answers has the transcript.
+async fn add(context: &Arc<Context>, key: RecordingKey) -> Result<Option<u64>, Status> {
+    if is_deleted(context, &key) {
+        return Ok(Some(0));
+    }
+    let transcript = Box::pin(context.speech.files.get::<Transcript>(&key, RecordingFileKind::Transcript));
+    let Some(transcript) = transcript.await? else {
+        tracing::info!(contact_id = %key.contact_id, "no media node has a transcript; searches of its day are incomplete");
+        return Ok(None);
+    };
+    let (secret, context) = (index_key(context, &key.company_id).await?, Arc::clone(context));
+    blocking(move || {
+        let at_ms = arrived_at(&key).0;
+        let entry = entry(at_ms, key.contact_id.as_str(), key.recording, secret, &speakers(&transcript));
+        context.speech.index.add(&key.company_id, at_ms, &entry, || !is_deleted(&context, &key))?;
+        Ok(Some(entry.len() as u64))
     })
     .await
 }
@@ -63,41 +191,6 @@ pub(super) async fn index_key(context: &Context, company_id: &CompanyId) -> Resu
     }
     let digest = context.platform.keys.digest_key(company_id).await?.digest("transcript index", &[]);
     Ok(digest.first_chunk().copied().map(u64::from_le_bytes))
-}
-
-fn position_path(port: &Port) -> PathBuf {
-    port.context().speech.index.dir().join(format!("position-{}", port.cell()))
-}
-
-fn position_text((number, key): &(u64, RecordingKey)) -> String {
-    format!("{number} {} {}", key.contact_id, key.recording)
-}
-
-async fn add_batch(port: &Port) -> Result<usize, Status> {
-    let (context, batch) = (port.context(), missing(port, BATCH_LEN).await?);
-    let Some(position) = batch.last().map(position_text) else { return Ok(0) };
-    let count = batch.len();
-    for (_, key) in batch {
-        if is_deleted(context, &key) {
-            continue;
-        }
-        let Some(transcript) =
-            context.speech.files.get::<Transcript>(&key, RecordingFileKind::Transcript).await?
-        else {
-            tracing::info!(contact_id = %key.contact_id, "no media node has a transcript; searches will not find it");
-            continue;
-        };
-        let (secret, context) = (index_key(context, &key.company_id).await?, Arc::clone(context));
-        let added = blocking(move || {
-            let at_ms = arrived_at(&key).0;
-            let entry = entry(at_ms, key.contact_id.as_str(), key.recording, secret, &speakers(&transcript));
-            context.speech.index.add(&key.company_id, at_ms, &entry, || !is_deleted(&context, &key))
-        });
-        added.await??;
-    }
-    let (dir, path) = (context.speech.index.dir().to_owned(), position_path(port));
-    blocking(move || std::fs::create_dir_all(dir).and_then(|()| write_atomically(&path, position))).await??;
-    Ok(count)
 }
 
 /// Applies erasures and retention to the index of the process, also while it owns no cell. Never returns.
@@ -115,9 +208,9 @@ pub(crate) async fn prune(context: Arc<Context>) {
         round += 1;
         let pruned = blocking(move || {
             erasures.iter().try_for_each(|it| erase(&context, it))?;
-            if expiring { expire(&context) } else { Ok(()) }
+            if expiring { expire(&context).map_err(Status::from) } else { Ok(()) }
         });
-        match pruned.await.and_then(|it| it.map_err(Status::from)) {
+        match pruned.await {
             Ok(()) => done.extend(ids),
             Err(status) => {
                 tracing::warn!(
@@ -139,7 +232,7 @@ fn erase(context: &Context, erasure: &Erasure) -> io::Result<()> {
         })?;
     }
     erasure.contacts.iter().try_for_each(|contact| {
-        let at_ms = trunkline_runtime::id_generator::time_of(&contact.contact_id).unwrap_or_default().0;
+        let at_ms = time_of(&contact.contact_id).unwrap_or_default().0;
         index.remove(&company_id, at_ms..at_ms + 1, |it| it.contact_id == contact.contact_id.as_bytes())
     })
 }

@@ -22,16 +22,17 @@ mod worker;
 use std::sync::Arc;
 
 use trunkline_media_api::v1::AudioSpan;
-use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage};
-use trunkline_runtime::id_generator::time_of;
+use trunkline_runtime::id_generator::{time_of, time_prefix};
+use trunkline_runtime_host::cell_host::request::blocking;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_speech::Span;
 
 use self::files::RecordingFiles;
 pub use self::index::{Candidate, TranscriptIndex};
-pub(crate) use self::indexer::prune;
+pub(crate) use self::indexer::{IndexProgress, prune};
 pub use self::server::SpeechConfig;
 pub(crate) use self::service::SpeechApi;
 use crate::port::Port;
@@ -69,12 +70,19 @@ fn first_kept(day_count: u32, now: Timestamp) -> Option<Timestamp> {
     (day_count > 0).then(|| Timestamp(now.0 - i64::from(day_count) * DAY_MS).floor_to(Millis(DAY_MS)))
 }
 
+fn kept_from(context: &Context, company_id: &CompanyId) -> Option<Timestamp> {
+    context
+        .with_directory(|it, now| first_kept(it.last_company(company_id, now)?.recordings_last_days(), now))
+}
+
+/// The ids of the contacts that arrive from this Unix time on sort after it.
+fn first_id(at_ms: i64) -> String {
+    format!("ctc_{}", time_prefix(Timestamp(at_ms)))
+}
+
 /// Whether erasure or retention has taken a recording.
 fn is_deleted(context: &Context, key: &RecordingKey) -> bool {
-    let first = context.with_directory(|directory, now| {
-        first_kept(directory.last_company(&key.company_id, now)?.recordings_last_days(), now)
-    });
-    first.is_some_and(|first| arrived_at(key) < first)
+    kept_from(context, &key.company_id).is_some_and(|first| arrived_at(key) < first)
         || context.platform.keys.is_erased(key.company_id.as_str(), key.contact_id.as_str(), arrived_at(key))
 }
 
@@ -87,9 +95,4 @@ fn speakers(transcript: &Transcript) -> [Vec<&str>; 2] {
 
 fn wire_spans(spans: &[Span]) -> Vec<AudioSpan> {
     spans.iter().map(|it| AudioSpan { from_ms: it.from_ms, to_ms: it.to_ms }).collect()
-}
-
-/// Runs work that reads the disk or every sample of a recording on a thread of its own.
-async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, tonic::Status> {
-    tokio::task::spawn_blocking(work).await.map_err(|error| tonic::Status::internal(error.to_string()))
 }

@@ -3,23 +3,23 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use futures::future::try_join_all;
-use tonic::{Request, Response, Status};
+use futures::future::join_all;
+use tonic::{Code, Request, Response, Status};
 use trunkline_media_api::v1::RecordingFileKind;
 use trunkline_model::facts::quality::SpeechPart;
 use trunkline_model::kernel::rows::Rows;
-use trunkline_model::vocabulary::{CompanyId, IdError, Timestamp};
+use trunkline_model::vocabulary::CompanyId;
 use trunkline_proto::convert::quality::speech_parts;
 use trunkline_quality_api::v1 as api;
 use trunkline_quality_api::v1::speech_service_server::SpeechService;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, each_result, waiting};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::id_generator::time_prefix;
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
+use trunkline_runtime_host::cell_host::request::{id, invalid};
 use trunkline_speech::search::{QUERY_LEN_MAX, Query, QueryError};
 
 use super::worker::ANALYSIS_AGE_MAX;
-use super::{Candidate, arrived_at, blocking, indexer, is_deleted, speakers, transcription};
+use super::{Candidate, arrived_at, blocking, first_id, indexer, is_deleted, speakers, transcription};
 use crate::port::Port;
 use crate::service::Cells;
 
@@ -40,8 +40,8 @@ impl SpeechService for SpeechApi {
     ) -> Result<Response<api::GetCallTranscriptResponse>, Status> {
         let request = request.into_inner();
         let key = RecordingKey {
-            company_id: request.company_id.parse().map_err(malformed_id)?,
-            contact_id: request.contact_id.parse().map_err(malformed_id)?,
+            company_id: id(&request.company_id)?,
+            contact_id: id(&request.contact_id)?,
             recording: request.recording.max(1),
         };
         let (port, wanted) = (self.0.of_company(&key.company_id)?, key.clone());
@@ -76,9 +76,9 @@ impl SpeechService for SpeechApi {
         request: Request<api::SearchTranscriptsRequest>,
     ) -> Result<Response<api::SearchTranscriptsResponse>, Status> {
         let request = request.into_inner();
-        let company_id: CompanyId = request.company_id.parse().map_err(malformed_id)?;
+        let company_id: CompanyId = id(&request.company_id)?;
         let query = Query::parse(&request.query).map_err(|error| match error {
-            QueryError::Empty => invalid("MALFORMED_QUERY", "query: expected at least one word".to_owned()),
+            QueryError::Empty => invalid("MALFORMED_QUERY", "query: expected at least one word"),
             QueryError::TooLong => {
                 invalid("MALFORMED_QUERY", format!("query: expected at most {QUERY_LEN_MAX} bytes"))
             }
@@ -86,18 +86,24 @@ impl SpeechService for SpeechApi {
         let period = period(request.from_ms, request.to_ms)?;
         let pager = Pager::new(0, &request.page_token, PageSizes::new(PAGE_LEN, PAGE_LEN))?;
         let port = self.0.of_company(&company_id)?;
-        let incomplete = !indexer::missing(&port, 1).await?.is_empty();
+        let mut incomplete = !indexer::cover(&port, &company_id, period.clone()).await?;
         let probe = query.probe(indexer::index_key(port.context(), &company_id).await?);
         let (index, searched) = (Arc::clone(&port.context().speech.index), company_id.clone());
-        let candidates =
-            blocking(move || index.candidates(&searched, &probe, period, pager.after(), CANDIDATE_COUNT_MAX))
-                .await??;
+        let candidates = blocking(move || {
+            Ok(index.candidates(&searched, &probe, period, pager.after(), CANDIDATE_COUNT_MAX)?)
+        })
+        .await?;
         let (mut hits, mut checked_count) = (Vec::new(), 0);
         while hits.len() < PAGE_LEN && checked_count < candidates.len() {
             let end = candidates.len().min(checked_count + PAGE_LEN - hits.len());
             let checks: Vec<_> =
                 candidates[checked_count..end].iter().map(|it| hit(&port, &company_id, &query, it)).collect();
-            hits.extend(try_join_all(checks).await?.into_iter().flatten());
+            for checked in join_all(checks).await {
+                match checked {
+                    Err(status) if status.code() == Code::NotFound => incomplete = true,
+                    checked => hits.extend(checked?),
+                }
+            }
             checked_count = end;
         }
         let more = checked_count < candidates.len() || checked_count == CANDIDATE_COUNT_MAX;
@@ -111,20 +117,20 @@ impl SpeechService for SpeechApi {
         request: Request<api::GetSpeechReportRequest>,
     ) -> Result<Response<api::GetSpeechReportResponse>, Status> {
         let request = request.into_inner();
-        let company_id: CompanyId = request.company_id.parse().map_err(malformed_id)?;
+        let company_id: CompanyId = id(&request.company_id)?;
         let (port, period) = (self.0.of_company(&company_id)?, period(request.from_ms, request.to_ms)?);
         let context = port.context();
         let consents = context.with_directory(|directory, now| {
             directory.company(&company_id, now).is_some_and(|it| it.speech.transcribed)
         });
-        let [first, end] = [period.start, period.end].map(|ms| format!("ctc_{}", time_prefix(Timestamp(ms))));
+        let [first, end] = [period.start, period.end].map(first_id);
         let report = port.read(move |rows| report(rows, &company_id, (&first, &end))).await?;
         let transcribing = consents && !context.config.speech.url.is_empty();
         Ok(Response::new(api::GetSpeechReportResponse { transcribing, ..report }))
     }
 }
 
-/// Checks a candidate against its transcript.
+/// Checks a candidate against its transcript. NOT_FOUND when no media node that answers has it.
 async fn hit(
     port: &Port,
     company_id: &CompanyId,
@@ -136,8 +142,14 @@ async fn hit(
         port.context(),
         RecordingKey { company_id: company_id.clone(), contact_id, recording: candidate.recording },
     );
-    let transcript = context.speech.files.get::<api::Transcript>(&key, RecordingFileKind::Transcript).await?;
-    let Some(transcript) = transcript.filter(|_| !is_deleted(context, &key)) else { return Ok(None) };
+    let (transcript, wanted) = (
+        context.speech.files.get::<api::Transcript>(&key, RecordingFileKind::Transcript).await?,
+        key.clone(),
+    );
+    // The gateway shows a hit to a team's supervisor by its agent, so a hit without one is left out.
+    let first = port.read(move |rows| Some(wanted.result(rows)?.parts.first()?.agent_id.to_string())).await?;
+    let Some(agent_id) = first.filter(|_| !is_deleted(context, &key)) else { return Ok(None) };
+    let transcript = transcript.ok_or_else(|| Status::not_found("no media node has the transcript"))?;
     let Some(found) = query.find(&speakers(&transcript)) else { return Ok(None) };
     let (mut lines, mut counts) = (transcript.lines, [0; 2]);
     lines.retain(|line| {
@@ -146,10 +158,8 @@ async fn hit(
         found.contains(&(speaker, counts[speaker] - 1))
     });
     lines.truncate(LINE_COUNT_MAX);
-    // The gateway shows a hit to a team's supervisor by its agent, so a hit without one is left out.
-    let first = port.read(move |rows| Some(key.result(rows)?.parts.first()?.agent_id.to_string())).await?;
     let Candidate { arrived_at_ms, contact_id, recording } = candidate.clone();
-    Ok(first.map(|agent_id| api::TranscriptHit { contact_id, recording, arrived_at_ms, agent_id, lines }))
+    Ok(Some(api::TranscriptHit { contact_id, recording, arrived_at_ms, agent_id, lines }))
 }
 
 fn report(rows: &dyn Rows, company_id: &CompanyId, ids: (&str, &str)) -> api::GetSpeechReportResponse {
@@ -197,7 +207,7 @@ fn report(rows: &dyn Rows, company_id: &CompanyId, ids: (&str, &str)) -> api::Ge
 fn period(from_ms: i64, to_ms: i64) -> Result<std::ops::Range<i64>, Status> {
     let period = from_ms..if to_ms == 0 { i64::MAX } else { to_ms };
     if from_ms < 0 || period.is_empty() {
-        return Err(invalid("MALFORMED_PERIOD", "expected 0 <= from_ms < to_ms".to_owned()));
+        return Err(invalid("MALFORMED_PERIOD", "expected 0 <= from_ms < to_ms"));
     }
     Ok(period)
 }
@@ -211,12 +221,4 @@ impl Cursor for Candidate {
         let (arrived_at_ms, recording, contact_id) = Cursor::from_token(token)?;
         Some(Self { arrived_at_ms, contact_id, recording })
     }
-}
-
-fn invalid(code: &'static str, why: String) -> Status {
-    status_of(RejectionKind::InvalidArgument, code, why)
-}
-
-fn malformed_id(error: IdError) -> Status {
-    invalid("MALFORMED_ID", error.to_string())
 }

@@ -91,7 +91,7 @@ async fn listen(port: &Port, client: &HttpClient, key: &RecordingKey) -> Result<
         ));
     }
     let (phrases, model) = (allowed()?.phrases, config.model.clone());
-    blocking(move || assemble(model, lines, &conversation.agents, &phrases)).await
+    blocking(move || Ok(assemble(model, lines, &conversation.agents, &phrases))).await
 }
 
 fn assemble(model: String, mut heard: Vec<Line>, agents: &[AgentPart], rules: &[PhraseRule]) -> Transcript {

@@ -11,11 +11,10 @@ use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_quality_rules::evaluations::is_evaluated;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, waiting};
-use trunkline_runtime::id_generator::time_prefix;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::names;
 
-use super::{DAY_MS, analysis, is_deleted, transcription};
+use super::{DAY_MS, analysis, first_id, is_deleted, transcription};
 use crate::port::Port;
 
 /// How often the queue is read while nothing is to do, and the first pause after a failure.
@@ -81,7 +80,7 @@ async fn next_batch(
     let platform = &port.context().platform;
     let now = platform.clock.now();
     let (first, due_at) = match stage {
-        SpeechStage::Analysis => (format!("ctc_{}", time_prefix(now - ANALYSIS_AGE_MAX)), now - SETTLE),
+        SpeechStage::Analysis => (first_id((now - ANALYSIS_AGE_MAX).0), now - SETTLE),
         SpeechStage::Transcription => (String::new(), now),
     };
     let all = port.read(move |rows| {
@@ -125,11 +124,7 @@ async fn process(
     let RecordingKey { company_id, contact_id, recording } = key.clone();
     let failed =
         QualityFact::TranscriptionFailed { company_id, contact_id, recording, reason: reason.to_owned() };
-    port.decide(move |it| {
-        it.record(failed);
-        Ok(())
-    })
-    .await
+    Ok(port.run(move |it| it.record(failed)).await?)
 }
 
 /// The failures of a worker. A recording that fails waits longer each time, so that it cannot hold up the others.

@@ -17,9 +17,9 @@ use trunkline_workforce_rules::forecast::{
 };
 
 use super::answers;
-use super::history::{DaySpan, blocking, day, forecaster, today, unknown_company, zone_name, zone_of};
+use super::history::{DaySpan, day, forecaster, today, unknown_company, zone_name, zone_of};
 use super::workload::Workload;
-use crate::api::{id, invalid};
+use crate::api::{Answer, blocking, id, invalid};
 use crate::service::Context;
 
 /// The days of a request by default, and at most.
@@ -27,8 +27,6 @@ const DAY_COUNTS: (u32, u32) = (7, 42);
 const AUTHOR_LEN_MAX: usize = 256;
 
 pub(crate) struct ForecastApi(pub Context);
-
-type Answer<T> = Result<Response<T>, Status>;
 
 #[tonic::async_trait]
 impl ForecastService for ForecastApi {

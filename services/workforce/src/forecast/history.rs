@@ -85,15 +85,6 @@ pub(super) fn unknown_company() -> Status {
     status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company")
 }
 
-/// Runs a computation beside the owner's thread.
-pub(super) async fn blocking<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, Status> + Send + 'static,
-) -> Result<T, Status> {
-    tokio::task::spawn_blocking(work)
-        .await
-        .unwrap_or_else(|_| Err(Status::internal("the forecast could not be computed")))
-}
-
 /// What the forecasts of some days need.
 pub(super) async fn forecaster(
     context: &Context,

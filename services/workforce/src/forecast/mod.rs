@@ -19,9 +19,10 @@ use trunkline_model::vocabulary::{Millis, StaffGroupId, Timestamp};
 use trunkline_workforce_rules::forecast::{days_between, local_slot};
 
 pub(crate) use self::api::ForecastApi;
-use self::history::{DaySpan, blocking, zone_of};
+use self::history::{DaySpan, zone_of};
 pub(crate) use self::what_if::WhatIfApi;
 use self::workload::Workload;
+use crate::api::blocking;
 use crate::service::Context;
 
 /// The agents that a staff group needs on queue in each quarter-hour of `from..to`.

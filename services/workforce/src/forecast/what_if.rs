@@ -16,10 +16,10 @@ use trunkline_workforce_api::v1::what_if_service_server::WhatIfService;
 use trunkline_workforce_rules::forecast::{DayDemand, StaffingRules, add_days, midnight};
 use trunkline_workforce_rules::roster::Rosters;
 
-use super::history::{DaySpan, blocking, unknown_company};
+use super::history::{DaySpan, unknown_company};
 use super::scenario::{Changes, bounds, needed, unrostered};
 use super::workload::{CompanyDays, Workload, is_backlog};
-use crate::api::{id, invalid};
+use crate::api::{blocking, id, invalid};
 use crate::service::Context;
 
 /// The days of a request by default, and at most.

@@ -21,7 +21,7 @@ use trunkline_workforce_rules::roster::adherence::{
 use trunkline_workforce_rules::roster::{DAY, Planner, Rejection};
 
 use super::{RosterApi, instant};
-use crate::api::{id, invalid};
+use crate::api::{id, invalid, optional_id};
 
 const PERIOD_MAX: Millis = Millis(32 * DAY.0);
 /// The longest period whose exceptions are listed: the longest day.
@@ -49,7 +49,7 @@ impl AdherenceService for RosterApi {
             return Err(invalid("MALFORMED_PERIOD", "to_ms must be from from_ms to 32 days later"));
         }
         let agents = request.agent_ids.iter().map(|it| id(it)).collect::<Result<_, _>>()?;
-        let group = (!request.staff_group_id.is_empty()).then(|| id(&request.staff_group_id)).transpose()?;
+        let group = optional_id(&request.staff_group_id)?;
         let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
         self.adherence((from, to.min(now)), now, agents, group, pager).await.map(Response::new)
     }

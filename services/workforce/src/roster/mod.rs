@@ -3,6 +3,8 @@
 mod adherence;
 mod requests;
 mod solver;
+#[cfg(test)]
+mod tests;
 mod views;
 mod weeks;
 
@@ -19,7 +21,7 @@ use trunkline_workforce_api::v1::shift_request_service_server::ShiftRequestServi
 use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
 
 use self::solver::SolverRuns;
-use crate::api::{id, invalid};
+use crate::api::{blocking, id, invalid};
 use crate::service::Context;
 
 /// The first instant of the year 2200.
@@ -49,7 +51,7 @@ impl RosterApi {
         let work = move || {
             context.read(|rows, directory, now| read(&Planner::new(rows, directory, now)).map_err(refused))
         };
-        tokio::task::spawn_blocking(work).await.map_err(|error| Status::internal(error.to_string()))?
+        blocking(work).await
     }
 
     async fn decide(
@@ -74,7 +76,6 @@ impl RosterApi {
         Box::pin(crate::forecast::agents_needed(&self.context, &week.staff_group_id, from, to)).await
     }
 
-    /// A new id of some kind.
     fn mint<T>(&self, from_name: fn(&str) -> Result<T, IdError>) -> Result<T, Status> {
         from_name(&self.context.platform.mint.name()).map_err(|error| Status::internal(error.to_string()))
     }

@@ -13,14 +13,12 @@ use trunkline_workforce_api::v1::shift_request_service_server::ShiftRequestServi
 use trunkline_workforce_rules::roster::{DAY, Planner, Rejection, RequestId, Week, calendar};
 
 use super::{RosterApi, instant, refused, views};
-use crate::api::id;
+use crate::api::{Answer, id};
 
 /// How far ahead an agent's shifts are listed.
 const AHEAD: Millis = Millis(63 * DAY.0);
 /// The most weeks of a list of requests for which the cover is computed.
 const WEEK_COUNT_MAX: usize = 6;
-
-type Answer<T> = Result<Response<T>, Status>;
 
 #[tonic::async_trait]
 impl ShiftRequestService for RosterApi {

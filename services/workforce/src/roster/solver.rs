@@ -14,7 +14,7 @@ use trunkline_workforce_api::v1::{SolverStatus, StartSolverRequest};
 use trunkline_workforce_rules::roster::{Rejection, SolverInput, Week};
 
 use super::{RosterApi, refused};
-use crate::api::invalid;
+use crate::api::{blocking, invalid};
 
 /// The most runs at once. Each takes a processor.
 const RUN_COUNT_MAX: usize = 2;
@@ -114,10 +114,9 @@ impl RosterApi {
                 // The port closes at shutdown and when the lease is lost.
                 !run.stopped.load(Relaxed) && context.0.port(Cell(0)).is_ok()
             };
-            (input.solve(seed_number, move_count, go_on), input)
+            Ok((input.solve(seed_number, move_count, go_on), input))
         };
-        let (solved, input) =
-            tokio::task::spawn_blocking(solve).await.map_err(|error| Status::internal(error.to_string()))?;
+        let (solved, input) = blocking(solve).await?;
         let (shifts, move_count) = solved.map_err(refused)?;
         self.decide(move |planner| {
             if !input.is_current(planner) {

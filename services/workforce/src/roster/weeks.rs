@@ -13,17 +13,14 @@ use trunkline_workforce_rules::roster::sheet::{self, SheetRow};
 use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
 
 use super::{RosterApi, instant, views};
-use crate::api::{id, invalid};
+use crate::api::{Answer, blocking, id, invalid, optional_id};
 
 const SHORTFALL_COUNT_MAX: usize = 10;
-/// The most agents who are offered one shift.
 const OFFER_COUNT_MAX: usize = 200;
 /// The rows in which the headings are sought.
 const TITLE_ROW_COUNT_MAX: usize = 20;
 /// The most rows that are read, with those of days off.
 const ROW_COUNT_MAX: usize = 20_000;
-
-type Answer<T> = Result<Response<T>, Status>;
 
 #[tonic::async_trait]
 impl RosterService for RosterApi {
@@ -35,8 +32,7 @@ impl RosterService for RosterApi {
     ) -> Answer<wire::GetWeekRosterResponse> {
         let request = request.into_inner();
         let week = self.week(&request.staff_group_id, &request.week)?;
-        let only: Option<AgentId> =
-            (!request.agent_id.is_empty()).then(|| id(&request.agent_id)).transpose()?;
+        let only: Option<AgentId> = optional_id(&request.agent_id)?;
         // A roster is shown without a forecast too.
         let (needed, need_problem) = match self.needed(&week, 7).await {
             Ok(needed) => (needed, String::new()),
@@ -70,9 +66,7 @@ impl RosterService for RosterApi {
         let wire::ImportRosterRequest { staff_group_id, week, content, author } = request.into_inner();
         let week = self.editable(&staff_group_id, &week)?;
         let imported = week.clone();
-        let rows = tokio::task::spawn_blocking(move || rows(&content))
-            .await
-            .map_err(|error| Status::internal(error.to_string()))?;
+        let rows = blocking(move || Ok(rows(&content))).await?;
         let shifts = self
             .read(move |planner| sheet::read(planner, &imported, &rows.map_err(Rejection::Malformed)?))
             .await?;

@@ -1,51 +1,18 @@
-//! An event log in memory, which outlives the processes that use it.
+//! The log as one process reaches it: each append is two steps at which a fault may strike.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use tokio::sync::watch;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_runtime_host::cell_host::testing::MemoryLog;
 use trunkline_runtime_log::archive::Snapshots;
-use trunkline_runtime_log::{
-    AppendTicket, EventLog, FenceState, LogError, ReadFrom, Record, RecordStream, Stored, Verdict,
-};
+use trunkline_runtime_log::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream};
 
 use super::process::{Step, Tripwire};
 
 /// The largest record that the log takes, in bytes.
 pub const RECORD_BYTES_MAX: usize = 4_096;
 
-#[derive(Clone, Default)]
-pub struct MemoryLog(pub watch::Sender<BTreeMap<LogName, Vec<Record>>>);
-
-impl MemoryLog {
-    pub fn push(&self, name: LogName, record: Record) -> Position {
-        let mut position = Position(0);
-        self.0.send_modify(|logs| {
-            let records = logs.entry(name).or_default();
-            position = Position(records.len() as u64);
-            records.push(record);
-        });
-        position
-    }
-
-    /// How many records that are not void name a text.
-    pub fn count(&self, text: &str) -> usize {
-        let names = |it: &Record| it.payload.windows(text.len()).any(|it| it == text.as_bytes());
-        let count = |records: &Vec<Record>| {
-            let mut fences = FenceState::new();
-            records.iter().filter(|it| fences.judge(it) == Verdict::Counts && names(it)).count()
-        };
-        self.0.borrow().values().map(count).sum()
-    }
-
-    fn end(&self, name: LogName) -> Option<Position> {
-        Some(Position(self.0.borrow().get(&name)?.len().checked_sub(1)? as u64))
-    }
-}
-
-/// The log as one process reaches it.
 pub struct ProcessLog {
     pub log: MemoryLog,
     pub tripwire: Arc<Tripwire>,
@@ -74,18 +41,11 @@ impl EventLog for ProcessLog {
         cell: Cell,
         from: ReadFrom,
     ) -> Result<Box<dyn RecordStream>, LogError> {
-        let next = match (from, self.log.end(log)) {
-            (ReadFrom::Start, _) => 0,
-            (ReadFrom::After(position), end) if end < Some(position) => {
-                return Err(LogError::NoSuchPosition { log, cell, position, end });
-            }
-            (ReadFrom::After(position), _) => position.0 as usize + 1,
-        };
-        Ok(Box::new(MemoryStream { logs: self.log.0.subscribe(), name: log, next }))
+        self.log.read(log, cell, from).await
     }
 
-    async fn end(&self, log: LogName, _: Cell) -> Result<Option<Position>, LogError> {
-        Ok(self.log.end(log))
+    async fn end(&self, log: LogName, cell: Cell) -> Result<Option<Position>, LogError> {
+        self.log.end(log, cell).await
     }
 
     fn cell_count(&self) -> u32 {
@@ -94,22 +54,5 @@ impl EventLog for ProcessLog {
 
     fn snapshots(&self) -> Option<Snapshots> {
         Some(self.snapshots.clone())
-    }
-}
-
-struct MemoryStream {
-    logs: watch::Receiver<BTreeMap<LogName, Vec<Record>>>,
-    name: LogName,
-    next: usize,
-}
-
-#[async_trait]
-impl RecordStream for MemoryStream {
-    async fn next(&mut self) -> Result<Stored, LogError> {
-        let (name, next) = (self.name, self.next);
-        let logs =
-            self.logs.wait_for(|logs| logs.get(&name).is_some_and(|it| it.len() > next)).await.unwrap();
-        self.next += 1;
-        Ok(Stored { position: Position(next as u64), record: logs[&name][next].clone() })
     }
 }

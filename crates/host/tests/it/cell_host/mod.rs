@@ -10,7 +10,8 @@ use std::sync::mpsc::TryRecvError;
 use std::time::Duration;
 
 use trunkline_model::kernel::{Rng, saved};
-use trunkline_model::vocabulary::{LogName, Position};
+use trunkline_model::vocabulary::LogName;
+use trunkline_runtime_host::cell_host::testing::damage;
 
 use self::log::RECORD_BYTES_MAX;
 use self::process::{Fault, FaultPlan, Process, ROWS_FILE, Step, World, until};
@@ -175,7 +176,7 @@ fn copied_world() -> (World, std::path::PathBuf) {
     world.write("other-1");
     world.write("other-2");
     let process = world.start(None, None);
-    let copies = world.dir.path().join("test/snapshots/tally-0-rows1.v1");
+    let copies = world.dir.path().join("test/snapshots/tally-0-rows2.v1");
     until("the rows are copied", || copies.join("0.list").exists().then_some(()));
     process.stop();
     (world, copies)
@@ -232,24 +233,30 @@ fn rows_with_a_decision_that_the_log_has_lost_are_folded_anew() {
 }
 
 #[test]
-fn a_released_file_that_is_ahead_of_its_marks_is_used_as_it_is() {
-    let mut world = World::new();
-    world.write("other-1");
-    world.write("other-2");
-    let (disk, mut rows) = (world.dir.path().join("released"), BTreeMap::new());
-    services::count(&mut rows, "other-1");
-    rows.insert("position/directory".to_owned(), saved(&Position(1)));
-    let write = trunkline_runtime_host::store::open_database(&disk.join(ROWS_FILE), 1 << 20).unwrap();
-    let transaction = write.begin_write().unwrap();
-    for (key, row) in &rows {
-        let table = redb::TableDefinition::<&str, &[u8]>::new("rows");
-        transaction.open_table(table).unwrap().insert(key.as_str(), row.as_slice()).unwrap();
-    }
-    transaction.commit().unwrap();
-    drop(write);
+fn a_changed_byte_leads_to_a_rebuild() {
+    let (mut world, _) = copied_world();
+    let disk = world.dir.path().join("nod_1");
+    damage(&disk.join(ROWS_FILE), "other-2", "other-7");
     let process = world.start(Some(&disk), None);
     assert_eq!(names(&process), ["other-1", "other-2"]);
-    assert_eq!(folded_count(&process), 1);
+    assert!(disk.join(format!("{ROWS_FILE}.quarantined-1")).exists());
+    process.stop();
+}
+
+#[test]
+fn a_released_file_without_checksums_gives_way_to_one_that_is_folded_from_the_logs() {
+    let mut world = World::new();
+    world.write("other-1");
+    let disk = world.dir.path().join("released");
+    let released = disk.join("tally/rows-0.v1.redb");
+    let database = trunkline_runtime_host::store::open_database(&released, 1 << 20).unwrap();
+    let (write, table) = (database.begin_write().unwrap(), redb::TableDefinition::<&str, &[u8]>::new("rows"));
+    let row = saved(&("other-1".to_owned(), 1_u32));
+    write.open_table(table).unwrap().insert("count/other-1", row.as_slice()).unwrap();
+    write.commit().unwrap();
+    drop(database);
+    let process = world.start(Some(&disk), None);
+    assert_eq!((names(&process), released.exists()), (vec!["other-1".to_owned()], false));
     process.stop();
 }
 

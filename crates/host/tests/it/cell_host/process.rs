@@ -19,6 +19,7 @@ use trunkline_proto::convert::WireFact as _;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_host::cell_host::testing::MemoryLog;
 use trunkline_runtime_host::cell_host::{CellPort, Cells, HostSettings, ServiceContext};
 use trunkline_runtime_host::platform::{Endpoints, Platform};
 use trunkline_runtime_host::store::StoreFile;
@@ -28,13 +29,13 @@ use trunkline_runtime_log::archive::{Archive, Folder};
 use trunkline_runtime_log::history::fence;
 use trunkline_schemas::DESCRIPTOR;
 
-use super::log::{MemoryLog, ProcessLog};
+use super::log::ProcessLog;
 use super::services::{Book, BookSchema, OTHER_LANE, TRIPWIRE, Tally, shared_facts};
 use crate::host::PATIENCE;
 use crate::support::Fake;
 
 const CHECKPOINT_EVERY: Duration = Duration::from_millis(4);
-pub const ROWS_FILE: &str = "tally/rows-0.v1.redb";
+pub const ROWS_FILE: &str = "tally/rows-0.v2.redb";
 const BOOK_FILE: &str = "book.redb";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

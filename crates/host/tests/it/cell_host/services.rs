@@ -12,13 +12,13 @@ use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::samples::{id, record};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::health::Component;
+use trunkline_runtime_host::cell_host::testing::MemoryLog;
 use trunkline_runtime_host::cell_host::{CellPort, CellService, Records, ServiceContext, ServiceSpec, Turn};
 use trunkline_runtime_host::sources::Input;
 use trunkline_runtime_host::store::{Schema, StoreError, StoreFile};
 use trunkline_runtime_host::store_host::StoreService;
 use trunkline_runtime_log::{ReadFrom, SharedLog};
 
-use super::log::MemoryLog;
 use super::process::{Step, Tripwire};
 
 /// The lane of another service in the second log.
@@ -56,7 +56,7 @@ impl TallyDecision<'_> {
     }
 }
 
-pub fn count(rows: &mut dyn RowsMut, name: &str) {
+fn count(rows: &mut dyn RowsMut, name: &str) {
     let key = format!("count/{name}");
     let (_, before) = read::<(String, u32)>(&*rows, &key).unwrap_or_default();
     write(rows, &key, &(name.to_owned(), before + 1));
@@ -78,7 +78,7 @@ impl CellService for Tally {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "tally",
         file: "rows",
-        version: 1,
+        version: 2,
         writes: &[LogName::Workforce, LogName::Directory],
         reads: &[],
         single: false,

@@ -23,7 +23,6 @@ const COMMENT_LEN_MAX: usize = 4_000;
 const MARK_LEN_MAX: usize = 500;
 const MARK_COUNT_MAX: usize = 50;
 
-/// The answer to a command that the rules refuse.
 pub(crate) fn refused(rejection: Rejection) -> Status {
     let kind = match rejection {
         Rejection::Unknown(_) => RejectionKind::NotFound,

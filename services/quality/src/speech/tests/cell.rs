@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use futures::stream::BoxStream;
@@ -14,35 +13,27 @@ use trunkline_media_api::v1::recording_file_service_server::{
     RecordingFileService, RecordingFileServiceServer,
 };
 use trunkline_media_api::v1::recording_service_server::{RecordingService, RecordingServiceServer};
-use trunkline_model::facts::{Company, ContactFact, DirectoryFact, Outcome};
-use trunkline_model::samples::{self, Call, FactRecorder};
-use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch, Millis, Party, RecordingEnd, Timestamp};
+use trunkline_model::facts::{Company, ContactFact, DirectoryFact};
+use trunkline_model::samples::{self, Call};
+use trunkline_model::vocabulary::{ContactEndCause, Millis, Party, RecordingEnd, Timestamp};
 use trunkline_quality_api::v1 as api;
 use trunkline_quality_api::v1::speech_service_server::SpeechService as _;
-use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
-use trunkline_runtime::id_generator::{IdGenerator, time_prefix};
+use trunkline_runtime::id_generator::time_prefix;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime_host::agent_state_client::AgentStateClient;
-use trunkline_runtime_host::lease::{ExpiryPolicy, Tenure};
-use trunkline_runtime_host::owner::Grant;
-use trunkline_runtime_host::platform::{Endpoints, Platform};
-use trunkline_runtime_log::facts::FactWriter;
-use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions};
-use trunkline_schemas::DESCRIPTOR;
+use trunkline_runtime_host::cell_host::testing::{NOW, TestCluster, until};
 
 use super::super::{SpeechApi, SpeechConfig};
 use crate::QualityConfig;
-use crate::service::{Cells, Context};
-
-/// The time at which the clock stands. Calls begin in the hour before.
-const NOW: Timestamp = Timestamp(1_800_000_000_000);
+use crate::service::Context;
 
 /// Recordings and their files by company, contact and kind, and the redactions that were asked for.
 #[derive(Clone, Default)]
 pub struct MediaNode {
-    files: Arc<Mutex<BTreeMap<FileName, Bytes>>>,
+    pub files: Arc<Mutex<BTreeMap<FileName, Bytes>>>,
+    /// The contact of each file that was asked for.
+    pub asked: Arc<Mutex<Vec<String>>>,
     pub redactions: Arc<Mutex<Vec<media::RedactRecordingRequest>>>,
 }
 
@@ -50,6 +41,7 @@ type FileName = (String, String, i32);
 
 impl MediaNode {
     fn file(&self, name: &FileName) -> Result<Bytes, Status> {
+        self.asked.lock().push(name.1.clone());
         self.files.lock().get(name).cloned().ok_or_else(|| Status::not_found("no such file"))
     }
 }
@@ -103,86 +95,31 @@ impl RecordingFileService for MediaNode {
 
 pub struct World {
     pub media: MediaNode,
-    platform: Platform,
-    contacts: (FactWriter<ContactFact>, FactRecorder),
-    directory: (FactWriter<DirectoryFact>, FactRecorder),
-    epoch: u64,
-    dir: tempfile::TempDir,
-}
-
-/// A process that owns the cell until it is dropped.
-pub struct Process {
-    pub cells: Cells,
-    pub api: SpeechApi,
-    shutdown: Shutdown,
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        self.shutdown.begin();
-    }
+    cluster: TestCluster,
 }
 
 impl World {
-    pub async fn new() -> Self {
-        let (dir, media) = (tempfile::tempdir().unwrap(), MediaNode::default());
-        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-        let address = listener.local_addr().unwrap().to_string();
+    pub fn new(companies: Vec<Company>) -> Self {
+        let (listener, media) = (std::net::TcpListener::bind("127.0.0.1:0").unwrap(), MediaNode::default());
+        let mut cluster = TestCluster::new(companies.into_iter().map(DirectoryFact::CompanyDefined));
+        let endpoints = &mut cluster.platform.endpoints;
+        endpoints.media = listener.local_addr().unwrap().to_string();
+        // The media node also stands for agent-state, and refuses its requests at once.
+        endpoints.agent_state = vec![endpoints.media.clone()];
         let routes = Routes::new(RecordingServiceServer::new(media.clone()))
             .add_service(RecordingFileServiceServer::new(media.clone()));
         tokio::spawn(async move { grpc::serve(listener, routes, &Health::new(), &Shutdown::new()).await });
-        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), "test", 1)).unwrap();
-        let clock = Clock::manual(NOW).0;
-        let mint = IdGenerator::system(clock.clone());
-        let platform = Platform {
-            // The media node also stands for agent-state, and refuses its requests at once.
-            endpoints: Endpoints {
-                agent_state: vec![address.clone()],
-                media: address,
-                ..Endpoints::default()
-            },
-            ..Platform::new(Arc::new(log), clock, mint, dir.path(), DESCRIPTOR)
-        };
-        let (writer, _) = FactWriter::open(&platform.log, Cell(0), "media/nod_n", Epoch(1)).await.unwrap();
-        let (directory, _) = FactWriter::open(&platform.log, Cell(0), "directory/0", Epoch(1)).await.unwrap();
-        Self {
-            media,
-            platform,
-            contacts: (writer, FactRecorder::default()),
-            directory: (directory, FactRecorder::default()),
-            epoch: 0,
-            dir,
-        }
+        Self { media, cluster }
     }
 
-    /// Starts a process with an empty disk.
-    pub async fn start(&mut self, speech: SpeechConfig, companies: Vec<Company>) -> Process {
-        self.epoch += 1;
-        let platform = Platform {
-            data_dir: self.dir.path().join(self.epoch.to_string()),
-            health: Health::new(),
-            ..self.platform.clone()
-        };
-        let (epoch, until) = (Epoch(self.epoch), NOW + Millis(1_000));
-        let grant = Grant {
-            epoch,
-            previous_renewed_at: None,
-            tenure: Tenure::new("quality/0", epoch, &platform.clock, until, ExpiryPolicy::Ends),
-            client: AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone()),
-        };
-        let facts = [samples::revision(self.epoch, 0), DirectoryFact::OperatorDefined(samples::operator())];
-        let facts = facts.into_iter().chain(companies.into_iter().map(DirectoryFact::CompanyDefined));
-        let (writer, pen) = &mut self.directory;
-        writer.append(&Outcome { epoch: Epoch(1), ..pen.outcome(0, facts) }).unwrap().await.unwrap();
-        let (config, shutdown) = (QualityConfig { speech, ..QualityConfig::default() }, Shutdown::new());
-        let cells = Cells::new(Context::new(config.clone(), &platform), config.host(), &shutdown);
-        cells.own_with(Cell(0), grant, &shutdown);
-        until_some(async || cells.port(Cell(0)).ok()).await;
-        Process { api: SpeechApi(cells.clone()), cells, shutdown }
+    /// Replaces the process by one with an empty disk.
+    pub async fn start(&mut self, speech: SpeechConfig) -> SpeechApi {
+        let config = QualityConfig { speech, ..QualityConfig::default() };
+        SpeechApi(self.cluster.start(|platform| Context::new(config, platform)).await)
     }
 
     /// A recorded call. `during` are its other facts, each with its time in the recording; `last` hangs up.
-    pub async fn record(&mut self, call: &Call, stereo: &[u8], during: Vec<(i64, ContactFact)>, last: &Call) {
+    pub fn record(&mut self, call: &Call, stereo: &[u8], during: Vec<(i64, ContactFact)>, last: &Call) {
         let header = b"RIFF\0\0\0\0WAVEfmt \x08\0\0\0\x07\0\x02\0\x40\x1f\0\0data\xff\xff\xff\x7f";
         let name = (call.company_id.to_string(), call.contact_id.to_string(), 0);
         self.media.files.lock().insert(name, [&header[..], stereo].concat().into());
@@ -200,9 +137,7 @@ impl World {
         let end = [ended, last.disconnected(), last.ended(ContactEndCause::Completed)]
             .map(|it| (recorded_ms.0, it));
         for (at_ms, fact) in first.into_iter().chain(during).chain(end) {
-            let (writer, pen) = &mut self.contacts;
-            let outcome = Outcome { epoch: Epoch(1), ..pen.outcome(NOW.0 - 600_000 + at_ms, [fact]) };
-            writer.append(&outcome).unwrap().await.unwrap();
+            self.cluster.append(NOW.0 - 600_000 + at_ms, [fact]);
         }
     }
 }
@@ -212,7 +147,7 @@ pub fn call(nth: i64) -> Call {
     samples::call(&format!("{}{:016}", time_prefix(Timestamp(NOW.0 - 3_600_000 + 1_000 * nth)), 0))
 }
 
-impl Process {
+impl SpeechApi {
     /// What is known of a call, once it is analysed and its transcript is in a state.
     pub async fn speech(&self, call: &Call, state: api::TranscriptState) -> api::GetCallTranscriptResponse {
         let request = api::GetCallTranscriptRequest {
@@ -220,8 +155,8 @@ impl Process {
             contact_id: call.contact_id.to_string(),
             recording: 0,
         };
-        until_some(async || {
-            let answer = self.api.get_call_transcript(Request::new(request.clone())).await.ok()?.into_inner();
+        until(async || {
+            let answer = self.get_call_transcript(Request::new(request.clone())).await.ok()?.into_inner();
             Some(answer).filter(|it| it.analysis.is_some() && it.state() == state)
         })
         .await
@@ -234,8 +169,8 @@ impl Process {
             from_ms: NOW.0 - 3_600_000,
             to_ms: 0,
         };
-        until_some(async || {
-            let answer = self.api.get_speech_report(Request::new(request.clone())).await.ok()?.into_inner();
+        until(async || {
+            let answer = self.get_speech_report(Request::new(request.clone())).await.ok()?.into_inner();
             Some(answer).filter(|it| (it.analysed_count, it.transcribed_count) == counts)
         })
         .await
@@ -254,24 +189,10 @@ impl Process {
             page_token: page_token.to_owned(),
             ..Default::default()
         };
-        until_some(async || {
-            let answer =
-                self.api.search_transcripts(Request::new(request.clone())).await.unwrap().into_inner();
+        until(async || {
+            let answer = self.search_transcripts(Request::new(request.clone())).await.unwrap().into_inner();
             Some(answer).filter(|it| !it.incomplete)
         })
         .await
     }
-}
-
-/// Asks until there is an answer. A real server needs a minute on a busy machine.
-pub async fn until_some<T>(mut ask: impl AsyncFnMut() -> Option<T>) -> T {
-    let asking = async {
-        loop {
-            match ask().await {
-                Some(answer) => return answer,
-                None => tokio::time::sleep(Duration::from_millis(20)).await,
-            }
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(170), asking).await.expect("it happens")
 }

@@ -10,14 +10,17 @@ use axum::http::StatusCode;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use serde_json::json;
+use tonic::Request;
 use trunkline_model::facts::quality::EvaluationForm;
 use trunkline_model::facts::{Company, ContactFact, PhraseRule, SpeechSettings};
 use trunkline_model::samples::{self, Call, id};
 use trunkline_model::vocabulary::{Cell, Party};
-use trunkline_quality_api::v1::TranscriptState;
+use trunkline_quality_api::v1::speech_service_server::SpeechService as _;
+use trunkline_quality_api::v1::{SearchTranscriptsRequest, TranscriptState};
 use trunkline_quality_rules::evaluations::is_evaluated;
+use trunkline_runtime_host::cell_host::testing::{NOW, until};
 
-use self::cell::{World, call, until_some};
+use self::cell::{World, call};
 use super::SpeechConfig;
 
 /// Aurora, which consents and has a required and a forbidden phrase.
@@ -76,7 +79,7 @@ fn says(text: &str) -> (u16, String) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn speech_is_measured_without_consent_and_no_audio_leaves() {
-    let (mut world, call) = (World::new().await, call(1));
+    let (mut world, call) = (World::new(vec![samples::company("aurora")]), call(1));
     let (contact_id, leg_id) = (call.contact_id.clone(), id::<trunkline_model::vocabulary::LegId>("leg_a"));
     let during = vec![
         (
@@ -86,11 +89,9 @@ async fn speech_is_measured_without_consent_and_no_audio_leaves() {
         (49_000, ContactFact::LegRetrieved { contact_id, leg_id, by: Party::Agent }),
     ];
     // The third tone on the agents' channel is the music of the hold.
-    world
-        .record(&call, &tones(60, &[(8, 18), (50, 58)], &[(0, 10), (24, 40), (41, 49)]), during, &call)
-        .await;
+    world.record(&call, &tones(60, &[(8, 18), (50, 58)], &[(0, 10), (24, 40), (41, 49)]), during, &call);
     let (config, requests) = server(vec![says("never asked")]).await;
-    let process = world.start(config, vec![samples::company("aurora")]).await;
+    let process = world.start(config).await;
     let report = process.report((1, 0)).await;
     let [it] = &report.agents[..] else { panic!("{report:?}") };
     assert_eq!(
@@ -103,25 +104,6 @@ async fn speech_is_measured_without_consent_and_no_audio_leaves() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn speech_after_a_transfer_is_masked_and_checked_for_each_agent_and_selects_a_call() {
-    let (mut world, anna) = (World::new().await, call(1));
-    let ben = Call { agent_id: id("agt_ben"), offer_id: id("ofr_ben"), ..anna.clone() };
-    let during = [
-        anna.consults(&ben, false),
-        ben.consultation_began(),
-        ben.joined(),
-        anna.transferred(Some(&ben)),
-        anna.disconnected(),
-    ];
-    world
-        .record(
-            &anna,
-            &tones(20, &[(4, 8)], &[(1, 3), (12, 14)]),
-            during.map(|it| (10_000, it)).to_vec(),
-            &ben,
-        )
-        .await;
-    let answers = ["My card is 461-318-6091390.", "Thank you for the patience.", "I guarantee a refund."];
-    let (config, requests) = server(answers.map(says).to_vec()).await;
     let form = EvaluationForm {
         form_id: id("frm_voice"),
         company_id: id("cmp_aurora"),
@@ -133,7 +115,24 @@ async fn speech_after_a_transfer_is_masked_and_checked_for_each_agent_and_select
         groups: Vec::new(),
     };
     let company = Company { evaluation_forms: vec![form], recordings_held: true, ..aurora() };
-    let process = world.start(config, vec![company, samples::company("borealis")]).await;
+    let (mut world, anna) = (World::new(vec![company, samples::company("borealis")]), call(1));
+    let ben = Call { agent_id: id("agt_ben"), offer_id: id("ofr_ben"), ..anna.clone() };
+    let during = [
+        anna.consults(&ben, false),
+        ben.consultation_began(),
+        ben.joined(),
+        anna.transferred(Some(&ben)),
+        anna.disconnected(),
+    ];
+    world.record(
+        &anna,
+        &tones(20, &[(4, 8)], &[(1, 3), (12, 14)]),
+        during.map(|it| (10_000, it)).to_vec(),
+        &ben,
+    );
+    let answers = ["My card is 461-318-6091390.", "Thank you for the patience.", "I guarantee a refund."];
+    let (config, requests) = server(answers.map(says).to_vec()).await;
+    let process = world.start(config).await;
 
     let report = process.report((1, 1)).await;
     let counts: Vec<_> = report
@@ -160,7 +159,7 @@ async fn speech_after_a_transfer_is_masked_and_checked_for_each_agent_and_select
     assert!(String::from_utf8_lossy(&requests.lock()[0]).contains("name=\"language\"\r\n\r\nen\r\n"));
     let contact_id = anna.contact_id.clone();
     assert!(
-        process.cells.port(Cell(0)).unwrap().read(move |rows| is_evaluated(rows, &contact_id)).await.unwrap()
+        process.0.port(Cell(0)).unwrap().read(move |rows| is_evaluated(rows, &contact_id)).await.unwrap()
     );
 
     for (company, query, count) in
@@ -172,24 +171,23 @@ async fn speech_after_a_transfer_is_masked_and_checked_for_each_agent_and_select
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_speech_server_that_hangs_fails_or_answers_nonsense_delays_only_transcripts() {
-    let (mut world, first, second) = (World::new().await, call(1), call(2));
+    let (mut world, first, second) = (World::new(vec![aurora()]), call(1), call(2));
     let audio = tones(2, &[(0, 1)], &[]);
-    world.record(&first, &audio, Vec::new(), &first).await;
+    world.record(&first, &audio, Vec::new(), &first);
     let (config, requests) = server(vec![(0, String::new())]).await;
-    let process = world.start(config, vec![aurora()]).await;
-    until_some(async || requests.lock().first().cloned()).await;
-    world.record(&second, &audio, Vec::new(), &second).await;
+    let process = world.start(config).await;
+    until(async || requests.lock().first().cloned()).await;
+    world.record(&second, &audio, Vec::new(), &second);
     assert_eq!(
         process.report((2, 0)).await.waiting_count,
         2,
         "the next call is measured while the server hangs"
     );
     process.speech(&first, TranscriptState::Waiting).await;
-    drop(process);
 
     let answers = vec![(503, String::new()), (200, r#"{"error": "unreadable"}"#.to_owned()), says("Hello")];
     let (config, requests) = server(answers).await;
-    let process = world.start(config, vec![aurora()]).await;
+    let process = world.start(config).await;
     assert_eq!((process.report((2, 2)).await.waiting_count, requests.lock().len()), (0, 4));
 }
 
@@ -217,20 +215,46 @@ async fn no_answer_of_a_speech_server_but_a_transcript_is_taken_for_one() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_new_owner_rebuilds_the_index_of_speech_and_pages_through_it() {
-    let mut world = World::new().await;
+    let mut world = World::new(vec![aurora()]);
     for call in (0..22).map(call) {
-        world.record(&call, &tones(1, &[(0, 1)], &[]), Vec::new(), &call).await;
+        world.record(&call, &tones(1, &[(0, 1)], &[]), Vec::new(), &call);
     }
     let (config, requests) = server(vec![says("A refund, please.")]).await;
-    world
-        .start(SpeechConfig { request_count_max: 4, ..config.clone() }, vec![aurora()])
-        .await
-        .report((22, 22))
-        .await;
-    let process = world.start(config, vec![aurora()]).await;
+    world.start(SpeechConfig { request_count_max: 4, ..config.clone() }).await.report((22, 22)).await;
+    let process = world.start(config).await;
     let first = process.search("cmp_aurora", "\"a refund\"", "").await;
     let second = process.search("cmp_aurora", "\"a refund\"", &first.next_page_token).await;
     let found: Vec<_> = first.hits.iter().chain(&second.hits).map(|it| it.contact_id.clone()).collect();
     assert_eq!(found, (0..22).rev().map(|it| call(it).contact_id.to_string()).collect::<Vec<_>>());
     assert_eq!((first.hits.len(), second.next_page_token.as_str(), requests.lock().len()), (20, "", 22));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_empty_disk_fetches_only_the_days_that_are_searched_and_a_search_says_what_it_lacks() {
+    // The id of a campaign's call tells no time.
+    let calls = [call(1), call(-86_400), samples::call("1a3185c5000-0-1-1")];
+    let mut world = World::new(vec![aurora()]);
+    calls.iter().for_each(|call| world.record(call, &tones(1, &[(0, 1)], &[]), Vec::new(), call));
+    let (config, _) = server(vec![says("A refund, please.")]).await;
+    let process = world.start(config.clone()).await;
+    until(async || (process.search("cmp_aurora", "refund", "").await.hits.len() == 3).then_some(())).await;
+    let process = world.start(config).await;
+    world.media.asked.lock().clear();
+    let search = async |query: &str, from_ms| {
+        let (company_id, query) = ("cmp_aurora".to_owned(), query.to_owned());
+        let request = SearchTranscriptsRequest { company_id, query, from_ms, ..Default::default() };
+        let answer = process.search_transcripts(Request::new(request)).await.unwrap().into_inner();
+        (!answer.incomplete).then_some(answer.hits.len())
+    };
+    let today_ms = NOW.0 - 3_600_000;
+    assert_eq!(until(async || search("refund", today_ms).await).await, 1);
+    assert!(world.media.asked.lock().iter().all(|it| it == calls[0].contact_id.as_str()));
+
+    // The node that has the transcripts is away: for a hit, and for the days that are not indexed yet.
+    let files = std::mem::take(&mut *world.media.files.lock());
+    assert_eq!([search("refund", today_ms).await, search("invoice", 0).await], [None, None]);
+    *world.media.files.lock() = files;
+    assert_eq!(until(async || search("refund", 0).await).await, 3);
+    std::fs::remove_dir_all(process.0.context().platform.data_dir.join("quality/transcripts")).unwrap();
+    assert_eq!(until(async || search("refund", 0).await).await, 3);
 }

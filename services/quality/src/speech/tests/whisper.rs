@@ -5,8 +5,9 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
 use trunkline_quality_api::v1::TranscriptState;
+use trunkline_runtime_host::cell_host::testing::until;
 
-use super::cell::{World, call, until_some};
+use super::cell::{World, call};
 use super::{SpeechConfig, aurora};
 
 /// Debian's asterisk-core-sounds-en-wav: 8,000 Hz, 16 bits.
@@ -50,12 +51,12 @@ async fn whisper_finds_a_phrase_in_real_speech_and_a_spoken_card_number_is_maske
     let customer: Vec<u8> = std::iter::repeat_n(0xff, 24_000).chain(digits).collect();
     let agent = prompt("queue-thankyou").into_iter().chain(std::iter::repeat(0xff));
     let stereo: Vec<u8> = customer.iter().zip(agent).flat_map(|(left, right)| [*left, right]).collect();
-    let (mut world, call) = (World::new().await, call(1));
-    world.record(&call, &stereo, Vec::new(), &call).await;
-    until_some(async || std::net::TcpStream::connect(address).ok()).await;
+    let (mut world, call) = (World::new(vec![aurora()]), call(1));
+    world.record(&call, &stereo, Vec::new(), &call);
+    until(async || std::net::TcpStream::connect(address).ok()).await;
     let config =
         SpeechConfig { url: format!("http://{address}/v1/audio/transcriptions"), ..SpeechConfig::default() };
-    let process = world.start(config, vec![aurora()]).await;
+    let process = world.start(config).await;
 
     let report = process.report((1, 1)).await;
     let speech = process.speech(&call, TranscriptState::Ready).await;

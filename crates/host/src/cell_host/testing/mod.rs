@@ -1,0 +1,108 @@
+//! Runs a hosted service in the tests of its own crate: one cell, a log in memory, a clock that stands, and no agent-state.
+#![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
+
+mod log;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use trunkline_model::facts::DirectoryFact;
+use trunkline_model::samples::{self, FactRecorder};
+use trunkline_model::vocabulary::{Cell, Epoch, Millis, Timestamp};
+use trunkline_proto::convert::WireFact;
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime::health::Health;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime_log::Record;
+use trunkline_runtime_log::history::fence;
+
+pub use self::log::MemoryLog;
+use super::{CellService, Cells, HostSettings};
+use crate::key_store::KeyStore;
+use crate::lease::{ExpiryPolicy, Tenure};
+use crate::owner::Grant;
+use crate::platform::Platform;
+
+/// The time at which the clock stands: 15 January 2027, 08:00 UTC.
+pub const NOW: Timestamp = Timestamp(1_800_000_000_000);
+/// A real speech-to-text server needs a minute on a busy machine.
+const PATIENCE: Duration = Duration::from_secs(170);
+/// The lane of all other services.
+const LANE: &str = "test/0";
+
+/// What outlives the processes of a service: the logs, the keys, and the folder `platform.data_dir`.
+pub struct TestCluster {
+    pub platform: Platform,
+    log: MemoryLog,
+    recorder: FactRecorder,
+    epoch: Epoch,
+    shutdown: Shutdown,
+    dir: tempfile::TempDir,
+}
+
+impl TestCluster {
+    /// A cluster whose configuration has the sample operator and these definitions.
+    pub fn new(definitions: impl IntoIterator<Item = DirectoryFact>) -> Self {
+        let (dir, log, clock) = (tempfile::tempdir().unwrap(), MemoryLog::default(), Clock::manual(NOW).0);
+        let (mint, keys) = (IdGenerator::system(clock.clone()), KeyStore::local(dir.path()).unwrap());
+        let platform =
+            Platform { keys, ..Platform::new(Arc::new(log.clone()), clock, mint, dir.path(), &[]) };
+        let (recorder, shutdown) = (FactRecorder::default(), Shutdown::new());
+        let mut cluster = Self { platform, log, recorder, epoch: Epoch(0), shutdown, dir };
+        let revision = [samples::revision(1, 0), DirectoryFact::OperatorDefined(samples::operator())];
+        cluster.append(0, revision.into_iter().chain(definitions));
+        cluster
+    }
+
+    /// Another service writes one record.
+    pub fn append<F: WireFact>(&mut self, at_ms: i64, facts: impl IntoIterator<Item = F>) {
+        let (first, payload) =
+            (fence(LANE, Epoch(1), ""), F::encode_outcome(&self.recorder.outcome(at_ms, facts)));
+        let count =
+            self.log.0.borrow().get(&F::LOG).into_iter().flatten().filter(|it| it.lane == LANE).count();
+        if count == 0 {
+            self.log.push(F::LOG, first.clone());
+        }
+        self.log.push(F::LOG, Record { sequence: count.max(1) as u64, payload, ..first });
+    }
+
+    /// Stops the process before, and starts one on an empty disk. Returns when it owns the cell.
+    pub async fn start<S: CellService>(&mut self, service: impl FnOnce(&Platform) -> S) -> Cells<S> {
+        let before = std::mem::replace(&mut self.shutdown, Shutdown::new());
+        assert_eq!((before.drained(PATIENCE).await, before.panicked()), (vec![], vec![]));
+        self.epoch.0 += 1;
+        let (epoch, data_dir) = (self.epoch, self.dir.path().join(self.epoch.0.to_string()));
+        let platform = Platform { data_dir, health: Health::new(), ..self.platform.clone() };
+        let cells = Cells::new(service(&platform), HostSettings::new(1_000, 1 << 20, 1), &self.shutdown);
+        let tenure =
+            Tenure::new(S::SPEC.name, epoch, &platform.clock, NOW + Millis(1_000), ExpiryPolicy::Ends);
+        let grant =
+            Grant { epoch, previous_renewed_at: None, tenure, client: cells.context().agent_state.clone() };
+        cells.spawn(Cell(0), super::cells::LeaseSource::Granted(grant), &self.shutdown);
+        until(async || cells.port(Cell(0)).ok()).await;
+        cells
+    }
+}
+
+/// Asks until there is an answer.
+pub async fn until<T>(mut ask: impl AsyncFnMut() -> Option<T>) -> T {
+    let began = tokio::time::Instant::now();
+    loop {
+        if let Some(answer) = ask().await {
+            return answer;
+        }
+        assert!(began.elapsed() < PATIENCE, "it never happened");
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
+}
+
+/// Overwrites each `old` in a file with `new`, which has the same length.
+pub fn damage(path: &Path, old: &str, new: &str) {
+    let mut bytes = std::fs::read(path).unwrap();
+    let places: Vec<usize> = (0..bytes.len()).filter(|at| bytes[*at..].starts_with(old.as_bytes())).collect();
+    assert!(!places.is_empty(), "the file has no {old}");
+    places.into_iter().for_each(|at| bytes[at..at + old.len()].copy_from_slice(new.as_bytes()));
+    std::fs::write(path, bytes).unwrap();
+}
