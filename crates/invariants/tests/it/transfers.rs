@@ -41,6 +41,11 @@ fn terms() -> QueueTerms {
     }
 }
 
+fn hold(agent_id: AgentId, offer_id: OfferId, token: u64, on_hold: bool, consulting: bool) -> Action {
+    let (node_id, media_epoch) = (id("nod_m"), MEDIA);
+    Action::HoldReservation { agent_id, offer_id, token, on_hold, consulting, node_id, media_epoch }
+}
+
 impl Centre {
     /// A caller comes at 0 s, and Anna answers at 10 s.
     fn new() -> Self {
@@ -103,28 +108,10 @@ impl Centre {
                     self.contact.handle(now, Input::AcceptGranted { offer_id: granted });
                 }
                 Output::Hold { offer_id, agent_id, token, on_hold } => {
-                    let consulting = false;
-                    self.world.ask(Action::HoldReservation {
-                        agent_id,
-                        offer_id,
-                        token,
-                        on_hold,
-                        consulting,
-                        node_id,
-                        media_epoch,
-                    });
+                    self.world.ask(hold(agent_id, offer_id, token, on_hold, false));
                 }
                 Output::Consulting { offer_id, agent_id, token } => {
-                    let (on_hold, consulting) = (true, true);
-                    self.world.ask(Action::HoldReservation {
-                        agent_id,
-                        offer_id,
-                        token,
-                        on_hold,
-                        consulting,
-                        node_id,
-                        media_epoch,
-                    });
+                    self.world.ask(hold(agent_id, offer_id, token, true, true));
                 }
                 Output::Release { offer_id, agent_id, token, outcome } => {
                     let epoch = MEDIA;

@@ -5,12 +5,12 @@ use trunkline_billing_api::agreements::v1::ListContractsRequest;
 use trunkline_billing_api::agreements::v1::agreement_service_server::AgreementService as _;
 use trunkline_billing_api::v1::InvoiceLine;
 use trunkline_model::facts::{
-    Activity, Band, Company, Credit, Due, Fee, Figure, FiguresPublished, Measure, Minimum, MinimumPeriod,
-    Price, ReportFact, Steps, Surcharge, SurchargeHours, Tariff,
+    Activity, Band, Company, Credit, Due, Fee, Measure, Minimum, MinimumPeriod, Price, ReportFact, Steps,
+    Surcharge, SurchargeHours, Tariff,
 };
 use trunkline_model::vocabulary::{Term, TermMetric, TermPeriod};
 
-use super::measures::lines_when;
+use super::measures::{lines_when, published_month};
 use super::*;
 
 const TERM: &str = "Answered in time";
@@ -96,26 +96,7 @@ async fn month(dir: &Path) -> (World, Owned, BillingApi) {
     for (number, at) in [(1, 0), (2, 100_000), (3, 2_000_000)] {
         world.call(number, at, UsageUnit::TalkTime).await;
     }
-    let figure = Figure {
-        queue_id: None,
-        name: Figure::name_of_term(TERM),
-        definition_version: 1,
-        numerator: 1,
-        denominator: 3,
-    };
-    let published = FiguresPublished {
-        company_id: payer(),
-        period: "2026-01".to_owned(),
-        time_zone: "Europe/Berlin".to_owned(),
-        from: Timestamp(START),
-        to: Timestamp(START),
-        revision: 1,
-        figures: vec![figure],
-        corrections: Vec::new(),
-        cause: None,
-        rules_version: 0,
-        rule_change: String::new(),
-    };
+    let published = published_month(payer(), TERM, 1, 3);
     LogWriter::open(&world.platform.log, "reports/0")
         .await
         .write(0, [ReportFact::FiguresPublished(published)])

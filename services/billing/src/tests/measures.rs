@@ -11,6 +11,35 @@ use super::*;
 
 const TERM: &str = "answered";
 
+/// The first publication of January, with the figure of one term.
+pub(super) fn published_month(
+    company_id: CompanyId,
+    term: &str,
+    numerator: u64,
+    denominator: u64,
+) -> FiguresPublished {
+    let figure = Figure {
+        queue_id: None,
+        name: Figure::name_of_term(term),
+        definition_version: 1,
+        numerator,
+        denominator,
+    };
+    FiguresPublished {
+        company_id,
+        period: "2026-01".to_owned(),
+        time_zone: "Europe/Berlin".to_owned(),
+        from: Timestamp(START),
+        to: Timestamp(START),
+        revision: 1,
+        figures: vec![figure],
+        corrections: Vec::new(),
+        cause: None,
+        rules_version: 0,
+        rule_change: String::new(),
+    }
+}
+
 /// A company that pays for time without an agent, and less for poor service.
 fn tariff() -> Tariff {
     let outside = Price {
@@ -194,26 +223,7 @@ async fn service_below_a_term_takes_a_part_off_as_soon_as_its_figures_are_publis
     assert!(lines.iter().any(|it| it.description.ends_with("no figures are published yet")), "{lines:?}");
 
     let mut reports = LogWriter::open(&world.platform.log, "reports/0").await;
-    let figure = Figure {
-        queue_id: None,
-        name: Figure::name_of_term(TERM),
-        definition_version: 1,
-        numerator: 75,
-        denominator: 100,
-    };
-    let month = FiguresPublished {
-        company_id: company_id.clone(),
-        period: "2026-01".to_owned(),
-        time_zone: "Europe/Berlin".to_owned(),
-        from: Timestamp(START),
-        to: Timestamp(START),
-        revision: 1,
-        figures: vec![figure],
-        corrections: Vec::new(),
-        cause: None,
-        rules_version: 0,
-        rule_change: String::new(),
-    };
+    let month = published_month(company_id.clone(), TERM, 75, 100);
     reports.write(0, [ReportFact::FiguresPublished(month.clone())]).await;
     // Five points of 1 % each.
     let lines = lines_when(&bills, &company_id, |lines| amount_of(lines, TERM) != Some(0)).await;

@@ -25,10 +25,7 @@ fn move_beta(cluster: &Cluster, dir: &Path, cell: u32) {
     let document = std::fs::read_to_string(DOCUMENT).unwrap();
     let document = document.replace("name: Beta AG\n", &format!("name: Beta AG\n    cell: {cell}\n"));
     let document = document.replace("name: One,", &format!("name: One, cell: {cell},"));
-    let path = dir.join("moved.yaml");
-    std::fs::write(&path, document).unwrap();
-    let applied = trunkline(&["apply", "-f", path.to_str().unwrap(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir, &document);
 }
 
 /// Calls Beta, and waits until its reports and its invoice have `count` answered calls.

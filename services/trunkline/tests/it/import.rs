@@ -122,8 +122,7 @@ fn a_month_of_another_product_is_reported_as_its_own_log_tells_it() {
     let (at, document) = (dir.path().join("data"), dir.path().join("bank.yaml"));
     std::fs::write(&document, DOCUMENT).unwrap();
     let cluster = Cluster::start(&at, &[]);
-    let applied = trunkline(&["apply", "-f", document.to_str().unwrap(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply(&document);
     let import = |file: &Path, company: &str| {
         let file = file.to_str().unwrap();
         told(&trunkline(&["import", file, "--company", company, "--data", at.to_str().unwrap()]))
@@ -181,8 +180,7 @@ fn abandoned_and_transferred_calls_are_imported_once_for_each_company_and_keep_e
     std::fs::write(&document, DOCUMENT).unwrap();
     std::fs::write(&table, TABLE).unwrap();
     let cluster = Cluster::start(&at, &[]);
-    let applied = trunkline(&["apply", "-f", document.to_str().unwrap(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply(&document);
     cluster.stop();
     let import = |company: &str| {
         told(&trunkline(&[

@@ -36,3 +36,5 @@ mod trace;
 
 /// Longer than anything here may take.
 const PATIENCE: std::time::Duration = std::time::Duration::from_secs(30);
+/// The number to which `ua` addresses OPTIONS.
+const SALES: &str = "4930222222";

@@ -27,10 +27,7 @@ fn operate(cluster: &Cluster, dir: &Path) {
         "sip_password: test-2001, channels: [{ channel: email }]",
         1,
     );
-    let changed = dir.join("changed.yaml");
-    std::fs::write(&changed, document).unwrap();
-    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir, &document);
     // Until agent-state knows the queue, an e-mail from it has no wrap-up.
     until("the agent's new channel", || {
         let listed = cluster.get("/v1/agents")?;

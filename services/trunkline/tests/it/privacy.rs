@@ -15,7 +15,7 @@ use trunkline_runtime_log::settings::log_settings;
 use crate::rtp::Rtp;
 use crate::support::cluster::{Cluster, ask, facts, field, int, list, text, told, trunkline, verify};
 use crate::support::collector::Collector;
-use crate::support::operator::{ALPHA_KEY, ALPHA_LONG, Answer, DOCUMENT, OPERATOR_KEY, at_work};
+use crate::support::operator::{ALPHA_KEY, ALPHA_LONG, Answer, OPERATOR_KEY, at_work, document_with};
 use crate::support::{hold, now, until};
 use crate::ua::Ua;
 
@@ -40,17 +40,13 @@ fn apply(cluster: &Cluster, dir: &Path, retention: &str) {
     let steps = "id: flw_alpha-long, steps: [{ name: account, digits: { prompt: hello, least: 8, most: 8, wait: 60s } }],";
     let inbox = "      - { id: que_chat, name: Chat, channel: chat, offer_timeout: 30s }\n    inboxes:\n      \
                  - { id: inb_app, name: App, queue: que_chat, api: {} }\n    flows:\n      - { id: flw_alpha,";
-    let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
-    for (before, after) in [
+    let document = document_with(&[
         ("operator:\n", operator.as_str()),
         ("    name: Alpha GmbH\n", company.as_str()),
         ("        name: Alpha, long\n", "        name: Alpha, long\n        recording: always\n"),
         ("id: flw_alpha-long, greeting_prompt: hello,", steps),
         ("    flows:\n      - { id: flw_alpha,", inbox),
-    ] {
-        assert_eq!(document.matches(before).count(), 1, "{before} in {DOCUMENT}");
-        document = document.replace(before, after);
-    }
+    ]);
     let changed = dir.join("changed.yaml");
     std::fs::write(&changed, document).unwrap();
     done(cluster, &["apply", "-f", changed.to_str().unwrap()]);

@@ -34,8 +34,7 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
     let today = jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date();
     let (cluster, file) = (with_history(&dir, today), dir.path().join("rosters.yaml"));
     std::fs::write(&file, document()).unwrap();
-    let applied = trunkline(&["apply", "-f", file.to_str().unwrap(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply(&file);
     let day = today + 14.days();
     let week = format!("/v1/staff-groups/stg_all/rosters/{day}");
     let roster = |cluster: &Cluster, what: &str, ready: fn(&Value) -> bool| {
@@ -84,7 +83,7 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
         .to_owned();
 
     let paused_at = adherence_follows_the_timesheet(&cluster, today);
-    let cluster = cluster.restart_from_copy("workforce", "rows-0.v1.redb");
+    let cluster = cluster.restart_from_copy("workforce", "rows-0.v2.redb");
     assert_eq!(start(&cluster, "agt_anna"), late);
     until("the stored spans", || {
         let period =

@@ -5,7 +5,7 @@ use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::process::{Command, Stdio};
 
-use support::cluster::{Cluster, TRUNKLINE, told, trunkline};
+use support::cluster::{Cluster, TRUNKLINE, told};
 use support::operator::DOCUMENT;
 use support::{hold, until};
 use tempfile::TempDir;
@@ -50,8 +50,7 @@ fn a_person_of_the_document_signs_in_stays_so_over_a_restart_and_signs_out() {
     std::fs::write(&document, format!("{operator}\n{ada}")).unwrap();
     let data = dir.path().join("data");
     let cluster = Cluster::start(&data, &[]);
-    let applied = trunkline(&["apply", "-f", &document.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply(&document);
 
     let typed = r#"{"login":"Ada","password":"correct horse"}"#;
     let signed_in = until("the gateway to know the person", || {

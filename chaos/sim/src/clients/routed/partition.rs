@@ -338,30 +338,18 @@ fn tell(epoch: Epoch, node_id: &NodeId, routed: Routed, turn: &mut Turn<'_>) {
     }
 }
 
-fn wish(wish: trunkline_routing_rules::ReservationRequest) -> Wish {
-    let trunkline_routing_rules::ReservationRequest {
-        offer_id,
-        agent_id,
-        contact_id,
-        company_id,
-        queue_id,
-        node_id,
-        expires_at,
-        ring_many,
-        channel,
-        beside,
-    } = wish;
+fn wish(request: trunkline_routing_rules::ReservationRequest) -> Wish {
     Wish {
-        offer_id,
-        agent_id,
-        contact_id,
-        company_id,
-        queue_id,
-        node_id,
-        expires_at,
-        ring_many,
-        channel,
-        beside,
+        offer_id: request.offer_id,
+        agent_id: request.agent_id,
+        contact_id: request.contact_id,
+        company_id: request.company_id,
+        queue_id: request.queue_id,
+        node_id: request.node_id,
+        expires_at: request.expires_at,
+        ring_many: request.ring_many,
+        channel: request.channel,
+        beside: request.beside,
     }
 }
 

@@ -4,8 +4,8 @@ use crate::support;
 use crate::ua;
 
 use rtp::Rtp;
-use support::cluster::{Cluster, facts, list, text, told, trunkline, verify};
-use support::operator::{ALPHA, Answer, DOCUMENT, at_work};
+use support::cluster::{Cluster, facts, list, text};
+use support::operator::{ALPHA, Answer, at_work, document_with};
 use support::{hold, until};
 use tempfile::TempDir;
 use trunkline_media::sip::message::Method;
@@ -16,18 +16,12 @@ const CALLER: &str = "4917139200001";
 
 /// A cluster with the tests' operator, whose callers in Alpha's first queue may press 2 to be called back through a carrier.
 fn cluster(dir: &TempDir, carrier: &Ua) -> Cluster {
-    let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
-    let callback = "        exits:\n          - { key: 2, to: { callback: { ring: 20s } } }\n";
-    let trunks = format!("  trunks: [{{ id: trk_carrier, address: \"{}\" }}]\n", carrier.address);
-    for (behind, more) in [("        name: Alpha\n", callback), ("operator:\n", &trunks)] {
-        assert_eq!(document.matches(behind).count(), 1, "{behind} in {DOCUMENT}");
-        document = document.replace(behind, &format!("{behind}{more}"));
-    }
-    let changed = dir.path().join("changed.yaml");
-    std::fs::write(&changed, document).unwrap();
+    let callback =
+        "        name: Alpha\n        exits:\n          - { key: 2, to: { callback: { ring: 20s } } }\n";
+    let trunks = format!("operator:\n  trunks: [{{ id: trk_carrier, address: \"{}\" }}]\n", carrier.address);
+    let document = document_with(&[("        name: Alpha\n", callback), ("operator:\n", &trunks)]);
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
-    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir.path(), &document);
     cluster
 }
 
@@ -73,7 +67,5 @@ fn a_caller_who_hangs_up_at_a_key_is_called_back_when_an_agent_comes() {
         ended.ok_or_else(|| listed.to_string())
     });
     assert_eq!((text(&record, "cause"), text(&record, "endedBy")), ("completed", "caller"), "{record}");
-    let data = cluster.data.clone();
-    cluster.stop();
-    verify(&data);
+    cluster.stop_and_verify();
 }

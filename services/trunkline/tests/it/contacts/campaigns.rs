@@ -7,7 +7,7 @@ use tempfile::TempDir;
 use trunkline_media::sip::message::{Message, Method};
 
 use super::outbound::Side;
-use crate::support::cluster::{Cluster, facts, list, text, told, trunkline, verify};
+use crate::support::cluster::{Cluster, facts, list, text};
 use crate::support::operator::{ALPHA, DOCUMENT, go_ready, sign_in};
 use crate::support::{hold, until};
 
@@ -25,11 +25,8 @@ async fn campaign(dir: &TempDir, keys: &str, lead_count: u32) -> (Cluster, Side)
          - {{ id: flw_notice, greeting_prompt: lead/due, queue: que_alpha }}\n"
     );
     let document = std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator);
-    let changed = dir.path().join("changed.yaml");
-    std::fs::write(&changed, document.replacen("    flows:\n", &company, 1)).unwrap();
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
-    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir.path(), &document.replacen("    flows:\n", &company, 1));
     carrier.ua.peer = cluster.sip();
     until("the campaign at the dialler", || {
         cluster.post(&format!("{CAMPAIGN}/switch"), &json!({ "running": true }))
@@ -83,9 +80,7 @@ fn ends_with(cluster: Cluster, outcomes: &[(&str, &str)], item_count: usize) {
         let listed = cluster.get("/v1/companies/cmp_alpha/items")?;
         hold(list(&listed, "items").len() == item_count, &listed)
     });
-    let data = cluster.data.clone();
-    cluster.stop();
-    verify(&data);
+    cluster.stop_and_verify();
 }
 
 fn has_fact(cluster: &Cluster, log: &str, name: &str) {

@@ -5,8 +5,8 @@ use crate::ua;
 use std::path::Path;
 
 use serde_json::{Value, json};
-use support::cluster::{Cluster, ask, facts, field, list, text, told, trunkline, verify};
-use support::operator::{ALPHA, ALPHA_KEY, Answer, DOCUMENT, at_work, go_ready, sign_in};
+use support::cluster::{Cluster, ask, facts, field, list, text, verify};
+use support::operator::{ALPHA, ALPHA_KEY, Answer, at_work, document_with, go_ready, sign_in};
 use support::{hold, sipp, until};
 use tempfile::TempDir;
 use trunkline_media::sip::message::Method;
@@ -17,7 +17,6 @@ const CUSTOMER: &str = "+4917139200001";
 
 /// An operator whose agents answer e-mails between calls; a call interrupts an e-mail.
 fn operate(cluster: &Cluster, dir: &Path, trunk: &str) {
-    let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
     let letters = "      - id: que_letters\n        name: Letters\n        channel: email\n        tier: 1\n\
                    \x20       offer_timeout: 60s\n        reoffer_after: 1s\n";
     let serves = ", channels: [{ channel: voice }, { channel: email, capacity: 2, interrupted_by: [voice] }]";
@@ -28,14 +27,8 @@ fn operate(cluster: &Cluster, dir: &Path, trunk: &str) {
         (&agents[0], format!("{}{serves}", agents[0])),
         (&agents[1], format!("{}{serves}", agents[1])),
     ];
-    for (before, after) in changes {
-        assert_eq!(document.matches(before).count(), 1, "{before} in {DOCUMENT}");
-        document = document.replace(before, &after);
-    }
-    let changed = dir.join("changed.yaml");
-    std::fs::write(&changed, document).unwrap();
-    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    let changes = changes.each_ref().map(|(before, after)| (*before, after.as_str()));
+    cluster.apply_text(dir, &document_with(&changes));
 }
 
 /// `POST` with the company's own key.

@@ -29,12 +29,9 @@ fn cluster(dir: &Path, trunk: &str) -> Cluster {
     let document = std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator);
     let (before, rest) = document.split_once("    contracts:\n").unwrap();
     let after = &rest[rest.find("  - id: cmp_beta").unwrap()..];
-    let path = dir.join("operator.yaml");
-    std::fs::write(&path, [before.replacen("    flows:\n", &campaign, 1).as_str(), prices, after].concat())
-        .unwrap();
     let cluster = Cluster::start(&dir.join("data"), &[]);
-    let applied = trunkline(&["apply", "-f", path.to_str().unwrap(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster
+        .apply_text(dir, &[before.replacen("    flows:\n", &campaign, 1).as_str(), prices, after].concat());
     until("the campaign at the dialler", || cluster.get(&format!("{CAMPAIGN}/lists")));
     cluster
 }
@@ -124,7 +121,7 @@ fn every_row_is_taken_merged_or_refused_and_the_same_file_changes_nothing_after_
     assert!(again.starts_with(&format!("{list_id} was imported before")), "{again}");
     assert_eq!(results(&cluster, dir, list_id), rows);
     assert_eq!(std::fs::read_dir(data.join("dialler/scratch")).unwrap().count(), 0);
-    let cluster = cluster.restart_from_copy("dialler", "leads-0.v1.redb");
+    let cluster = cluster.restart_from_copy("dialler", "leads-0.v2.redb");
     assert_eq!(results(&cluster, dir, list_id), rows);
     cluster.stop();
     verify(&data);
@@ -168,7 +165,5 @@ async fn the_funnel_and_the_charges_follow_the_attempts_and_our_failure_is_free(
         attempts.lines().count() == 4 && attempts.contains(",+491713920001,agentless,new_lead,1,busy,486,"),
         "{attempts}"
     );
-    let data = cluster.data.clone();
-    cluster.stop();
-    verify(&data);
+    cluster.stop_and_verify();
 }

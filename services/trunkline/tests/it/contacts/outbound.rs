@@ -5,7 +5,7 @@ use tempfile::TempDir;
 use trunkline_media::sip::message::{Message, Method};
 
 use crate::rtp::Rtp;
-use crate::support::cluster::{Cluster, list, text, told, trunkline, verify};
+use crate::support::cluster::{Cluster, list, text};
 use crate::support::operator::{DOCUMENT, go_ready, sign_in};
 use crate::support::{hold, until};
 use crate::ua::Ua;
@@ -112,12 +112,11 @@ async fn cluster(dir: &TempDir) -> (Cluster, Side) {
          agents_may_call: ['+49']\n  agents_may_not_call: ['+49 900']\n",
         carrier.ua.address
     );
-    let changed = dir.path().join("changed.yaml");
-    std::fs::write(&changed, std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator))
-        .unwrap();
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
-    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(
+        dir.path(),
+        &std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator),
+    );
     until("the rules at the media node", || {
         let listed = cluster.get("/v1/agents/agt_1/callQueues")?;
         hold(listed["queueIds"] == json!(["que_alpha", "que_alpha-long", "que_beta"]), listed)
@@ -196,9 +195,7 @@ async fn an_agents_calls_to_customers_are_billed_and_stay_out_of_the_service_lev
         let listed = cluster.get("/v1/companies/cmp_alpha/items")?;
         hold(list(&listed, "items").len() == 2, &listed)
     });
-    let data = cluster.data.clone();
-    cluster.stop();
-    verify(&data);
+    cluster.stop_and_verify();
 }
 
 #[tokio::test]

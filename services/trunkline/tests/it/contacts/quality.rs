@@ -6,8 +6,10 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::rtp::Rtp;
-use crate::support::cluster::{Cluster, ask, facts, int, list, text, told, trunkline, verify};
-use crate::support::operator::{ALPHA_KEY, ALPHA_LONG, Answer, BETA_KEY, DOCUMENT, OPERATOR_KEY, at_work};
+use crate::support::cluster::{Cluster, ask, facts, int, list, text, verify};
+use crate::support::operator::{
+    ALPHA_KEY, ALPHA_LONG, Answer, BETA_KEY, OPERATOR_KEY, at_work, document_with,
+};
 use crate::support::{hold, until};
 use crate::ua::Ua;
 
@@ -38,8 +40,7 @@ const CONTRACT: &str =
 ";
 
 fn apply(cluster: &Cluster, dir: &Path) {
-    let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
-    for (before, after) in [
+    let document = document_with(&[
         ("operator:\n", OPERATOR),
         ("    name: Alpha GmbH\n", COMPANY),
         ("        name: Alpha, long\n", "        name: Alpha, long\n        recording: always\n"),
@@ -48,14 +49,8 @@ fn apply(cluster: &Cluster, dir: &Path) {
             "        unit: talk_time\n        price: 0.12 EUR per minute\n        first_increment: 6s\n        increment: 6s\n",
             CONTRACT,
         ),
-    ] {
-        assert_eq!(document.matches(before).count(), 1, "{before} in {DOCUMENT}");
-        document = document.replace(before, after);
-    }
-    let changed = dir.join("changed.yaml");
-    std::fs::write(&changed, document).unwrap();
-    let applied = told(&trunkline(&["apply", "-f", changed.to_str().unwrap(), "--data", &cluster.data()]));
-    assert_eq!(applied.0, Some(0), "{applied:?}");
+    ]);
+    cluster.apply_text(dir, &document);
     until("the company at quality", || cluster.get(&format!("{ALPHA}/quality")));
 }
 
@@ -193,7 +188,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
         "{erased}"
     );
     cluster.stop();
-    let rows = std::fs::read(data.join("quality/rows-0.v1.redb")).unwrap();
+    let rows = std::fs::read(data.join("quality/rows-0.v2.redb")).unwrap();
     assert!(!String::from_utf8_lossy(&rows).contains("marker-"));
     verify(&data);
 }

@@ -2,21 +2,16 @@
 use crate::support;
 
 use serde_json::Value;
-use support::cluster::{Cluster, facts, list, text, told, trunkline, verify};
-use support::operator::{ALPHA, Answer, DOCUMENT, at_work};
+use support::cluster::{Cluster, facts, list, text};
+use support::operator::{ALPHA, Answer, at_work, document_with};
 use support::{hold, sipp, until};
 use tempfile::TempDir;
 
 /// A cluster with the tests' operator, with extra settings for Alpha's first queue.
 fn cluster(dir: &TempDir, queue: &str) -> Cluster {
-    let document = std::fs::read_to_string(DOCUMENT).unwrap();
     let name = "        name: Alpha\n";
-    assert_eq!(document.matches(name).count(), 1, "the queue {DOCUMENT} is known by");
-    let changed = dir.path().join("changed.yaml");
-    std::fs::write(&changed, document.replace(name, &format!("{name}{queue}"))).unwrap();
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
-    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir.path(), &document_with(&[(name, &format!("{name}{queue}"))]));
     cluster
 }
 
@@ -50,7 +45,5 @@ fn a_caller_whom_nobody_serves_is_told_so_and_hung_up_on_and_the_next_is_served(
     let routing = facts(&cluster.data, "routing").unwrap();
     let turned_away = routing.iter().filter(|fact| text(fact, "name") == "ContactTurnedAway");
     assert_eq!(turned_away.count(), 1);
-    let data = cluster.data.clone();
-    cluster.stop();
-    verify(&data);
+    cluster.stop_and_verify();
 }

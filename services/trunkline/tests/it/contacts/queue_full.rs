@@ -1,8 +1,8 @@
 //! A queue with room for one caller turns the next one away, and every invariant holds over the logs.
 use crate::support;
 
-use support::cluster::{Cluster, facts, told, trunkline, verify};
-use support::operator::{ALPHA, DOCUMENT};
+use support::cluster::{Cluster, facts, verify};
+use support::operator::{ALPHA, document_with};
 use support::{hold, sipp, until};
 use tempfile::TempDir;
 
@@ -11,13 +11,8 @@ fn the_caller_who_finds_the_queue_full_is_hung_up_on_and_the_one_before_waits_on
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
     let cluster = Cluster::with_operator(&data, &[]);
-    let document = std::fs::read_to_string(DOCUMENT).unwrap();
-    let queue = "name: Alpha\n";
-    assert_eq!(document.matches(queue).count(), 1, "the queue {DOCUMENT} is known by");
-    let narrow = dir.path().join("narrow.yaml");
-    std::fs::write(&narrow, document.replace(queue, "name: Alpha\n        waiting_count_max: 1\n")).unwrap();
-    let applied = trunkline(&["apply", "-f", &narrow.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    let narrow = document_with(&[("name: Alpha\n", "name: Alpha\n        waiting_count_max: 1\n")]);
+    cluster.apply_text(dir.path(), &narrow);
 
     let count = |log: &str, name: &str| -> Result<usize, String> {
         Ok(facts(&data, log)?.iter().filter(|fact| fact.to_string().contains(name)).count())

@@ -45,10 +45,7 @@ fn a_caller_whom_nobody_can_serve_is_told_why_overflows_and_is_served_there() {
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
     let cluster = Cluster::with_operator(&data, &[]);
-    let planned = dir.path().join("planned.yaml");
-    std::fs::write(&planned, document()).unwrap();
-    let applied = trunkline(&["apply", "-f", &planned.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir.path(), &document());
     let _phone = at_work(&cluster, dir.path(), "agt_1", &[Answer::Talk]);
 
     let mut caller = sipp::call(dir.path(), cluster.sip(), "+4917139200001", ALPHA, 14_000);
@@ -126,11 +123,8 @@ fn what_is_decided_about_who_waits_counts_at_once() {
     assert!(refused.as_ref().is_err_and(|why| why.contains("NOT_SIGNED")), "{refused:?}");
 
     // The queue's new definition applies to waiting callers only on request.
-    let planned = dir.path().join("planned.yaml");
     // The queue moves no caller before this test does.
-    std::fs::write(&planned, document().replace("after: 5s", "after: 60s")).unwrap();
-    let applied = trunkline(&["apply", "-f", &planned.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir.path(), &document().replace("after: 5s", "after: 60s"));
     let replanned = cluster.post("/v1/queues/que_alpha:replan", &signed(json!({}))).unwrap();
     assert_eq!(int(&replanned, "contactCount"), 2);
     let explained = cluster.get(&format!("/v1/contacts/{two}/explain")).unwrap();

@@ -2,17 +2,15 @@
 use crate::support;
 
 use serde_json::Value;
-use support::cluster::{Cluster, facts, text, told, trunkline, verify};
-use support::operator::{ALPHA, Answer, DOCUMENT, at_work};
+use support::cluster::{Cluster, facts, text, verify};
+use support::operator::{ALPHA, Answer, at_work, document_with};
 use support::{hold, sipp, until};
 use tempfile::TempDir;
 
 /// The tests' operator, where Alpha's first queue rings at three.
 fn document() -> String {
-    let document = std::fs::read_to_string(DOCUMENT).unwrap();
     let queue = "        name: Alpha\n";
-    assert_eq!(document.matches(queue).count(), 1, "{DOCUMENT}");
-    document.replace(queue, &format!("{queue}        ring: {{ at_once: 3 }}\n"))
+    document_with(&[(queue, &format!("{queue}        ring: {{ at_once: 3 }}\n"))])
 }
 
 /// Who talked with whom so far.
@@ -25,10 +23,7 @@ fn three_phones_ring_one_answers_the_others_stop_and_nobody_stays_reserved() {
     let dir = TempDir::new().unwrap();
     let data = dir.path().join("data");
     let cluster = Cluster::with_operator(&data, &[]);
-    let ringing = dir.path().join("ringing.yaml");
-    std::fs::write(&ringing, document()).unwrap();
-    let applied = trunkline(&["apply", "-f", &ringing.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir.path(), &document());
     // The second caller is answered by two at the same time.
     let one = at_work(&cluster, dir.path(), "agt_1", &[Answer::Ring, Answer::Talk]);
     let _two = at_work(&cluster, dir.path(), "agt_2", &[Answer::Talk, Answer::Talk]);

@@ -9,7 +9,7 @@ use tempfile::TempDir;
 use trunkline_rig::http::Rest;
 
 use crate::rtp::Rtp;
-use crate::support::cluster::{Cluster, ask, facts, int, list, text, told, trunkline, verify};
+use crate::support::cluster::{Cluster, ask, facts, int, list, text, verify};
 use crate::support::operator::{ALPHA_KEY, ALPHA_LONG, Answer, BETA_KEY, DOCUMENT, OPERATOR_KEY, at_work};
 use crate::support::{hold, now, until};
 use crate::ua::Ua;
@@ -74,8 +74,7 @@ fn answers_to_a_script_and_a_masked_transcript_outlast_a_transfer_and_go_with_an
         changed.replace("name: Alpha, long\n", "name: Alpha, long\n        recording: always\n"),
     )
     .unwrap();
-    let applied = trunkline(&["apply", "-f", document.to_str().unwrap(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply(&document);
     let comes_to = |agent: &str, activity: &str| {
         until(activity, || cluster.agents().and_then(|it| hold(it[agent] == activity, &it)))
     };

@@ -4,26 +4,18 @@ use crate::support;
 use crate::ua;
 
 use rtp::Rtp;
-use support::cluster::{Cluster, facts, int, list, text, told, trunkline, verify};
-use support::operator::{ALPHA, DOCUMENT};
+use support::cluster::{Cluster, facts, int, list, text, verify};
+use support::operator::{ALPHA, document_with};
 use support::{hold, until};
 use tempfile::TempDir;
 use ua::Ua;
 
 /// A cluster with the tests' operator, whose callers in Alpha's first queue may press 3 to leave a message.
 fn cluster(dir: &TempDir) -> Cluster {
-    let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
-    let name = "        name: Alpha\n";
-    assert_eq!(document.matches(name).count(), 1, "{name} in {DOCUMENT}");
-    document = document.replace(
-        name,
-        &format!("{name}        exits:\n          - {{ key: 3, to: {{ voicemail: {{}} }} }}\n"),
-    );
-    let changed = dir.path().join("changed.yaml");
-    std::fs::write(&changed, document).unwrap();
+    let exits = "        name: Alpha\n        exits:\n          - { key: 3, to: { voicemail: {} } }\n";
+    let document = document_with(&[("        name: Alpha\n", exits)]);
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
-    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.apply_text(dir.path(), &document);
     cluster
 }
 

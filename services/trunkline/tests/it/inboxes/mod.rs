@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::support::cluster::{Cluster, facts, list, text, told, trunkline};
+use crate::support::cluster::{Cluster, facts, list, text};
 use crate::support::operator::{go_ready, sign_in};
 use crate::support::{hold, until};
 
@@ -46,8 +46,7 @@ impl Centre {
         );
         let file = centre.dir.path().join("operator.yaml");
         std::fs::write(&file, document).unwrap();
-        let applied = trunkline(&["apply", "-f", file.to_str().unwrap(), "--data", &centre.cluster.data()]);
-        assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+        centre.cluster.apply(&file);
         until("the agent", || hold(centre.cluster.agents()?.len() == 1, "none"));
         centre
     }

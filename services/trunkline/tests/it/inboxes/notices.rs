@@ -29,8 +29,7 @@ fn start(provider: &Provider) -> Centre {
         .replace("    inboxes:", campaign)
         .replace("time_zone: UTC", rules);
     std::fs::write(&file, document).unwrap();
-    let applied = trunkline(&["apply", "-f", file.to_str().unwrap(), "--data", &centre.cluster.data()]);
-    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    centre.cluster.apply(&file);
     centre
 }
 

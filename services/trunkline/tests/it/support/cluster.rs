@@ -15,7 +15,6 @@ use trunkline_rig::{Ports, Process, Trunkline, caught_up};
 
 use super::{hold, now, until};
 
-/// The binary under test.
 pub const TRUNKLINE: &str = env!("CARGO_BIN_EXE_trunkline");
 
 /// Runs the binary to its end.
@@ -86,7 +85,6 @@ impl Cluster {
         Starting::new(data, args).ready()
     }
 
-    /// Starts one, with the tests' operator applied.
     #[track_caller]
     pub fn with_operator(data: &Path, args: &[&str]) -> Self {
         let cluster = Self::start(data, args);
@@ -97,12 +95,33 @@ impl Cluster {
     /// Applies the tests' operator and waits until the gateway knows its keys.
     #[track_caller]
     pub fn apply_operator(&self) {
-        let applied = trunkline(&["apply", "-f", super::operator::DOCUMENT, "--data", &self.data()]);
-        assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+        self.apply(Path::new(super::operator::DOCUMENT));
         until("the operator's agents", || {
             let agents = self.agents()?;
             hold(agents.len() == super::operator::AGENTS.len(), agents)
         });
+    }
+
+    /// Runs `trunkline apply`, which must succeed.
+    #[track_caller]
+    pub fn apply(&self, document: &Path) {
+        let applied = trunkline(&["apply", "-f", &document.display().to_string(), "--data", &self.data()]);
+        assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    }
+
+    /// Applies a document by way of a file in `dir`.
+    #[track_caller]
+    pub fn apply_text(&self, dir: &Path, document: &str) {
+        let path = dir.join("changed.yaml");
+        std::fs::write(&path, document).unwrap();
+        self.apply(&path);
+    }
+
+    #[track_caller]
+    pub fn stop_and_verify(self) {
+        let data = self.data.clone();
+        self.stop();
+        verify(&data);
     }
 
     pub fn data(&self) -> String {
@@ -200,7 +219,7 @@ impl Cluster {
     /// Has a service copy its rows to an archive, and starts again without the file.
     #[track_caller]
     pub fn restart_from_copy(self, service: &str, file: &str) -> Self {
-        let (data, name) = (self.data.clone(), format!("{service}-0-rows1.v1"));
+        let (data, name) = (self.data.clone(), format!("{service}-0-rows2.v1"));
         self.stop();
         let archive = data.with_file_name("archive");
         std::fs::create_dir_all(&archive).unwrap();

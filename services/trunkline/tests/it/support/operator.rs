@@ -26,10 +26,20 @@ pub const ALPHA_TALKATIVE: &str = "+493023125402";
 pub const BETA: &str = "+493023125500";
 pub const NOBODY: &str = "+493023125999";
 
+/// The text of [`DOCUMENT`] with replacements. Each replaced text must occur exactly once.
+#[track_caller]
+pub fn document_with(replacements: &[(&str, &str)]) -> String {
+    let mut document = std::fs::read_to_string(DOCUMENT).unwrap();
+    for (before, after) in replacements {
+        assert_eq!(document.matches(before).count(), 1, "{before} in {DOCUMENT}");
+        document = document.replace(before, after);
+    }
+    document
+}
+
 /// What a phone does with each successive call; the plan repeats after the last.
 pub type Plan<'a> = &'a [Answer];
 
-/// What a phone does with one call.
 #[derive(Clone, Copy)]
 pub enum Answer {
     /// Answers after a moment, and talks until the other side hangs up.
