@@ -125,7 +125,8 @@ met() {
 # Cargo repeats the warnings of what it need not build again.
 build_all() {
     [[ -n ${RUSTC_WORKSPACE_WRAPPER:-} ]] || { say "missing: clippy. Run: rustup component add clippy" && return 1; }
-    cargo build --locked --workspace --all-targets 2>&1 | tee "$results/cargo" || return
+    # The targets of `cargo test`. With --all-targets, cargo would build proto/build with another profile, and then all that it generates.
+    cargo build --locked --workspace --bins --tests --examples 2>&1 | tee "$results/cargo" || return
     ! grep -q '^warning' "$results/cargo" || { say "there are warnings" && return 1; }
 }
 
