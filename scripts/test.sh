@@ -125,7 +125,7 @@ met() {
 # Cargo repeats the warnings of what it need not build again.
 build_all() {
     [[ -n ${RUSTC_WORKSPACE_WRAPPER:-} ]] || { say "missing: clippy. Run: rustup component add clippy" && return 1; }
-    # The targets of `cargo test`. With --all-targets, cargo would build proto/build with another profile, and then all that it generates.
+    # The targets of `cargo test`. With --all-targets, proto/build and its dependencies would be compiled a second time.
     cargo build --locked --workspace --bins --tests --examples 2>&1 | tee "$results/cargo" || return
     ! grep -q '^warning' "$results/cargo" || { say "there are warnings" && return 1; }
 }

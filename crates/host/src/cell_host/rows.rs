@@ -16,12 +16,13 @@ use trunkline_model::kernel::rows::{Order, Rows, RowsMut};
 use trunkline_runtime::health::Component;
 
 use crate::sources::Marks;
-use crate::store::{Schema, StoreError, StoreFile, is_downloading};
+use crate::store::{Schema, StoreError, StoreFile, is_downloading, open_database};
 use crate::store_host::StoreService;
 
 const ROWS: TableDefinition<&str, &[u8]> = TableDefinition::new("rows");
 /// The row with the positions up to which the logs are read and folded.
 pub(super) const MARKS: &str = "marks";
+const CHECK_CACHE_BYTES: usize = 1 << 20;
 
 type Result<T> = std::result::Result<T, StoreError<RowSchema>>;
 
@@ -52,15 +53,23 @@ pub(super) struct RowStore {
 }
 
 impl RowStore {
-    /// Opens or makes a cell's file. One that cannot be opened, or was written under another `name`, is quarantined.
+    /// Opens or makes a cell's file. One that is damaged, or was written under another `name`, is quarantined.
     pub async fn open(path: PathBuf, name: &str, cache_bytes: usize) -> Result<Self> {
         let seed = crc32c::crc32c(name.as_bytes());
         let open = move |path: &Path| {
-            let file = StoreFile::open_with_cache(path, cache_bytes)?;
-            let store = Self { file, seed, writing: Arc::default(), replaced: watch::Sender::new(()) };
-            store.check(1).map(|()| store)
+            // A copy was checked before its upload, and each of its parts is checked as it arrives.
+            if path.exists() && !is_downloading(path) {
+                check_pages(path)?;
+            }
+            let store = Self::over(StoreFile::open_with_cache(path, cache_bytes)?, seed);
+            // Any lookup checks a row, and with it the name.
+            store.marks().map(|_| store)
         };
         blocking(move || StoreFile::open_or_quarantine(&path, open)).await
+    }
+
+    fn over(file: StoreFile<RowSchema>, seed: u32) -> Self {
+        Self { file, seed, writing: Arc::default(), replaced: watch::Sender::new(()) }
     }
 
     /// As [`StoreFile::session`].
@@ -86,19 +95,6 @@ impl RowStore {
             let rows = RowTable::new(guarded(|| read.open_table(ROWS))?, self.seed);
             let result = query(&rows);
             rows.error.take().map_or(Ok(result), Err)
-        })
-    }
-
-    /// Checks the first `count_max` rows. Blocks.
-    fn check(&self, count_max: usize) -> Result<()> {
-        self.access(|| {
-            let read = self.file.reading()?;
-            let table = guarded(|| read.open_table(ROWS))?;
-            guarded(|| {
-                table.iter()?.take(count_max).try_for_each(|entry| {
-                    entry.and_then(|(key, row)| unseal(self.seed, key.value(), row.value()).map(drop))
-                })
-            })
         })
     }
 
@@ -174,11 +170,11 @@ impl StoreService for RowStore {
     /// Commands go on meanwhile: until the next checkpoint, redb overwrites no page of the last one.
     async fn copy_to(&self, path: PathBuf) -> Result<()> {
         self.checkpoint().await?;
-        let store = self.clone();
+        let file = self.file.clone();
         blocking(move || {
+            std::fs::copy(file.path(), &path).map_err(|it| StoreError::file(&path, it))?;
             // Damage that no request has met must not replace a good copy.
-            store.check(usize::MAX)?;
-            std::fs::copy(store.file.path(), &path).map(drop).map_err(|it| StoreError::file(&path, it))
+            file.rebuild().watch(check_pages(&path))
         })
         .await
     }
@@ -224,6 +220,12 @@ impl RowWrite {
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
     tokio::task::spawn_blocking(work).await.unwrap_or(Err(StoreError::Panicked))
+}
+
+/// Checks each page of a closed file against the checksum that its parent has for it. Only this finds a page that is whole, but stale
+/// or in the wrong place. Reads all of the file. What redb can repair is an earlier commit, with its marks, and is as good.
+fn check_pages(path: &Path) -> Result<()> {
+    guarded(|| open_database(path, CHECK_CACHE_BYTES)?.check_integrity()).map(drop)
 }
 
 /// Redb may panic on a damaged page. A panic of the rules is a bug, and is not caught.
@@ -312,29 +314,36 @@ impl RowsMut for RowTable<redb::Table<'_, &'static str, &'static [u8]>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cell_host::testing::damage;
 
-    /// The rows `key-1` to `key-3` of the store `dialler-0`, opened under `name` after `old` has become `new` in their file.
-    async fn reopened(dir: &Path, name: &str, old: &str, new: &str) -> RowStore {
-        let path = dir.join(format!("{name}-{new}.redb"));
-        let store = RowStore::open(path.clone(), "dialler-0", 1 << 20).await.unwrap();
+    const NAME: &str = "dialler-0";
+
+    /// Writes the rows `key-001` and up, and closes the file.
+    async fn write(path: &Path, row_count: u32) {
+        let store = RowStore::open(path.to_owned(), NAME, 1 << 20).await.unwrap();
         let mut write = store.write().await.unwrap();
-        for nth in 1..=3 {
-            write.change(|rows| rows.put(&format!("key-{nth}"), format!("row-{nth}").into())).unwrap();
+        for nth in 1..=row_count {
+            write.change(|rows| rows.put(&format!("key-{nth:03}"), format!("row-{nth}").into())).unwrap();
         }
         write.commit().unwrap();
         store.checkpoint().await.unwrap();
-        drop(store);
-        crate::cell_host::testing::damage(&path, old, new);
-        RowStore::open(path, name, 1 << 20).await.unwrap()
+    }
+
+    async fn second_row(path: &Path, name: &str) -> Option<Vec<u8>> {
+        let store = RowStore::open(path.to_owned(), name, 1 << 20).await.unwrap();
+        store.read(|rows| rows.get("key-002")).unwrap()
     }
 
     #[tokio::test]
-    async fn a_changed_byte_of_a_row_or_of_its_key_is_neither_served_nor_copied() {
+    async fn a_byte_that_changes_after_the_start_is_neither_served_nor_copied() {
         let dir = tempfile::tempdir().unwrap();
-        for (old, new) in [("row-2", "row-7"), ("key-2", "key-7"), ("key-2", "kex-2")] {
-            let store = reopened(dir.path(), "dialler-0", old, new).await;
-            let listed = |order| store.read(|rows| rows.range("key-2", "key-3", order, 9)).map(drop);
-            let (got, copy) = (store.read(|rows| rows.get("key-2")).map(drop), dir.path().join("copy"));
+        for (old, new) in [("row-2", "row-7"), ("key-002", "key-007"), ("key-002", "kex-002")] {
+            let (path, copy) = (dir.path().join(new), dir.path().join("copy"));
+            write(&path, 3).await;
+            damage(&path, old, new);
+            let store = RowStore::over(StoreFile::open(&path).unwrap(), crc32c::crc32c(NAME.as_bytes()));
+            let listed = |order| store.read(|rows| rows.range("key-002", "key-003", order, 9)).map(drop);
+            let got = store.read(|rows| rows.get("key-002")).map(drop);
             for read in [got, listed(Order::Ascending), listed(Order::Descending), store.copy_to(copy).await]
             {
                 assert!(read.unwrap_err().is_damage(), "{new}");
@@ -343,11 +352,25 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn a_file_with_a_whole_page_in_the_wrong_place_is_replaced_by_an_empty_one() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("rows");
+        write(&path, 999).await;
+        let mut bytes = std::fs::read(&path).unwrap();
+        let [from, to] = [b"row-700", b"row-400"]
+            .map(|row| bytes.windows(row.len()).position(|it| it == row).unwrap() / 4096 * 4096);
+        bytes.copy_within(from..from + 4096, to);
+        std::fs::write(&path, bytes).unwrap();
+        assert_eq!(second_row(&path, NAME).await, None);
+    }
+
+    #[tokio::test]
     async fn the_file_of_another_service_or_cell_is_replaced_by_an_empty_one() {
         let dir = tempfile::tempdir().unwrap();
-        for (name, own) in [("dialler-0", true), ("dialler-1", false), ("quality-0", false)] {
-            let store = reopened(dir.path(), name, "row-2", "row-2").await;
-            assert_eq!(store.read(|rows| rows.get("key-2")).unwrap(), own.then(|| b"row-2".to_vec()));
+        for (name, own) in [(NAME, true), ("dialler-1", false), ("quality-0", false)] {
+            let path = dir.path().join(name);
+            write(&path, 3).await;
+            assert_eq!(second_row(&path, name).await, own.then(|| b"row-2".to_vec()));
         }
     }
 }
