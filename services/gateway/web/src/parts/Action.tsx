@@ -1,7 +1,7 @@
 import './action.css';
 
 import { useMutation } from '@tanstack/react-query';
-import { useState, type FormEvent, type ReactNode } from 'react';
+import { Suspense, useState, type FormEvent, type ReactNode } from 'react';
 import { Button, Dialog, DialogTrigger, Heading, Modal, ModalOverlay } from 'react-aria-components';
 
 import type { Why } from '../api/desk/commands';
@@ -53,9 +53,12 @@ export function Action({
           <Dialog>
             <Heading slot="title">{about ? `${title}: ${about}` : title}</Heading>
             {effect && <p className="quiet">{effect}</p>}
-            <Form act={act} reasoned={reasoned && signed} signed={signed} title={title} done={() => setOpen(false)}>
-              {children}
-            </Form>
+            {/* The button appears together with fields that are still being loaded. */}
+            <Suspense>
+              <Form act={act} reasoned={reasoned && signed} signed={signed} title={title} done={() => setOpen(false)}>
+                {children}
+              </Form>
+            </Suspense>
           </Dialog>
         </Modal>
       </ModalOverlay>

@@ -5,9 +5,10 @@ import { lazy, Suspense, type ComponentProps, type ReactNode } from 'react';
 const Day = lazy(() => import('./DateField').then((it) => ({ default: it.DayField })));
 const Minute = lazy(() => import('./DateField').then((it) => ({ default: it.MinuteField })));
 
+/** A form that is sent before the field has arrived has the day that the field would have shown. */
 export function DayField(props: ComponentProps<typeof Day>): ReactNode {
   return (
-    <Suspense>
+    <Suspense fallback={<input type="hidden" name={props.name} value={props.value ?? props.defaultValue ?? ''} />}>
       <Day {...props} />
     </Suspense>
   );

@@ -8,6 +8,9 @@ test('a promotion raises the forecast until it is withdrawn @short', async ({ si
   const page = await signIn('manager', `/cmp_aurora/forecast?week=${inTwoWeeks()}`);
   await expect(page.getByRole('heading', { level: 1 })).toContainText('contacts are forecast');
   await expect(page.getByRole('row', { name: /^1 day ahead/ })).toBeVisible();
+  // The form is sent before its date fields have arrived, as on a slow line.
+  const sent = page.waitForRequest((request) => request.postData()?.includes('Winter sale') ?? false);
+  await page.route('**/DateField-*.js', (route) => sent.then(() => route.continue()));
   await page.getByRole('button', { name: 'Announce a promotion' }).click();
   await submit(page, 'Announce a promotion', { 'Per cent more; negative for fewer': '50', Reason: 'Winter sale' });
   await expect(page.getByRole('row', { name: /Winter sale/ })).toContainText('+50%');

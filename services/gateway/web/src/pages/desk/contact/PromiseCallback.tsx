@@ -1,6 +1,6 @@
 import { CalendarDateTime } from '@internationalized/date';
 import { useQueryClient } from '@tanstack/react-query';
-import { lazy, Suspense, useState, type ReactNode } from 'react';
+import { lazy, useState, type ReactNode } from 'react';
 
 import { dayKey, REPORTED_MS } from '../../../api/desk/day';
 import { desk } from '../../../api/desk/desk';
@@ -34,9 +34,7 @@ export function PromiseCallback({ queue, number, agentId }: Props): ReactNode {
   return (
     <>
       <Action title={t('desk.callback')} act={(_, fields) => act(fields)} signed={false}>
-        <Suspense>
-          <CallbackFields number={number} />
-        </Suspense>
+        <CallbackFields number={number} />
       </Action>
       <span role="status" className="small">
         {promised && t('desk.promised', { time: promised })}
