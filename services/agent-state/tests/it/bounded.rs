@@ -124,7 +124,7 @@ fn codec_len(entry: &Entry) -> usize {
 }
 
 /// sled releases its lock from a background thread, some time after the last handle is dropped.
-fn once_unlocked(dir: &Path) -> sled::Db {
+pub fn once_unlocked(dir: &Path) -> sled::Db {
     let deadline = std::time::Instant::now() + std::time::Duration::from_secs(20);
     loop {
         match sled::open(dir) {

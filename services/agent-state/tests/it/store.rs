@@ -221,7 +221,7 @@ fn a_missing_segment_is_refused_and_purged_ones_are_deleted() {
 fn a_damaged_state_database_is_set_aside() {
     let dir = tempfile::tempdir().unwrap();
     drop(Store::open(dir.path(), 4096, 7).unwrap());
-    let db = sled::open(dir.path().join("state")).unwrap();
+    let db = crate::bounded::once_unlocked(&dir.path().join("state"));
     db.insert(b"aagt_x", b"garbage").unwrap();
     db.flush().unwrap();
     drop(db);
