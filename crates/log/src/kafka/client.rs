@@ -10,6 +10,7 @@ use rdkafka::config::RDKafkaLogLevel;
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 use rdkafka::metadata::Metadata;
+use tokio::sync::watch;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::retry::Backoff;
 
@@ -33,10 +34,16 @@ const EXPLAINS_FOR: Duration = Duration::from_secs(10);
 /// The minimum interval between replacements of a client that fails to authenticate.
 const SIGN_IN_EVERY: Duration = Duration::from_secs(5);
 
-/// Records a client's last error, to explain a timeout that has no other cause. Also presents the client's token to the brokers.
+/// After this many statistics in a row without a broker, a client has lost them for good. One may fall into a re-bootstrap.
+const BROKERLESS_COUNT_MIN: u32 = 2;
+
+/// Records a client's last error, to explain a timeout that has no other cause, and whether it has lost its brokers. Also presents
+/// the client's token to the brokers.
 #[derive(Debug, Clone, Default)]
 pub struct ErrorRecorder {
     said: Arc<Mutex<Option<ClientError>>>,
+    /// How many of the latest statistics named no broker.
+    brokerless_count: watch::Sender<u32>,
     token: Option<TokenFile>,
 }
 
@@ -51,7 +58,18 @@ struct ClientError {
 impl ErrorRecorder {
     /// For a client that authenticates with this token, if any.
     pub fn with_token(token: Option<TokenFile>) -> Self {
-        Self { said: Arc::default(), token }
+        Self { token, ..Self::default() }
+    }
+
+    /// Whether the client knows no broker's address, and must be replaced. The last broker that stops answers with an empty list of
+    /// brokers. librdkafka then forgets them all, and may cancel its own re-bootstrap (its issue 5301). It reports no error.
+    pub fn has_lost_brokers(&self) -> bool {
+        *self.brokerless_count.borrow() >= BROKERLESS_COUNT_MIN
+    }
+
+    /// Resolves when [`Self::has_lost_brokers`]. Cancel-safe.
+    pub async fn lost_brokers(&self) {
+        drop(self.brokerless_count.subscribe().wait_for(|count| *count >= BROKERLESS_COUNT_MIN).await);
     }
 
     /// The client's last error, as `: text`; empty when there was none.
@@ -76,6 +94,16 @@ impl ClientContext for ErrorRecorder {
 
     fn log(&self, _: RDKafkaLogLevel, facility: &str, message: &str) {
         tracing::debug!(facility, message, "kafka client");
+    }
+
+    fn stats_raw(&self, json: &[u8]) {
+        // A broker's other sources are `internal` and `logical`, which have no address of their own.
+        let json = String::from_utf8_lossy(json);
+        let known = json.contains(r#""learned""#) || json.contains(r#""configured""#);
+        self.brokerless_count.send_if_modified(|count| {
+            *count = if known { 0 } else { count.saturating_add(1) };
+            !known
+        });
     }
 
     fn error(&self, error: KafkaError, reason: &str) {
@@ -198,7 +226,7 @@ impl MetadataClient {
             listen();
             match &answer {
                 Ok(_) => voice.forget(),
-                Err(_) => asker.sign_in_again(),
+                Err(_) => asker.replace_if_stuck(),
             }
             answer
         });
@@ -209,10 +237,12 @@ impl MetadataClient {
         self.client.lock().clone()
     }
 
-    /// Replaces a client that fails to authenticate: it reads its certificate only at creation, and that may have been renewed.
-    fn sign_in_again(&self) {
+    /// Replaces a client that has lost its brokers, or fails to authenticate: it reads its certificate only at creation, and that may
+    /// have been renewed.
+    fn replace_if_stuck(&self) {
         let mut client = self.client.lock();
-        if !client.voice.locked_out() || client.made_at.elapsed() < SIGN_IN_EVERY {
+        let locked_out = client.voice.locked_out() && client.made_at.elapsed() >= SIGN_IN_EVERY;
+        if !locked_out && !client.voice.has_lost_brokers() {
             return;
         }
         match AskingClient::new(&self.options) {

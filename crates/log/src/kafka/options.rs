@@ -149,6 +149,8 @@ impl KafkaOptions {
             // minute.
             .set("socket.timeout.ms", "6000")
             .set("socket.connection.setup.timeout.ms", "6000")
+            // Only the statistics tell that a client has lost its brokers.
+            .set("statistics.interval.ms", "2000")
             .set_log_level(RDKafkaLogLevel::Info);
         if self.settings.get("security.protocol").is_some_and(|it| it.to_ascii_uppercase().ends_with("SSL")) {
             // The system's certificate authorities, unless others are configured.

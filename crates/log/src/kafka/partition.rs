@@ -23,7 +23,7 @@ use rdkafka::producer::{BaseRecord, Producer};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::client::{log_error, partition_of, words};
-use super::producer::{ProducerHandle, SpareProducer, give_up};
+use super::producer::{ProducerHandle, SpareProducer, give_up, has_lost_brokers};
 use super::{KafkaOptions, wire};
 use crate::{AppendTicket, Completion, LogError, Record};
 
@@ -302,8 +302,12 @@ impl Partition {
         self.state().in_flight.front().map(|first| first.since.elapsed())
     }
 
-    /// Fails the records that are past the append deadline, and all later ones.
+    /// Fails the records that are past the append deadline, and all later ones. Drops a producer that has lost its brokers.
     pub fn expire(&self) {
+        if self.state().line.as_ref().is_some_and(has_lost_brokers) {
+            let reason = "every broker has left the cluster".to_owned();
+            self.fail(LogError::Io { log: self.log, cell: self.cell, action: APPEND, reason });
+        }
         let deadline = self.options.append_deadline;
         let late = self.state().in_flight.front().is_some_and(|first| first.since.elapsed() > deadline);
         if late {

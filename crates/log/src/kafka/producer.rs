@@ -51,7 +51,7 @@ impl SpareProducer {
     /// The producer for a partition; another one takes its place.
     pub fn take(&self, partition: &Arc<Partition>) -> Result<ProducerHandle, KafkaError> {
         let next = line(&self.options)?;
-        let taken = self.line.lock().replace(next);
+        let taken = self.line.lock().replace(next).filter(|line| !has_lost_brokers(line));
         let line = taken.map_or_else(|| line(&self.options), Ok)?;
         // A producer is taken only once, so its partition is not set yet.
         let _ = line.client().context().partition.set(Arc::downgrade(partition));
@@ -84,6 +84,10 @@ fn line(options: &KafkaOptions) -> Result<ProducerHandle, KafkaError> {
         .map_err(|error| KafkaError::ClientCreation(format!("no thread for its reports: {error}")))
 }
 
+pub fn has_lost_brokers(line: &ProducerHandle) -> bool {
+    line.client().context().voice.has_lost_brokers()
+}
+
 /// Purges a producer at once, so that it sends nothing more. Its delivery-report thread closes it.
 pub fn give_up(line: &ProducerHandle) {
     line.purge(PurgeConfig::default().queue().inflight().non_blocking());
@@ -94,6 +98,10 @@ impl ClientContext for Reports {
 
     fn log(&self, level: RDKafkaLogLevel, facility: &str, message: &str) {
         self.voice.log(level, facility, message);
+    }
+
+    fn stats_raw(&self, json: &[u8]) {
+        self.voice.stats_raw(json);
     }
 
     fn error(&self, error: KafkaError, reason: &str) {

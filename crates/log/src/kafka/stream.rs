@@ -25,6 +25,8 @@ const READ: &str = "read the records";
 /// ask again for minutes.
 const REPLACED_EVERY: Duration = Duration::from_secs(10);
 
+const RETRY_AFTER: Duration = Duration::from_secs(1);
+
 /// A consumer that begins at an offset.
 fn consumer(
     options: &KafkaOptions,
@@ -155,6 +157,7 @@ impl RecordStream for KafkaStream {
                 continue;
             }
             let Some(consumer) = &self.consumer else { return Err(LogError::Closed { log, cell }) };
+            let voice = consumer.context();
             let received = match (self.pace.interval(), self.rests_until) {
                 (Some(_), Some(until)) => {
                     tokio::select! {
@@ -167,15 +170,30 @@ impl RecordStream for KafkaStream {
                 (Some(interval), None) => match consumer.recv().now_or_never() {
                     Some(received) => received,
                     None => {
+                        if voice.has_lost_brokers() {
+                            self.replace(self.pace);
+                        }
                         self.rests_until = Some(aligned(Instant::now(), interval));
                         continue;
                     }
                 },
-                (None, _) => tokio::select! {
-                    biased;
-                    received = consumer.recv() => received,
-                    _ = self.closed.wait_for(|closed| *closed) => return Err(LogError::Closed { log, cell }),
-                },
+                (None, _) => {
+                    // The pause bounds the attempts when no new consumer can be made.
+                    let lost = async {
+                        tokio::join!(voice.lost_brokers(), sleep_until(self.consumer_made_at + RETRY_AFTER))
+                    };
+                    let received = tokio::select! {
+                        biased;
+                        received = consumer.recv() => Some(received),
+                        _ = self.closed.wait_for(|closed| *closed) => return Err(LogError::Closed { log, cell }),
+                        _ = lost => None,
+                    };
+                    let Some(received) = received else {
+                        self.replace(self.pace);
+                        continue;
+                    };
+                    received
+                }
             };
             match received {
                 Ok(message) => {
@@ -227,3 +245,6 @@ impl Drop for KafkaStream {
         self.end();
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -53,7 +53,7 @@ const ASLEEP: &[(&str, usize, &str)] = &[
     ("crates/log/src/kafka/client.rs", 1, "a broker that does not answer yet"),
     ("crates/log/src/kafka/late_topic.rs", 1, "a topic that a person creates"),
     ("crates/log/src/kafka/mod.rs", 1, "a broker that failed: asked again"),
-    ("crates/log/src/kafka/stream.rs", 1, "an unhurried reader; none is on the path of an offer"),
+    ("crates/log/src/kafka/stream.rs", 2, "an unhurried reader; a consumer that could not be replaced"),
     ("crates/log/src/kafka/topics.rs", 1, "topics that are being made"),
 ];
 
