@@ -6,6 +6,7 @@
 //! - it waits for one particular agent, or the offered contact is its agent's next (pushed, pulled, promised or consulted);
 //! - it became free for an offer less than [`PLANNING_MS_MAX`] before, so the turn may have been planned without it;
 //! - agent-state refused its reservation in that time, or granted one whose offer was not made yet;
+//! - its reservation was requested first, and the refusal reached routing within that time after the offer;
 //! - this agent had missed or declined it within the queue's `reoffer_after_ms`;
 //! - its last offer failed because the contact or its node was gone, or the node's lease has lapsed.
 //!
@@ -70,6 +71,7 @@ pub fn check(history: &History) -> Vec<Violation> {
         reoffer: reoffer_spans(history),
         leases: leases(history),
         reservations: reservations(history),
+        refusals: refusals(history),
     };
     let mut waiting: BTreeMap<(Cell, &ContactId), Waiting> = BTreeMap::new();
     let mut found = Vec::new();
@@ -85,6 +87,7 @@ pub fn check(history: &History) -> Vec<Violation> {
             let better = waiting.iter().find(|((of, left), other)| {
                 of == cell
                     && !reasons.held(left, now)
+                    && !reasons.requested_before(left, offer_id, now)
                     && other.queue_id == offered.queue_id
                     && other.skills == offered.skills
                     && other.plan.selection == offered.plan.selection
@@ -234,6 +237,8 @@ struct Reasons<'a> {
     leases: BTreeMap<NodeId, Vec<(Timestamp, bool)>>,
     /// By contact: when each of its reservations was granted, and released.
     reservations: BTreeMap<&'a ContactId, Vec<(Timestamp, Option<Timestamp>)>>,
+    /// By contact: when routing recorded each refusal of a reservation.
+    refusals: BTreeMap<&'a ContactId, Vec<(Timestamp, &'a OfferId)>>,
 }
 
 fn recent(at: Timestamp, now: Timestamp) -> bool {
@@ -253,6 +258,14 @@ impl Reasons<'_> {
             || it.gone
             || missed
             || self.node_lost(it.node_id, now)
+    }
+
+    /// Whether a reservation of the contact was requested before that of an offer, and was still unanswered at `now`.
+    fn requested_before(&self, contact_id: &ContactId, offer_id: &OfferId, now: Timestamp) -> bool {
+        // An owner's offer ids differ only in a last, rising number.
+        let order = |id: &OfferId| (id.as_str().len(), id.to_string());
+        let mut all = self.refusals.get(contact_id).into_iter().flatten();
+        all.any(|(at, refused)| recent(now, *at) && order(refused) < order(offer_id))
     }
 
     /// Whether the node was without its lease at any time since the turn may have been planned.
@@ -300,6 +313,16 @@ fn leases(history: &History) -> BTreeMap<NodeId, Vec<(Timestamp, bool)>> {
         }
     }
     leases
+}
+
+fn refusals(history: &History) -> BTreeMap<&ContactId, Vec<(Timestamp, &OfferId)>> {
+    let mut refusals: BTreeMap<&ContactId, Vec<(Timestamp, &OfferId)>> = BTreeMap::new();
+    for Recorded { meta, fact } in history.routing.iter().flat_map(|(_, record)| &record.outcome.facts) {
+        if let RoutingFact::ReservationRefused { contact_id, offer_id, .. } = fact {
+            refusals.entry(contact_id).or_default().push((meta.occurred_at, offer_id));
+        }
+    }
+    refusals
 }
 
 fn reservations(history: &History) -> BTreeMap<&ContactId, Vec<(Timestamp, Option<Timestamp>)>> {

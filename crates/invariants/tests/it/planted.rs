@@ -8,7 +8,7 @@ use trunkline_invariants::checks::contacts_end_once::live;
 use trunkline_invariants::{History, INVARIANTS, RecoveryCut, check_all};
 use trunkline_model::facts::{
     AgentFact, BillingFact, CallFailure, ContactFact, DefinitionKind, DequeueReason, DirectoryFact,
-    FlowOutReason, ReleaseOutcome, UsageUnit,
+    FlowOutReason, ReleaseOutcome, RoutingFact, UsageUnit,
 };
 use trunkline_model::samples::signed_out;
 use trunkline_model::vocabulary::{
@@ -270,6 +270,22 @@ fn somebody_served_before_who_waited_longer_is_found() {
         pen.routing(120_000, vec![offer_made(5, 8, 1)]);
         pen.routing(120_001, vec![offer_made(4, 9, 2)]);
     });
+    // Or its reservation was requested first, and the refusal comes later.
+    let broken = &["served_in_order"][..];
+    for (offer, refused_at, names) in [(7, 120_200, &[][..]), (10, 120_200, broken), (7, 125_001, broken)] {
+        check(names, |pen| {
+            let (offer_id, reason) = (call(4, offer, 2).offer_id, "ALREADY_RESERVED".to_owned());
+            let refused = RoutingFact::ReservationRefused {
+                contact_id: contact(4),
+                offer_id,
+                agent_id: agent(2),
+                reason,
+            };
+            pen.arrive(110_000, 5);
+            pen.offer(120_000, 5, 8, 1);
+            pen.routing(refused_at, vec![refused]);
+        });
+    }
     // Or its node has just lost its lease by agent-state's clock, which may be up to a second ahead of the owner's.
     for (lapsed_at, names) in [(121_000, &[][..]), (121_001, &["served_in_order"])] {
         check(names, |pen| {
