@@ -64,6 +64,7 @@ count() {
     fi
     repeats=$(sed -n 's/^{"chaos":.*"repeats":\([0-9]*\).*/\1/p' "$results/$1")
     ((${repeats:-0} == 0)) || verdict+=", $repeats repeated"
+    [[ $2 != closing_line ]] || mapfile -t -O "${#skips[@]}" skips < <(sed -n 's/^skipped //p' "$results/$1")
     add_row "$1" "$good" "$bad" "$left" "$seconds" "$processor" "$verdict"
 }
 
@@ -87,7 +88,9 @@ rust_tests() {
         $1 == "Summary" { sub(/.*\] */, ""); good = $4; bad = $1 - $4 }
         END { print good + 0, bad + 0, skipped }' "$1"
 }
-closing_line() { awk '/^[0-9]+ passed, [0-9]+ failed$/ { good = $1; bad = $3 } END { print good + 0, bad + 0, 0 }' "$1"; }
+closing_line() {
+    awk '/^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$/ { good = $1; bad = $3; left = $5 } END { print good + 0, bad + 0, left + 0 }' "$1"
+}
 playwright_tests() {
     awk '$1 ~ /^[0-9]+$/ { sum[$2] = $1 } END { print sum["passed"] + 0, sum["failed"] + sum["did"], sum["skipped"] + 0 }' "$1"
 }

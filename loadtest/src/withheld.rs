@@ -137,6 +137,40 @@ impl RunQueueWaits {
     }
 }
 
+/// Measures from its creation on how much time was left over on the processors that this process may use.
+#[derive(Debug, Clone, Copy)]
+pub struct IdleTime {
+    idle_ticks: u64,
+    all_ticks: u64,
+}
+
+impl IdleTime {
+    pub fn watch() -> Self {
+        let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+        let mask = status.lines().find_map(|line| line.strip_prefix("Cpus_allowed:")).unwrap_or_default();
+        let digits = mask.chars().rev().filter_map(|it| it.to_digit(16));
+        let allowed = digits.flat_map(|digit| (0..4).map(move |bit| digit >> bit & 1 == 1));
+        let ours: Vec<_> = ticks()
+            .into_iter()
+            .skip(1)
+            .zip(allowed)
+            .filter_map(|(it, allowed)| allowed.then_some(it))
+            .collect();
+        // The fields after the eighth are part of the first two.
+        Self {
+            idle_ticks: ours.iter().filter_map(|it| it.get(3)).sum(),
+            all_ticks: ours.iter().flat_map(|it| it.iter().take(8)).sum(),
+        }
+    }
+
+    /// Neither steal time nor waiting for the disk is idle. 100 where the kernel does not say.
+    pub fn percent(self) -> u64 {
+        let now = Self::watch();
+        let idle = 100 * now.idle_ticks.saturating_sub(self.idle_ticks);
+        idle.checked_div(now.all_ticks.saturating_sub(self.all_ticks)).unwrap_or(100)
+    }
+}
+
 fn locked(looks: &Mutex<Vec<Look>>) -> MutexGuard<'_, Vec<Look>> {
     looks.lock()
 }

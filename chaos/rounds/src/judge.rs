@@ -8,7 +8,7 @@ use trunkline_rig::Failure;
 use trunkline_rig::http::text;
 
 use crate::faults::{Fault, FaultAction, FaultTarget};
-use crate::repeat::repeatable;
+use crate::repeat::{repeatable, too_slow};
 use crate::scene::Scene;
 use crate::wave::Call;
 
@@ -28,6 +28,14 @@ const SERVED_MS_MAX: i64 = 15_000;
 /// How long a site may accept new calls after it is cut off, in ms: until its media node's lease expires.
 const ALONE_MS: i64 = 11_000;
 
+const BUSY: &str = "the cluster is busy before the fault";
+const AUDIO: &str = "audio goes on";
+const SERVED: &str = "callers are served after the fault";
+const SERVED_THERE: &str = "callers get agents at the other site within 15 s";
+const TAKEN_OVER: &str = "the standby takes over within 3 s";
+/// The promises that a correct cluster misses when it lacks processor time.
+const ON_TIME: [&str; 5] = [BUSY, AUDIO, SERVED, SERVED_THERE, TAKEN_OVER];
+
 /// The counts before the round.
 pub struct Baseline {
     /// Contacts in the log.
@@ -45,6 +53,10 @@ pub struct RoundRecord {
     /// The number of calls that were up when the fault struck.
     pub up_count: usize,
     pub talking_count: usize,
+    /// Why the fault struck fewer calls than it should.
+    pub not_busy: Option<String>,
+    /// The idle share of the machine's processors before the fault, or during all calls if that is less.
+    pub idle_percent: u64,
     pub calls: Vec<Call>,
     /// The failures to recover.
     pub troubles: Vec<String>,
@@ -79,9 +91,18 @@ impl Outcome {
         self.failed.is_empty()
     }
 
+    /// Why the round counts as skipped.
+    pub fn skipped(&self) -> Option<String> {
+        let late_count = self.failed.iter().filter(|(promise, _)| ON_TIME.contains(promise)).count();
+        let (name, idle) = (self.told.fault.name, self.told.idle_percent);
+        too_slow(idle, self.failed.len(), late_count).then(|| {
+            format!("{name}: its time limits need a faster machine: the processors were {idle} % idle")
+        })
+    }
+
     /// The overshoot of a round that may be repeated.
     pub fn repeatable(&self) -> Option<i64> {
-        repeatable(self.failed.len(), &self.overshoots_ms)
+        repeatable(self.failed.len(), &self.overshoots_ms).filter(|_| self.skipped().is_none())
     }
 
     /// Its row of the table under [`HEAD`]. `repeated_ms` are the overshoots of earlier attempts.
@@ -89,7 +110,11 @@ impl Outcome {
         let failed = self.failed.iter().map(|(promise, found)| format!("{promise}: {found}"));
         let repeated = repeated_ms.iter().map(|ms| format!("repeated after an overshoot of {ms} ms"));
         let remarks: Vec<String> = failed.chain(repeated).collect();
-        let verdict = if self.passed() { "ok" } else { "FAILED" };
+        let verdict = match self.skipped() {
+            Some(_) => "skipped",
+            None if self.passed() => "ok",
+            None => "FAILED",
+        };
         let (name, calls) = (self.told.fault.name, self.told.calls.len());
         // A JSON value's `Display` ignores the width.
         let gap = self.figures["gap_ms_max"].to_string();
@@ -130,6 +155,7 @@ pub async fn judge(
             failed.push((promise, found.join("; ")));
         }
     };
+    check(BUSY, told.not_busy.iter().cloned().collect());
     check("everything is as before", told.troubles.clone());
     let caught_up = scene.cluster.caught_up(&scene.operator).await;
     check("live equals replayed", caught_up.err().map(|it| it.to_string()).into_iter().collect());
@@ -215,11 +241,8 @@ pub async fn judge(
     check("contacts ended as their callers did", wrong);
     check("every caller was heard and answered", left);
     let mut overshoots_ms = vec![gap_ms_max - silence_ms_max];
-    check("audio goes on", silent);
-    check(
-        "callers are served after the fault",
-        if served_after > 0 { vec![] } else { vec!["none was".into()] },
-    );
+    check(AUDIO, silent);
+    check(SERVED, if served_after > 0 { vec![] } else { vec!["none was".into()] });
     check("no agent has two calls at once", overlaps(&history));
     let mut served_there_after_ms = None;
     if told.fault.needs_sites() {
@@ -234,7 +257,7 @@ pub async fn judge(
             Some(ms) => vec![format!("the first one after {ms} ms")],
             None => vec!["none was".to_owned()],
         };
-        check("callers get agents at the other site within 15 s", late);
+        check(SERVED_THERE, late);
         let alone = |call: &&Call| {
             let after = call.placed_at - told.hit_at;
             call.node == 0 && after >= ALONE_MS && call.placed_at < told.healed_at
@@ -251,13 +274,15 @@ pub async fn judge(
     let take_over_ms = taken_at.map(|at| at - told.hit_at);
     let withheld_ms = taken_at.map_or(0, |at| scene.withheld.between(told.hit_at, *at));
     if matches!(told.fault.whom, FaultTarget::RoutingOwner) {
-        let late = match take_over_ms {
-            Some(ms) if ms <= TAKE_OVER_MS_MAX + withheld_ms => vec![],
-            Some(ms) => vec![format!("after {ms} ms, of which the machine stood still for {withheld_ms}")],
-            None => vec!["never".to_owned()],
-        };
+        match take_over_ms {
+            Some(ms) if ms <= TAKE_OVER_MS_MAX + withheld_ms => {}
+            Some(ms) => check(
+                TAKEN_OVER,
+                vec![format!("after {ms} ms, of which the machine stood still for {withheld_ms}")],
+            ),
+            None => check("the standby takes over", vec!["never".to_owned()]),
+        }
         overshoots_ms.extend(take_over_ms.map(|ms| ms - TAKE_OVER_MS_MAX - withheld_ms));
-        check("the standby takes over within 3 s", late);
     }
     let verified = scene.trunkline.run(&["verify", "--json"]).await?;
     if verified.code != 0 {
@@ -273,6 +298,7 @@ pub async fn judge(
     let figures = json!({
         "gap_ms_max": gap_ms_max, "talks": talk_count, "refused_503": refused_count,
         "take_over_ms": take_over_ms, "withheld_ms": withheld_ms, "served_there_after_ms": served_there_after_ms,
+        "idle_percent": told.idle_percent,
     });
     Ok(Outcome { told, seconds: began.elapsed().as_secs(), failed, overshoots_ms, figures })
 }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 use trunkline_loadtest::plan::{AGENTS, OPERATOR_KEY};
 use trunkline_loadtest::stage::{agent_does, phone, phone_at};
-use trunkline_loadtest::withheld::StallMonitor;
+use trunkline_loadtest::withheld::{IdleTime, StallMonitor};
 use trunkline_rig::http::{Rest, list, text};
 use trunkline_rig::sipp::Sipp;
 use trunkline_rig::{Cluster, ClusterGuard, Failure, Shape, Trunkline, clear, unix_ms, within};
@@ -127,8 +127,10 @@ impl Scene {
         }
         let before = judge::before(self).await?;
         let mut wave = Wave::new(self, self.round, self.seed);
+        let idle = IdleTime::watch();
         wave.place(CALLERS, APART);
-        let (up_count, talking_count) = self.until_busy(&mut wave).await?;
+        let (up_count, talking_count, not_busy) = self.until_busy(&mut wave).await;
+        let idle_before = idle.percent();
         let victims = fault.whom.find(&self.cluster).await?;
         let named: Vec<String> = victims.iter().map(|victim| victim.name().to_owned()).collect();
         let hit_at = unix_ms();
@@ -147,13 +149,25 @@ impl Scene {
         }
         wave.place(LATE_CALLERS, Duration::from_millis(400));
         let calls = wave.ended().await?;
+        let idle_percent = idle.percent().min(idle_before);
         if let Err(failure) = self.settled().await {
             troubles.push(failure.to_string());
         }
         if let Some(alive) = alive {
             troubles.extend(alive.end(&self.operator).await);
         }
-        let told = RoundRecord { fault, named, hit_at, healed_at, up_count, talking_count, calls, troubles };
+        let told = RoundRecord {
+            fault,
+            named,
+            hit_at,
+            healed_at,
+            up_count,
+            talking_count,
+            not_busy,
+            idle_percent,
+            calls,
+            troubles,
+        };
         judge::judge(self, &before, told, began).await
     }
 
@@ -163,21 +177,24 @@ impl Scene {
         vec![at(0), at(1)]
     }
 
-    /// Waits until enough calls are up; returns how many are up, and how many are talking.
-    async fn until_busy(&self, wave: &mut Wave) -> Result<(usize, usize), Failure> {
-        within(BUSY_WITHIN, "a busy cluster", async || {
+    /// Waits until enough calls are up; returns how many are up, how many are talking, and what lacks if the wait ran out.
+    async fn until_busy(&self, wave: &mut Wave) -> (usize, usize, Option<String>) {
+        let mut counts = (0, 0);
+        let busy = within(BUSY_WITHIN, "a busy cluster", async || {
             let agents = self.operator.get("/v1/agents").await.unwrap_or_default();
             let talking =
                 list(&agents, "agents").iter().filter(|it| text(it, "activity").ends_with("TALKING"));
             let (up, talking) = (wave.up_count(), talking.count());
+            counts = (up, talking);
             if up >= UP_MIN && talking >= TALKING_MIN {
-                return Ok((up, talking));
+                return Ok(());
             }
             let gone = CALLERS.saturating_sub(wave.present_count());
             wave.place(gone.min(CALLERS_MAX.saturating_sub(wave.placed_count())), APART);
             Err(format!("{up} of {} calls are up and {talking} talk", wave.placed_count()))
         })
-        .await
+        .await;
+        (counts.0, counts.1, busy.err().map(|it| it.to_string()))
     }
 
     /// Waits until every agent is free again.
