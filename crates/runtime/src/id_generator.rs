@@ -129,8 +129,23 @@ fn encode(value: u128) -> String {
     (0..26).rev().map(|place| char::from(ALPHABET[(value >> (place * 5)) as usize & 31])).collect()
 }
 
-/// When a name, or the name in an id, was generated; `None` if no generator made it.
+/// How the id of a campaign's contact begins. The time of its permit follows, in 11 hex digits.
+pub const CAMPAIGN_CONTACT: &str = "ctc_att-";
+
+/// How the ids of the contacts of an instant begin: generated ones, and those of campaigns. Each kind sorts by time.
+pub fn contact_prefixes(at: Timestamp) -> [String; 2] {
+    // Up to the year 2527, so that the two kinds do not overlap.
+    let at = Timestamp(at.0.clamp(0, (1 << 44) - 1));
+    [format!("ctc_{}", time_prefix(at)), format!("{CAMPAIGN_CONTACT}{:011x}", at.0)]
+}
+
+/// When a name, or the name in an id, was generated; `None` if neither a generator nor the dialler made it.
 pub fn time_of(name: &str) -> Option<Timestamp> {
+    if let Some(attempt) = name.strip_prefix(CAMPAIGN_CONTACT) {
+        return i64::from_str_radix(attempt.split_once('-').filter(|(ms, _)| ms.len() == 11)?.0, 16)
+            .ok()
+            .map(Timestamp);
+    }
     let digit = |character: u8| ALPHABET.iter().position(|it| *it == character);
     let name = name.rsplit('_').next()?;
     if name.len() != 26 || !name.bytes().all(|it| digit(it).is_some()) {
@@ -178,7 +193,10 @@ mod tests {
         let contact_id = IdGenerator::system(clock).contact();
         assert!(contact_id.as_str().starts_with("ctc_01aryz6s41"));
         assert_eq!(time_of(contact_id.as_str()), Some(Timestamp(1_469_918_176_385)));
-        for no_name in ["", "ctc_1", "ctc_01aryz6s41tsv4rrffq69g5fa!", "ctc_o1aryz6s41tsv4rrffq69g5fav"] {
+        assert_eq!(time_of("ctc_att-1a3185c5000-0-1-1"), Some(Timestamp(1_800_000_000_000)));
+        for no_name in
+            ["", "ctc_1", "ctc_att-1-0", "ctc_01aryz6s41tsv4rrffq69g5fa!", "ctc_o1aryz6s41tsv4rrffq69g5fav"]
+        {
             assert_eq!(time_of(no_name), None, "{no_name}");
         }
     }

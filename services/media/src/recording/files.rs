@@ -213,6 +213,6 @@ mod tests {
                 "legal hold keeps the original"
             );
         }
-        assert_eq!(node.0.delete_before(&id("cmp_acme"), "2016-07-31").await.unwrap(), 3);
+        assert_eq!(node.0.delete_before(&id("cmp_acme"), crate::recording::store::JULY_31).await.unwrap(), 3);
     }
 }

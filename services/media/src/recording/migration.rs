@@ -111,7 +111,7 @@ mod tests {
             assert_eq!(read(&two, "cmp_acme", contact_id).await, Some(whole.clone()));
             assert_eq!(read(&two, "cmp_bolt", contact_id).await, None);
         }
-        assert_eq!(two.delete_before(&id("cmp_acme"), "2016-07-31").await.unwrap(), 2);
+        assert_eq!(two.delete_before(&id("cmp_acme"), crate::recording::store::JULY_31).await.unwrap(), 2);
         assert_eq!(read(&one, "cmp_acme", &contacts[0]).await, None);
     }
 }

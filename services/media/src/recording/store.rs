@@ -2,6 +2,7 @@
 //! is deleted there when its company's retention period ends.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,10 +14,10 @@ use serde::Deserialize;
 use tokio::sync::Notify;
 use tracing::{info, warn};
 use trunkline_directory_rules::Directory;
-use trunkline_model::vocabulary::{CompanyId, ContactId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_runtime::config::Secret;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::id_generator::time_of;
+use trunkline_runtime::id_generator::{CAMPAIGN_CONTACT, contact_prefixes, time_of};
 use trunkline_runtime_host::key_store::Erasure;
 use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
 use trunkline_runtime_log::settings::{BucketKey, place};
@@ -102,8 +103,7 @@ impl RecordingName {
     }
 
     fn with_suffix(company_id: &CompanyId, contact_id: &ContactId, suffix: impl fmt::Display) -> Self {
-        // The day on which the contact came, so that its id is enough to find the file.
-        let text = format!("{}.{contact_id}.{suffix}", day(time_of(contact_id.as_str()).unwrap_or_default()));
+        let text = format!("{}.{suffix}", stem(contact_id.as_str()));
         Self { company_id: company_id.clone(), text }
     }
 }
@@ -112,6 +112,13 @@ impl fmt::Display for RecordingName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.company_id, self.text)
     }
+}
+
+/// How the names of a contact's files begin: with the day on which it came, so that its id is enough to find them. Releases stored
+/// campaigns' calls under day 0, and a file's key depends on its name, so they stay there. They sort by the time in their ids.
+fn stem(contact_id: &str) -> String {
+    let at = time_of(contact_id).filter(|_| !contact_id.starts_with(CAMPAIGN_CONTACT));
+    format!("{}.{contact_id}", day(at.unwrap_or_default()))
 }
 
 /// The date, in UTC.
@@ -259,17 +266,23 @@ impl RecordingStore {
         Ok(stored || self.uploaded(name).await? == Some(file))
     }
 
-    /// Deletes the recordings of a company that came before a day. Returns how many.
+    /// Deletes the recordings of a company that came before an instant's day, and those of campaigns before the instant. Returns how many.
     pub(super) async fn delete_before(
         &self,
         company_id: &CompanyId,
-        before: &str,
+        before: Timestamp,
     ) -> Result<usize, PlaceError> {
+        let [_, first_kept] = contact_prefixes(before);
+        // `.` is the character after the `-` that ends the campaigns' prefix.
+        let after_campaigns = format!("{}.", stem(CAMPAIGN_CONTACT).trim_end_matches('-'));
+        let count = self.delete_range(company_id, "0".to_owned()..stem(&first_kept)).await?;
+        Ok(count + self.delete_range(company_id, after_campaigns..day(before)).await?)
+    }
+
+    async fn delete_range(&self, company_id: &CompanyId, range: Range<String>) -> Result<usize, PlaceError> {
         let mut count = 0;
         loop {
-            // Names begin with their day.
-            let expired = "0".to_owned()..before.to_owned();
-            let names = self.0.place.list_range(company_id.as_str(), expired, DELETE_BATCH_LEN).await?;
+            let names = self.0.place.list_range(company_id.as_str(), range.clone(), DELETE_BATCH_LEN).await?;
             for name in &names {
                 self.0.place.remove(&format!("{company_id}/{name}")).await?;
             }
@@ -304,12 +317,12 @@ impl RecordingStore {
             }
         }
         drop(uploads_paused);
-        let prefix =
-            |contact_id: &&str| format!("{}.{contact_id}", day(time_of(contact_id).unwrap_or_default()));
-        let mut prefixes: Vec<String> = contacts.iter().map(prefix).collect();
+        let mut prefixes: Vec<String> = contacts.iter().copied().map(stem).collect();
         if erasure.everyone {
-            count +=
-                self.delete_before(&company_id, &day(erased_at)).await.map_err(|error| error.to_string())?;
+            count += self
+                .delete_before(&company_id, erased_at + Millis(1))
+                .await
+                .map_err(|error| error.to_string())?;
             prefixes.push(day(erased_at));
         }
         for prefix in prefixes {
@@ -383,7 +396,7 @@ impl Drop for RecordingWriter {
 pub(crate) async fn maintain(
     store: RecordingStore,
     component: Component,
-    first_kept_days: impl Fn() -> Vec<(CompanyId, String)>,
+    first_kept_days: impl Fn() -> Vec<(CompanyId, Timestamp)>,
 ) {
     component.ready();
     let uploads = async {
@@ -404,10 +417,10 @@ pub(crate) async fn maintain(
     let deletions = async {
         loop {
             for (company_id, before) in first_kept_days() {
-                match store.delete_before(&company_id, &before).await {
+                match store.delete_before(&company_id, before).await {
                     Ok(0) => {}
                     Ok(count) => {
-                        info!(%company_id, count, before, "deleted recordings that are no longer kept")
+                        info!(%company_id, count, before = day(before), "deleted recordings that are no longer kept")
                     }
                     Err(error) => warn!(%company_id, %error, "could not delete old recordings"),
                 }
@@ -422,144 +435,15 @@ pub(crate) async fn maintain(
 }
 
 /// The first day whose recordings are kept, of each company that limits them. A removed company keeps its last limit.
-pub(crate) fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, String)> {
+pub(crate) fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, Timestamp)> {
     let limited = directory.last_companies(now).filter(|it| it.recordings_last_days() > 0);
-    let first = |days: u32| day(Timestamp(now.0 - i64::from(days) * DAY_MS));
+    let first = |days: u32| Timestamp(now.0 - i64::from(days) * DAY_MS).floor_to(Millis(DAY_MS));
     limited.map(|it| (it.company_id.clone(), first(it.recordings_last_days()))).collect()
 }
 
+/// The day after the contacts of the tests, in 2016.
 #[cfg(test)]
-mod tests {
-    use super::*;
+pub(super) const JULY_31: Timestamp = Timestamp(1_469_923_200_000);
 
-    #[tokio::test]
-    async fn a_finished_recording_is_moved_once_and_found_wherever_it_is() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
-        let company_id: CompanyId = "cmp_acme".parse().unwrap();
-        // Both came on 30 July 2016, the first example of the ULID specification.
-        let names = [1, 2].map(|number| {
-            RecordingName::new(&company_id, &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(), number)
-        });
-        let [first, second] = names.each_ref().map(|name| record(&store, name, &name.to_string()).0);
-        assert_eq!(names[0].to_string(), "cmp_acme/2016-07-30.ctc_01aryz6s41tsv4rrffq69g5fav.1");
-        drop(first);
-        assert_eq!(store.upload_finished().await, Ok(1), "the other one is being written");
-        for name in &names {
-            assert_eq!(store.get(name).await.unwrap().unwrap(), name.to_string());
-        }
-        drop(second);
-        assert_eq!((store.upload_finished().await, store.upload_finished().await), (Ok(1), Ok(0)));
-        assert_eq!(store.delete_before(&company_id, "2016-07-30").await.unwrap(), 0);
-        assert_eq!(store.delete_before(&company_id, "2016-07-31").await.unwrap(), 2);
-        assert_eq!(store.get(&names[0]).await.unwrap(), None);
-    }
-
-    #[tokio::test]
-    async fn an_erasure_deletes_its_contacts_recordings_wherever_they_are_and_no_others() {
-        use trunkline_runtime_host::key_store::ErasedContact;
-
-        let dir = tempfile::tempdir().unwrap();
-        let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
-        let company_id: CompanyId = "cmp_acme".parse().unwrap();
-        let [anna, ben] = ["ctc_01aryz6s41tsv4rrffq69g5fav", "ctc_01aryz6s41tsv4rrffq69g5faw"]
-            .map(|it| it.parse::<ContactId>().unwrap());
-        let names = [
-            RecordingName::new(&company_id, &anna, 1),
-            RecordingName::new(&company_id, &ben, 1),
-            RecordingName::new(&"cmp_other".parse().unwrap(), &ben, 1),
-            RecordingName::voicemail(&company_id, &anna),
-        ];
-        names[..3].iter().for_each(|name| drop(record(&store, name, "audio")));
-        assert_eq!(store.upload_finished().await, Ok(3));
-        drop(record(&store, &names[3], "audio"));
-        let erased_at_ms = time_of(anna.as_str()).unwrap().0;
-        let erasure = Erasure { company_id: company_id.to_string(), erased_at_ms, ..Erasure::default() };
-        let contacts = vec![ErasedContact { contact_id: anna.to_string(), first_at_ms: 0, last_at_ms: 0 }];
-        for (erasure, left) in [
-            (Erasure { contacts, ..erasure.clone() }, [false, true, true, false]),
-            (Erasure { everyone: true, ..erasure }, [false, false, true, false]),
-        ] {
-            store.delete_erased(&erasure).await.unwrap();
-            for (name, left) in names.iter().zip(left) {
-                assert_eq!(store.get(name).await.unwrap().is_some(), left, "{name}");
-            }
-        }
-    }
-
-    #[test]
-    fn a_place_that_nodes_share_needs_a_key_that_they_share() {
-        let config =
-            |place: &str| RecordingsConfig { place: place.to_owned(), ..RecordingsConfig::default() };
-        assert_eq!(config("").check(), Ok(()));
-        let refused = config("file:///srv/recordings").check().unwrap_err();
-        assert!(refused.starts_with("key_file: is needed"), "{refused}");
-        assert!(config("/srv").check().unwrap_err().starts_with("place: `/srv`: expected a folder"));
-    }
-
-    fn first_recording() -> RecordingName {
-        RecordingName::new(
-            &"cmp_acme".parse().unwrap(),
-            &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(),
-            1,
-        )
-    }
-
-    fn record(store: &RecordingStore, name: &RecordingName, audio: &str) -> (RecordingWriter, PathBuf) {
-        let (writer, path) = (store.reserve(name), store.path(name));
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(&path, audio).unwrap();
-        (writer, path)
-    }
-
-    #[test]
-    fn a_recording_that_begins_while_others_are_uploaded_stays_on_the_disk() {
-        let dir = tempfile::tempdir().unwrap();
-        let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
-        // The only thread for the disk is busy, so the listing waits until the recording has begun.
-        let runtime = tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).build().unwrap();
-        let (go_on, wait) = std::sync::mpsc::channel::<()>();
-        runtime.spawn_blocking(move || wait.recv());
-        runtime.block_on(async {
-            let mut round = std::pin::pin!(store.upload_finished());
-            assert!(futures::FutureExt::now_or_never(&mut round).is_none());
-            let (_writer, path) = record(&store, &first_recording(), "the first words");
-            drop(go_on);
-            assert_eq!(round.await, Ok(0));
-            assert!(path.exists());
-        });
-    }
-
-    #[tokio::test]
-    async fn the_local_file_is_deleted_only_when_the_place_has_the_same_bytes() {
-        let dir = tempfile::tempdir().unwrap();
-        let (store, name) =
-            (RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap(), first_recording());
-        for (audio, moved) in [("half", true), ("half", true), ("half and the rest", false)] {
-            let (writer, path) = record(&store, &name, audio);
-            drop(writer);
-            assert_eq!((store.upload_finished().await.is_ok(), path.exists()), (moved, !moved), "{audio}");
-        }
-    }
-
-    #[test]
-    fn the_recordings_of_a_removed_company_expire() {
-        use trunkline_model::facts::{Company, DefinitionKind, DirectoryFact};
-        use trunkline_model::kernel::Projection;
-        use trunkline_model::samples;
-
-        let company = Company { personal_day_count: 2, ..samples::company("aurora") };
-        let retired =
-            DirectoryFact::DefinitionRetired { kind: DefinitionKind::Company, key: "cmp_aurora".to_owned() };
-        let facts = [
-            samples::revision(1, 0),
-            DirectoryFact::CompanyDefined(company),
-            samples::revision(2, 1),
-            retired,
-        ];
-        let mut directory = Directory::default();
-        samples::record(0, 0, facts).facts.iter().for_each(|it| directory.fold(it));
-        let kept = first_kept_days(&directory, Timestamp(9 * DAY_MS));
-        assert_eq!(kept, [(samples::id("cmp_aurora"), "1970-01-08".to_owned())]);
-    }
-}
+#[cfg(test)]
+mod tests;

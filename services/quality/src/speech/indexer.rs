@@ -13,15 +13,15 @@ use futures::future::try_join_all;
 use tonic::Status;
 use trunkline_media_api::v1::RecordingFileKind;
 use trunkline_model::kernel::rows::{Order, Rows, between, read};
-use trunkline_model::vocabulary::CompanyId;
+use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, each_result, transcripts};
-use trunkline_runtime::id_generator::time_of;
+use trunkline_runtime::id_generator::{contact_prefixes, time_of};
 use trunkline_runtime_host::key_store::Erasure;
 use trunkline_speech::search::entry;
 
 use super::worker::POLL_INTERVAL;
-use super::{DAY_MS, arrived_at, blocking, first_id, first_kept, is_deleted, kept_from, speakers};
+use super::{DAY_MS, arrived_at, blocking, first_kept, id_ranges, is_deleted, kept_from, speakers};
 use crate::port::Port;
 use crate::service::Context;
 
@@ -29,8 +29,6 @@ use crate::service::Context;
 const BATCH_LEN: usize = 16;
 /// How long a search waits for the index before it answers `incomplete`.
 const WAIT_MAX: Duration = Duration::from_secs(1);
-/// The ids of campaigns' calls tell no time, so their day is 0. They sort after the ids of this instant, in the year 3084.
-const UNTIMED_FROM_MS: i64 = 1 << 45;
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 const PRUNE_INTERVAL: Duration = Duration::from_secs(1);
 /// Retention is applied in one of this many rounds.
@@ -80,14 +78,20 @@ fn transcript_count(rows: &dyn Rows) -> u64 {
 }
 
 /// The days of a period that may have transcripts. Reads one row for each.
-fn recorded_days(rows: &dyn Rows, company_id: &CompanyId, period: Range<i64>) -> Vec<i64> {
+fn recorded_days(rows: &dyn Rows, company_id: &CompanyId, period: Range<i64>) -> BTreeSet<i64> {
     let row = |contact_id: &str| format!("speech/result/{company_id}/{contact_id}");
-    let (from, mut to) = (row(&first_id(period.start)), row(&first_id(period.end.min(UNTIMED_FROM_MS))));
-    let mut days = Vec::from_iter(period.contains(&0).then_some(0));
-    while let Some(SpeechResult { key, .. }) = between(rows, &from, &to, Order::Descending, 1).pop() {
-        let day = time_of(key.contact_id.as_str()).map(|at| at.0 / DAY_MS);
-        to = row(&day.map_or_else(|| key.contact_id.to_string(), |day| first_id(day * DAY_MS)));
-        days.extend(day);
+    let mut days = BTreeSet::new();
+    for (kind, (first, mut end)) in id_ranges(period).enumerate() {
+        while let Some(SpeechResult { key, .. }) =
+            between(rows, &row(&first), &row(&end), Order::Descending, 1).pop()
+        {
+            let day = time_of(key.contact_id.as_str()).map(|at| at.0 / DAY_MS);
+            end = day.map_or_else(
+                || key.contact_id.to_string(),
+                |day| contact_prefixes(Timestamp(day * DAY_MS))[kind].clone(),
+            );
+            days.extend(day);
+        }
     }
     days
 }
@@ -143,17 +147,17 @@ async fn add_wanted(port: &Port) -> Result<(), Status> {
 async fn add_missing(port: &Port, (day, company_id): CompanyDay) -> Result<Option<u64>, Status> {
     let (index, ms) = (Arc::clone(&port.context().speech.index), day * DAY_MS);
     let compared = port.read(move |rows| {
-        let [first, end] =
-            if day == 0 { [UNTIMED_FROM_MS, i64::MAX] } else { [ms, ms + DAY_MS] }.map(first_id);
         let (mut indexed, mut missing) = (BTreeSet::new(), Vec::new());
         let len = index.scan_day(&company_id, day, &mut |it| {
             indexed.insert((it.contact_id.to_vec(), it.recording));
         })?;
-        each_result(rows, &company_id, (&first, &end), |SpeechResult { key, phrases, .. }| {
-            if phrases.is_some() && !indexed.contains(&(key.contact_id.as_str().into(), key.recording)) {
-                missing.push(key);
-            }
-        });
+        for (first, end) in id_ranges(ms..ms + DAY_MS) {
+            each_result(rows, &company_id, (&first, &end), |SpeechResult { key, phrases, .. }| {
+                if phrases.is_some() && !indexed.contains(&(key.contact_id.as_str().into(), key.recording)) {
+                    missing.push(key);
+                }
+            });
+        }
         io::Result::Ok((Some(len), missing))
     });
     let (mut len, missing) = compared.await??;
@@ -238,10 +242,12 @@ fn erase(context: &Context, erasure: &Erasure) -> io::Result<()> {
 }
 
 fn expire(context: &Context) -> io::Result<()> {
+    // Releases put campaigns' calls into day 0. A search adds them to their own days.
+    let first = |days: u32, now: Timestamp| first_kept(days, now).unwrap_or(Timestamp(DAY_MS));
     let limits: Vec<_> = context.with_directory(|directory, now| {
         directory
             .last_companies(now)
-            .filter_map(|it| Some((it.company_id.clone(), first_kept(it.recordings_last_days(), now)?)))
+            .map(|it| (it.company_id.clone(), first(it.recordings_last_days(), now)))
             .collect()
     });
     limits.iter().try_for_each(|(company_id, first)| context.speech.index.remove_days(company_id, first.0))

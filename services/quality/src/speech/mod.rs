@@ -19,13 +19,14 @@ mod tests;
 mod transcription;
 mod worker;
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use trunkline_media_api::v1::AudioSpan;
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage};
-use trunkline_runtime::id_generator::{time_of, time_prefix};
+use trunkline_runtime::id_generator::{contact_prefixes, time_of};
 use trunkline_runtime_host::cell_host::request::blocking;
 use trunkline_runtime_host::platform::Platform;
 use trunkline_speech::Span;
@@ -75,9 +76,9 @@ fn kept_from(context: &Context, company_id: &CompanyId) -> Option<Timestamp> {
         .with_directory(|it, now| first_kept(it.last_company(company_id, now)?.recordings_last_days(), now))
 }
 
-/// The ids of the contacts that arrive from this Unix time on sort after it.
-fn first_id(at_ms: i64) -> String {
-    format!("ctc_{}", time_prefix(Timestamp(at_ms)))
+/// The ids of the contacts that arrive between two Unix times: one range for each kind of id.
+fn id_ranges(period: Range<i64>) -> impl Iterator<Item = (String, String)> {
+    contact_prefixes(Timestamp(period.start)).into_iter().zip(contact_prefixes(Timestamp(period.end)))
 }
 
 /// Whether erasure or retention has taken a recording.

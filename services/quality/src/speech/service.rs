@@ -12,14 +12,14 @@ use trunkline_model::vocabulary::CompanyId;
 use trunkline_proto::convert::quality::speech_parts;
 use trunkline_quality_api::v1 as api;
 use trunkline_quality_api::v1::speech_service_server::SpeechService;
-use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, each_result, waiting};
+use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, SpeechStage, each_result, waiting};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 use trunkline_runtime_host::cell_host::request::{id, invalid};
 use trunkline_speech::search::{QUERY_LEN_MAX, Query, QueryError};
 
 use super::worker::ANALYSIS_AGE_MAX;
-use super::{Candidate, arrived_at, blocking, first_id, indexer, is_deleted, speakers, transcription};
+use super::{Candidate, arrived_at, blocking, id_ranges, indexer, is_deleted, speakers, transcription};
 use crate::port::Port;
 use crate::service::Cells;
 
@@ -123,8 +123,7 @@ impl SpeechService for SpeechApi {
         let consents = context.with_directory(|directory, now| {
             directory.company(&company_id, now).is_some_and(|it| it.speech.transcribed)
         });
-        let [first, end] = [period.start, period.end].map(first_id);
-        let report = port.read(move |rows| report(rows, &company_id, (&first, &end))).await?;
+        let report = port.read(move |rows| report(rows, &company_id, period)).await?;
         let transcribing = consents && !context.config.speech.url.is_empty();
         Ok(Response::new(api::GetSpeechReportResponse { transcribing, ..report }))
     }
@@ -162,11 +161,15 @@ async fn hit(
     Ok(Some(api::TranscriptHit { contact_id, recording, arrived_at_ms, agent_id, lines }))
 }
 
-fn report(rows: &dyn Rows, company_id: &CompanyId, ids: (&str, &str)) -> api::GetSpeechReportResponse {
+fn report(
+    rows: &dyn Rows,
+    company_id: &CompanyId,
+    period: std::ops::Range<i64>,
+) -> api::GetSpeechReportResponse {
     let mut report = api::GetSpeechReportResponse::default();
     let (mut agents, mut phrases) =
         (BTreeMap::<_, SpeechPart>::new(), BTreeMap::<_, api::PhraseFigures>::new());
-    each_result(rows, company_id, ids, |result| {
+    let mut count = |result: SpeechResult| {
         report.analysed_count += u32::from(!result.parts.is_empty());
         report.transcribed_count += u32::from(result.phrases.is_some());
         for part in result.parts {
@@ -191,7 +194,8 @@ fn report(rows: &dyn Rows, company_id: &CompanyId, ids: (&str, &str)) -> api::Ge
                 sum.review_contact_ids.push(contact_id);
             }
         }
-    });
+    };
+    id_ranges(period).for_each(|(first, end)| each_result(rows, company_id, (&first, &end), &mut count));
     report.agents = speech_parts(&agents.into_values().collect::<Vec<_>>());
     report.phrases = phrases
         .into_iter()

@@ -11,10 +11,11 @@ use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_quality_rules::evaluations::is_evaluated;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, waiting};
+use trunkline_runtime::id_generator::time_prefix;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::names;
 
-use super::{DAY_MS, analysis, first_id, is_deleted, transcription};
+use super::{DAY_MS, analysis, is_deleted, transcription};
 use crate::port::Port;
 
 /// How often the queue is read while nothing is to do, and the first pause after a failure.
@@ -80,7 +81,7 @@ async fn next_batch(
     let platform = &port.context().platform;
     let now = platform.clock.now();
     let (first, due_at) = match stage {
-        SpeechStage::Analysis => (first_id((now - ANALYSIS_AGE_MAX).0), now - SETTLE),
+        SpeechStage::Analysis => (format!("ctc_{}", time_prefix(now - ANALYSIS_AGE_MAX)), now - SETTLE),
         SpeechStage::Transcription => (String::new(), now),
     };
     let all = port.read(move |rows| {

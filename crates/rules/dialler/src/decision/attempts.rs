@@ -60,7 +60,7 @@ impl Decision<'_> {
     ) -> Option<Permit> {
         let number = verdict.number?;
         self.state.permit_count += 1;
-        // The epoch makes the name unique, and the time sorts it.
+        // The epoch makes the name unique, and the time sorts it. The retention of recordings reads that time.
         let name = format!(
             "{:011x}-{}-{:x}-{:x}",
             self.now.0, self.state.cell, self.state.epoch.0, self.state.permit_count

@@ -231,8 +231,8 @@ async fn a_new_owner_rebuilds_the_index_of_speech_and_pages_through_it() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_empty_disk_fetches_only_the_days_that_are_searched_and_a_search_says_what_it_lacks() {
-    // The id of a campaign's call tells no time.
-    let calls = [call(1), call(-86_400), samples::call("1a3185c5000-0-1-1")];
+    let of_campaign = samples::call(&format!("att-{:011x}-0-1-1", NOW.0 - 3 * 86_400_000));
+    let calls = [call(1), call(-86_400), of_campaign];
     let mut world = World::new(vec![aurora()]);
     calls.iter().for_each(|call| world.record(call, &tones(1, &[(0, 1)], &[]), Vec::new(), call));
     let (config, _) = server(vec![says("A refund, please.")]).await;
@@ -255,6 +255,7 @@ async fn an_empty_disk_fetches_only_the_days_that_are_searched_and_a_search_says
     assert_eq!([search("refund", today_ms).await, search("invoice", 0).await], [None, None]);
     *world.media.files.lock() = files;
     assert_eq!(until(async || search("refund", 0).await).await, 3);
+    assert_eq!(until(async || search("refund", NOW.0 - 3 * 86_400_000).await).await, 3);
     std::fs::remove_dir_all(process.0.context().platform.data_dir.join("quality/transcripts")).unwrap();
     assert_eq!(until(async || search("refund", 0).await).await, 3);
 }
