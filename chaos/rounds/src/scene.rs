@@ -92,6 +92,7 @@ impl Scene {
                 true => phone_at(agent % 2, &dir, agent, plan, &server).await?,
                 false => phone(&dir, agent, plan, &server).await?,
             };
+            phone.coarsen_timers();
             scene.phones.push(phone);
         }
         for agent in AGENTS {

@@ -150,6 +150,7 @@ impl Caller {
             refused: false,
         };
         let mut sipp = caller.call(&self.dir, &self.server)?;
+        sipp.coarsen_timers();
         let heard = AtomicBool::new(false);
         let counted = async {
             loop {

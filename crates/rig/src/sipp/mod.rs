@@ -69,6 +69,12 @@ impl Sipp {
         i32::try_from(self.child.id()).ok()
     }
 
+    /// Lets its timers be up to 10 ms late, if the kernel allows (`CAP_SYS_NICE`). sipp wakes every millisecond, and forty of them
+    /// cause half of a chaos round's context switches. Messages still wake it at once.
+    pub fn coarsen_timers(&self) {
+        drop(std::fs::write(format!("/proc/{}/timerslack_ns", self.child.id()), "10000000"));
+    }
+
     /// Its exit code once it has ended, -1 after a signal; `None` while it runs.
     pub fn exit_code(&mut self) -> Option<i32> {
         let status = self.child.try_wait().ok()??;
