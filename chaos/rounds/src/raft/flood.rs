@@ -36,7 +36,9 @@ const CLIENT: usize = 1_000;
 /// # Errors
 /// When a command stays undecided.
 pub async fn flood(stage: &mut Stage) -> Result<(u64, &'static str), Failure> {
-    let next = Arc::new(AtomicU64::new(0));
+    // Each flood leaves a note, and has offer ids of its own.
+    let first = (stage.notes.len() as u64) << 32;
+    let next = Arc::new(AtomicU64::new(first));
     // A separate client from the well-behaved ones, which the flood must not affect.
     let client = stage.load.floor().other_client();
     let peak = peak(&stage.load, &client, &next).await?;
@@ -73,7 +75,7 @@ pub async fn flood(stage: &mut Stage) -> Result<(u64, &'static str), Failure> {
     stage.recovered().await?;
     stage.notes.push(json!({
         "peak_per_s": peak, "wanted_per_s": wanted, "seconds": (over - at) / 1_000_000,
-        "asked": next.load(Ordering::Relaxed), "not_begun": skipped,
+        "asked": next.load(Ordering::Relaxed) - first, "not_begun": skipped,
     }));
     // The measured time is from the end of the flood until a new reservation succeeds.
     Ok((over, "flood"))
