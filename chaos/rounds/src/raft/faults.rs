@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use rustix::process::Signal;
-use trunkline_rig::{Failure, Place, Process, until};
+use trunkline_rig::{Failure, Place, Process, State, until, within};
 
 use super::disks::Disks;
 use super::flood;
 use super::load::{AGENT_COUNT, FLOODED_COUNT};
 use super::netns::{self, Cut};
 use super::sites;
-use super::stage::{FaultRecord, Stage, term};
+use super::stage::{FaultRecord, Stage};
 
 /// One in this many killed voters restarts on its own, and the longest time until it does, in µs.
 const BACK_ONE_IN: u64 = 4;
@@ -316,7 +316,7 @@ async fn partition(stage: &mut Stage) -> InjectedFault {
     Ok((at, kind))
 }
 
-/// Fills one voter's disk. The voter stops, reports why, and continues once there is space.
+/// Fills one voter's disk. The voter stops, reports why, and continues by itself once there is space.
 async fn fill_disk(stage: &mut Stage) -> InjectedFault {
     let (voter, leads) = stage.anybody().await?;
     let ballast = voter.data.join("ballast");
@@ -334,16 +334,17 @@ async fn fill_disk(stage: &mut Stage) -> InjectedFault {
         other => return Err(Failure::new(format!("could not fill the disk of {}: {other:?}", voter.name))),
     }
     stage.recovered().await?;
-    let noticed = tokio::time::timeout(NOTICED_WITHIN, voter.gone()).await;
-    let words = voter.last_words();
+    let noticed = within(NOTICED_WITHIN, "word of the full disk", async || {
+        let state = voter.state().await.to_string();
+        if state.contains("No space left") { Ok(()) } else { Err(format!("{} is {state}", voter.name)) }
+    })
+    .await;
     fs::remove_file(&ballast)?;
-    if noticed.is_err() {
-        return Err(Failure::new(format!("{} runs on a full disk: {}", voter.name, voter.state().await)));
-    }
-    if !words.contains("No space left") && !words.contains("no space") && !words.contains("full") {
-        return Err(Failure::new(format!("{} does not say that its disk is full: {words}", voter.name)));
-    }
-    voter.start(&stage.voters.program)?;
-    let _ = term(&voter).await;
+    noticed?;
+    until("the voter's return", async || match voter.state().await {
+        State::Ready { .. } => Ok(()),
+        state => Err(format!("{} is {state}", voter.name)),
+    })
+    .await?;
     Ok((at, if leads { "leader" } else { "follower" }))
 }
