@@ -64,10 +64,12 @@ impl Replica {
         Self { address, client, health, hand, shutdown, task }
     }
 
-    pub async fn ready(self) -> Self {
-        tokio::time::timeout(Duration::from_secs(30), self.health.became_ready())
-            .await
-            .unwrap_or_else(|_| panic!("not ready: {:?}", self.health.reasons()));
+    pub async fn ready(mut self) -> Self {
+        tokio::select! {
+            () = self.health.became_ready() => {}
+            ended = &mut self.task => panic!("ended before it was ready: {ended:?}"),
+            () = tokio::time::sleep(Duration::from_secs(30)) => panic!("not ready: {:?}", self.health.reasons()),
+        }
         self
     }
 
