@@ -23,16 +23,18 @@ pub mod snapshot;
 mod state_db;
 pub mod wal;
 
+use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
 use self::disk::{Disk, RealDisk, SharedDisk, make_durably};
 use self::failure::Failure;
 use self::feed::Feed;
 use self::identity::Identity;
 pub use self::machine_store::{MachineStore, View};
-use self::state_db::Meta;
 pub use self::state_db::StateDb;
+use self::state_db::{Meta, UNLOCKED_WITHIN};
 use self::wal::memory::Memory;
 use self::wal::{Wal, WalError};
 use crate::store::raft_types::LogId;
@@ -49,6 +51,8 @@ pub enum StoreError {
     },
     #[error(transparent)]
     Wal(#[from] WalError),
+    #[error("another replica has {} open", path.display())]
+    InUse { path: PathBuf },
     /// The node id is invalid, or is missing although the log exists.
     #[error("{} does not hold a node id", path.display())]
     NotANodeId { path: PathBuf },
@@ -115,7 +119,11 @@ impl Store {
     /// # Errors
     /// When something that cannot be rebuilt is damaged or lost.
     pub fn open(dir: &Path, wal_segment_bytes: u64, minted: u64) -> Result<Self, StoreError> {
-        Self::open_on(Arc::new(RealDisk), dir, wal_segment_bytes, minted)
+        // Before the log is read: one that is being written looks damaged, and would be quarantined or cut off.
+        let lock = lock(dir)?;
+        let store = Self::open_on(Arc::new(RealDisk), dir, wal_segment_bytes, minted)?;
+        store.wal.hold(lock);
+        Ok(store)
     }
 
     /// As [`Store::open`], with everything but the state database on the given disk.
@@ -193,6 +201,22 @@ impl Store {
     }
 }
 
+/// Locks the directory. A replica that is stopping may still hold it for a moment.
+fn lock(dir: &Path) -> Result<File, StoreError> {
+    make_durably(&RealDisk, dir).map_err(io_error("make", dir))?;
+    let (file, began) = (File::open(dir).map_err(io_error("open", dir))?, Instant::now());
+    loop {
+        match file.try_lock() {
+            Ok(()) => return Ok(file),
+            Err(TryLockError::Error(error)) => return Err(io_error("lock", dir)(error)),
+            Err(TryLockError::WouldBlock) if began.elapsed() < UNLOCKED_WITHIN => {
+                std::thread::sleep(Duration::from_millis(20));
+            }
+            Err(TryLockError::WouldBlock) => return Err(StoreError::InUse { path: dir.to_owned() }),
+        }
+    }
+}
+
 /// What must outlast any crash: this replica's identity, its vote and its log.
 ///
 /// The directories and the log are durable before the id is, so an id proves that a log existed.
@@ -263,6 +287,15 @@ mod tests {
         assert!(
             error.to_string().ends_with("was written by a newer version of this program; start that one")
         );
+    }
+
+    #[test]
+    fn a_second_replica_is_refused_before_it_reads_the_log_of_the_first() {
+        let dir = tempfile::tempdir().unwrap();
+        let wal = Store::open(dir.path(), 1 << 20, 1).unwrap().wal;
+        assert!(matches!(open(dir.path()), StoreError::InUse { .. }));
+        drop(wal);
+        assert_eq!(Store::open(dir.path(), 1 << 20, 2).unwrap().node_id, 1);
     }
 
     fn nothing_set_aside(dir: &Path) {

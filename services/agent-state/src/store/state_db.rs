@@ -28,7 +28,7 @@ const AMPLIFICATION_MAX: u64 = 16;
 const FIRST_BATCH_LEN_MAX: usize = 256;
 
 /// How long to wait for a lock that another process holds.
-const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
+pub(super) const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Meta {

@@ -23,8 +23,9 @@ mod progress;
 mod recover;
 mod writer;
 
+use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, mpsc};
+use std::sync::{Arc, OnceLock, mpsc};
 
 use parking_lot::{Mutex, MutexGuard};
 
@@ -85,12 +86,14 @@ pub struct Wal {
     progress: Progress,
     failure: Failure,
     /// Joined when the last clone is gone, so that a directory can be opened again at once.
-    _thread: Arc<WriterThread>,
+    thread: Arc<WriterThread>,
 }
 
 struct WriterThread {
     stop: mpsc::Sender<Job>,
     handle: Option<std::thread::JoinHandle<()>>,
+    /// Released after the thread's last write.
+    lock: OnceLock<File>,
 }
 
 impl Drop for WriterThread {
@@ -128,9 +131,14 @@ impl Wal {
                 writer.run(&queue);
             })
             .map_err(io_error("start the writer of", dir))?;
-        let thread = WriterThread { stop: jobs.clone(), handle: Some(handle) };
+        let thread = WriterThread { stop: jobs.clone(), handle: Some(handle), lock: OnceLock::new() };
         let (memory, committed) = (Arc::new(Mutex::new(memory)), Arc::default());
-        Ok(Self { memory, committed, jobs, progress, failure, _thread: Arc::new(thread) })
+        Ok(Self { memory, committed, jobs, progress, failure, thread: Arc::new(thread) })
+    }
+
+    /// Keeps a locked file open for as long as this log can be written.
+    pub(super) fn hold(&self, lock: File) {
+        self.thread.lock.get_or_init(|| lock);
     }
 
     /// The first failure. After it nothing is written.
