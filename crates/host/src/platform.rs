@@ -11,6 +11,7 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime_log::SharedLog;
+use trunkline_runtime_log::archive::Journal;
 
 use crate::key_store::KeyStore;
 
@@ -27,6 +28,8 @@ pub struct Platform {
     pub log: SharedLog,
     /// The keys that encrypt personal data.
     pub keys: KeyStore,
+    /// What a restore must not undo.
+    pub journal: Journal,
     /// The only reader of time.
     pub clock: Clock,
     /// The only source of randomness and of new ids.
@@ -71,7 +74,8 @@ impl Platform {
     ) -> Self {
         let (node_id, data_dir, keys) = (mint.node(), data_dir.to_owned(), KeyStore::default());
         let (telemetry, health, endpoints) = (Telemetry::off(), Health::new(), Endpoints::default());
-        Self { log, keys, clock, mint, telemetry, data_dir, node_id, health, endpoints, schemas }
+        let journal = Journal::default();
+        Self { log, keys, journal, clock, mint, telemetry, data_dir, node_id, health, endpoints, schemas }
     }
 
     /// The same process with spans under the service's own name.

@@ -131,6 +131,8 @@ pub struct Recovery {
     pub kept_counts: BTreeMap<String, u64>,
     /// By seller: the first and the last invoice number that the lost records may have used. They are never used again.
     pub skipped_numbers: BTreeMap<String, (u64, u64)>,
+    /// Whether the cluster may have done something that the logs no longer show.
+    pub records_lost: bool,
     /// What the command said, line by line.
     pub report: Vec<String>,
 }

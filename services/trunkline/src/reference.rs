@@ -32,6 +32,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
     sections! {
         "log" "LogSettings" in "../../../crates/log/src/settings.rs"
             = trunkline_runtime_log::settings::LogSettings;
+        "backup" "BackupConfig" in "recovery/config.rs" = crate::recovery::config::BackupConfig;
         "key_store" "KeyStoreConfig" in "../../../crates/host/src/key_store/config.rs"
             = trunkline_runtime_host::key_store::KeyStoreConfig;
         "process" "ProcessSection" in "settings.rs" = ProcessSection;

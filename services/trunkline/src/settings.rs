@@ -16,6 +16,7 @@ use trunkline_runtime_host::key_store::KeyStoreConfig;
 use trunkline_runtime_log::settings::LogSettings;
 
 use crate::Failure;
+use crate::recovery::config::BackupConfig;
 
 /// A service that a process may run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
@@ -266,6 +267,7 @@ fn own<T: DeserializeOwned>(
 pub(crate) struct Config {
     pub log: LogSettings,
     pub key_store: KeyStoreConfig,
+    pub backup: BackupConfig,
     pub process: ProcessSection,
     pub listen: ListenSection,
     pub endpoints: EndpointsSection,
@@ -306,6 +308,7 @@ impl Config {
         let config = Self {
             log: settings.section("log", LogSettings::check_to_write)?,
             key_store: settings.section("key_store", KeyStoreConfig::check)?,
+            backup: settings.section("backup", BackupConfig::check)?,
             process: settings.section("process", |it: &ProcessSection| it.keyless().map(drop))?,
             listen: settings.section("listen", |_: &ListenSection| Ok(()))?,
             endpoints: settings.section("endpoints", |it: &EndpointsSection| {

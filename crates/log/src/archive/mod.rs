@@ -5,6 +5,7 @@
 //! <place>/<cluster>/recent/<log>-<cell>.piece    the records after the last piece
 //! <place>/<cluster>/recent/point.json            the recovery point
 //! <place>/<cluster>/numbers/<seller>.<number>    invoice numbers that were handed out
+//! <place>/<cluster>/journal/<kind>/<name>        the journal: erasures and opt-outs
 //! ```
 //! [`Archiver`] copies records into pieces, and lets the log delete them later. [`WholeLog`] reads archive and log as one.
 //! Beside the pieces are the [`Snapshots`], in `<place>/<cluster>/snapshots`.
@@ -17,6 +18,7 @@
 mod archiver;
 mod bucket;
 mod folder;
+mod journal;
 mod mirror;
 mod piece;
 mod recovery_point;
@@ -37,6 +39,7 @@ use trunkline_runtime::retry::Backoff;
 pub use archiver::{Archiver, round_pause};
 pub use bucket::Bucket;
 pub use folder::Folder;
+pub use journal::{Journal, JournalError, JournalKind};
 pub use mirror::Mirror;
 pub use recovery_point::{PartitionEnd, RecoveryPoint, record_at, record_count};
 pub use restore::ArchiveReader;

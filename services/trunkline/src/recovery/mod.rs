@@ -9,6 +9,7 @@
 //! ```
 
 pub(crate) mod backup;
+pub(crate) mod config;
 mod losses;
 mod numbers;
 pub(crate) mod recover;

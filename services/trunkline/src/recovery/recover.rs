@@ -269,6 +269,7 @@ async fn recover(
     let mut recovery = Recovery {
         history_id: format!("his_{}", IdGenerator::system(clock.clone()).name()),
         author: author(args.author.as_ref()),
+        records_lost: log_lost || args.keep_log,
         report: vec![format!("found: {found}")],
         ..Recovery::default()
     };

@@ -179,6 +179,7 @@ pub(crate) async fn run(
 
     let platform = Platform {
         keys,
+        journal: config.backup.journal(&config.log, &cluster).map_err(Failure::usage)?,
         schemas: trunkline_schemas::DESCRIPTOR,
         log: Arc::new(MeteredLog::new(whole, &telemetry)),
         clock,
