@@ -54,8 +54,9 @@ impl RecordedCalls {
         self.0.lock().push(what);
     }
 
+    /// Without the gateway's own search for a service's owner, which follows whenever an answer is slow.
     pub fn count(&self) -> usize {
-        self.0.lock().len()
+        self.0.lock().iter().filter(|it| *it != "ListLeasesRequest { stale_ok: true }").count()
     }
 
     pub fn last(&self) -> String {
