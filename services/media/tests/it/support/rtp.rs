@@ -159,11 +159,13 @@ impl Rtp {
         packets.into_iter()
     }
 
-    /// The length of the next datagram that is no RTCP. The reports for another test's socket go to the port after it.
+    /// The length of the next datagram that is no RTCP. The reports for another test's socket go to the port after it, and another
+    /// test may still repeat a SIP or STUN request to a socket that had this port.
     fn receive(&self, buffer: &mut [u8]) -> std::io::Result<usize> {
         loop {
-            let length = self.socket.recv(buffer)?;
-            if !is_rtcp(&buffer[..length]) {
+            let (length, from) = self.socket.recv_from(buffer)?;
+            let stray = Some(from) != self.to && buffer[0] >> 6 != 2;
+            if !stray && !is_rtcp(&buffer[..length]) {
                 return Ok(length);
             }
         }
