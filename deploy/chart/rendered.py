@@ -97,7 +97,7 @@ def check_pods(where, things):
             check(own["readOnlyRootFilesystem"] and not own["allowPrivilegeEscalation"], f"{at} may change its image")
             check(own["capabilities"] == {"drop": ["ALL"]}, f"{at} has capabilities")
             check("memory" in container["resources"]["limits"], f"{at} has no limit of memory")
-            if thing["kind"] in ("Deployment", "StatefulSet"):
+            if thing["kind"] in ("Deployment", "StatefulSet") and not name.endswith("-maintenance"):
                 check("readinessProbe" in container and "livenessProbe" in container, f"{at} has no probes")
                 drain = [arg for arg in container["args"] if "drain_ms_max" in arg]
                 drain_ms = int(drain[0].split("=")[-1]) if drain else 8000
@@ -117,12 +117,50 @@ def allowed_calls():
 
 def check_policies(where, things):
     """The network policies let through every call that a service may make."""
+    hosts = {service: name for name, spec in workloads(things).items() for service in services_of(spec["spec"])}
     for thing in (thing for thing in things if thing["kind"] == "NetworkPolicy"):
-        service = thing["spec"]["podSelector"]["matchLabels"]["app.kubernetes.io/component"]
-        peers = [peer for rule in thing["spec"]["ingress"] if rule["ports"] == [{"port": "grpc"}] for peer in rule["from"]]
-        admitted = {name for peer in peers if "podSelector" in peer for name in peer["podSelector"]["matchExpressions"][0]["values"]}
-        blocked = {caller for caller, called in allowed_calls() if called == service} - admitted
-        check(not blocked, f"{where}: the network policy of {service} blocks {sorted(blocked)}")
+        component = thing["spec"]["podSelector"]["matchLabels"].get("app.kubernetes.io/component")
+        for service in (service for service, host in hosts.items() if host == component):
+            port = "grpc" if service == component else service
+            peers = [peer for rule in thing["spec"]["ingress"] if rule["ports"] == [{"port": port}] for peer in rule["from"]]
+            admitted = {name for peer in peers if "podSelector" in peer for name in peer["podSelector"]["matchExpressions"][0]["values"]}
+            blocked = {hosts.get(caller, caller) for caller, called in allowed_calls() if called == service} - admitted
+            if component == "back-office":
+                blocked &= set(hosts.values())
+            check(not blocked, f"{where}: the network policy of {service} blocks {sorted(blocked)}")
+
+
+def workloads(things) -> dict[str, dict]:
+    """The pod template of each Deployment and StatefulSet, by its component."""
+    kept = (thing for thing in things if thing["kind"] in ("Deployment", "StatefulSet"))
+    return {thing["metadata"]["labels"]["app.kubernetes.io/component"]: thing["spec"]["template"] for thing in kept}
+
+
+def services_of(spec) -> list[str]:
+    return [word for word in spec["containers"][0].get("args", [])[1:] if not word.startswith("-")]
+
+
+def settings_of(things, spec) -> dict[str, str]:
+    """The files of settings that a pod may mount, by their names: media has one for each machine."""
+    files = next(thing["data"] for thing in things if thing["kind"] == "ConfigMap" and "trunkline.toml" in thing["data"])
+    mounts = [mount for mount in spec["containers"][0].get("volumeMounts", []) if mount["mountPath"] == "/data/trunkline.toml"]
+    names = [mount.get("subPath") or mount["subPathExpr"] for mount in mounts]
+    if names == ["$(NODE_NAME).toml"]:
+        names = [name for name in files if name != "trunkline.toml" and not name.startswith("of_")]
+    return {name: files[name] for name in names}
+
+
+def secret_folders(spec) -> set[str]:
+    paths = (mount["mountPath"] for mount in spec["containers"][0].get("volumeMounts", []))
+    return {path.removeprefix("/files/") for path in paths if path.startswith("/files/")}
+
+
+def check_files(where, things):
+    """A pod has exactly the Secrets that its settings name."""
+    for name, _, spec in pods(things):
+        for file, text in settings_of(things, spec).items():
+            named = set(re.findall(r'"/files/([^/"]+)', text))
+            check(named == secret_folders(spec), f"{where}: {file} names {sorted(named)}, and {name} mounts {sorted(secret_folders(spec))}")
 
 
 def mounted(folder):
@@ -142,17 +180,18 @@ def give_files(folder, spec):
         if mount["mountPath"].startswith("/files/"):
             place = Path(folder, mount["mountPath"][1:])
             place.mkdir(parents=True)
-            for name in ("key", "secret", "password", "master_keys", "access_key_id", "secret_access_key"):
+            for name in ("key", "secret", "password", "token", "master_keys", "access_key_id", "secret_access_key"):
                 Path(place, name).write_text("0" * 64, encoding="utf-8")
 
 
 def check_settings(where, things, program, folder):
     """The program itself takes every file of settings, with the arguments of each pod."""
-    files = next(thing["data"] for thing in things if thing["kind"] == "ConfigMap" and "trunkline.toml" in thing["data"])
     variables = {"POD_IP": "127.0.0.1", "POD_NAME": "", "ZONE": ""}
     # As the Secrets of kafka.clientSecret and archive.secret would.
     secrets = {"TRUNKLINE_LOG__CLIENT__sasl.username": "trunkline", "TRUNKLINE_LOG__CLIENT__sasl.password": "secret"}
     secrets |= {"TRUNKLINE_LOG__S3_access_key_id": "trunkline", "TRUNKLINE_LOG__S3_secret_access_key": "secret"}
+    # As a role of the ServiceAccount would, for buckets without keys.
+    secrets |= {"AWS_WEB_IDENTITY_TOKEN_FILE": f"{folder}/kafka/password", "AWS_ROLE_ARN": "arn:aws:iam::111122223333:role/trunkline"}
     for name, thing, spec in pods(things):
         arguments = spec["containers"][0].get("args", [])
         if arguments[:1] != ["serve"]:
@@ -160,11 +199,9 @@ def check_settings(where, things, program, folder):
         variables["POD_NAME"] = f"{name}-0"
         arguments = [re.sub(r"\$\((\w+)\)", lambda found: variables[found[1]], it) for it in arguments]
         # Port 0 and a broker that is none: settings are read before any socket opens, and then it waits.
-        ports = r"(ops_listen|listen\.\w+|sip_listen|sip_tls\.listen)=(.*):\d+$"
+        ports = r"(ops_listen|listen\.\w+|sip_listen|sip_tls\.listen|webrtc\.listen)=(.*):\d+$"
         arguments = [re.sub(ports, r"\1=127.0.0.1:0", it).replace("=/sip-tls/", f"={folder}/sip-tls/") for it in arguments]
-        for file, text in files.items():
-            if file != "trunkline.toml" and not name.endswith("-media"):
-                continue
+        for file, text in settings_of(things, spec).items():
             text = text.replace('"/kafka/', f'"{folder}/kafka/').replace('"/tls"', f'"{folder}/tls"')
             with tempfile.TemporaryDirectory() as data:
                 give_files(data, spec)
@@ -186,9 +223,9 @@ def check_settings(where, things, program, folder):
                 check("waits for the event log" in said, f"{where}: {name} refuses {file}: {said.strip()}")
 
 
-def check_topology(chart, values, program):
-    where = values.name
-    code, text, said = helm("template", "trunkline", chart, "-f", values, "--namespace", "contact")
+def check_topology(chart, values, program, *more):
+    where = " ".join([values.name, *more])
+    code, text, said = helm("template", "trunkline", chart, "-f", values, "--namespace", "contact", *more)
     check(code == 0, f"{where}: {said}")
     if code:
         return
@@ -201,6 +238,7 @@ def check_topology(chart, values, program):
     check(len(names) == len(set(names)), f"{where}: two objects have one name")
     check_pods(where, things)
     check_policies(where, things)
+    check_files(where, things)
     if program:
         with tempfile.TemporaryDirectory() as folder:
             mounted(folder)
@@ -240,6 +278,66 @@ def check_jobs(chart: str) -> None:
             if thing["kind"] == "Job" and thing["metadata"]["name"].startswith(job)
         ]
         check(len(set(names)) == 2, f"{values}: the Jobs of two images are called {names}")
+
+
+def check_restarts(chart: str) -> None:
+    """A change replaces the pods of the services that read it, and no others."""
+    before = workloads(render(chart, "one-site-values.yaml"))
+    for change, expected in [
+        ("cells=2", ""),
+        ("routing.replicas=3", "gateway"),
+        ("reporting.replicas=3", "gateway"),
+        ("backup.schedule=@daily", ""),
+        ("maintenance.enabled=true", ""),
+        ("settings.gateway.passwords=false", "gateway"),
+        ("settings.media.ring_ms=0", "media"),
+        ("media.advertised.node1=203.0.113.99", "media"),
+        ("settings.agent_state.log_keep=5", "agent-state"),
+        ("channels.bucket=s3://other", "channels"),
+        ("backup.bucket=s3://other", "channels dialler directory reporting"),
+        ("settings.log.kept_ms=0", " ".join(sorted(before))),
+    ]:
+        after = workloads(render(chart, "one-site-values.yaml", "--set", change))
+        restarted = " ".join(sorted(name for name in before if before[name] != after[name]))
+        check(restarted == expected, f"{change} restarts `{restarted}`, not `{expected}`")
+
+
+def check_keys(chart: str) -> None:
+    """Which pods have the master key, and the credentials of each store."""
+    found = {name: secret_folders(pod["spec"]) for name, pod in workloads(render(chart, "small-values.yaml", "--set", "backOffice.enabled=false")).items()}
+    for folder, expected in [
+        ("master_key", "agent-state channels dialler media quality reporting"),
+        ("messages", "channels"),
+        ("recordings_key", "media"),
+        ("backup_bucket", "channels dialler directory reporting"),
+    ]:
+        holders = " ".join(sorted(name for name, folders in found.items() if folder in folders))
+        check(holders == expected, f"{folder} is in `{holders}`, not in `{expected}`")
+
+
+def check_stopped(chart: str) -> None:
+    """During a restore nothing but the maintenance pod runs, and nothing starts a pod."""
+    for values in ("one-site-values.yaml", "three-sites-values.yaml", "small-values.yaml"):
+        things = render(chart, values, "--set", "maintenance.stopServices=true,load.enabled=false")
+        running = [thing["metadata"]["name"] for _, thing, _ in pods(things) if thing["kind"] != "Pod" and thing["spec"].get("replicas") != 0]
+        scalers = [thing["kind"] for thing in things if thing["kind"] in ("HorizontalPodAutoscaler", "ScaledObject")]
+        check(running + scalers == ["trunkline-maintenance"], f"{values}: with the services stopped there are {running + scalers}")
+
+
+def check_options(chart: str) -> None:
+    """The options of a pod are added to the chart's own, and cannot replace its selector or its placement."""
+    things = render(chart, "one-site-values.yaml", "-f", Path(__file__).with_name("options-values.yaml"))
+    for name, _, spec in pods(things):
+        check(spec["priorityClassName"] == ("calls" if name.endswith("-media") else "office"), f"{name} has the wrong priority class")
+    media = workloads(things)["media"]
+    labels, spec = media["metadata"]["labels"], media["spec"]
+    check((labels["app.kubernetes.io/component"], labels["team"]) == ("media", "voice"), f"media has the labels {labels}")
+    check(set(media["metadata"]["annotations"]) == {"checksum/settings", "linkerd.io/inject"}, "media lacks an annotation")
+    check({"authorities", "spare"} <= {volume["name"] for volume in spec["volumes"]}, "media lacks a volume")
+    required = "requiredDuringSchedulingIgnoredDuringExecution"
+    terms = spec["affinity"]["nodeAffinity"][required]["nodeSelectorTerms"]
+    check([sorted(term) for term in terms] == [["matchExpressions", "matchFields"]] * 3, f"media runs on {terms}")
+    check(len(spec["affinity"]["podAntiAffinity"][required]) == 2, "media lacks a rule of anti-affinity")
 
 
 def check_sites(chart: str) -> None:
@@ -289,7 +387,7 @@ def check_reference(chart):
     reference = (ROOT / "docs/reference.md").read_text(encoding="utf-8").split("## Settings")[1]
     count = 0
     for section, text in re.findall(r"^### `([a-z_.]+)`\n(.*?)(?=^### |\Z)", reference, re.MULTILINE | re.DOTALL):
-        if section in ("listen", "endpoints", "tls", "key_store"):
+        if section in ("listen", "endpoints", "tls", "key_store", "backup"):
             continue  # Whole sections that the chart makes.
         known = schema["properties"]["settings"]
         for name in section.split("."):
@@ -320,7 +418,14 @@ def main(chart, program):
         code, said, _ = helm("lint", "--strict", chart, "-f", values)
         check(code == 0, f"lint with {values.name}: {said}")
         check_topology(chart, values, program)
+    secured = "tls.enabled=true,tls.issuer=a,networkPolicy.enabled=true,networkPolicy.nodeNetworks={10.0.0.0/8},maintenance.enabled=true"
+    check_topology(chart, Path(chart, "ci/small-values.yaml"), "", "--set", secured)
+    check_topology(chart, Path(chart, "ci/one-site-values.yaml"), "", "-f", str(Path(__file__).with_name("options-values.yaml")))
     check_wrong(chart)
+    check_restarts(chart)
+    check_keys(chart)
+    check_stopped(chart)
+    check_options(chart)
     check_proxies(chart)
     check_jobs(chart)
     check_sites(chart)

@@ -21,6 +21,16 @@
 - {values: {env: {otel-endpoint: x}}, says: "at '/env': additional properties 'otel-endpoint' not allowed"}
 - {values: {archive: {bucket: "s3://old/trunkline"}}, says: "archive: a bucket needs a secret"}
 - {values: {keyStore: {bucket: "s3://keys"}}, says: "keyStore: a bucket needs a secret"}
+- {values: {archive: {secret: keys}}, says: "archive: a secret needs a bucket"}
+- {values: {backup: {bucket: "s3://backups"}}, says: "backup: a bucket needs a secret, or a role of the ServiceAccount"}
+- {values: {backup: {schedule: daily}}, says: "at '/backup/schedule'"}
+- {values: {archive: {bucket: "s3://all", secret: a}, backup: {bucket: "s3://all/backups", secret: a}}, says: "backup.bucket: s3://all/backups is within s3://all"}
+- {values: {sharedBucket: {bucket: "s3://all", secret: a}}, says: "keyStore.masterKeySecret: name a Secret with the entry master_keys"}
+- {values: {keyStore: {masterKeySecret: a}}, says: "keyStore.bucket: a master key needs a key store"}
+- {values: {keyStore: {bucket: "s3://keys", secret: a, transit: {address: "https://vault"}}}, says: "keyStore.transit: an address needs a tokenSecret"}
+- {values: {recordings: {bucket: "s3://calls", secret: a}}, says: "recordings: a bucket needs a keySecret"}
+- {values: {recordings: {bucket: "s3://calls", secret: a, keySecret: b}, settings: {media: {recordings: {place: "s3://other"}}}}, says: "keep one of the two"}
+- {values: {media: {affinity: {nodes: {}}}}, says: "at '/media/affinity': additional properties 'nodes' not allowed"}
 - {values: {archive: {bucket: /srv/archive}}, says: "at '/archive/bucket': '/srv/archive' does not match pattern"}
 - {values: {settings: {media: {ring: 500}}}, says: "at '/settings/media': additional properties 'ring' not allowed"}
 - {values: {settings: {media: {ring_ms: soon}}}, says: "at '/settings/media/ring_ms': got string, want integer"}

@@ -31,6 +31,14 @@ kafka:
     storageClass: ""
     memory: 4Gi
 
+# One bucket, without versioning, for the stores that name none of their own: in its folders archive, keys, messages and recordings.
+# It needs keyStore.masterKeySecret or keyStore.transit. Any bucket without a secret is reached with the role of the ServiceAccount.
+sharedBucket:
+  bucket: ""               # s3://bucket/folder
+  endpoint: ""             # of another service than Amazon, as https://minio.example:9000
+  region: us-east-1
+  secret: ""               # a Secret with access_key_id and secret_access_key
+
 # Where old records go, so that Kafka keeps only the last weeks: a bucket that outlives the cluster. Without one, Kafka keeps everything.
 archive:
   bucket: ""               # s3://bucket/folder
@@ -44,7 +52,55 @@ keyStore:
   bucket: ""               # s3://bucket/folder
   endpoint: ""             # of another service than Amazon, as https://minio.example:9000
   region: us-east-1
-  secret: ""               # a Secret with master_keys (64 hex digits a line), access_key_id and secret_access_key
+  secret: ""               # a Secret with access_key_id and secret_access_key; and master_keys, unless one of the next two is set
+  masterKeySecret: ""      # a Secret with master_keys: 64 hex digits a line
+  transit:                 # the master key in the transit engine of Vault or OpenBao
+    address: ""            # https://vault.example:8200
+    key: trunkline
+    mount: transit
+    tokenSecret: ""        # a Secret with token; a renewed one takes effect without a restart
+    caSecret: ""           # a Secret with ca.crt, for a server with a private authority
+
+# Recordings and voicemail. Without a bucket they are on the volumes of media: outside every backup, and away while their node is.
+recordings:
+  bucket: ""               # s3://bucket/folder
+  endpoint: ""             # of another service than Amazon, as https://minio.example:9000
+  region: us-east-1
+  secret: ""               # a Secret with access_key_id and secret_access_key
+  keySecret: ""            # a Secret with key: 64 hex digits. Keep a copy: no recording can be played without it
+
+# Backups, and the journal of erasures and opt-outs that a restore applies. Choose a bucket that outlives the others.
+backup:
+  bucket: ""               # s3://bucket/folder; without it there are no CronJobs
+  endpoint: ""             # of another service than Amazon, as https://minio.example:9000
+  region: us-east-1
+  secret: ""               # a Secret with access_key_id and secret_access_key
+  keepDays: 30
+  schedule: "17 */6 * * *"
+  timeZone: ""             # of both schedules, as Europe/Berlin; that of Kubernetes when empty
+  suspend: false
+  deadlineHours: 12        # a run that takes longer is ended
+  alertAfterHours: 26      # without a good backup
+  verify:                  # restores the newest backup into a scratch volume, and checks it
+    schedule: "47 3 * * 0"
+    storage: ""            # of that volume, as 100Gi; the machine's own disk when empty
+    storageClass: ""
+    alertAfterHours: 192
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 2Gi}}
+
+# A pod for `trunkline recover`, `backup` and `rotate-key`. It holds the credentials of every store, so enable it only while you need it.
+maintenance:
+  enabled: false
+  stopServices: false      # for a restore: this pod runs, and no service, backup or job that creates topics does
+  resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 2Gi}}
+
+# Directory, billing, reporting, channels, and each of dialler, quality and workforce that has replicas, in one pod with one volume.
+# Of their own values, `files` and channels' bucket still apply.
+backOffice:
+  enabled: false
+  storage: 40Gi
+  storageClass: ""
+  resources: {requests: {cpu: 250m, memory: 512Mi}, limits: {memory: 4Gi}}
 
 # Encryption between the services, and who may call what. Each has a Secret of the type kubernetes.io/tls with its certificate,
 # for the name SERVICE.RELEASE.NAMESPACE, and ca.crt: RELEASE-SERVICE-tls. cert-manager makes them, or you do.
@@ -68,6 +124,22 @@ zones:
 
 # An existing ServiceAccount for the pods, for workload identity. They never get a token for Kubernetes itself.
 serviceAccountName: ""
+serviceAccount:
+  create: false            # whether the chart makes it, and NAME-topics for the job that creates the topics
+  annotations: {}          # as eks.amazonaws.com/role-arn
+
+# Options of every pod. Each service, backOffice, backup, maintenance and load take the same keys, and serviceAccountName: their
+# maps are merged over these, and their lists added.
+pod:
+  priorityClassName: ""
+  podAnnotations: {}
+  podLabels: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}             # the chart's own rules are added to it
+  extraEnv: []             # these three as in a pod; the job that creates the topics and `helm test` do not get them
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # The voters: 1, 3 or 5. Each has a node of its own.
 agentState:
@@ -86,7 +158,7 @@ media:
   advertised: {}           # node name: the address that peers are told, where it is not the node's own
   trunks: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]   # where callers may come from; others hear 403
   drainSeconds: 1800       # how long calls may go on when the pod is to end
-  # Browsers connect at `webrtc`, with UDP and TCP. Without that key: 7600, or a free port where 7600 is taken.
+  # Browsers connect at `webrtc`, with UDP and TCP. Without that key: 7600.
   ports: {sip: 5060, sipTls: 5061, grpc: 7510, ops: 7590, rtpMin: 20000, rtpMax: 29999}
   tlsSecret: ""            # a Secret with tls.crt and tls.key, for carriers and phones that call over TLS; no TLS when empty
   files: []                # Secrets whose files are in /files/NAME of these pods alone, as carriers' passwords and the key of recordings
@@ -182,6 +254,11 @@ gateway:
     min: 2
     max: 10
     cpuPercent: 70
+  service:
+    type: ClusterIP        # NodePort and LoadBalancer add the Service RELEASE-gateway-public, with plain HTTP alone
+    annotations: {}
+    port: 80               # this and the next apply to that Service; so do nodePort and externalTrafficPolicy
+    loadBalancerSourceRanges: []
   ingress:                 # with it, set settings.gateway.proxies to the network of the ingress controller
     enabled: false
     className: ""

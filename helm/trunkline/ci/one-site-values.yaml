@@ -9,6 +9,7 @@ kafka:
 archive: {bucket: "s3://trunkline/logs", endpoint: "https://minio.storage:9000", secret: trunkline-archive}
 keyStore: {bucket: "s3://trunkline-keys", endpoint: "https://minio.storage:9000", secret: trunkline-keys}
 channels: {bucket: "s3://trunkline-messages", endpoint: "https://minio.storage:9000", secret: trunkline-messages}
+backup: {bucket: "s3://trunkline-backups", endpoint: "https://s3.elsewhere.example", secret: trunkline-backups, verify: {storage: 100Gi}}
 dialler: {replicas: 2}
 quality: {replicas: 1}
 workforce: {replicas: 1}

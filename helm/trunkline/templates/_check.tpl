@@ -12,23 +12,7 @@
 {{- if and (eq $kafka.mode "strimzi") $kafka.brokers }}
 {{- fail "kafka.brokers: Strimzi's cluster has its own; leave it empty, or set kafka.mode to external" }}
 {{- end }}
-{{- if ne (empty .Values.archive.bucket) (empty .Values.archive.secret) }}
-{{- fail "archive: a bucket needs a secret, and a secret a bucket" }}
-{{- end }}
-{{- with .Values.keyStore }}
-{{- if ne (empty .bucket) (empty .secret) }}
-{{- fail "keyStore: a bucket needs a secret, and a secret a bucket" }}
-{{- end }}
-{{- end }}
-{{- if ne (empty .Values.channels.bucket) (empty .Values.channels.secret) }}
-{{- fail "channels: a bucket needs a secret, and a secret a bucket" }}
-{{- end }}
-{{- if and .Values.channels.bucket (not (.Values.keyStore).bucket) }}
-{{- fail "channels.bucket: messages are encrypted, so set keyStore too" }}
-{{- end }}
-{{- if and (.Values.dialler).replicas (not (.Values.keyStore).bucket) }}
-{{- fail "dialler.replicas: leads are encrypted, so set keyStore too" }}
-{{- end }}
+{{- include "trunkline.checkStores" . }}
 {{- if and .Values.tls.issuer (not .Values.tls.enabled) }}
 {{- fail "tls.issuer: certificates are made only when tls.enabled is true" }}
 {{- end }}
@@ -106,6 +90,53 @@
 {{- end }}
 {{- if and .Values.networkPolicy.enabled $media.hostNetwork (not .Values.networkPolicy.nodeNetworks) }}
 {{- fail "networkPolicy.nodeNetworks: name the networks of the machines media runs on, as [10.0.0.0/16]; otherwise media cannot reach the voters" }}
+{{- end }}
+{{- end }}
+
+{{- define "trunkline.checkStores" -}}
+{{- $stores := include "trunkline.stores" . | fromJson }}
+{{- range $key := list "archive" "keyStore" "channels" "recordings" "backup" "sharedBucket" }}
+{{- with index $.Values $key }}
+{{- if and .secret (not .bucket) }}
+{{- fail (printf "%s: a secret needs a bucket" $key) }}
+{{- end }}
+{{- if and .bucket (not .secret) (not (include "trunkline.serviceAccount" $)) }}
+{{- fail (printf "%s: a bucket needs a secret, or a role of the ServiceAccount in serviceAccountName or serviceAccount" $key) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $keys := hasKey $stores "keys" }}
+{{- $keyStore := .Values.keyStore | default dict }}
+{{- $transit := $keyStore.transit | default dict }}
+{{- if and $keys (not (or $keyStore.masterKeySecret $keyStore.secret $transit.address)) }}
+{{- fail "keyStore.masterKeySecret: name a Secret with the entry master_keys, or set keyStore.transit" }}
+{{- end }}
+{{- if and (not $keys) (or $keyStore.masterKeySecret $transit.address) }}
+{{- fail "keyStore.bucket: a master key needs a key store; name its bucket, or sharedBucket" }}
+{{- end }}
+{{- if ne (empty $transit.address) (empty $transit.tokenSecret) }}
+{{- fail "keyStore.transit: an address needs a tokenSecret, and a tokenSecret an address" }}
+{{- end }}
+{{- if and $stores.messages (not $keys) }}
+{{- fail "channels.bucket: messages are encrypted, so set keyStore too" }}
+{{- end }}
+{{- if and (.Values.dialler).replicas (not $keys) }}
+{{- fail "dialler.replicas: leads are encrypted, so set keyStore too" }}
+{{- end }}
+{{- if ne (empty $stores.recordings) (empty (.Values.recordings).keySecret) }}
+{{- fail "recordings: a bucket needs a keySecret, and a keySecret a bucket" }}
+{{- end }}
+{{- if and $stores.recordings (dig "media" "recordings" dict .Values.settings) }}
+{{- fail "recordings: settings.media.recordings names their store too; keep one of the two" }}
+{{- end }}
+{{- /* Each store takes all that is below its folder for its own. */}}
+{{- range $name, $store := $stores }}
+{{- range $other, $outer := omit $stores $name }}
+{{- $inside := hasPrefix (printf "%s/" (trimSuffix "/" $outer.bucket)) (printf "%s/" $store.bucket) }}
+{{- if and $inside (has "backup" (list $name $other)) (eq ($store.endpoint | default "") ($outer.endpoint | default "")) }}
+{{- fail (printf "backup.bucket: %s is within %s; give the backups a bucket of their own" $store.bucket $outer.bucket) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 

@@ -38,24 +38,17 @@
 
 {{/* The settings of the archive, but for its keys. */}}
 {{- define "trunkline.archive" -}}
-{{- with .Values.archive }}
-{{- if .bucket -}}
+{{- with (include "trunkline.stores" . | fromJson).archive -}}
 archive: {{ .bucket | quote }}
-s3_region: {{ .region | quote }}
+s3_region: {{ .region | default "us-east-1" | quote }}
 {{- with .endpoint }}
 s3_endpoint: {{ . | quote }}
 {{- end }}
 {{- end }}
 {{- end }}
-{{- end }}
 
-{{/*
-trunkline.toml, the same for every process: (list $ "the address that media tells its peers, or nothing"). What differs from pod
-to pod is an argument of its command.
-*/}}
-{{- define "trunkline.toml" -}}
-{{- $advertised := index . 1 }}
-{{- with index . 0 }}
+{{/* Every section of the settings, as JSON. What differs from pod to pod is an argument of its command. */}}
+{{- define "trunkline.allSettings" -}}
 {{- $name := include "trunkline.name" . }}
 {{- $at := printf "%s-%%s:7500" $name }}
 {{- $media := .Values.media }}
@@ -63,7 +56,7 @@ to pod is an argument of its command.
 {{- with include "trunkline.client" . | fromYaml }}{{ $_ := set $log "client" . }}{{ end }}
 {{- $log = merge $log (include "trunkline.archive" . | fromYaml) }}
 {{- $reporting := list }}
-{{- range $number := until (int .Values.reporting.replicas) }}{{ $reporting = append $reporting (printf $at (printf "reporting-%d" $number)) }}{{ end }}
+{{- range $number := until (ternary 1 (int .Values.reporting.replicas) (not (empty (.Values.backOffice).enabled))) }}{{ $reporting = append $reporting (printf $at (printf "reporting-%d" $number)) }}{{ end }}
 {{- $given := dict
   "log" $log
   "agent_state" (dict "cluster" .Values.cluster)
@@ -83,30 +76,62 @@ to pod is an argument of its command.
 {{- $_ := set $given.media.plane "prompt_dir" "/sounds/prompts" }}
 {{- $_ := set $given.media.plane "music_dir" "/sounds/music" }}
 {{- end }}
-{{- with .Values.keyStore }}
-{{- if .bucket }}
-{{- $_ := set $given "key_store" (dict
-  "place" .bucket "s3_endpoint" .endpoint "s3_region" .region "master_key_file" "/files/key-store/master_keys"
-  "s3_access_key_id" (dict "file" "/files/key-store/access_key_id")
-  "s3_secret_access_key" (dict "file" "/files/key-store/secret_access_key")) }}
-{{- end }}
-{{- end }}
-{{- with .Values.channels }}
-{{- if .bucket }}
-{{- $_ := set $given "channels" (dict
-  "place" .bucket "s3_endpoint" .endpoint "s3_region" .region
-  "s3_access_key_id" (dict "file" "/files/messages/access_key_id")
-  "s3_secret_access_key" (dict "file" "/files/messages/secret_access_key")) }}
-{{- end }}
-{{- end }}
+{{- $given = mergeOverwrite $given (include "trunkline.storeSettings" . | fromJson) }}
 {{- if .Values.tls.enabled }}
 {{- $_ := set $given "tls" (dict "files" "/tls" "domain" (include "trunkline.domain" .) "mode" .Values.tls.mode) }}
 {{- end }}
-{{- with $advertised }}{{ $_ := set $given.media "advertised_ip" . }}{{ end }}
-{{- range $section, $keys := mergeOverwrite (deepCopy .Values.settings) $given }}
+{{- toJson (mergeOverwrite (deepCopy .Values.settings) $given) }}
+{{- end }}
+
+{{/* The sections that one kind of pod reads, as JSON: (list $ "media"). The pod gets the Secrets that they name, and no others. */}}
+{{- define "trunkline.settings" -}}
+{{- $component := index . 1 }}
+{{- $all := include "trunkline.allSettings" (index . 0) | fromJson }}
+{{- $settings := pick $all "log" "process" "telemetry" "tls" "endpoints" }}
+{{- /* Beside its own section: key_store for personal data, backup for the journal and the age of the backups. */}}
+{{- $further := dict
+  "agent-state" (list "key_store")
+  "channels" (list "key_store" "backup")
+  "dialler" (list "key_store" "backup")
+  "directory" (list "backup")
+  "media" (list "key_store")
+  "quality" (list "key_store")
+  "reporting" (list "key_store" "backup")
+  "backup" (list "key_store" "channels")
+  "maintenance" (list "key_store" "channels" "backup") }}
+{{- range $service := include "trunkline.services" . | splitList " " }}
+{{- $section := replace "-" "_" $service }}
+{{- range $name := append (index $further $service | default list) $section }}
+{{- with index $all $name }}{{ $_ := set $settings $name . }}{{ end }}
+{{- end }}
+{{- /* A service in the same process is found without an address. */}}
+{{- if eq $component "back-office" }}{{ $_ := unset $settings.endpoints $section }}{{ end }}
+{{- end }}
+{{- if has $component (list "backup" "maintenance") }}
+{{- with $all.media.recordings }}{{ $_ := set $settings "media" (dict "recordings" .) }}{{ end }}
+{{- end }}
+{{- if eq $component "backup" }}{{ $settings = omit $settings "tls" "endpoints" }}{{ end }}
+{{- /* For `trunkline raft`. */}}
+{{- if has $component (list "gateway" "maintenance") }}{{ $_ := set $settings "agent_state" (pick $all.agent_state "cluster") }}{{ end }}
+{{- toJson $settings }}
+{{- end }}
+
+{{/*
+The checksum of the settings for whose change a pod must restart: (list "media" SETTINGS). A running process takes up new cells, and
+finds new processes of routing and reporting by their leases. Only the gateway must also know those that hold none.
+*/}}
+{{- define "trunkline.checksum" -}}
+{{- $settings := deepCopy (index . 1) }}
+{{- $_ := unset $settings.log "cells" }}
+{{- if ne (index . 0) "gateway" }}{{ $_ := set $settings "endpoints" (omit $settings.endpoints "routing" "reporting") }}{{ end }}
+{{- toJson $settings | sha256sum }}
+{{- end }}
+
+{{/* Settings as TOML. */}}
+{{- define "trunkline.toml" -}}
+{{- range $section, $keys := . }}
 {{- if $keys }}
 {{ include "trunkline.section" (dict "name" $section "keys" $keys) }}
 {{ end }}
-{{- end }}
 {{- end }}
 {{- end }}

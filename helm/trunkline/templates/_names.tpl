@@ -50,3 +50,39 @@ labels: {{- include "trunkline.labels" . | nindent 2 }}
 {{ .Values.kafka.brokers }}
 {{- end -}}
 {{- end }}
+
+{{/* The services that share the pod of the back office, with spaces between them; none unless it is enabled. */}}
+{{- define "trunkline.backOffice" -}}
+{{- if (.Values.backOffice).enabled -}}
+directory billing reporting channels
+{{- range $service := list "dialler" "quality" "workforce" }}{{ if (index $.Values $service).replicas }} {{ $service }}{{ end }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* The kinds of pod that run services, with spaces between them. */}}
+{{- define "trunkline.components" -}}
+agent-state gateway media routing {{ ternary "back-office" "billing channels dialler directory quality reporting workforce" (not (empty (.Values.backOffice).enabled)) }}
+{{- end }}
+
+{{/* The services of one kind of pod, likewise: (list $ "back-office"). */}}
+{{- define "trunkline.services" -}}
+{{ ternary (include "trunkline.backOffice" (index . 0)) (index . 1) (eq (index . 1) "back-office") }}
+{{- end }}
+
+{{/* How many pods a workload has: (list $ 2). */}}
+{{- define "trunkline.replicas" -}}
+{{ if ((index . 0).Values.maintenance).stopServices }}0{{ else }}{{ index . 1 }}{{ end }}
+{{- end }}
+
+{{/* The ServiceAccount of the pods, if they have one. */}}
+{{- define "trunkline.serviceAccount" -}}
+{{- if (.Values.serviceAccount).create }}{{ .Values.serviceAccountName | default (include "trunkline.name" .) }}{{ else }}{{ .Values.serviceAccountName }}{{ end }}
+{{- end }}
+
+{{/* The port for browsers. It is empty when the values name none and give 7600 another use; a node then takes a free port. */}}
+{{- define "trunkline.webrtcPort" -}}
+{{- with .Values.media.ports }}
+{{- $taken := or (has 7600 (list (int .sip) (int .sipTls) (int .grpc) (int .ops))) (and (le (int .rtpMin) 7600) (ge (int .rtpMax) 7600)) }}
+{{- .webrtc | default (ternary "" 7600 $taken) }}
+{{- end }}
+{{- end }}

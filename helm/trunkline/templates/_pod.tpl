@@ -1,7 +1,7 @@
 {{/*
 The pod of a service. Of the dictionary:
-  root, service    the chart's context and the service's name
-  of               the service's own values: resources, nodeSelector, tolerations
+  root, service    the chart's context and the service's name, or back-office
+  of               the service's own values: resources, files and the options of its pod
   args             further arguments of its command
   ports            of the container
   volumes, mounts  beside its data and settings; a volume called `data` replaces the one that lasts as long as the pod
@@ -9,59 +9,40 @@ The pod of a service. Of the dictionary:
   tag, host        another image tag; whether it is on the network of its machine
   single, apart    that there is one pod of it; that each has a machine of its own
   zones            that they must be spread evenly over the zones
-  nodes            the machines it may run on, as keys
+  nodes            the machines it may run on, as keys of their addresses
 */}}
 {{- define "trunkline.pod" -}}
 {{- $root := .root }}
-metadata:
-  labels: {{ include "trunkline.selector" (list $root .service) }}
-  annotations:
-    # Settings are read at the start: other settings, other pods.
-    checksum/settings: {{ printf "%s%s" (include "trunkline.toml" (list $root "")) (toJson $root.Values.media.advertised) | sha256sum }}
+{{- $options := include "trunkline.options" (list $root .of) | fromJson }}
+{{- $settings := include "trunkline.settings" (list $root .service) | fromJson }}
+{{- $secrets := include "trunkline.namedSecrets" (list $root $settings) | fromJson }}
+{{- range .of.files }}{{ $_ := set $secrets . . }}{{ end }}
+{{- /* A machine that is gone is not waited for as long as usual. */}}
+{{- $gone := list }}
+{{- range list "unreachable" "not-ready" }}
+{{- $gone = append $gone (dict "key" (printf "node.kubernetes.io/%s" .) "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 30) }}
+{{- end }}
+{{- $_ := set $options "tolerations" (concat $gone ($options.tolerations | default list)) }}
+{{- if .apart }}
+{{- $same := dict "matchLabels" (include "trunkline.selector" (list $root .service) | fromYaml) }}
+{{- include "trunkline.avoid" (list $options "required" (dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $same)) }}
+{{- end }}
+{{- with .nodes }}
+{{- include "trunkline.onlyOn" (list $options (keys . | sortAlpha)) }}
+{{- $_ := set $settings "advertised" . }}
+{{- end }}
+{{- /* Settings are read at the start: other settings, other pods. */}}
+{{- $checksum := dict "checksum/settings" (include "trunkline.checksum" (list .service $settings)) }}
+metadata: {{- include "trunkline.podMetadata" (list $root .service $options $checksum) | nindent 2 }}
 spec:
-  {{- with $root.Values.image.pullSecrets }}
-  imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 2 }}{{ end }}
-  {{- end }}
-  {{- with $root.Values.serviceAccountName }}
-  serviceAccountName: {{ . }}
-  {{- end }}
+  {{- include "trunkline.podBasics" (list $root $options) | nindent 2 }}
   {{- if $root.Values.chaos.enabled }}
   shareProcessNamespace: true
   {{- end }}
-  automountServiceAccountToken: false
-  enableServiceLinks: false
   terminationGracePeriodSeconds: {{ .grace | default 30 }}
   {{- if .host }}
   hostNetwork: true
   dnsPolicy: ClusterFirstWithHostNet
-  {{- end }}
-  securityContext: {{- include "trunkline.podSecurity" . | nindent 4 }}
-  {{- with .of.nodeSelector }}
-  nodeSelector: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  tolerations:
-  # A machine that is gone is not waited for as long as usual.
-  - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
-  - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
-  {{- with .of.tolerations }}
-  {{- toYaml . | nindent 2 }}
-  {{- end }}
-  {{- if or .apart .nodes }}
-  affinity:
-    {{- if .apart }}
-    podAntiAffinity:
-      requiredDuringSchedulingIgnoredDuringExecution:
-      - topologyKey: kubernetes.io/hostname
-        labelSelector: {matchLabels: {{ include "trunkline.selector" (list $root .service) }}}
-    {{- end }}
-    {{- with .nodes }}
-    nodeAffinity:
-      requiredDuringSchedulingIgnoredDuringExecution:
-        nodeSelectorTerms:
-        {{- range $node, $address := . }}
-        - matchFields: [{key: metadata.name, operator: In, values: [{{ $node }}]}]
-        {{- end }}
-    {{- end }}
   {{- end }}
   {{- if not .single }}
   topologySpreadConstraints:
@@ -84,7 +65,9 @@ spec:
     imagePullPolicy: {{ $root.Values.image.pullPolicy }}
     args:
     - serve
-    - {{ .service }}
+    {{- range include "trunkline.services" (list $root .service) | splitList " " }}
+    - {{ . }}
+    {{- end }}
     {{- range .args }}
     - --set={{ . }}
     {{- end }}
@@ -101,12 +84,13 @@ spec:
     {{- range $name, $value := $root.Values.env }}
     - {name: {{ $name }}, value: {{ quote $value }}}
     {{- end }}
+    {{- include "trunkline.more" (list $options.extraEnv 4) }}
     {{- with include "trunkline.secret" $root }}
     {{- . | nindent 4 }}
     {{- end }}
     ports:
     {{- range $name, $port := .ports }}
-    - {name: {{ $name }}, containerPort: {{ $port }}, protocol: {{ ternary "UDP" "TCP" (eq $name "sip-udp") }}}
+    - {name: {{ $name }}, containerPort: {{ $port }}, protocol: {{ ternary "UDP" "TCP" (hasSuffix "-udp" $name) }}}
     {{- end }}
     readinessProbe: {httpGet: {path: /readyz, port: ops}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3}
     # To end a process because its machine is busy would make the machine busier, and end calls.
@@ -119,19 +103,17 @@ spec:
     volumeMounts:
     - {name: data, mountPath: /data}
     # Where every `trunkline` command in the pod finds it, too.
-    - {name: settings, mountPath: /data/trunkline.toml, subPathExpr: {{ .file | default "trunkline.toml" }}, readOnly: true}
+    - {name: settings, mountPath: /data/trunkline.toml, subPathExpr: {{ .file | default (printf "of_%s.toml" .service) }}, readOnly: true}
     {{- with .mounts }}
     {{- . | nindent 4 }}
     {{- end }}
-    {{- if ($root.Values.keyStore).secret }}
-    - {name: key-store, mountPath: /files/key-store, readOnly: true}
-    {{- end }}
-    {{- range $nth, $secret := .of.files }}
-    - {name: files-{{ $nth }}, mountPath: /files/{{ $secret }}, readOnly: true}
+    {{- range $nth, $folder := keys $secrets | sortAlpha }}
+    - {name: files-{{ $nth }}, mountPath: /files/{{ $folder }}, readOnly: true}
     {{- end }}
     {{- with include "trunkline.mounts" (list $root .service) }}
     {{- trim . | nindent 4 }}
     {{- end }}
+    {{- include "trunkline.more" (list $options.extraVolumeMounts 4) }}
   volumes:
   - {name: settings, configMap: {name: {{ include "trunkline.name" $root }}}}
   {{- if not .claimed }}
@@ -140,15 +122,13 @@ spec:
   {{- with .volumes }}
   {{- . | nindent 2 }}
   {{- end }}
-  {{- with ($root.Values.keyStore).secret }}
-  - {name: key-store, secret: {secretName: {{ . }}, defaultMode: 0440}}
-  {{- end }}
-  {{- range $nth, $secret := .of.files }}
-  - {name: files-{{ $nth }}, secret: {secretName: {{ $secret }}, defaultMode: 0440}}
+  {{- range $nth, $folder := keys $secrets | sortAlpha }}
+  - {name: files-{{ $nth }}, secret: {secretName: {{ index $secrets $folder }}, defaultMode: 0440}}
   {{- end }}
   {{- with include "trunkline.volumes" (list $root .service) }}
   {{- trim . | nindent 2 }}
   {{- end }}
+  {{- include "trunkline.more" (list $options.extraVolumes 2) }}
 {{- end }}
 
 {{/* Files that are secrets: those for Kafka, and the certificate of a service, if one is named: (list $ "media"). */}}
@@ -204,8 +184,9 @@ capabilities: {drop: [ALL]}
 
 {{/* Settings that are secrets: each key of a Secret is one. Those of librdkafka, and the keys of the archive. */}}
 {{- define "trunkline.secret" -}}
-{{- $secrets := dict "TRUNKLINE_LOG__CLIENT__" .Values.kafka.clientSecret "TRUNKLINE_LOG__S3_" .Values.archive.secret }}
-{{- if or .Values.kafka.clientSecret .Values.archive.secret -}}
+{{- $archive := ((include "trunkline.stores" . | fromJson).archive).secret }}
+{{- $secrets := dict "TRUNKLINE_LOG__CLIENT__" .Values.kafka.clientSecret "TRUNKLINE_LOG__S3_" $archive }}
+{{- if or .Values.kafka.clientSecret $archive -}}
 envFrom:
 {{- range $prefix, $name := $secrets }}
 {{- if $name }}

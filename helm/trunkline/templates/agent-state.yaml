@@ -17,7 +17,7 @@ kind: StatefulSet
 metadata: {{- include "trunkline.metadata" (list . "agent-state" "-agent-state") | nindent 2 }}
 spec:
   serviceName: {{ $name }}
-  replicas: {{ $of.replicas }}
+  replicas: {{ include "trunkline.replicas" (list . $of.replicas) }}
   podManagementPolicy: Parallel
   selector: {matchLabels: {{ include "trunkline.selector" (list . "agent-state") }}}
   {{- include "trunkline.claims" $of | nindent 2 }}

@@ -1,3 +1,4 @@
+{{- if not (.Values.backOffice).enabled }}
 {{- /* Directory and billing. Clients begin at the Service, and find the owner among several pods by its lease. */}}
 {{- range $service := list "directory" "billing" }}
 {{- $of := index $.Values $service }}
@@ -16,7 +17,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "trunkline.metadata" (list $ $service (printf "-%s" $service)) | nindent 2 }}
 spec:
-  replicas: {{ $of.replicas }}
+  replicas: {{ include "trunkline.replicas" (list $ $of.replicas) }}
   strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}
   selector: {matchLabels: {{ include "trunkline.selector" (list $ $service) }}}
   template: {{- include "trunkline.pod" (dict "root" $ "service" $service "of" $of "single" $single
@@ -30,5 +31,6 @@ metadata: {{- include "trunkline.metadata" (list $ $service (printf "-%s" $servi
 spec:
   maxUnavailable: 1
   selector: {matchLabels: {{ include "trunkline.selector" (list $ $service) }}}
+{{- end }}
 {{- end }}
 {{- end }}

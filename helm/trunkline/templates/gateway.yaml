@@ -1,20 +1,49 @@
 {{- $of := .Values.gateway }}
+{{- $scaled := and $of.autoscaling.enabled (not (.Values.maintenance).stopServices) }}
+{{- $service := $of.service | default dict }}
+{{- $public := ne ($service.type | default "ClusterIP") "ClusterIP" }}
 {{- $name := printf "%s-gateway" (include "trunkline.name" .) }}
 apiVersion: v1
 kind: Service
-metadata: {{- include "trunkline.metadata" (list . "gateway" "-gateway") | nindent 2 }}
+metadata:
+  {{- include "trunkline.metadata" (list . "gateway" "-gateway") | nindent 2 }}
+  {{- if and $service.annotations (not $public) }}
+  annotations: {{- toYaml $service.annotations | nindent 4 }}
+  {{- end }}
 spec:
   selector: {{ include "trunkline.selector" (list . "gateway") }}
   ports:
   - {name: http, port: 80, targetPort: http}
   - {name: ops, port: 7590}
+{{- if $public }}
+---
+# A Service of its own, so that metrics and health stay inside the cluster.
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "trunkline.metadata" (list . "gateway" "-gateway-public") | nindent 2 }}
+  {{- with $service.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ $service.type }}
+  {{- with $service.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
+  {{- with $service.loadBalancerSourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
+  selector: {{ include "trunkline.selector" (list . "gateway") }}
+  ports:
+  - {name: http, port: {{ $service.port | default 80 }}, targetPort: http{{ with $service.nodePort }}, nodePort: {{ . }}{{ end }}}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "trunkline.metadata" (list . "gateway" "-gateway") | nindent 2 }}
 spec:
-  {{- if not $of.autoscaling.enabled }}
-  replicas: {{ $of.replicas }}
+  {{- if not $scaled }}
+  replicas: {{ include "trunkline.replicas" (list . $of.replicas) }}
   {{- end }}
   strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
   selector: {matchLabels: {{ include "trunkline.selector" (list . "gateway") }}}
@@ -29,7 +58,7 @@ metadata: {{- include "trunkline.metadata" (list . "gateway" "-gateway") | ninde
 spec:
   maxUnavailable: 1
   selector: {matchLabels: {{ include "trunkline.selector" (list . "gateway") }}}
-{{- if $of.autoscaling.enabled }}
+{{- if $scaled }}
 ---
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler

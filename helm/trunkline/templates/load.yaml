@@ -1,36 +1,21 @@
 {{- define "trunkline.loadJob" -}}
 {{- $name := include "trunkline.name" . }}
-{{- $of := .Values.load -}}
+{{- $of := .Values.load }}
+{{- $options := include "trunkline.options" (list . $of) | fromJson }}
+{{- /* It needs no bucket, and so not the role of the services. */}}
+{{- $_ := merge $options (dict "serviceAccountName" "default") }}
+{{- /* Beside a media node the generator would take processor time from what it measures. */}}
+{{- $media := dict "matchLabels" (include "trunkline.selector" (list . "media") | fromYaml) }}
+{{- include "trunkline.avoid" (list $options "preferred" (dict "weight" 100 "podAffinityTerm" (dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $media))) -}}
 # A missed threshold is a result; trying again would hide it.
 backoffLimit: 0
 template:
-  metadata:
-    labels: {{ include "trunkline.selector" (list . "load") }}
-    annotations: {checksum/scenario: {{ toJson $of.scenario | sha256sum | quote }}}
+  metadata: {{- include "trunkline.podMetadata" (list . "load" $options (dict "checksum/scenario" (toJson $of.scenario | sha256sum))) | nindent 4 }}
   spec:
     restartPolicy: Never
-    {{- with .Values.image.pullSecrets }}
-    imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 4 }}{{ end }}
-    {{- end }}
-    automountServiceAccountToken: false
-    enableServiceLinks: false
+    {{- include "trunkline.podBasics" (list . $options) | nindent 4 }}
     # Time to hang up and to sign the agents out.
     terminationGracePeriodSeconds: 90
-    securityContext: {{- include "trunkline.podSecurity" . | nindent 6 }}
-    {{- with $of.nodeSelector }}
-    nodeSelector: {{- toYaml . | nindent 6 }}
-    {{- end }}
-    {{- with $of.tolerations }}
-    tolerations: {{- toYaml . | nindent 4 }}
-    {{- end }}
-    affinity:
-      # Beside a media node the generator would take processor time from what it measures.
-      podAntiAffinity:
-        preferredDuringSchedulingIgnoredDuringExecution:
-        - weight: 100
-          podAffinityTerm:
-            topologyKey: kubernetes.io/hostname
-            labelSelector: {matchLabels: {{ include "trunkline.selector" (list . "media") }}}
     containers:
     - name: load
       image: {{ include "trunkline.image" (dict "root" . "tag" "") }}
@@ -40,6 +25,7 @@ template:
       - {name: TRUNKLINE_LOAD_GATEWAY, value: "http://{{ $name }}-gateway"}
       - {name: TRUNKLINE_LOAD_SIP, value: "{{ $name }}-media:{{ .Values.media.ports.sip }}"}
       - {name: TRUNKLINE_KEY_FILE, value: /key/key}
+      {{- include "trunkline.more" (list $options.extraEnv 6) }}
       resources: {{- toYaml $of.resources | nindent 8 }}
       securityContext: {{- include "trunkline.security" . | nindent 8 }}
       volumeMounts:
@@ -48,12 +34,14 @@ template:
       {{- if $of.logsClaim }}
       - {name: logs, mountPath: /logs, readOnly: true}
       {{- end }}
+      {{- include "trunkline.more" (list $options.extraVolumeMounts 6) }}
     volumes:
     - {name: scenario, configMap: {name: {{ $name }}-load}}
     - {name: key, secret: {secretName: {{ $of.keySecret }}, defaultMode: 0440}}
     {{- with $of.logsClaim }}
     - {name: logs, persistentVolumeClaim: {claimName: {{ . }}, readOnly: true}}
     {{- end }}
+    {{- include "trunkline.more" (list $options.extraVolumes 4) }}
 {{- end }}
 
 {{- if .Values.load.enabled }}

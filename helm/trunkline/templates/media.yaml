@@ -1,7 +1,10 @@
 {{- $of := .Values.media }}
+{{- $scaled := and $of.autoscaling.enabled (not (.Values.maintenance).stopServices) }}
 {{- $name := printf "%s-media" (include "trunkline.name" .) }}
 {{- $ports := dict "sip-udp" $of.ports.sip "sip-tcp" $of.ports.sip "grpc" $of.ports.grpc "ops" $of.ports.ops }}
 {{- if $of.tlsSecret }}{{ $_ := set $ports "sip-tls" $of.ports.sipTls }}{{ end }}
+{{- $webrtc := include "trunkline.webrtcPort" . }}
+{{- with $webrtc }}{{ $_ := merge $ports (dict "webrtc-udp" . "webrtc-tcp" .) }}{{ end }}
 apiVersion: v1
 kind: Service
 metadata: {{- include "trunkline.metadata" (list . "media" "-media") | nindent 2 }}
@@ -14,6 +17,10 @@ spec:
   {{- if $of.tlsSecret }}
   - {name: sip-tls, port: {{ $of.ports.sipTls }}}
   {{- end }}
+  {{- with $webrtc }}
+  - {name: webrtc-udp, port: {{ . }}, protocol: UDP}
+  - {name: webrtc-tcp, port: {{ . }}}
+  {{- end }}
   - {name: ops, port: {{ $of.ports.ops }}}
 ---
 # A node keeps its name, its callers' messages and the facts that Kafka has not taken yet: hence a StatefulSet with volumes.
@@ -22,8 +29,8 @@ kind: StatefulSet
 metadata: {{- include "trunkline.metadata" (list . "media" "-media") | nindent 2 }}
 spec:
   serviceName: {{ $name }}
-  {{- if not $of.autoscaling.enabled }}
-  replicas: {{ $of.replicas }}
+  {{- if not $scaled }}
+  replicas: {{ include "trunkline.replicas" (list . $of.replicas) }}
   {{- end }}
   podManagementPolicy: Parallel
   selector: {matchLabels: {{ include "trunkline.selector" (list . "media") }}}
@@ -39,7 +46,7 @@ spec:
   {{- $_ := set $pod "args" (append $pod.args "media.site=$(ZONE)") }}
   {{- $_ := set $pod "env" (include "trunkline.zone" .) }}
   {{- end }}
-  {{- with $of.ports.webrtc }}
+  {{- with $webrtc }}
   {{- $_ := set $pod "args" (append $pod.args (printf "media.webrtc.listen=$(POD_IP):%v" .)) }}
   {{- end }}
   {{- if $of.advertised }}
@@ -68,7 +75,7 @@ metadata: {{- include "trunkline.metadata" (list . "media" "-media") | nindent 2
 spec:
   maxUnavailable: 1
   selector: {matchLabels: {{ include "trunkline.selector" (list . "media") }}}
-{{- if $of.autoscaling.enabled }}
+{{- if $scaled }}
 ---
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject

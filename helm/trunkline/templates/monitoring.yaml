@@ -23,7 +23,11 @@ metadata:
     {{- with .labels }}{{ toYaml . | nindent 4 }}{{ end }}
 {{- /* Other namespaces may have jobs of the same names, and absent() knows only the labels that it is given. */}}
 {{- $here := printf "namespace=%q" $.Release.Namespace }}
-spec: {{- $.Files.Get "files/alerts.yaml" | replace "up{" (printf "up{%s, " $here)
+{{- $backup := $.Values.backup | default dict }}
+spec: {{- $.Files.Get "files/alerts.yaml"
+  | replace "backup_age_seconds) > 26 *" (printf "backup_age_seconds) > %v *" ($backup.alertAfterHours | default 26))
+  | replace "verified_age_seconds) > 192 *" (printf "verified_age_seconds) > %v *" (($backup.verify).alertAfterHours | default 192))
+  | replace "up{" (printf "up{%s, " $here)
   | replace "absent(trunkline_process_ready)" (printf "absent(trunkline_process_ready{%s})" $here) | nindent 2 }}
 {{- end }}
 {{- end }}

@@ -5,7 +5,7 @@
   "billing" (list "gateway")
   "channels" (list "dialler" "gateway" "reporting" "routing")
   "dialler" (list "gateway" "reporting")
-  "directory" (list "agent-state" "billing" "directory" "gateway" "quality" "reporting")
+  "directory" (list "agent-state" "billing" "channels" "dialler" "directory" "gateway" "media" "quality" "reporting")
   "media" (list "dialler" "directory" "gateway" "media" "quality" "routing")
   "quality" (list "billing" "gateway" "reporting")
   "reporting" (list "billing" "channels" "gateway" "quality" "reporting" "workforce")
@@ -13,7 +13,8 @@
   "workforce" (list "gateway" "quality" "reporting") }}
 # Nothing may connect to a pod but what is named below. Media on the host network is beyond a policy's reach: there the
 # machine's own firewall counts.
-{{- range $service := list "agent-state" "directory" "routing" "billing" "reporting" "channels" "dialler" "quality" "workforce" "media" "gateway" }}
+{{- $backOffice := include "trunkline.backOffice" . | splitList " " }}
+{{- range $service := include "trunkline.components" . | splitList " " }}
 {{- if not (and (eq $service "media") $.Values.media.hostNetwork) }}
 ---
 apiVersion: networking.k8s.io/v1
@@ -36,22 +37,38 @@ spec:
     {{- if $.Values.media.tlsSecret }}
     - {port: sip-tls}
     {{- end }}
-    - {port: {{ $.Values.media.ports.webrtc | default 7600 }}, protocol: UDP}
-    - {port: {{ $.Values.media.ports.webrtc | default 7600 }}}
+    {{- if include "trunkline.webrtcPort" $ }}
+    - {port: webrtc-udp, protocol: UDP}
+    - {port: webrtc-tcp}
+    {{- end }}
     - {port: {{ $.Values.media.ports.rtpMin }}, endPort: {{ $.Values.media.ports.rtpMax }}, protocol: UDP}
   {{- end }}
-  {{- with index $grpc $service }}
+  {{- range $called := include "trunkline.services" (list $ $service) | splitList " " }}
+  {{- with index $grpc $called }}
+  {{- $callers := list "maintenance" "test" }}
+  {{- range . }}{{ $callers = append $callers (ternary "back-office" . (has . $backOffice)) }}{{ end }}
   - from:
     - podSelector:
         matchLabels: {{ include "trunkline.selector" (list $ "") }}
-        matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [{{ join ", " (append . "test") }}]}]
+        matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [{{ join ", " (uniq $callers | sortAlpha) }}]}]
     {{- if and (has "media" .) $.Values.media.hostNetwork }}
     {{- range $.Values.networkPolicy.nodeNetworks }}
     - ipBlock: {cidr: {{ . }}}
     {{- end }}
     {{- end }}
-    ports: [{port: grpc}]
+    ports: [{port: {{ ternary $called "grpc" (eq $service "back-office") }}}]
+  {{- end }}
   {{- end }}
 {{- end }}
 {{- end }}
+---
+# These pods hold the credentials of every store, and serve nothing.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "trunkline.metadata" (list . "backup" "-backup") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{ include "trunkline.selector" (list . "") }}
+    matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [backup, maintenance]}]
+  policyTypes: [Ingress]
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if not (.Values.backOffice).enabled }}
 {{- $of := .Values.reporting }}
 {{- $single := eq (int $of.replicas) 1 }}
 apiVersion: v1
@@ -15,7 +16,7 @@ kind: StatefulSet
 metadata: {{- include "trunkline.metadata" (list . "reporting" "-reporting") | nindent 2 }}
 spec:
   serviceName: {{ include "trunkline.name" . }}-reporting
-  replicas: {{ $of.replicas }}
+  replicas: {{ include "trunkline.replicas" (list . $of.replicas) }}
   selector: {matchLabels: {{ include "trunkline.selector" (list . "reporting") }}}
   {{- include "trunkline.claims" $of | nindent 2 }}
   template: {{- include "trunkline.pod" (dict "root" . "service" "reporting" "of" $of "claimed" true "single" $single
@@ -40,4 +41,5 @@ metadata: {{- include "trunkline.metadata" (list . "reporting" "-reporting") | n
 spec:
   maxUnavailable: 1
   selector: {matchLabels: {{ include "trunkline.selector" (list . "reporting") }}}
+{{- end }}
 {{- end }}

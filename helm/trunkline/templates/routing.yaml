@@ -16,7 +16,7 @@ kind: StatefulSet
 metadata: {{- include "trunkline.metadata" (list . "routing" "-routing") | nindent 2 }}
 spec:
   serviceName: {{ include "trunkline.name" . }}-routing
-  replicas: {{ $of.replicas }}
+  replicas: {{ include "trunkline.replicas" (list . $of.replicas) }}
   podManagementPolicy: Parallel
   selector: {matchLabels: {{ include "trunkline.selector" (list . "routing") }}}
   template: {{- include "trunkline.pod" (dict "root" . "service" "routing" "of" $of "apart" true

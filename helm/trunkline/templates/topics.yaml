@@ -1,17 +1,14 @@
 {{- define "trunkline.topicsPod" -}}
 {{- $command := printf "topics create --replicas %v --min-in-sync %v" .Values.kafka.replicas .Values.kafka.minInSync -}}
-metadata: {labels: {{ include "trunkline.selector" (list . "topics") }}}
+{{- /* A hook runs before the objects of the release exist, so it gets no further volumes or variables. */}}
+{{- $options := include "trunkline.options" (list . dict) | fromJson }}
+{{- if and (.Values.serviceAccount).create (ne .Values.kafka.mode "strimzi") }}
+{{- $_ := set $options "serviceAccountName" (printf "%s-topics" (include "trunkline.serviceAccount" .)) }}
+{{- end -}}
+metadata: {{- include "trunkline.podMetadata" (list . "topics" $options dict) | nindent 2 }}
 spec:
   restartPolicy: Never
-  {{- with .Values.image.pullSecrets }}
-  imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 2 }}{{ end }}
-  {{- end }}
-  {{- with .Values.serviceAccountName }}
-  serviceAccountName: {{ . }}
-  {{- end }}
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  securityContext: {{- include "trunkline.podSecurity" . | nindent 4 }}
+  {{- include "trunkline.podBasics" (list . $options) | nindent 2 }}
   containers:
   - name: topics
     image: {{ include "trunkline.image" (dict "root" . "tag" "") }}
@@ -40,6 +37,8 @@ spec:
   {{- end }}
 {{- end }}
 
+{{- /* On a new Kafka, a process that has not stopped yet would begin to write into the empty topics. */}}
+{{- if not (.Values.maintenance).stopServices }}
 {{- $strimzi := eq .Values.kafka.mode "strimzi" }}
 {{- $pod := include "trunkline.topicsPod" . }}
 # Creates the missing topics for this cluster, and adds partitions when `cells` has grown.
@@ -59,3 +58,4 @@ spec:
   backoffLimit: {{ ternary 30 2 $strimzi }}
   activeDeadlineSeconds: {{ ternary 1800 300 $strimzi }}
   template: {{- $pod | nindent 4 }}
+{{- end }}

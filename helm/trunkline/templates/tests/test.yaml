@@ -1,21 +1,14 @@
 {{- $name := include "trunkline.name" . }}
+{{- $options := include "trunkline.options" (list . dict) | fromJson }}
 # `helm test`: a majority of voters, topics as they must be, a gateway that is ready, and every media node answers SIP.
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "trunkline.metadata" (list . "test" "-test") | nindent 2 }}
-  annotations: {helm.sh/hook: test, helm.sh/hook-delete-policy: "before-hook-creation,hook-succeeded"}
+  name: {{ $name }}-test
+  {{- include "trunkline.podMetadata" (list . "test" $options (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) | nindent 2 }}
 spec:
   restartPolicy: Never
-  {{- with .Values.image.pullSecrets }}
-  imagePullSecrets: {{- range . }}{{ printf "\n- name: %s" . | nindent 2 }}{{ end }}
-  {{- end }}
-  {{- with .Values.serviceAccountName }}
-  serviceAccountName: {{ . }}
-  {{- end }}
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  securityContext: {{- include "trunkline.podSecurity" . | nindent 4 }}
+  {{- include "trunkline.podBasics" (list . $options) | nindent 2 }}
   containers:
   - name: test
     image: {{ include "trunkline.image" (dict "root" . "tag" "") }}
@@ -52,7 +45,7 @@ spec:
     {{- trim . | nindent 4 }}
     {{- end }}
   volumes:
-  - {name: settings, configMap: {name: {{ $name }}}}
+  - {name: settings, configMap: {name: {{ $name }}, items: [{key: of_gateway.toml, path: trunkline.toml}]}}
   {{- with include "trunkline.volumes" (list . "gateway") }}
   {{- trim . | nindent 2 }}
   {{- end }}
