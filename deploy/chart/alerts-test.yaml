@@ -407,3 +407,44 @@ tests:
     eval_time: 7m
     exp_samples:
     - {labels: '{alertname="TrunklineCallsRefused"}', value: 1}
+
+- name: one pod refuses the key store, and the store of messages is away for a moment and then for long
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x80'}
+  - {series: 'trunkline_store_refused{namespace="t", pod="m-0", store="keys"}', values: '0x80'}
+  - {series: 'trunkline_store_refused{namespace="t", pod="m-1", store="keys"}', values: '0x28 1x52'}
+  - {series: 'trunkline_store_away{namespace="t", pod="c-0", store="messages"}', values: '1x12 0x12 1x55'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 6m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 8m
+    exp_samples:
+    - {labels: '{alertname="TrunklineStoreRefused"}', value: 1}
+  - expr: *firing
+    eval_time: 12m
+    exp_samples:
+    - {labels: '{alertname="TrunklineStoreAway"}', value: 1}
+    - {labels: '{alertname="TrunklineStoreRefused"}', value: 1}
+
+- name: backups and their trial restores stop succeeding
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x80'}
+  - {series: 'trunkline_backup_age_seconds{namespace="t", pod="d-0"}', values: '93480+15x80'}
+  - {series: 'trunkline_backup_verified_age_seconds{namespace="t", pod="d-0"}', values: '690840+15x80'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 7m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 8m
+    exp_samples:
+    - {labels: '{alertname="TrunklineBackupOld"}', value: 1}
+  - expr: *firing
+    eval_time: 12m
+    exp_samples:
+    - {labels: '{alertname="TrunklineBackupOld"}', value: 1}
+    - {labels: '{alertname="TrunklineBackupUnverified"}', value: 1}

@@ -80,13 +80,13 @@ groups:
     annotations: {summary: "Prometheus has no metrics of any Trunkline process: the cluster is gone, or it is not scraped"}
   - alert: TrunklineServiceAbsent
     expr: |
-      max by (namespace, job) (last_over_time(up{job=~"agent-state|billing|channels|dialler|directory|gateway|media|quality|reporting|routing|workforce"}[6h]))
-      unless max by (namespace, job) (up{job=~"agent-state|billing|channels|dialler|directory|gateway|media|quality|reporting|routing|workforce"})
+      max by (namespace, job) (last_over_time(up{job=~"agent-state|back-office|billing|channels|dialler|directory|gateway|media|quality|reporting|routing|workforce"}[6h]))
+      unless max by (namespace, job) (up{job=~"agent-state|back-office|billing|channels|dialler|directory|gateway|media|quality|reporting|routing|workforce"})
     for: 2m
     labels: {severity: critical}
     annotations: {summary: "{{ $labels.job }} in {{ $labels.namespace }} has no pod with an address: all are pending or deleted"}
   - alert: TrunklineServiceDown
-    expr: max by (namespace, job) (up{job=~"billing|channels|dialler|directory|gateway|quality|reporting|routing|workforce"}) == 0
+    expr: max by (namespace, job) (up{job=~"back-office|billing|channels|dialler|directory|gateway|quality|reporting|routing|workforce"}) == 0
     for: 1m
     labels: {severity: critical}
     annotations: {summary: "No pod of {{ $labels.job }} in {{ $labels.namespace }} answers"}
@@ -141,6 +141,25 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations: {summary: "The archive's recovery point is {{ $value | humanizeDuration }} old: a loss of Kafka would lose that much"}
+  - alert: TrunklineStoreRefused
+    expr: max by (namespace, store) (trunkline_store_refused) == 1
+    labels: {severity: critical}
+    annotations: {summary: "The store of {{ $labels.store }} in {{ $labels.namespace }} is refused: it is empty or foreign, or the master key is wrong"}
+  - alert: TrunklineStoreAway
+    expr: max by (namespace, store) (trunkline_store_away) == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "The store of {{ $labels.store }} in {{ $labels.namespace }} cannot be reached"}
+  - alert: TrunklineBackupOld
+    expr: max by (namespace) (trunkline_backup_age_seconds) > 26 * 3600
+    for: 5m
+    labels: {severity: critical}
+    annotations: {summary: "No backup in {{ $labels.namespace }} has succeeded for {{ $value | humanizeDuration }}"}
+  - alert: TrunklineBackupUnverified
+    expr: max by (namespace) (trunkline_backup_verified_age_seconds) > 192 * 3600
+    for: 5m
+    labels: {severity: warning}
+    annotations: {summary: "No backup in {{ $labels.namespace }} has passed a trial restore for {{ $value | humanizeDuration }}"}
   - alert: TrunklineDiskLow
     expr: |
       trunkline_process_disk_state == 1
