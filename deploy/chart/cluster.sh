@@ -38,6 +38,14 @@ kafka_beside() {
     kafka_make "$kafka_dir" 1 19092 "$(kafka_jars)" secure
     sed -i "s/127\.0\.0\.1/$host/g" "$kafka_dir/1/server.properties"
     kafka_certificate "$kafka_dir/tls" "$host"
+    cp -a "$kafka_dir/1/data" "$kafka_dir/1/formatted"
+    kafka_started
+}
+
+# The stopped broker starts again as a new one, at the same address.
+kafka_emptied() { rm -rf "$kafka_dir/1/data" && cp -a "$kafka_dir/1/formatted" "$kafka_dir/1/data" && kafka_started; }
+
+kafka_started() {
     # Beside compilers it may take longer than one call waits; the next one waits on.
     within 600 inside env KAFKA_NICE=0 bash -c '. deploy/chart/tools.sh; . deploy/kafka-local/kafka.sh; kafka_up "$0" 1 ""' "$kafka_dir"
 }

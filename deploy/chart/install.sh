@@ -5,6 +5,8 @@
 
 namespace=trunkline-check
 passed=0 failed=0
+# The processes of servers that run beside the cluster.
+servers=()
 one_of_each=agentState.replicas=1,media.replicas=1,routing.replicas=1,gateway.replicas=1
 
 ok() { passed=$((passed + 1)) && printf 'ok      %4d s  %s\n' "$SECONDS" "$1"; }
@@ -23,6 +25,7 @@ within() {
 }
 
 clean_up() {
+    ((${#servers[@]} == 0)) || kill "${servers[@]}" 2>/dev/null
     rm -f "$calls/go" && touch "$calls/abort" && wait
     [[ ! -d $kafka_dir ]] || kafka_down "$kafka_dir"
     if cluster_is_ours; then cluster_down; else kube delete namespace "$namespace" --wait=false >/dev/null 2>&1 || true; fi
@@ -277,7 +280,7 @@ long() {
     step "uninstall" uninstall
 }
 
-# `short`, or `long` with what shall happen.
+# `short`, `drill`, or `long` with what shall happen.
 install() {
     local program=${TRUNKLINE_PROGRAM:-${CARGO_TARGET_DIR:-target}/debug/trunkline}
     cluster_can || { say "no cluster: neither KUBECONFIG nor TRUNKLINE_KUBE is set; nothing is installed"; finish; }
