@@ -57,8 +57,8 @@ use auth::page_tokens;
 use auth::principal::Principal;
 use auth::providers::Provider;
 use auth::rate_limit::Rates;
+use auth::scope::{self, SupervisorScopes};
 use auth::session::SignIns;
-use auth::supervision::{self, Admitted, SupervisorScopes};
 use directory_copy::DirectoryCopy;
 use floor::FloorCache;
 use surface::{Route, Service};
@@ -194,7 +194,7 @@ impl Gateway {
         self.providers.iter().find(|it| it.config.id == id)
     }
 
-    /// Answers an admitted unary request of any protocol: calls the service, audits, and hides what the client may not see.
+    /// Answers a unary request of any protocol: checks its scope, calls the service, audits, and hides what the client may not see.
     async fn call(
         &self,
         visitor: &Principal,
@@ -202,15 +202,11 @@ impl Gateway {
         mut request: DynamicMessage,
         traceparent: &str,
     ) -> Result<DynamicMessage, Status> {
-        let scope = visitor.scope.as_deref();
-        let admitted = match scope {
-            Some(scope) => supervision::admit(&self.upstreams, scope, route, &mut request).await?,
-            None => Admitted::Whole,
-        };
+        let filter = Box::pin(scope::admit(&self.upstreams, visitor, route, &mut request)).await?;
         page_tokens::open(&self.keys.read(), route, &mut request)?;
         let mut answer = match route.service {
             Service::Gateway if route.rpc.parent_service().name() == "FloorService" => {
-                Box::pin(floor::answer(self, scope, route, &request)).await?
+                Box::pin(floor::answer(self, visitor.scope.as_deref(), route, &request)).await?
             }
             Service::Gateway => api::display_names::answer(self, visitor, route, &request).await?,
             _ => {
@@ -221,14 +217,14 @@ impl Gateway {
                 answer
             }
         };
-        if let Some(scope) = scope.filter(|_| admitted == Admitted::Filtered) {
-            supervision::filter(scope, &mut answer);
+        Box::pin(filter.apply(&self.upstreams, &mut answer)).await?;
+        if filter.drops_rows() {
             page_tokens::seal(&self.keys.read(), route, &mut answer)?;
         }
         Ok(answer)
     }
 
-    /// Opens the stream of an admitted request of any protocol.
+    /// Opens the stream of a request of any protocol, with the same check and filter.
     async fn open(
         &self,
         visitor: &Principal,
@@ -236,10 +232,13 @@ impl Gateway {
         request: &mut DynamicMessage,
         traceparent: &str,
     ) -> Result<Messages, Status> {
-        if let Some(scope) = &visitor.scope {
-            supervision::admit(&self.upstreams, scope, route, request).await?;
-        }
-        self.upstreams.open(route, request, traceparent, visitor.credential.as_ref()).await
+        let filter = Box::pin(scope::admit(&self.upstreams, visitor, route, request)).await?;
+        let messages = self.upstreams.open(route, request, traceparent, visitor.credential.as_ref()).await?;
+        let upstreams = Arc::clone(&self.upstreams);
+        Ok(messages.and_then(move |mut message| {
+            let (filter, upstreams) = (filter.clone(), Arc::clone(&upstreams));
+            async move { filter.apply(&upstreams, &mut message).await.map(|()| message) }
+        }))
     }
 }
 

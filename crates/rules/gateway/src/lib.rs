@@ -1,7 +1,8 @@
-//! The decisions of the gateway about the floor: which alerts there are, and what a limited supervisor may see and control.
+//! The decisions of the gateway on alerts and scope: which alerts there are, and what a limited principal may see and control.
 
 mod acknowledgements;
 mod alerts;
+mod ids;
 mod roster;
 mod scope;
 #[cfg(test)]
@@ -11,5 +12,6 @@ pub use acknowledgements::{Acknowledgement, Acknowledgements};
 pub use alerts::{
     AgentActivity, AgentStatus, Alert, AlertRules, AlertSubject, Breach, QueueLevel, QueueStatus, group,
 };
+pub use ids::{IdKind, IdPlace, Limit, Resolver};
 pub use roster::{Roster, RosterAgent, RosterQueue, SkillProfile};
-pub use scope::{ContactParties, ContactUse, SupervisorScope};
+pub use scope::{AgentOffer, ContactParties, ContactUse, OfferRefusal, SupervisorScope, serves};

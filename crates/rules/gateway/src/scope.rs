@@ -4,13 +4,15 @@ use std::collections::BTreeSet;
 
 use trunkline_directory_rules::{Directory, Permission};
 use trunkline_model::facts::Person;
-use trunkline_model::vocabulary::{AgentId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 
 /// The ids within a limited supervisor's reach.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SupervisorScope {
-    /// Companies, their queues, agents, teams and skills. The prefixes of ids keep the kinds apart.
+    /// Companies with their queues, campaigns and staff groups, agents, teams and skills. The prefixes of ids keep the kinds apart.
     ids: BTreeSet<String>,
+    /// Of these, the agents and staff groups that also serve a company outside the scope.
+    shared_ids: BTreeSet<String>,
     own_agent_id: Option<AgentId>,
     team_limited: bool,
 }
@@ -34,6 +36,23 @@ pub enum ContactUse {
     Control,
     /// Listen in, or take it over.
     Monitor,
+}
+
+/// An offer that an agent holds, from its reservation to the end of its wrap-up.
+#[derive(Debug, Clone, Copy)]
+pub struct AgentOffer<'a> {
+    pub offer_id: &'a str,
+    pub company_id: &'a str,
+    /// Whether it is in the state that the request needs.
+    pub fitting: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OfferRefusal {
+    /// The agent has no such offer within the scope.
+    Unknown,
+    /// The request names no offer, and several fit.
+    Ambiguous,
 }
 
 impl SupervisorScope {
@@ -61,12 +80,55 @@ impl SupervisorScope {
         }
         let unclaimed = directory.skills(at).map(|it| &it.skill_id).filter(|it| !foreign_skills.contains(it));
         ids.extend(unclaimed.map(ToString::to_string));
-        Some(Self { ids, own_agent_id: person.agent_id.clone(), team_limited: !person.teams.is_empty() })
+
+        let own = |company_id: &CompanyId| supervision.companies.contains(company_id);
+        ids.extend(
+            directory.last_queues(at).filter(|it| own(&it.company_id)).map(|it| it.queue_id.to_string()),
+        );
+        let campaigns = directory.campaigns(at).filter(|(company, _)| own(&company.company_id));
+        ids.extend(campaigns.map(|(_, it)| it.campaign_id.to_string()));
+        let mut shared_ids = BTreeSet::new();
+        for group in directory.staff_groups(at) {
+            let own_count = group.queues.iter().filter(|it| ids.contains(it.as_str())).count();
+            if own_count > 0 {
+                ids.insert(group.staff_group_id.to_string());
+                shared_ids.extend((own_count < group.queues.len()).then(|| group.staff_group_id.to_string()));
+            }
+        }
+        let foreign_queues: Vec<_> = directory.queues(at).filter(|it| !own(&it.company_id)).collect();
+        let agents = supervision.agents.iter().filter_map(|it| directory.agent(it, at));
+        let shared =
+            agents.filter(|agent| foreign_queues.iter().any(|it| directory.can_serve(agent, it, at)));
+        shared_ids.extend(shared.map(|it| it.agent_id.to_string()));
+        let (own_agent_id, team_limited) = (person.agent_id.clone(), !person.teams.is_empty());
+        Some(Self { ids, shared_ids, own_agent_id, team_limited })
     }
 
-    /// Whether a company, queue, agent, team or skill is within reach.
+    /// Whether an id of the directory is within reach.
     pub fn covers(&self, id: &str) -> bool {
         self.ids.contains(id)
+    }
+
+    /// Whether an agent or staff group within reach also serves a company outside it.
+    pub fn shares(&self, id: &str) -> bool {
+        self.shared_ids.contains(id)
+    }
+
+    /// The offer that a request about an agent's work is held to: the named one, or else the present one within the scope.
+    pub fn offer<'a>(&self, offers: &[AgentOffer<'a>], named: &str) -> Result<&'a str, OfferRefusal> {
+        let meant =
+            |it: &&AgentOffer<'a>| self.covers(it.company_id) && (named.is_empty() || it.offer_id == named);
+        let mut fitting = offers.iter().filter(meant).filter(|it| it.fitting);
+        match (fitting.next(), fitting.next()) {
+            (Some(only), None) => Ok(only.offer_id),
+            (Some(_), Some(_)) => Err(OfferRefusal::Ambiguous),
+            // Agent-state's refusal would name the offer that fits.
+            (None, _) if offers.iter().any(|it| it.fitting && !self.covers(it.company_id)) => {
+                Err(OfferRefusal::Unknown)
+            }
+            // Agent-state says why this one does not fit.
+            (None, _) => offers.iter().find(meant).map(|it| it.offer_id).ok_or(OfferRefusal::Unknown),
+        }
     }
 
     pub fn is_own_agent(&self, agent_id: &str) -> bool {
@@ -101,4 +163,14 @@ impl SupervisorScope {
         };
         self.covers(contact.company_id) && (of_team || !self.team_limited)
     }
+}
+
+/// Whether an agent is in a company's dedicated team, or can serve one of its queues.
+pub fn serves(directory: &Directory, agent_id: &str, company_id: &str, at: Timestamp) -> bool {
+    let Some(agent) = AgentId::parse(agent_id).ok().and_then(|it| directory.agent(&it, at)) else {
+        return false;
+    };
+    let mut queues = directory.queues(at).filter(|it| it.company_id.as_str() == company_id);
+    agent.team_company_id.as_ref().is_some_and(|it| it.as_str() == company_id)
+        || queues.any(|it| directory.can_serve(agent, it, at))
 }

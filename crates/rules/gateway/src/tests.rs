@@ -221,3 +221,50 @@ fn a_call_that_is_transferred_to_another_team_can_be_read_and_no_longer_monitore
     assert_eq!(check(&aurora, "cmp_aurora", bert, bert, false), [true; 3]);
     assert_eq!(check(&aurora, "cmp_borealis", bert, bert, false), [false; 3]);
 }
+
+#[test]
+fn a_request_about_an_agents_work_is_held_to_an_offer_of_the_scope() {
+    let offer = |offer_id, company_id, fitting| AgentOffer { offer_id, company_id, fitting };
+    let (own, second) = (offer("ofr_a", "cmp_aurora", true), offer("ofr_c", "cmp_aurora", true));
+    let (foreign, ringing) = (offer("ofr_b", "cmp_borealis", true), offer("ofr_r", "cmp_aurora", false));
+    for (offers, named, expected) in [
+        (vec![foreign], "", Err(OfferRefusal::Unknown)),
+        (vec![foreign, own], "ofr_b", Err(OfferRefusal::Unknown)),
+        (vec![own], "ofr_x", Err(OfferRefusal::Unknown)),
+        (vec![foreign, ringing, own], "", Ok("ofr_a")),
+        (vec![foreign, ringing], "", Err(OfferRefusal::Unknown)),
+        (vec![ringing], "", Ok("ofr_r")),
+        (vec![own, second], "", Err(OfferRefusal::Ambiguous)),
+        (vec![own, second], "ofr_c", Ok("ofr_c")),
+    ] {
+        assert_eq!(scope(&[], &["cmp_aurora"]).offer(&offers, named), expected, "{offers:?} {named}");
+    }
+}
+
+#[test]
+fn an_id_has_a_resolver_only_where_something_holds_it_to_the_limit() {
+    let nowhere = IdPlace::default();
+    let (company, agent) =
+        (IdPlace { under_company: true, ..nowhere }, IdPlace { under_agent: true, ..nowhere });
+    for (field, limit, place, expected) in [
+        ("voucher_id", Limit::Client, company, None),
+        ("pipeline_id", Limit::Client, company, None),
+        ("staff_group_id", Limit::Client, company, None),
+        ("thread_id", Limit::Client, company, Some(Resolver::Service)),
+        ("agent_id", Limit::Client, company, Some(Resolver::ServingAgent)),
+        ("thread_id", Limit::Companies, nowhere, None),
+        ("lead_id", Limit::Companies, agent, Some(Resolver::UnsharedAgent)),
+        ("offer_id", Limit::Companies, agent, Some(Resolver::AgentOffers)),
+        ("to_queue_ids", Limit::Companies, agent, Some(Resolver::Directory)),
+        ("agent_id", Limit::Companies, company, Some(Resolver::Directory)),
+        ("agent_id", Limit::Companies, IdPlace { filter: true, ..company }, Some(Resolver::Service)),
+        ("contact_id", Limit::Teams, company, Some(Resolver::ContactParties)),
+        ("company_id", Limit::OwnAgent, agent, None),
+    ] {
+        assert_eq!(
+            IdKind::of(field).and_then(|it| Resolver::of(it, limit, place)),
+            expected,
+            "{field} {limit:?}"
+        );
+    }
+}

@@ -21,7 +21,7 @@ use crate::Gateway;
 use crate::api::stream_guard;
 use crate::api::stream_guard::StreamItem;
 use crate::auth::principal::Principal;
-use crate::auth::roles::{Access, Reach, access, reach};
+use crate::auth::roles::{Reach, reach};
 use crate::problem::Problem;
 use crate::surface::Route;
 use crate::upstream::codec::DynamicCodec;
@@ -58,7 +58,7 @@ pub(crate) async fn handle(gateway: &Arc<Gateway>, request: Request<Body>, span:
             span.set(attribute::HTTP_ROUTE, &route.template);
             let call = tower::service_fn(|request: tonic::Request<DynamicMessage>| async {
                 let mut message = request.into_inner();
-                may_ask(gateway, &visitor, route, &mut message)?;
+                gateway.admit(&visitor, route, &mut message).map_err(|problem| refused(&problem))?;
                 let answer = gateway.call(&visitor, route, message, &span.traceparent()).await;
                 answer.map(tonic::Response::new).map_err(|status| outward(route, status))
             });
@@ -87,7 +87,7 @@ async fn stream(
     span.set(attribute::HTTP_ROUTE, &route.template);
     let call = tower::service_fn(|request: tonic::Request<DynamicMessage>| async {
         let mut message = request.into_inner();
-        may_ask(gateway, &visitor, route, &mut message)?;
+        gateway.admit(&visitor, route, &mut message).map_err(|problem| refused(&problem))?;
         let opened = gateway.open(&visitor, route, &mut message, &span.traceparent()).await;
         let messages = opened.map_err(|status| outward(route, status))?;
         gateway.audit.call(&visitor.actor, route, &message, None);
@@ -121,21 +121,6 @@ fn admitted<'a>(gateway: &'a Gateway, request: &Request<Body>) -> Result<(Princi
     match gateway.surface.rpc(request.uri().path()) {
         Some(route) if reach(&visitor.caller, route) != Reach::Nothing => Ok((visitor, route)),
         _ => Err(Status::unimplemented("this does not exist, or you have no access to it")),
-    }
-}
-
-/// A client asks about its own companies only, as the path would say over REST.
-fn may_ask(
-    gateway: &Gateway,
-    visitor: &Principal,
-    route: &Route,
-    message: &mut DynamicMessage,
-) -> Result<(), Status> {
-    let company_id = message.get_field_by_name("company_id");
-    let company_id = company_id.as_ref().and_then(|it| it.as_str()).map(str::to_owned);
-    match access(&visitor.caller, route, company_id.as_deref()) {
-        Access::Granted => gateway.admit(visitor, route, message).map_err(|problem| refused(&problem)),
-        Access::Forbidden | Access::Hidden => Err(nothing()),
     }
 }
 

@@ -11,7 +11,6 @@ use trunkline_runtime_host::session_token::PassKind;
 
 use crate::Gateway;
 use crate::auth::principal::Principal;
-use crate::auth::supervision;
 use crate::upstream::Messages;
 
 /// How often an idle stream checks that its client is still authorised.
@@ -46,9 +45,6 @@ pub(crate) async fn next(gateway: &Gateway, visitor: &Principal, messages: &mut 
             (AccessCheck::Yes, None) => {}
             (AccessCheck::Yes, Some(Ok(Some(mut message)))) => {
                 gateway.cover(&visitor.caller, &mut message);
-                if let Some(scope) = &visitor.scope {
-                    supervision::filter(scope, &mut message);
-                }
                 return StreamItem::Message(message);
             }
             (AccessCheck::Yes, Some(Ok(None))) => return StreamItem::End,

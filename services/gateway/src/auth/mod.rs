@@ -10,5 +10,5 @@ pub(crate) mod principal;
 pub(crate) mod providers;
 pub(crate) mod rate_limit;
 pub(crate) mod roles;
+pub(crate) mod scope;
 pub(crate) mod session;
-pub(crate) mod supervision;

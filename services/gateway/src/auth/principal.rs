@@ -14,7 +14,7 @@ use trunkline_runtime_host::session_token::{PassKind, SessionToken};
 
 use crate::Gateway;
 use crate::auth::audit::Actor;
-use crate::auth::{agent_masking, number_masking, roles};
+use crate::auth::{agent_masking, number_masking};
 use crate::problem::Problem;
 use crate::surface::Route;
 
@@ -96,11 +96,10 @@ impl Gateway {
         Err(Problem::too_many("TOO_MANY_REQUESTS", "this client asks more often than it may", 1))
     }
 
-    /// Rewrites a request for its client: unmasks agent ids, and sets the client as the agent and as the author.
+    /// Rewrites a request for its client: unmasks agent ids, and sets the client as the author.
     ///
     /// # Errors
-    /// 404 when an agent asks for another one, 403 when a reader asks for a file with whole telephone numbers or for
-    /// callers by their digits.
+    /// 403 when a reader asks for a file with whole telephone numbers or for callers by their digits.
     pub(crate) fn admit(
         &self,
         visitor: &Principal,
@@ -117,11 +116,6 @@ impl Gateway {
             }
             return Ok(());
         };
-        if roles::reach(&visitor.caller, route) == roles::Reach::Itself
-            && !roles::keep_to_itself(person, message)
-        {
-            return Err(Problem::nothing());
-        }
         let whole = if number_masking::whole_in(route) {
             Some("this file has whole telephone numbers, and readers see their last digits alone")
         } else if number_masking::sought(message) {

@@ -1,8 +1,6 @@
 //! Decides whether a client may use a route: by the route's permission, and by the scope of the client's grant.
 
-use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_directory_rules::GrantScope;
-use trunkline_model::facts::Person;
 use trunkline_runtime_host::keys::Caller;
 
 use crate::surface::Route;
@@ -54,24 +52,6 @@ pub(crate) fn access(caller: &Caller, route: &Route, company_id: Option<&str>) -
     }
 }
 
-/// Restricts an agent to itself: a request that names no agent is about the requesting agent. `false` when it names another.
-pub(crate) fn keep_to_itself(person: &Person, message: &mut DynamicMessage) -> bool {
-    let Some(own) = person.agent_id.as_ref().map(ToString::to_string) else { return false };
-    let descriptor = message.descriptor();
-    if let Some(field) = descriptor.get_field_by_name("agent_id") {
-        let named = message.get_field(&field).as_str().unwrap_or_default().to_owned();
-        message.set_field(&field, Value::String(own.clone()));
-        return named.is_empty() || named == own;
-    }
-    let Some(field) = descriptor.get_field_by_name("agent_ids") else { return false };
-    let others = message
-        .get_field(&field)
-        .as_list()
-        .is_some_and(|named| named.iter().any(|it| it.as_str() != Some(own.as_str())));
-    message.set_field(&field, Value::List(vec![Value::String(own)]));
-    !others
-}
-
 #[cfg(test)]
 mod tests {
     use std::sync::Arc;
@@ -113,11 +93,6 @@ mod tests {
                     assert_eq!(of(Role::Supervisor, company_id), Access::Forbidden, "{name}");
                 }
             }
-            if reach(&caller(Role::Agent), route) == Itself {
-                let mut message = DynamicMessage::new(route.rpc.input());
-                let anna = samples::person("anna", Role::Agent);
-                assert!(keep_to_itself(&anna, &mut message), "{name} can say which agent it is about");
-            }
         }
     }
 
@@ -153,30 +128,6 @@ mod tests {
                 assert_eq!(callers.iter().map(|it| reach(it, route)).collect::<Vec<_>>(), expected, "{rpc}");
                 assert_eq!(reach(&Caller::Operator, route), All, "{rpc}");
             }
-        }
-    }
-
-    #[test]
-    fn an_agent_speaks_for_itself_alone() {
-        let surface = Surface::of_schemas().unwrap();
-        let anna = samples::person("anna", Role::Agent);
-        for (rpc, json, kept) in [
-            ("media.v1.ContactService/TakeContact", r#"{"contactId":"ctc_a"}"#, true),
-            ("media.v1.ContactService/TakeContact", r#"{"agentId":"agt_anna"}"#, true),
-            ("media.v1.ContactService/TakeContact", r#"{"agentId":"agt_bert"}"#, false),
-            ("agent_state.v1.AgentStateService/WatchAgents", "{}", true),
-            (
-                "agent_state.v1.AgentStateService/WatchAgents",
-                r#"{"agentIds":["agt_anna","agt_bert"]}"#,
-                false,
-            ),
-        ] {
-            let route = surface.rpc(&format!("/trunkline.{rpc}")).unwrap();
-            let json: serde_json::Value = serde_json::from_str(json).unwrap();
-            let mut message = DynamicMessage::deserialize(route.rpc.input(), json).unwrap();
-            assert_eq!(keep_to_itself(&anna, &mut message), kept, "{rpc}");
-            let told = serde_json::to_string(&message).unwrap();
-            assert!(told.contains("agt_anna") && !told.contains("agt_bert"), "{told}");
         }
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tonic::transport::Channel;
 use tonic::{Code, Status};
-use trunkline_agent_state_api::v1::{AgentView, ListAgentsRequest};
+use trunkline_agent_state_api::v1::{AgentSlot, AgentView, ListAgentsRequest};
 use trunkline_reporting_api::v1::intraday_service_client::IntradayServiceClient;
 use trunkline_reporting_api::v1::{
     GetContactPartiesRequest, GetContactPartiesResponse, GetTodayFiguresRequest, GetTodayFiguresResponse,
@@ -21,6 +21,23 @@ impl Upstreams {
     pub(crate) async fn agents(&self) -> Result<Vec<AgentView>, Status> {
         let request = ListAgentsRequest { stale_ok: true, ..Default::default() };
         Ok(self.agent_state.list_agents(request).await?.agents)
+    }
+
+    pub(crate) fn serves(&self, agent_id: &str, company_id: &str) -> bool {
+        trunkline_gateway_rules::serves(
+            self.directory.read().directory(),
+            agent_id,
+            company_id,
+            self.platform.clock.now(),
+        )
+    }
+
+    /// The contacts that an agent has now, as the leader knows them.
+    pub(crate) async fn slots(&self, agent_id: &str) -> Result<Vec<AgentSlot>, Status> {
+        let request = ListAgentsRequest { agent_ids: vec![agent_id.to_owned()], ..Default::default() };
+        let agents = self.agent_state.list_agents(request).await?.agents;
+        // A voter of an earlier release lists all agents.
+        Ok(agents.into_iter().find(|it| it.agent_id == agent_id).map(|it| it.slots).unwrap_or_default())
     }
 
     pub(crate) async fn queues(&self) -> Result<Vec<QueueView>, Status> {

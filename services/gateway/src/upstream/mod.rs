@@ -13,8 +13,8 @@ mod visitors;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use futures::StreamExt;
 use futures::stream::BoxStream;
+use futures::{StreamExt, TryStreamExt};
 use http::HeaderValue;
 use http::header::AUTHORIZATION;
 use prost_reflect::{DynamicMessage, Kind, MessageDescriptor, ReflectMessage, Value};
@@ -58,6 +58,14 @@ impl Messages {
     /// The next message; `None` at the end. Cancel-safe.
     pub(crate) async fn message(&mut self) -> Result<Option<DynamicMessage>, Status> {
         self.0.next().await.transpose()
+    }
+
+    /// Passes each message through a step that may wait or fail.
+    pub(crate) fn and_then<F>(self, step: impl FnMut(DynamicMessage) -> F + Send + 'static) -> Self
+    where
+        F: Future<Output = Result<DynamicMessage, Status>> + Send + 'static,
+    {
+        Self(self.0.and_then(step).boxed())
     }
 }
 
