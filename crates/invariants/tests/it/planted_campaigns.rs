@@ -37,6 +37,7 @@ fn switched(running: bool) -> CampaignFact {
 
 fn added(line_number: u64, fate: RowFate, of: u64) -> CampaignFact {
     let row = ListRow {
+        email_digest: String::new(),
         line_number,
         fate,
         lead_id: lead(of),

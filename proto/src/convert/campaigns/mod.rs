@@ -37,7 +37,7 @@ facts! {
 }
 
 message!(ListRow {
-    line_number, fate, lead_id, remark, sealed_cells, person_digest, numbers, regions, time_zones
+    line_number, fate, lead_id, remark, sealed_cells, person_digest, numbers, regions, time_zones, email_digest
     | consent_at as consent_at_ms
 });
 repeated!(ListRow);

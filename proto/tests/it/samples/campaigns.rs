@@ -13,6 +13,7 @@ const DAY: Timestamp = Timestamp(1_800_000_000_000);
 pub fn campaigns() -> Vec<Sample<CampaignFact>> {
     let text = |text: &str| text.to_owned();
     let row = ListRow {
+        email_digest: String::new(),
         line_number: 2,
         fate: RowFate::Taken,
         lead_id: id("led_one"),

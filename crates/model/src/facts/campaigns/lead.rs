@@ -15,6 +15,7 @@ pub struct ListRow {
     pub regions: Vec<String>,
     pub time_zones: Vec<String>,
     pub consent_at: Option<Timestamp>,
+    pub email_digest: String,
 }
 
 /// A number or an e-mail address of a lead.

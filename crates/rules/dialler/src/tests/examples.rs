@@ -257,6 +257,20 @@ fn an_erased_lead_is_not_found_and_its_opt_out_stays() {
 }
 
 #[test]
+fn a_lead_that_is_called_is_found_by_its_e_mail_column_until_it_is_erased() {
+    let mut world = World::new("2027-01-12T10:00Z", &[], vec![eager(Survey)]);
+    let lead_id = world.import(ListedLead { email: "ann@example.com".to_owned(), ..lead("+493023125100") });
+    world.import(lead("+493023125101"));
+    let found = |world: &World| -> Vec<LeadId> {
+        let leads = world.dialler.index().personal_leads(&PlainKeys.digest("ann@example.com"));
+        leads.into_iter().map(|it| it.lead_id).collect()
+    };
+    assert_eq!(found(&world), std::slice::from_ref(&lead_id));
+    world.decide(|it| it.erase_lead(&lead_id));
+    assert!(found(&world).is_empty());
+}
+
+#[test]
 fn a_number_that_the_operator_bars_is_left_out_at_the_import() {
     let mut world = World::new("2027-01-12T10:00Z", &[], vec![eager(Survey)]);
     let numbers = ["+499001234567", "+493023125100"].map(samples::phone).to_vec();
