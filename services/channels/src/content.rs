@@ -7,7 +7,7 @@
 //! | `customers/<company>/<xx>/<customer>` | the customer's address | the customer's |
 //! | `inboxes/<company>/<inbox>/<name>` | what an inbox's task keeps | the inbox's |
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::hash::{BuildHasher, Hash, RandomState};
 use std::sync::Arc;
 
@@ -99,6 +99,7 @@ pub(crate) struct ContentStore {
     messages: Cache<String, MessageContent>,
     locks: Vec<tokio::sync::Mutex<()>>,
     hasher: RandomState,
+    erasures_read: tokio::sync::OnceCell<()>,
 }
 
 /// A path with a folder for the end of the name, so that no folder has millions of entries.
@@ -117,6 +118,7 @@ impl ContentStore {
             messages: Cache::new(),
             locks: (0..LOCK_COUNT).map(|_| tokio::sync::Mutex::new(())).collect(),
             hasher: RandomState::new(),
+            erasures_read: tokio::sync::OnceCell::new(),
         }
     }
 
@@ -279,18 +281,88 @@ impl ContentStore {
         Ok(())
     }
 
+    /// Deletes some messages of a thread, with their files.
+    pub async fn delete_messages(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        message_ids: &BTreeSet<String>,
+    ) -> Result<(), ContentError> {
+        let (place, folder) = (self.place()?, sharded("threads", company_id, thread_id.as_str()));
+        for name in place.list(&folder).await? {
+            if message_ids.contains(name.split(['-', '.']).next().unwrap_or_default()) {
+                place.remove(&format!("{folder}/{name}")).await?;
+                self.messages.remove(&name);
+            }
+        }
+        Ok(())
+    }
+
+    /// Replaces an object of a thread. Does nothing once the thread's key is destroyed.
+    pub async fn replace(
+        &self,
+        company_id: &CompanyId,
+        thread_id: &ThreadId,
+        name: &str,
+        plain: &[u8],
+    ) -> Result<(), ContentError> {
+        let Some(key) = self.key(company_id, "threads", thread_id.as_str()).await? else { return Ok(()) };
+        let path = format!("{}/{name}", sharded("threads", company_id, thread_id.as_str()));
+        let _writing = self.lock(&path).lock().await;
+        self.place()?.replace(&path, key.seal(&path, plain).into()).await?;
+        self.messages.remove(&name.to_owned());
+        Ok(())
+    }
+
+    /// The threads of a company that have a key or an object.
+    pub async fn stored_threads(&self, company_id: &CompanyId) -> Result<BTreeSet<ThreadId>, ContentError> {
+        let keys = self.key_store.key_ids(company_id, "threads").await?;
+        let objects = self.place()?.walk(&format!("threads/{company_id}")).await?;
+        let names = objects.keys().filter_map(|path| path.split('/').nth(1));
+        Ok(names.chain(keys.iter().map(String::as_str)).filter_map(|it| it.parse().ok()).collect())
+    }
+
+    /// Deletes the ways from addresses to erased customers that a restore has brought back without the customers' keys.
+    pub async fn delete_erased_addresses(&self, company_id: &CompanyId) -> Result<(), ContentError> {
+        let (keys, folder) = (self.erasures().await?, format!("addresses/{company_id}"));
+        if !keys.erasures().iter().any(|it| it.company_id == company_id.as_str()) {
+            return Ok(());
+        }
+        for name in self.place()?.walk(&folder).await?.into_keys() {
+            let path = format!("{folder}/{name}");
+            let _deleting = self.lock(&path).lock().await;
+            let stored = self.read(&path).await?.unwrap_or_default();
+            if keys.is_customer_erased(company_id.as_str(), &String::from_utf8_lossy(&stored)) {
+                self.place()?.remove(&path).await?;
+                self.customers.remove(&path);
+            }
+        }
+        Ok(())
+    }
+
+    /// The key store, once it knows the erasures from before this tenure.
+    pub async fn erasures(&self) -> Result<&KeyStore, ContentError> {
+        self.erasures_read.get_or_try_init(|| Box::pin(self.key_store.read_erasures())).await?;
+        Ok(&self.key_store)
+    }
+
     async fn address_path(&self, company_id: &CompanyId, address: &str) -> Result<String, ContentError> {
         let digest = self.key_store.digest_key(company_id).await?.digest("address", address.as_bytes());
         Ok(sharded("addresses", company_id, &hex::encode(digest)))
     }
 
-    /// The customer with an address; `None` if the address is not known.
+    /// The customer with an address; `None` if the address is not known, or its customer is erased.
     pub async fn find_customer(
         &self,
         company_id: &CompanyId,
         address: &str,
     ) -> Result<Option<CustomerId>, ContentError> {
-        let path = self.address_path(company_id, address).await?;
+        let (path, keys) = (self.address_path(company_id, address).await?, self.erasures().await?);
+        let stored = self.stored_customer(path).await?;
+        Ok(stored.filter(|it| !keys.is_customer_erased(company_id.as_str(), it.as_str())))
+    }
+
+    async fn stored_customer(&self, path: String) -> Result<Option<CustomerId>, ContentError> {
         if let Some(customer_id) = self.customers.get(&path) {
             return Ok(Some(customer_id));
         }
@@ -303,13 +375,20 @@ impl ContentStore {
     /// forgotten. The caller holds [`crate::port::Port::customers`].
     pub async fn customer(&self, company_id: &CompanyId, address: &str) -> Result<CustomerId, ContentError> {
         let path = self.address_path(company_id, address).await?;
-        if let Some(customer_id) = self.customers.get(&path) {
+        let keys = self.erasures().await?;
+        let erased = |it: &CustomerId| keys.is_customer_erased(company_id.as_str(), it.as_str());
+        if let Some(customer_id) = self.customers.get(&path).filter(|it| !erased(it)) {
             return Ok(customer_id);
         }
         let _creating = self.lock(&path).lock().await;
-        let customer_id = match self.find_customer(company_id, address).await? {
-            Some(known) => known,
-            None => {
+        let customer_id = match self.stored_customer(path.clone()).await? {
+            Some(known) if !erased(&known) => known,
+            before => {
+                // A person who comes back after an erasure is a new customer.
+                if before.is_some() {
+                    self.place()?.remove(&path).await?;
+                    self.customers.remove(&path);
+                }
                 let new = CustomerId::from_name(&self.mint.name()).expect("a generated name is an id");
                 // The address first: it is how erasure finds the other two.
                 if !self.place()?.put_new(&path, Bytes::from(new.to_string())).await? {
@@ -338,18 +417,49 @@ impl ContentStore {
         Ok(plain.map(|plain| String::from_utf8_lossy(&plain).into_owned()))
     }
 
+    /// The keyed digest of a customer's address; `None` once that is forgotten.
+    pub async fn address_digest_of(
+        &self,
+        company_id: &CompanyId,
+        customer_id: &CustomerId,
+    ) -> Result<Option<String>, ContentError> {
+        let Some(address) = self.address_of(company_id, customer_id).await? else { return Ok(None) };
+        Ok(self.address_path(company_id, &address).await?.rsplit('/').next().map(str::to_owned))
+    }
+
+    /// As [`ContentStore::customer`], for an address of which only the digest is known. The address follows with its next use.
+    pub async fn customer_by_digest(
+        &self,
+        company_id: &CompanyId,
+        digest: &str,
+    ) -> Result<CustomerId, ContentError> {
+        let digest =
+            hex::decode(digest).map_err(|_| ContentError::Damaged("the digest of an address".to_owned()))?;
+        let path = sharded("addresses", company_id, &hex::encode(digest));
+        let keys = self.erasures().await?;
+        let _creating = self.lock(&path).lock().await;
+        let stored = self.stored_customer(path.clone()).await?;
+        if let Some(known) = stored.filter(|it| !keys.is_customer_erased(company_id.as_str(), it.as_str())) {
+            return Ok(known);
+        }
+        let new = CustomerId::from_name(&self.mint.name()).expect("a generated name is an id");
+        self.place()?.replace(&path, Bytes::from(new.to_string())).await?;
+        self.customers.remove(&path);
+        Ok(new)
+    }
+
     /// Deletes a customer's address, and the way from the address to the id.
     pub async fn forget_customer(
         &self,
         company_id: &CompanyId,
         customer_id: &CustomerId,
     ) -> Result<(), ContentError> {
-        if let Some(address) = self.address_of(company_id, customer_id).await?
-            && self.find_customer(company_id, &address).await?.as_ref() == Some(customer_id)
-        {
+        if let Some(address) = self.address_of(company_id, customer_id).await? {
             let path = self.address_path(company_id, &address).await?;
-            self.place()?.remove(&path).await?;
-            self.customers.remove(&path);
+            if self.stored_customer(path.clone()).await?.as_ref() == Some(customer_id) {
+                self.place()?.remove(&path).await?;
+                self.customers.remove(&path);
+            }
         }
         self.destroy_key(company_id, "customers", customer_id.as_str()).await?;
         Ok(self.place()?.remove(&sharded("customers", company_id, customer_id.as_str())).await?)

@@ -6,11 +6,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::try_join_all;
-use trunkline_channels_rules::ThreadRecord;
+use trunkline_channels_rules::{Index, ThreadRecord};
 use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, Millis, ThreadId, Timestamp};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::key_store::Erasure;
 
+use crate::content::ContentError;
+use crate::lost_threads;
 use crate::port::{Port, PortError};
 
 const BATCH_LEN: usize = 100;
@@ -19,11 +21,14 @@ const CHECK_EVERY: Duration = Duration::from_secs(60);
 const REPEAT_EVERY: Duration = Duration::from_secs(2);
 const DAY_MS: i64 = 86_400_000;
 
-/// Finishes interrupted erasures and applies retention, until the future is dropped.
+/// Finishes interrupted erasures, applies retention and destroys lost threads, until the future is dropped.
 pub(crate) async fn maintain(port: Port) {
     loop {
         if let Err(error) = Box::pin(apply_retention(&port)).await {
             tracing::warn!(cell = %port.cell(), %error, "could not erase threads; it is tried again");
+        }
+        if let Err(error) = Box::pin(lost_threads::destroy(&port)).await {
+            tracing::warn!(cell = %port.cell(), %error, "could not destroy lost threads; it is tried again");
         }
         tokio::time::sleep(CHECK_EVERY).await;
     }
@@ -35,8 +40,9 @@ pub(crate) async fn repeat_recorded(port: Port) {
     loop {
         let (mut pending, mut pause) = (port.platform().keys.erasures(), REPEAT_EVERY);
         pending.retain(|it| !done.contains(&it.erasure_id));
-        for erasure in pending {
-            if let Err(error) = Box::pin(repeat(&port, &erasure)).await {
+        // Newest first: those are the ones that a restore has undone.
+        for erasure in pending.into_iter().rev() {
+            if let Err(error) = Box::pin(finish(&port, &erasure)).await {
                 tracing::warn!(cell = %port.cell(), %error, "could not repeat an erasure; it is tried again");
                 pause = CHECK_EVERY;
                 break;
@@ -47,25 +53,73 @@ pub(crate) async fn repeat_recorded(port: Port) {
     }
 }
 
-/// The record has no address, so a person's threads are found by their contacts.
-async fn repeat(port: &Port, erasure: &Erasure) -> Result<(), PortError> {
-    // The erasure of a single contact leaves its thread.
-    let covers_threads = erasure.everyone || erasure.thread_count > 0;
-    let Some(company_id) = CompanyId::parse(&erasure.company_id).ok().filter(|_| covers_threads) else {
-        return Ok(());
+/// Does this cell's part of an erasure, from the record alone. Returns how many threads were not erased before.
+pub(crate) async fn finish(port: &Port, erasure: &Erasure) -> Result<usize, PortError> {
+    let Ok(company_id) = CompanyId::parse(&erasure.company_id) else { return Ok(0) };
+    let thread_ids = port.read(|index| covered_threads(index, &company_id, erasure))?;
+    let erased_count = erase(port, &company_id, &thread_ids).await?;
+    Box::pin(purge(port)).await?;
+    let cell = port.context().with_directory(|it, now| Some(it.last_company(&company_id, now)?.cell));
+    if port.content().is_configured() && cell.is_none_or(|it| it == port.cell()) {
+        Box::pin(delete_named(port, &company_id, erasure)).await?;
+    }
+    for (thread_id, message_ids) in &erasure.redacted_messages {
+        let thread = port.read(|index| index.thread(&thread_id.parse().ok()?))?;
+        let Some(thread) = thread.filter(|it| !it.erased) else { continue };
+        for message_id in parsed(message_ids) {
+            Box::pin(port.redact(&thread, &message_id)).await?;
+        }
+    }
+    Ok(erased_count)
+}
+
+fn parsed<'a, T: std::str::FromStr>(ids: impl IntoIterator<Item = &'a String>) -> Vec<T> {
+    ids.into_iter().filter_map(|it| it.parse().ok()).collect()
+}
+
+fn covered_threads(index: Index<'_>, company_id: &CompanyId, erasure: &Erasure) -> Vec<ThreadId> {
+    let mut named: Vec<ThreadId> = parsed(&erasure.threads);
+    let names_parts = !erasure.messages.is_empty() || !erasure.redacted_messages.is_empty();
+    if erasure.everyone {
+        named = index.threads_idle_since(company_id, Timestamp(i64::MAX), usize::MAX);
+    } else if erasure.thread_count > 0 && named.is_empty() && !names_parts {
+        // The record of an earlier release names only the threads' contacts.
+        let contact_ids: Vec<ContactId> = parsed(erasure.contacts.iter().map(|it| &it.contact_id));
+        named.extend(contact_ids.iter().filter_map(|it| index.contact(it)).map(|it| it.thread_id));
+    }
+    // No address leads to an erased customer, so a thread that was opened during the erasure goes too.
+    for customer_id in parsed::<CustomerId>(&erasure.customers) {
+        named.extend(index.customer_threads(&customer_id, usize::MAX));
+    }
+    let covered = |it: ThreadRecord| {
+        let named = erasure.covers(it.thread_id.as_str()) || erasure.covers(it.customer_id.as_str());
+        !it.erased && (named || it.opened_at.0 <= erasure.erased_at_ms)
     };
-    let thread_ids: Vec<ThreadId> = port.read(|index| {
-        let named: Vec<ThreadId> = if erasure.everyone {
-            index.threads_idle_since(&company_id, Timestamp(i64::MAX), usize::MAX)
-        } else {
-            let contact_ids = erasure.contacts.iter().filter_map(|it| ContactId::parse(&it.contact_id).ok());
-            contact_ids.filter_map(|it| index.contact(&it)).map(|it| it.thread_id).collect()
-        };
-        let covered = |it: ThreadRecord| !it.erased && it.opened_at.0 <= erasure.erased_at_ms;
-        named.into_iter().filter(|it| index.thread(it).is_some_and(covered)).collect()
-    })?;
-    if erase(port, &company_id, &thread_ids).await? > 0 {
-        Box::pin(purge(port)).await?;
+    named.retain(|it| index.thread(it).is_some_and(covered));
+    named
+}
+
+/// Deletes what an erasure names and no fact leads to: single messages, customers, and threads that a restored log lacks.
+async fn delete_named(port: &Port, company_id: &CompanyId, erasure: &Erasure) -> Result<(), PortError> {
+    let content = port.content();
+    let (mut thread_ids, mut customer_ids): (Vec<ThreadId>, Vec<CustomerId>) =
+        (parsed(&erasure.threads), parsed(&erasure.customers));
+    if erasure.ids_until_ms > 0 {
+        let keys = port.platform().keys.key_ids(company_id, "customers").await;
+        customer_ids = parsed(keys.map_err(ContentError::from)?.iter().filter(|it| erasure.covers(it)));
+        thread_ids = content.stored_threads(company_id).await?.into_iter().collect();
+    }
+    port.read(|index| thread_ids.retain(|it| erasure.covers(it.as_str()) && index.thread(it).is_none()))?;
+    for thread_id in &thread_ids {
+        content.purge(company_id, thread_id).await?;
+    }
+    for (thread_id, message_ids) in &erasure.messages {
+        let Ok(thread_id) = ThreadId::parse(thread_id) else { continue };
+        content.delete_messages(company_id, &thread_id, message_ids).await?;
+    }
+    for customer_id in &customer_ids {
+        let _customers = port.customers().write().await;
+        Box::pin(content.forget_customer(company_id, customer_id)).await?;
     }
     Ok(())
 }
@@ -99,11 +153,7 @@ async fn apply_retention(port: &Port) -> Result<(), PortError> {
 }
 
 /// Records that threads of a company are erased. Returns how many were not before. [`purge`] then deletes their content.
-pub(crate) async fn erase(
-    port: &Port,
-    company_id: &CompanyId,
-    thread_ids: &[ThreadId],
-) -> Result<usize, PortError> {
+async fn erase(port: &Port, company_id: &CompanyId, thread_ids: &[ThreadId]) -> Result<usize, PortError> {
     let mut erased_count = 0;
     for batch in thread_ids.chunks(BATCH_LEN) {
         let (company_id, batch) = (company_id.clone(), batch.to_vec());
@@ -114,7 +164,7 @@ pub(crate) async fn erase(
 }
 
 /// Deletes the keys and objects of all erased threads, and forgets the customers that have no thread left.
-pub(crate) async fn purge(port: &Port) -> Result<(), PortError> {
+async fn purge(port: &Port) -> Result<(), PortError> {
     loop {
         let threads: Vec<ThreadRecord> =
             port.read(|index| index.unpurged(BATCH_LEN).iter().filter_map(|id| index.thread(id)).collect())?;
@@ -138,14 +188,11 @@ pub(crate) async fn purge(port: &Port) -> Result<(), PortError> {
 }
 
 /// Forgets a customer and those linked with it, unless a thread still holds data of one of them.
-pub(crate) async fn forget(
-    port: &Port,
-    company_id: &CompanyId,
-    customer_id: &CustomerId,
-) -> Result<(), PortError> {
+async fn forget(port: &Port, company_id: &CompanyId, customer_id: &CustomerId) -> Result<(), PortError> {
     let _customers = port.customers().write().await;
-    let unused = port
-        .read(|index| Some(index.person(customer_id)).filter(|it| index.personal_threads(it).is_empty()))?;
+    let unused = port.read(|index| {
+        Some(index.person(customer_id)).filter(|all| !all.iter().any(|it| index.is_in_use(it)))
+    })?;
     for customer_id in unused.unwrap_or_default() {
         Box::pin(port.content().forget_customer(company_id, &customer_id)).await?;
     }

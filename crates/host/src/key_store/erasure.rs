@@ -1,17 +1,21 @@
 //! Destroys keys: of a person's contacts, of a whole company, and of the days that retention ends.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use trunkline_model::vocabulary::{CallerDigest, CompanyId, ContactId, PhoneNumber, Timestamp};
+use trunkline_runtime::id_generator::time_of;
 
 use super::fields::{caller_leaf, contact_leaf};
 use super::objects::{ERASURES, TreeName, TreeUse};
 use super::{Inner, KeyStore, KeyStoreError, NO_COMPANY, day_of};
 
-/// The record of one erasure. It holds ids and counts only. Processes that keep recordings or clear copies follow these records,
-/// and an interrupted erasure is completed from its record.
+/// The record of one erasure. It holds ids and counts, and no address. Every service finishes its part from the record
+/// alone, after an interruption and after a restore.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Erasure {
@@ -27,12 +31,69 @@ pub struct Erasure {
     pub contacts: Vec<ErasedContact>,
     /// How many contacts it covers.
     pub contact_count: u64,
-    /// How many threads were erased with it.
+    /// How many threads were erased with it, whole or in part.
     pub thread_count: u32,
     /// How many leads were. Their keys are among `contacts`.
     pub lead_count: u32,
-    /// With `everyone`: the key trees that the company had, which [`KeyStore::erase`] enters.
+    /// With `everyone`: the key trees that the company had, which [`KeyStore::name_trees`] enters.
     pub trees: Vec<String>,
+    /// With `everyone`: it covers the threads and customers whose ids were generated until this Unix time. Zero in the records of
+    /// earlier releases.
+    pub ids_until_ms: i64,
+    /// The threads that it erases whole.
+    pub threads: BTreeSet<String>,
+    /// The person's messages in other customers' threads, with their files: by thread, the ids of the messages.
+    pub messages: BTreeMap<String, BTreeSet<String>>,
+    /// Likewise the messages of others that only lose the person's address among their recipients.
+    pub redacted_messages: BTreeMap<String, BTreeSet<String>>,
+    /// The customers, one for each of the person's addresses. Their ids are never used again.
+    pub customers: BTreeSet<String>,
+    /// The dedup digests of its e-mails. A restored cluster reads its mailboxes again, and must not take these in.
+    pub dedup_digests: BTreeSet<String>,
+}
+
+impl Erasure {
+    /// Adds the person's part of another customer's thread.
+    pub fn add_part(&mut self, thread_id: String, deleted: Vec<String>, redacted: Vec<String>) {
+        for (lists, ids) in [(&mut self.messages, deleted), (&mut self.redacted_messages, redacted)] {
+            if !ids.is_empty() {
+                lists.entry(thread_id.clone()).or_default().extend(ids);
+            }
+        }
+    }
+
+    /// Whether it erases a thread or a customer of its company whole.
+    pub fn covers(&self, id: &str) -> bool {
+        self.threads.contains(id) || self.customers.contains(id) || generated_until(id, self.ids_until_ms)
+    }
+
+    /// Whether it destroys the named key at this path of the key store. Key trees change instead: see [`KeyStore::apply`].
+    pub fn destroys_key(&self, path: &str) -> bool {
+        match path.split(['/', '.']).collect::<Vec<_>>()[..] {
+            ["keys", company, "threads" | "customers", id, ..] => {
+                company == self.company_id && self.covers(id)
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether it deletes the object at this path of the store of messages.
+    pub fn deletes_message(&self, path: &str) -> bool {
+        match path.split('/').collect::<Vec<_>>()[..] {
+            [_, company, ..] if company != self.company_id => false,
+            ["customers", _, _, customer] => self.covers(customer),
+            ["threads", _, _, thread, object] => {
+                // A file or a raw e-mail has its message's name and a suffix.
+                let message = object.split('-').next().unwrap_or_default();
+                self.covers(thread) || self.messages.get(thread).is_some_and(|it| it.contains(message))
+            }
+            _ => false,
+        }
+    }
+}
+
+fn generated_until(id: &str, until_ms: i64) -> bool {
+    until_ms > 0 && time_of(id).is_some_and(|at| at.0 <= until_ms)
 }
 
 /// A contact of an [`Erasure`].
@@ -55,11 +116,22 @@ pub(super) struct ErasureIndex {
     days: BTreeMap<String, BTreeMap<u32, usize>>,
     /// The times of each company's erasures of everyone.
     companies: BTreeMap<String, BTreeSet<i64>>,
+    /// The latest [`Erasure::ids_until_ms`] of each company.
+    ids_until_ms: BTreeMap<String, i64>,
+    customers: BTreeSet<String>,
+    dedup_digests: BTreeSet<String>,
 }
 
 impl Inner {
     fn index(&self, erasure: Erasure) {
         let mut index = self.erasures.write();
+        if index.by_id.contains_key(&erasure.erasure_id) {
+            return;
+        }
+        index.customers.extend(erasure.customers.iter().cloned());
+        index.dedup_digests.extend(erasure.dedup_digests.iter().cloned());
+        let until_ms = index.ids_until_ms.entry(erasure.company_id.clone()).or_default();
+        *until_ms = erasure.ids_until_ms.max(*until_ms);
         index.contacts.extend(erasure.contacts.iter().map(|it| it.contact_id.clone()));
         let days = index.days.entry(erasure.company_id.clone()).or_default();
         erasure
@@ -82,6 +154,13 @@ impl Inner {
                 self.index(serde_json::from_slice(&json).map_err(|_| KeyStoreError::Unreadable(path))?);
             }
         }
+        Ok(())
+    }
+
+    async fn record(&self, erasure: &Erasure) -> Result<(), KeyStoreError> {
+        let json = serde_json::to_vec(erasure).expect("an erasure has only text and numbers");
+        self.objects.put_new(&format!("{ERASURES}/{}", erasure.erasure_id), json).await?;
+        self.index(erasure.clone());
         Ok(())
     }
 
@@ -123,7 +202,42 @@ impl KeyStore {
         })
     }
 
-    /// Records an erasure, and destroys the keys of its contacts and of the caller digests of `numbers`.
+    /// Reads the erasures now. Unlike [`KeyStore::refresh`], it depends on no company's keys.
+    pub async fn read_erasures(&self) -> Result<(), KeyStoreError> {
+        self.inner()?.read_erasures().await
+    }
+
+    /// Whether a known erasure covers a customer.
+    pub fn is_customer_erased(&self, company_id: &str, customer_id: &str) -> bool {
+        self.0.as_ref().is_some_and(|inner| {
+            let index = inner.erasures.read();
+            index.customers.contains(customer_id)
+                || index.ids_until_ms.get(company_id).is_some_and(|it| generated_until(customer_id, *it))
+        })
+    }
+
+    /// Whether a known erasure covers the e-mail with this dedup digest.
+    pub fn is_mail_erased(&self, dedup_digest: &str) -> bool {
+        self.0.as_ref().is_some_and(|inner| inner.erasures.read().dedup_digests.contains(dedup_digest))
+    }
+
+    /// The ids of a company's named keys of one kind.
+    pub async fn key_ids(&self, company_id: &CompanyId, kind: &str) -> Result<Vec<String>, KeyStoreError> {
+        let names = self.inner()?.objects.list(&format!("keys/{company_id}")).await?;
+        Ok(names.iter().filter_map(|it| Some(it.strip_prefix(kind)?.strip_prefix('.')?.to_owned())).collect())
+    }
+
+    /// Enters the company's present key trees into an erasure of everyone. Destroys nothing.
+    pub async fn name_trees(&self, erasure: &mut Erasure) -> Result<(), KeyStoreError> {
+        let inner = self.inner()?;
+        inner.company(&erasure.company_id).sync(&inner.objects).await?;
+        let trees = inner.objects.trees(&erasure.company_id).await?;
+        erasure.trees = trees.keys().map(ToString::to_string).collect();
+        Ok(())
+    }
+
+    /// Records an erasure, and destroys the keys of its contacts and of the caller digests of `numbers`. Channels destroys the
+    /// named keys, because it needs a customer's key once more to find the address.
     ///
     /// # Errors
     /// When the key store cannot be written. Once the record is stored, [`KeyStore::complete`] finishes the work.
@@ -137,8 +251,8 @@ impl KeyStore {
         let keys = inner.company(company);
         keys.sync(&inner.objects).await?;
         let trees = inner.objects.trees(company).await?;
-        if erasure.everyone {
-            erasure.trees = trees.keys().map(ToString::to_string).collect();
+        if erasure.everyone && erasure.trees.is_empty() {
+            self.name_trees(&mut erasure).await?;
         }
         // Before the record, which cannot hold the numbers.
         let leaves: Vec<u64> =
@@ -150,11 +264,40 @@ impl KeyStore {
                 .change_tree(company, name, |tree| leaves.iter().for_each(|leaf| tree.replace(*leaf)))
                 .await?;
         }
-        let json = serde_json::to_vec(&erasure).expect("an erasure has only text and numbers");
-        inner.objects.put_new(&format!("{ERASURES}/{}", erasure.erasure_id), json).await?;
-        inner.index(erasure.clone());
+        inner.record(&erasure).await?;
         inner.destroy(&erasure).await?;
         inner.publish(company).await
+    }
+
+    /// Applies an erasure of the journal: stores its record if the key store lacks it, and destroys all its keys. A repeat
+    /// changes nothing.
+    pub async fn apply(&self, erasure: &Erasure) -> Result<(), KeyStoreError> {
+        let (inner, company) = (self.inner()?, erasure.company_id.as_str());
+        let missing = inner.objects.get(&format!("{ERASURES}/{}", erasure.erasure_id)).await?.is_none();
+        if missing && !erasure.contacts.is_empty() {
+            // The record does not say which caller digests were the person's, so all of them go.
+            let day = day_of(Timestamp(erasure.erased_at_ms));
+            for name in inner.objects.trees(company).await?.into_keys() {
+                if name.usage == TreeUse::Callers && name.day <= day + super::PREPARED_DAY_COUNT {
+                    inner.objects.remove_revisions(company, name, u32::MAX).await?;
+                }
+            }
+        }
+        inner.record(erasure).await?;
+        let changed = inner.destroy(erasure).await?;
+        let threads = erasure.threads.iter().map(|id| format!("threads.{id}"));
+        let mut names: Vec<String> =
+            threads.chain(erasure.customers.iter().map(|id| format!("customers.{id}"))).collect();
+        if erasure.everyone {
+            names = inner.objects.list(&format!("keys/{company}")).await?;
+        }
+        for name in names {
+            let path = format!("keys/{company}/{name}");
+            if erasure.destroys_key(&path) {
+                inner.objects.remove(&path).await?;
+            }
+        }
+        if missing || changed { inner.publish(company).await } else { Ok(()) }
     }
 
     /// Destroys those keys of an erasure that still exist: after an interruption, a late upload or a restored backup.

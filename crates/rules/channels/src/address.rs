@@ -43,6 +43,11 @@ pub fn of_visitor(token: &str) -> String {
     format!("{VISITOR}:{}", &hex_digest(token)[..32])
 }
 
+/// Whether it is the address of an anonymous visitor.
+pub fn is_anonymous(address: &str) -> bool {
+    address.split_once(':').is_some_and(|(prefix, _)| prefix == VISITOR)
+}
+
 /// The addresses that a person may mean by typing this one. An id without its prefix may be of any channel.
 pub fn candidates(typed: &str) -> Vec<String> {
     let typed = typed.trim();

@@ -58,6 +58,11 @@ impl Index<'_> {
         read(self.0, &key::dedup(digest))
     }
 
+    /// The dedup digest of an incoming message; `None` if an earlier release folded it.
+    pub fn dedup_digest(self, thread_id: &ThreadId, number: u64) -> Option<String> {
+        read(self.0, &key::dedup_of(thread_id, number))
+    }
+
     /// The message that first carried this reference or provider id.
     pub fn referenced(self, digest: &str) -> Option<(ThreadId, u64)> {
         read(self.0, &key::reference(digest))
@@ -128,6 +133,17 @@ impl Index<'_> {
     pub fn personal_threads(self, customer_ids: &[CustomerId]) -> BTreeSet<ThreadId> {
         let of = |it: &CustomerId| [self.customer_threads(it, usize::MAX), self.mentions(it)].concat();
         customer_ids.iter().flat_map(of).collect()
+    }
+
+    /// Whether any thread holds data of a customer.
+    pub fn is_in_use(self, customer_id: &CustomerId) -> bool {
+        let any = |prefix: String| !below::<ThreadId>(self.0, &prefix, Ascending, 1).is_empty();
+        any(key::customer_threads(customer_id)) || any(key::mentions(customer_id))
+    }
+
+    /// Whether the company's threads that the recovery of this time lost are destroyed.
+    pub fn is_swept(self, company_id: &CompanyId, recovered_at: Timestamp) -> bool {
+        read::<Timestamp>(self.0, &key::swept(company_id)) == Some(recovered_at)
     }
 
     /// A company's threads that were not erased and have had no message since `before`, oldest first.

@@ -5,6 +5,7 @@ mod desk;
 mod identity;
 mod inboxes;
 mod notices;
+mod person;
 mod privacy;
 mod streams;
 #[cfg(test)]

@@ -1,75 +1,130 @@
 //! A person's export and erasure, for reporting.
 
-use serde_json::{Value, json};
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use serde_json::{Map, Value, json};
 use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1 as api;
 use trunkline_channels_api::v1::customer_data_service_server::CustomerDataService;
-use trunkline_channels_rules::{Rejection, ThreadRecord, address};
-use trunkline_model::vocabulary::{CompanyId, CustomerId, ThreadId, Timestamp};
+use trunkline_channels_rules::{PartyRole, Rejection};
+use trunkline_model::facts::InboxKind;
+use trunkline_model::vocabulary::{CompanyId, Timestamp};
+use trunkline_runtime_host::key_store::Erasure;
 
-use super::{ChannelsApi, id, invalid, text, views};
+use super::person::{self, Person, PersonalMessage, PersonalThread};
+use super::{ChannelsApi, id, invalid, views};
 use crate::erasure;
 use crate::port::{Port, PortError};
 
-/// The customers with a typed address, and every thread that holds data of them or of those linked with them.
-async fn find(
-    port: &Port,
-    company_id: &CompanyId,
-    typed: &str,
-) -> Result<(Vec<CustomerId>, Vec<ThreadId>), Status> {
-    let (typed, mut found, mut addresses) = (text("address", typed, 1..=320)?, Vec::new(), Vec::new());
-    if port.content().is_configured() {
-        for candidate in address::candidates(&typed) {
-            if let Some(customer_id) = port.content().find_customer(company_id, &candidate).await? {
-                found.push(customer_id);
-                addresses.push(candidate);
-            }
-        }
-    }
-    // The user 42 of a web site and the user 42 of Telegram are two people.
-    if addresses.len() > 1 && address::universal(&typed).is_none() {
-        let kinds: Vec<&str> = addresses.iter().filter_map(|it| it.split(':').next()).collect();
-        let why = format!("several channels know this id: put `{}:` before it", kinds.join(":` or `"));
-        return Err(invalid("AMBIGUOUS_ADDRESS", why));
-    }
-    let thread_ids = port.read(|index| {
-        let person: Vec<CustomerId> = found.iter().flat_map(|it| index.person(it)).collect();
-        index.personal_threads(&person).into_iter().collect()
-    })?;
-    Ok((found, thread_ids))
+fn export_message(message: &PersonalMessage) -> Value {
+    // No `..`: a new field does not compile until it is exported or left out here.
+    let api::MessageContent {
+        text,
+        subject,
+        sender_name,
+        sender_address,
+        aliases,
+        claimed_email,
+        files,
+        external_id,
+        attributes,
+        template,
+        cc,
+        verified: _,
+        original_stored: _,
+        html: _,
+    } = &message.content;
+    let file = |it: &api::FileInfo| json!({"name": it.file_name, "mediaType": it.media_type, "byteCount": it.byte_count});
+    let attributes: Map<String, Value> =
+        attributes.iter().map(|it| (it.key.clone(), Value::String(it.value.clone()))).collect();
+    json!({
+        "number": message.record.number,
+        "kind": message.record.kind.as_str(),
+        "at": message.record.added_at.to_string(),
+        "senderName": sender_name,
+        "senderAddress": sender_address,
+        "aliases": aliases,
+        "claimedEmail": claimed_email,
+        "subject": subject,
+        "text": text,
+        "attributes": attributes,
+        "files": files.iter().map(file).collect::<Vec<_>>(),
+        "externalId": external_id,
+        "cc": cc,
+        "templateParameters": template.iter().flat_map(|it| &it.parameters).collect::<Vec<_>>(),
+    })
 }
 
-async fn export(port: &Port, thread: &ThreadRecord) -> Result<Value, PortError> {
-    let (mut messages, mut cases) = (Vec::new(), Vec::new());
-    let records = port.read(|index| index.messages(&thread.thread_id, 0, usize::MAX))?;
-    for record in records {
-        let content = port.content_of(thread, record.number).await?.unwrap_or_default();
-        let file = |it: &api::FileInfo| json!({"name": it.file_name, "mediaType": it.media_type, "byteCount": it.byte_count});
-        let attributes: serde_json::Map<String, Value> =
-            content.attributes.into_iter().map(|it| (it.key, Value::String(it.value))).collect();
-        messages.push(json!({
-            "number": record.number,
-            "kind": record.kind.as_str(),
-            "at": record.added_at.to_string(),
-            "senderName": content.sender_name,
-            "senderAddress": content.sender_address,
-            "aliases": content.aliases,
-            "claimedEmail": content.claimed_email,
-            "subject": content.subject,
-            "text": content.text,
-            "attributes": attributes,
-            "files": content.files.iter().map(file).collect::<Vec<_>>(),
-        }));
-    }
-    let mut next = port.read(|index| index.case_of(thread))?;
+async fn export(port: &Port, thread: &PersonalThread) -> Result<Value, PortError> {
+    let messages: Vec<Value> = thread.messages.iter().filter(|it| it.exported).map(export_message).collect();
+    let (mut next, mut cases) =
+        (port.read(|index| index.case_of(&thread.record))?.filter(|_| thread.own), Vec::new());
     while let Some(record) = next {
         let case = views::case(port, &record).await?;
         cases.push(json!({"number": case.case_number, "status": record.status.as_str(), "title": case.title, "publicText": case.public_text}));
         next = port.read(|index| index.case(&record.company_id, record.previous_case_number))?;
     }
-    Ok(
-        json!({"threadId": thread.thread_id.as_str(), "inboxId": thread.inbox_id.as_str(), "messages": messages, "cases": cases}),
-    )
+    let (thread_id, inbox_id) = (thread.record.thread_id.as_str(), thread.record.inbox_id.as_str());
+    Ok(json!({"threadId": thread_id, "inboxId": inbox_id, "messages": messages, "cases": cases}))
+}
+
+/// The ids of all that an erasure of the person takes.
+fn holdings(port: &Port, person: &Person) -> Result<api::ExportCustomerResponse, PortError> {
+    let customer_ids = person.customer_ids.iter().map(ToString::to_string).collect();
+    let mut held = api::ExportCustomerResponse { customer_ids, ..Default::default() };
+    for PersonalThread { record: thread, own, messages } in &person.threads {
+        let (thread_id, is_mail) =
+            (&thread.thread_id, port.inbox(&thread.inbox_id)?.kind() == InboxKind::Email);
+        let (received, deleted): (Vec<_>, Vec<_>) =
+            messages.iter().partition(|it| !own && it.role == Some(PartyRole::Recipient));
+        if is_mail {
+            let numbers = deleted.iter().map(|it| it.record.number);
+            port.read(|index| {
+                held.dedup_digests.extend(numbers.filter_map(|it| index.dedup_digest(thread_id, it)))
+            })?;
+        }
+        if *own {
+            held.thread_ids.push(thread_id.to_string());
+            held.contact_ids
+                .extend(port.read(|index| index.thread_contacts(thread_id))?.iter().map(ToString::to_string));
+        } else {
+            let [message_ids, received_message_ids] = [deleted, received]
+                .map(|all| all.iter().map(|it| it.record.message_id.to_string()).collect());
+            held.parts.push(api::ThreadPart {
+                thread_id: thread_id.to_string(),
+                message_ids,
+                received_message_ids,
+            });
+        }
+    }
+    Ok(held)
+}
+
+/// What a request without a record erases. Reporting of an earlier release sends such requests.
+async fn unrecorded(
+    port: &Port,
+    company_id: &CompanyId,
+    request: &api::EraseCustomerRequest,
+) -> Result<Erasure, Status> {
+    let mut erasure = Erasure {
+        company_id: company_id.to_string(),
+        erased_at_ms: port.platform().clock.now().0,
+        everyone: request.everyone,
+        ..Erasure::default()
+    };
+    if !request.everyone {
+        let held = holdings(port, &Box::pin(person::find(port, company_id, &request.address)).await?)?;
+        erasure.threads.extend(held.thread_ids);
+        erasure.customers.extend(held.customer_ids);
+        erasure.dedup_digests.extend(held.dedup_digests);
+        for part in held.parts {
+            erasure.add_part(part.thread_id, part.message_ids, part.received_message_ids);
+        }
+    }
+    Ok(erasure)
 }
 
 #[tonic::async_trait]
@@ -81,20 +136,19 @@ impl CustomerDataService for ChannelsApi {
         let it = request.into_inner();
         let company_id: CompanyId = id(&it.company_id)?;
         let port = self.of_company(&company_id, Rejection::UnknownThread)?;
-        let (_, thread_ids) = Box::pin(find(&port, &company_id, &it.address)).await?;
-        let (mut threads, mut contact_ids) = (Vec::new(), Vec::new());
-        for thread_id in &thread_ids {
-            let thread = port.query(|index| index.thread_of(&company_id, thread_id))?;
-            contact_ids
-                .extend(port.read(|index| index.thread_contacts(thread_id))?.iter().map(ToString::to_string));
-            threads.push(Box::pin(export(&port, &thread)).await?);
+        if it.everyone {
+            let all =
+                port.read(|index| index.threads_idle_since(&company_id, Timestamp(i64::MAX), usize::MAX))?;
+            let thread_count = u32::try_from(all.len()).unwrap_or(u32::MAX);
+            return Ok(Response::new(api::ExportCustomerResponse { thread_count, ..Default::default() }));
         }
-        let thread_ids = thread_ids.iter().map(ToString::to_string).collect();
-        Ok(Response::new(api::ExportCustomerResponse {
-            thread_ids,
-            contact_ids,
-            json: Value::Array(threads).to_string(),
-        }))
+        let (person, mut threads) =
+            (Box::pin(person::find(&port, &company_id, &it.address)).await?, Vec::new());
+        for thread in &person.threads {
+            threads.push(Box::pin(export(&port, thread)).await?);
+        }
+        let json = Value::Array(threads).to_string();
+        Ok(Response::new(api::ExportCustomerResponse { json, ..holdings(&port, &person)? }))
     }
 
     async fn erase_customer(
@@ -104,19 +158,16 @@ impl CustomerDataService for ChannelsApi {
         let it = request.into_inner();
         let company_id: CompanyId = id(&it.company_id)?;
         let port = self.of_company(&company_id, Rejection::UnknownThread)?;
-        let (customer_ids, thread_ids) = match it.everyone {
-            true => (
-                Vec::new(),
-                port.read(|index| index.threads_idle_since(&company_id, Timestamp(i64::MAX), usize::MAX))?,
-            ),
-            false => Box::pin(find(&port, &company_id, &it.address)).await?,
+        let record = if it.erasure_id.is_empty() {
+            Arc::new(Box::pin(unrecorded(&port, &company_id, &it)).await?)
+        } else {
+            let keys = &port.platform().keys;
+            Box::pin(keys.read_erasures()).await?;
+            let found = keys.erasures().into_iter().find(|known| known.erasure_id == it.erasure_id);
+            found
+                .ok_or_else(|| invalid("UNKNOWN_ERASURE", "the key store of channels has no such erasure"))?
         };
-        let erased_count = erasure::erase(&port, &company_id, &thread_ids).await?;
-        Box::pin(erasure::purge(&port)).await?;
-        // An address that an agent linked may have no thread of its own.
-        for customer_id in &customer_ids {
-            erasure::forget(&port, &company_id, customer_id).await?;
-        }
+        let erased_count = Box::pin(erasure::finish(&port, &record)).await?;
         Ok(Response::new(api::EraseCustomerResponse {
             thread_count: u32::try_from(erased_count).unwrap_or(u32::MAX),
         }))

@@ -10,6 +10,7 @@ use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
 use super::DiallerApi;
 use super::explain::{attempts, lead_view};
 use super::leads::address;
+use crate::erasures::withdraw_lists;
 use crate::port::Port;
 
 /// The leads and the do-not-call entry of a number, an e-mail address or a client's key.
@@ -23,7 +24,7 @@ async fn find(
     }
     let sign = address("address", typed).unwrap_or_else(|_| format!("key:{}", typed.trim()));
     let digest = port.keys(company_id).await?.digest(&sign);
-    port.read(|index| (index.holders(&digest), index.suppression(company_id, &digest)))
+    port.read(|index| (index.personal_leads(&digest), index.suppression(company_id, &digest)))
 }
 
 fn sealed(lead_id: &LeadId, first_at: Timestamp, last_at: Timestamp) -> api::SealedLeadData {
@@ -83,14 +84,7 @@ impl LeadDataService for DiallerApi {
         let it = request.into_inner();
         let (port, company_id) = self.company(&it.company_id)?;
         if it.everyone {
-            port.decide(move |it| {
-                let campaigns =
-                    it.directory.last_company(&company_id, it.now).into_iter().flat_map(|it| &it.campaigns);
-                let lists: Vec<_> =
-                    campaigns.flat_map(|campaign| it.index().lists(&campaign.campaign_id)).collect();
-                lists.iter().try_for_each(|list| it.withdraw_list(&company_id, &list.list_id))
-            })
-            .await?;
+            withdraw_lists(&port, company_id, Timestamp(i64::MAX)).await?;
         } else {
             let (leads, _) = find(&port, &company_id, &it.address).await?;
             port.run(move |it| leads.iter().for_each(|lead| it.erase_lead(&lead.lead_id))).await?;

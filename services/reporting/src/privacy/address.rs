@@ -11,7 +11,7 @@ const LEN_MAX: usize = 320;
 pub(super) enum Address {
     /// A telephone number. Digits without `+` may also be a messenger's id.
     Number(PhoneNumber),
-    /// One contact, as that of a caller who withheld the number.
+    /// One contact, as that of a caller who withheld the number or of an anonymous visitor.
     Contact(ContactId),
     /// An e-mail address, or an id in a messenger or on a web site.
     Other(String),
@@ -43,12 +43,17 @@ impl Address {
     }
 
     /// The address in the terms of `channels`.
-    pub fn of_threads(&self) -> Option<&str> {
+    pub fn of_threads(&self) -> &str {
         match self {
-            Self::Number(number) => Some(number.reveal()),
-            Self::Other(text) => Some(text),
-            Self::Contact(_) => None,
+            Self::Number(number) => number.reveal(),
+            Self::Other(text) => text,
+            Self::Contact(contact_id) => contact_id.as_str(),
         }
+    }
+
+    /// The address in the terms of the dialler. A contact names no lead.
+    pub fn of_leads(&self) -> Option<&str> {
+        (!matches!(self, Self::Contact(_))).then(|| self.of_threads())
     }
 }
 

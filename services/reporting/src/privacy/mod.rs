@@ -1,9 +1,10 @@
 //! Requests of data subjects: finds, exports and erases what is held about a person (ADR 0046).
 //!
-//! Reporting answers them because it can find a caller's contacts. An erasure destroys keys and leaves a record in the key store,
-//! which media nodes and the other processes of reporting follow.
+//! Reporting answers them because it can find a caller's contacts. An erasure's record goes to the journal and then to the key
+//! store, before any key is destroyed. The other services follow the records in the key store (ADR 0065).
 
 mod address;
+mod journal;
 mod leads;
 mod threads;
 mod upkeep;
@@ -24,6 +25,7 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
 use trunkline_runtime_host::key_store::{ErasedContact, Erasure};
 use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_log::archive::Journal;
 
 use self::address::Address;
 use self::leads::LeadClient;
@@ -44,6 +46,7 @@ pub(crate) struct PrivacyApi {
     exports: ExportFiles,
     threads: ThreadClient,
     leads: LeadClient,
+    journal: Journal,
     mint: IdGenerator,
 }
 
@@ -58,6 +61,11 @@ impl Person {
     fn open_contact_ids(&self) -> Vec<String> {
         self.contacts.iter().filter(|it| it.ended_at_ms == 0).map(|it| it.contact_id.clone()).collect()
     }
+}
+
+/// The person's own threads, and the others that hold something of the person.
+fn thread_count(held: &ExportCustomerResponse) -> u32 {
+    (held.thread_ids.len() + held.parts.len()) as u32
 }
 
 fn refuse_open(contact_ids: &[String]) -> Result<(), Status> {
@@ -96,6 +104,7 @@ impl PrivacyApi {
             exports,
             threads: ThreadClient::new(platform),
             leads: LeadClient::new(platform),
+            journal: platform.journal.clone(),
             mint: platform.mint.clone(),
         }
     }
@@ -112,17 +121,13 @@ impl PrivacyApi {
     }
 
     async fn person(&self, company: &Company, address: &Address) -> Result<Person, Status> {
-        let threads = match address.of_threads() {
-            Some(address) => {
-                let request = ExportCustomerRequest {
-                    company_id: company.company_id.to_string(),
-                    address: address.to_owned(),
-                };
-                self.threads.export(company.cell, request).await?
-            }
-            None => ExportCustomerResponse::default(),
+        let request = ExportCustomerRequest {
+            company_id: company.company_id.to_string(),
+            address: address.of_threads().to_owned(),
+            everyone: false,
         };
-        let leads = match address.of_threads() {
+        let threads = self.threads.export(company.cell, request).await?;
+        let leads = match address.of_leads() {
             Some(address) => self.leads.export(company, address).await?,
             None => ExportLeadsResponse::default(),
         };
@@ -179,7 +184,13 @@ impl PrivacyApi {
             first_at_ms: it.first_at_ms,
             last_at_ms: it.last_at_ms,
         }));
-        erasure.thread_count = person.threads.thread_ids.len() as u32;
+        erasure.thread_count = thread_count(&person.threads);
+        erasure.threads.extend(person.threads.thread_ids);
+        erasure.customers.extend(person.threads.customer_ids);
+        erasure.dedup_digests.extend(person.threads.dedup_digests);
+        for part in person.threads.parts {
+            erasure.add_part(part.thread_id, part.message_ids, part.received_message_ids);
+        }
         let mut numbers: Vec<PhoneNumber> =
             person.contacts.iter().filter_map(|it| PhoneNumber::kept(&it.caller).ok()).collect();
         if let Address::Number(number) = address {
@@ -187,20 +198,33 @@ impl PrivacyApi {
         }
         numbers.sort();
         numbers.dedup();
-        // Before the threads: once they are gone, a repeated request cannot find their contacts.
-        if !erasure.contacts.is_empty() || erasure.thread_count > 0 {
-            self.reports.keys.erase(&company.company_id, erasure.clone(), &numbers).await?;
+        if erasure.contacts.is_empty() && erasure.thread_count == 0 && erasure.customers.is_empty() {
+            return Ok(erasure);
         }
-        if let Some(address) = address.of_threads() {
-            let request = EraseCustomerRequest {
-                company_id: erasure.company_id.clone(),
-                address: address.to_owned(),
-                everyone: false,
-            };
-            self.threads.erase(company.cell, request).await?;
+        self.record(company, &erasure, address.of_threads(), &numbers).await?;
+        if let Some(address) = address.of_leads() {
             self.leads.erase(company, Some(address)).await?;
         }
         Ok(erasure)
+    }
+
+    /// Records an erasure, destroys its keys, and has channels do its part. Once the journal has it, it is completed in any case.
+    async fn record(
+        &self,
+        company: &Company,
+        erasure: &Erasure,
+        address: &str,
+        numbers: &[PhoneNumber],
+    ) -> Result<(), Status> {
+        journal::write(&self.journal, erasure).await?;
+        Box::pin(self.reports.keys.erase(&company.company_id, erasure.clone(), numbers)).await?;
+        let request = EraseCustomerRequest {
+            company_id: erasure.company_id.clone(),
+            address: address.to_owned(),
+            everyone: erasure.everyone,
+            erasure_id: erasure.erasure_id.clone(),
+        };
+        self.threads.erase(company.cell, request).await
     }
 
     async fn erase_everyone(&self, company: &Company, mut erasure: Erasure) -> Result<Erasure, Status> {
@@ -222,14 +246,14 @@ impl PrivacyApi {
             Ok(it.contacts(&all)?.total_count)
         });
         (erasure.everyone, erasure.contact_count) = (true, counted.await?.into_inner());
-        let request = EraseCustomerRequest {
-            company_id: erasure.company_id.clone(),
-            address: String::new(),
-            everyone: true,
-        };
-        erasure.thread_count = self.threads.erase(company.cell, request).await?;
+        // Channels of an earlier release requires an address, and counts nothing.
+        let (company_id, address) = (erasure.company_id.clone(), erasure.company_id.clone());
+        let request = ExportCustomerRequest { company_id, address, everyone: true };
+        erasure.thread_count = self.threads.export(company.cell, request).await?.thread_count;
+        erasure.ids_until_ms = erasure.erased_at_ms;
+        self.reports.keys.name_trees(&mut erasure).await?;
+        self.record(company, &erasure, "", &[]).await?;
         self.leads.erase(company, None).await?;
-        self.reports.keys.erase(&company.company_id, erasure.clone(), &[]).await?;
         Ok(erasure)
     }
 }
@@ -262,7 +286,7 @@ impl PrivacyService for PrivacyApi {
                 open_contact_ids,
                 note_count,
                 voicemail_count,
-                thread_count: threads.thread_ids.len() as u32,
+                thread_count: thread_count(&threads),
                 blocklisted,
                 lead_count: leads.lead_count,
             })
@@ -287,11 +311,7 @@ impl PrivacyService for PrivacyApi {
                 .get(first + EXPORT_PAGE_LEN)
                 .map(|it| it.contact_id.clone())
                 .unwrap_or_default(),
-            threads_json: if first == 0 && !threads.thread_ids.is_empty() {
-                threads.json
-            } else {
-                String::new()
-            },
+            threads_json: if first == 0 && thread_count(&threads) > 0 { threads.json } else { String::new() },
             leads_json: if first == 0 && leads.lead_count > 0 { leads.json } else { String::new() },
             contacts: Vec::new(),
         };

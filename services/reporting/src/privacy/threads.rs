@@ -52,15 +52,14 @@ impl ThreadClient {
         Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await
     }
 
-    /// Returns how many threads were erased.
-    pub async fn erase(&self, cell: Cell, request: EraseCustomerRequest) -> Result<u32, Status> {
+    pub async fn erase(&self, cell: Cell, request: EraseCustomerRequest) -> Result<(), Status> {
         if !ever_owned(&self.log, LogName::Threads, cell).await? {
-            return Ok(0);
+            return Ok(());
         }
         let ask = |channel: Channel, time_max| {
             let request = timed(request.clone(), time_max);
             async move { CustomerDataServiceClient::new(channel).erase_customer(request).await }
         };
-        Ok(Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await?.thread_count)
+        Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await.map(drop)
     }
 }

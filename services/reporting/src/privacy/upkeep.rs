@@ -8,7 +8,7 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_reporting_api::v1::ListContactsRequest;
 use trunkline_runtime::health::Component;
 
-use super::PrivacyApi;
+use super::{PrivacyApi, journal};
 use crate::service::unreadable;
 
 /// How often the known erasures are looked at, which needs no request.
@@ -32,6 +32,12 @@ struct Retained {
 impl PrivacyApi {
     /// Never returns. Nothing is destroyed before `caught_up` is ready: the book could lack a legal hold or an open callback.
     pub(crate) async fn maintain(self, caught_up: Component) {
+        let followed =
+            journal::follow(self.journal.clone(), self.reports.keys.clone(), self.reports.clock.clone());
+        tokio::join!(Box::pin(followed), Box::pin(self.keep_up(caught_up)));
+    }
+
+    async fn keep_up(self, caught_up: Component) {
         let (mut rewritten, mut completed) = (BTreeSet::new(), BTreeSet::new());
         let mut retained_at: Option<Instant> = None;
         loop {

@@ -27,7 +27,7 @@ use crate::{Failure, table};
 pub(crate) struct EraseArgs {
     /// The company, `cmp_…`.
     company: String,
-    /// The person: a number in international form, an e-mail address, a messenger id, or one contact, `ctc_…`. `-` reads it
+    /// The person: a number in international form, an e-mail address, a messenger id, or a contact with its thread, `ctc_…`. `-` reads it
     /// from standard input, which keeps it out of the shell's history.
     #[arg(required_unless_present_any = ["everyone", "list"])]
     address: Option<String>,

@@ -1,0 +1,140 @@
+//! Finds what the threads hold of one person.
+
+use std::collections::BTreeSet;
+
+use tonic::Status;
+use trunkline_channels_api::v1::MessageContent;
+use trunkline_channels_rules::{MessageParties, MessageRecord, PartyRole, ThreadRecord, address};
+use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, ThreadId};
+
+use super::{invalid, text};
+use crate::port::{Port, PortError};
+use crate::recipients;
+
+pub(super) struct Person {
+    pub customer_ids: BTreeSet<CustomerId>,
+    pub threads: Vec<PersonalThread>,
+}
+
+/// A thread that holds data of the person.
+pub(super) struct PersonalThread {
+    pub record: ThreadRecord,
+    /// Whether the person is its customer. It is then erased whole.
+    pub own: bool,
+    /// All of an own thread; of another, those in which the person has a role.
+    pub messages: Vec<PersonalMessage>,
+}
+
+pub(super) struct PersonalMessage {
+    pub record: MessageRecord,
+    pub content: MessageContent,
+    pub role: Option<PartyRole>,
+    pub exported: bool,
+}
+
+/// The person whom an address or a contact names.
+pub(super) async fn find(port: &Port, company_id: &CompanyId, typed: &str) -> Result<Person, Status> {
+    let typed = text("address", typed, 1..=320)?;
+    let (customer_ids, mut thread_ids) = match ContactId::parse(&typed) {
+        _ if !port.content().is_configured() => (Vec::new(), BTreeSet::new()),
+        Ok(contact_id) => of_contact(port, company_id, &contact_id).await?,
+        Err(_) => (Box::pin(of_address(port, company_id, &typed)).await?, BTreeSet::new()),
+    };
+    let (mut addresses, mut own_ids) = (BTreeSet::new(), thread_ids.clone());
+    for customer_id in &customer_ids {
+        addresses.extend(shown_address(port, company_id, customer_id).await?.filter(|it| !it.is_empty()));
+        own_ids.extend(port.read(|index| index.customer_threads(customer_id, usize::MAX))?);
+    }
+    thread_ids.extend(port.read(|index| index.personal_threads(&customer_ids))?);
+    let mut person = Person { customer_ids: customer_ids.into_iter().collect(), threads: Vec::new() };
+    for thread_id in &thread_ids {
+        let record = port.query(|index| index.thread_of(company_id, thread_id))?;
+        let thread = Box::pin(read(port, record, own_ids.contains(thread_id), &addresses)).await?;
+        if thread.own {
+            own_ids.insert(thread_id.clone());
+        }
+        if thread.own || !thread.messages.is_empty() {
+            person.threads.push(thread);
+        }
+    }
+    // The customer of a thread that was found by an alias or a contact goes too, unless another thread needs it.
+    for owner in person.threads.iter().filter(|it| it.own).map(|it| &it.record.customer_id) {
+        if !person.customer_ids.contains(owner)
+            && port.read(|index| index.personal_threads(std::slice::from_ref(owner)).is_subset(&own_ids))?
+        {
+            person.customer_ids.insert(owner.clone());
+        }
+    }
+    Ok(person)
+}
+
+/// The customers with a typed address, and those that agents have linked with them.
+async fn of_address(port: &Port, company_id: &CompanyId, typed: &str) -> Result<Vec<CustomerId>, Status> {
+    let (mut found, mut addresses) = (Vec::new(), Vec::new());
+    for candidate in address::candidates(typed) {
+        if let Some(customer_id) = port.content().find_customer(company_id, &candidate).await? {
+            found.push(customer_id);
+            addresses.push(candidate);
+        }
+    }
+    // The user 42 of a web site and the user 42 of Telegram are two people.
+    if addresses.len() > 1 && address::universal(typed).is_none() {
+        let kinds: Vec<&str> = addresses.iter().filter_map(|it| it.split(':').next()).collect();
+        let why = format!("several channels know this id: put `{}:` before it", kinds.join(":` or `"));
+        return Err(invalid("AMBIGUOUS_ADDRESS", why));
+    }
+    Ok(port.read(|index| found.iter().flat_map(|it| index.person(it)).collect())?)
+}
+
+/// A contact names its thread. It also names an anonymous visitor, who has no other name.
+async fn of_contact(
+    port: &Port,
+    company_id: &CompanyId,
+    contact_id: &ContactId,
+) -> Result<(Vec<CustomerId>, BTreeSet<ThreadId>), PortError> {
+    let thread =
+        port.read(|index| index.thread_of(company_id, &index.contact(contact_id)?.thread_id).ok())?;
+    let Some(thread) = thread.filter(|it| !it.erased) else { return Ok(Default::default()) };
+    let known = port.content().address_of(company_id, &thread.customer_id).await?;
+    let visitor = known.is_some_and(|it| address::is_anonymous(&it)).then_some(thread.customer_id);
+    Ok((visitor.into_iter().collect(), BTreeSet::from([thread.thread_id])))
+}
+
+async fn shown_address(
+    port: &Port,
+    company_id: &CompanyId,
+    customer_id: &CustomerId,
+) -> Result<Option<String>, PortError> {
+    Ok(port.content().address_of(company_id, customer_id).await?.map(|it| address::shown(&it).to_owned()))
+}
+
+async fn read(
+    port: &Port,
+    record: ThreadRecord,
+    mut own: bool,
+    addresses: &BTreeSet<String>,
+) -> Result<PersonalThread, PortError> {
+    let owner = shown_address(port, &record.company_id, &record.customer_id).await?;
+    let (mut all, mut of_owner) = (Vec::new(), addresses.clone());
+    for message in port.read(|index| index.messages(&record.thread_id, 0, usize::MAX))? {
+        let Some(content) = port.content_of(&record, message.number).await? else { continue };
+        let aliases = content.aliases.iter().chain([&content.claimed_email]);
+        let parties = MessageParties {
+            kind: message.kind,
+            sender: content.sender_address.clone(),
+            aliases: aliases.filter_map(|it| address::universal(it)).collect(),
+            recipients: recipients::of(&content),
+        };
+        if let Some(owner) = owner.as_ref().filter(|it| **it == parties.sender) {
+            own |= parties.identifies(owner, addresses);
+            of_owner.extend(parties.aliases.iter().chain([owner]).cloned());
+        }
+        all.push((message, content, parties));
+    }
+    let messages = all.into_iter().filter_map(|(record, content, parties)| {
+        let role = parties.role_of(addresses);
+        let exported = if own { !parties.is_from_other(&of_owner) } else { role == Some(PartyRole::Sender) };
+        (own || role.is_some()).then_some(PersonalMessage { record, content, role, exported })
+    });
+    Ok(PersonalThread { messages: messages.collect(), record, own })
+}

@@ -1,0 +1,196 @@
+use trunkline_channels_rules::{Added, address};
+use trunkline_model::facts::{DirectoryFact, EmailInbox, Inbox, InboxTransport, Queue, WebChatInbox};
+use trunkline_model::samples;
+use trunkline_model::vocabulary::{Channel, QueuePlan};
+use trunkline_runtime_host::cell_host::testing::{TestCluster, until};
+use trunkline_runtime_log::archive::ArchiveStore;
+
+use super::*;
+use crate::intake::IncomingMessage;
+use crate::{ChannelsConfig, Context};
+
+const ANN: &str = "ann@example.com";
+const BOB: &str = "bob@example.com";
+
+fn aurora() -> CompanyId {
+    samples::id("cmp_aurora")
+}
+
+fn inbox(name: &str, transport: InboxTransport) -> Inbox {
+    Inbox::new(samples::id(&format!("inb_{name}")), aurora(), samples::id(&format!("que_{name}")), transport)
+}
+
+/// It has no server, so its task only reports that.
+fn mailbox() -> Inbox {
+    let mailbox = EmailInbox { address: "help@aurora.example".to_owned(), ..EmailInbox::default() };
+    inbox("mail", InboxTransport::Email(Box::new(mailbox)))
+}
+
+fn chat() -> Inbox {
+    inbox("chat", InboxTransport::WebChat(WebChatInbox::default()))
+}
+
+struct Centre {
+    cluster: TestCluster,
+    place: Arc<dyn ArchiveStore>,
+    api: ChannelsApi,
+    port: Port,
+}
+
+impl Centre {
+    async fn new() -> Self {
+        let queue = |name, channel| {
+            DirectoryFact::QueueDefined(Queue {
+                plan: QueuePlan { channel, ..QueuePlan::default() },
+                ..samples::queue(name)
+            })
+        };
+        let cluster = TestCluster::new([
+            DirectoryFact::CompanyDefined(samples::company("aurora")),
+            queue("mail", Channel::Email),
+            queue("chat", Channel::Chat),
+            DirectoryFact::InboxDefined(mailbox()),
+            DirectoryFact::InboxDefined(chat()),
+        ]);
+        let place = ChannelsConfig::default().place(&cluster.platform.data_dir, true).unwrap().unwrap();
+        Box::pin(Self::start(cluster, place)).await
+    }
+
+    async fn start(mut cluster: TestCluster, place: Arc<dyn ArchiveStore>) -> Self {
+        let service =
+            |platform: &_| Context::new(ChannelsConfig::default(), Some(place.clone()), platform).unwrap();
+        let api = ChannelsApi(Box::pin(cluster.start(service)).await);
+        let port = api.of_company(&aurora(), Rejection::UnknownThread).unwrap();
+        Self { cluster, place, api, port }
+    }
+
+    /// The text is also the mail's id.
+    async fn mail(&self, from: &str, cc: &str, text: &str, answered: &str) -> Added {
+        let attributes = [("to", "help+1@aurora.example"), ("cc", cc)]
+            .map(|(key, value)| api::Attribute { key: key.to_owned(), value: value.to_owned() });
+        let message = IncomingMessage {
+            dedup_id: text.to_owned(),
+            address: from.to_owned(),
+            content: api::MessageContent {
+                text: text.to_owned(),
+                attributes: attributes.to_vec(),
+                ..Default::default()
+            },
+            original: Some(format!("From: {from}\r\nCc:\r\n {cc}\r\nSubject: Claim\r\n\r\n{text}").into()),
+            references: vec![answered.to_owned()],
+            own_reference: Some(text.to_owned()),
+            ..IncomingMessage::default()
+        };
+        Box::pin(self.port.receive(&mailbox(), message)).await.unwrap()
+    }
+
+    fn request(address: &str) -> api::EraseCustomerRequest {
+        api::EraseCustomerRequest {
+            company_id: aurora().to_string(),
+            address: address.to_owned(),
+            ..Default::default()
+        }
+    }
+
+    async fn export(&self, address: &str) -> String {
+        let request = api::ExportCustomerRequest {
+            company_id: aurora().to_string(),
+            address: address.to_owned(),
+            everyone: false,
+        };
+        self.api.export_customer(Request::new(request)).await.unwrap().into_inner().json
+    }
+
+    async fn record(&self, address: &str) -> Erasure {
+        let erasure = Box::pin(unrecorded(&self.port, &aurora(), &Self::request(address))).await.unwrap();
+        Erasure { erasure_id: "ers_1".to_owned(), ..erasure }
+    }
+
+    /// All that the objects of all threads still say.
+    async fn stored(&self) -> String {
+        let mut all = String::new();
+        for path in self.place.walk("threads").await.unwrap().into_keys() {
+            let parts: Vec<&str> = path.split('/').collect();
+            let (company_id, thread_id) = (aurora(), samples::id(parts[2]));
+            let plain = self.port.content().get(&company_id, &thread_id, parts[3]).await.unwrap();
+            all.push_str(&String::from_utf8_lossy(&plain.unwrap_or_default()));
+        }
+        all
+    }
+}
+
+fn found<const N: usize>(text: &str, words: [&str; N]) -> [bool; N] {
+    words.map(|it| text.contains(it))
+}
+
+#[tokio::test]
+async fn a_request_takes_the_persons_messages_and_address_and_leaves_another_customers_thread() {
+    let centre = Box::pin(Centre::new()).await;
+    let ann = centre.mail(ANN, "Bob@example.com, cy@example.com", "diagnosis", "").await;
+    assert_eq!(centre.mail(BOB, "", "one-line", "diagnosis").await.thread_id, ann.thread_id);
+    centre.mail(BOB, "", "own-request", "").await;
+    let words = ["diagnosis", "one-line", "own-request"];
+    assert_eq!(found(&centre.export(BOB).await, words), [false, true, true]);
+    assert_eq!(found(&centre.export(ANN).await, words), [true, false, false]);
+
+    centre.port.platform().keys.erase(&aurora(), centre.record(BOB).await, &[]).await.unwrap();
+    let request = api::EraseCustomerRequest { erasure_id: "ers_1".to_owned(), ..Centre::request("") };
+    centre.api.erase_customer(Request::new(request)).await.unwrap();
+    let stored = centre.stored().await.to_lowercase();
+    assert_eq!(found(&stored, words), [true, false, false]);
+    assert_eq!(
+        found(&stored, [BOB, "cy@example.com", "help+1@", "subject: claim"]),
+        [false, true, true, true]
+    );
+    assert_eq!(centre.export(BOB).await, "[]");
+    assert_eq!(centre.place.walk("addresses").await.unwrap().len(), 2, "Ann's and Cy's");
+}
+
+#[tokio::test]
+async fn an_anonymous_visitor_is_erased_by_contact() {
+    let centre = Box::pin(Centre::new()).await;
+    let mut contact_ids = Vec::new();
+    for text in ["first-visitor", "second-visitor"] {
+        let content = api::MessageContent { text: text.to_owned(), ..Default::default() };
+        let message = IncomingMessage { dedup_id: text.to_owned(), content, ..IncomingMessage::default() };
+        let added =
+            Box::pin(centre.port.receive_from(&chat(), &address::of_visitor(text), message)).await.unwrap();
+        contact_ids.push(centre.port.read(|index| index.work(&added.thread_id).contact_id).unwrap().unwrap());
+    }
+    let words = ["first-visitor", "second-visitor"];
+    assert_eq!(found(&centre.export(contact_ids[0].as_str()).await, words), [true, false]);
+    centre.api.erase_customer(Request::new(Centre::request(contact_ids[0].as_str()))).await.unwrap();
+    assert_eq!(found(&centre.stored().await, words), [false, true]);
+    assert_eq!(centre.place.walk("customers").await.unwrap().len(), 1);
+}
+
+#[tokio::test]
+async fn after_a_restore_the_record_erases_again_and_threads_that_no_log_names_are_destroyed() {
+    let centre = Box::pin(Centre::new()).await;
+    centre.mail(ANN, BOB, "diagnosis", "").await;
+    let open = centre.mail(BOB, "", "still-open", "").await;
+    let backup = centre.cluster.backup();
+    centre.mail(BOB, "", "after-backup", "").await;
+    centre.mail("cy@example.com", "", "lost-thread", "").await;
+    // The erasure reached only the journal.
+    let record = centre.record(BOB).await;
+    let Centre { mut cluster, place, .. } = centre;
+    cluster.recover(backup, true).await;
+    cluster.platform.keys.apply(&record).await.unwrap();
+
+    let centre = Box::pin(Centre::start(cluster, place)).await;
+    let recovered_at = Timestamp(centre.port.lossy_recovery().unwrap().at_ms);
+    until(async || centre.port.read(|index| index.is_swept(&aurora(), recovered_at)).unwrap().then_some(()))
+        .await;
+    until(async || centre.port.read(|index| index.live_of(&open.thread_id).is_none()).unwrap().then_some(()))
+        .await;
+    Box::pin(erasure::finish(&centre.port, &record)).await.unwrap();
+    assert!(centre.mail(BOB, "", "after-backup", "").await.duplicate, "the mailbox is read again");
+    let words = ["diagnosis", "still-open", "after-backup", "lost-thread", BOB];
+    assert_eq!(found(&centre.stored().await, words), [true, false, false, false, false]);
+    assert_eq!(centre.port.platform().keys.key_ids(&aurora(), "threads").await.unwrap().len(), 1);
+
+    centre.mail(BOB, "", "comes-back", "").await;
+    Box::pin(erasure::finish(&centre.port, &record)).await.unwrap();
+    assert!(centre.export(BOB).await.contains("comes-back"));
+}

@@ -1,0 +1,65 @@
+//! Closes the leads that the key store's erasures cover: after an interrupted request, and in logs from an older backup.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use tonic::Status;
+use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
+use trunkline_runtime_host::key_store::Erasure;
+
+use crate::port::Port;
+
+/// How often the known erasures are looked through, which needs no request.
+const INTERVAL: Duration = Duration::from_secs(2);
+
+/// Applies each erasure once, until the tenure ends.
+pub(crate) async fn repeat_recorded(port: Port) {
+    let mut done = BTreeSet::new();
+    loop {
+        for erasure in port.context().platform.keys.erasures() {
+            // A failure ends the tenure, or passes.
+            if !done.contains(&erasure.erasure_id) && Box::pin(finish(&port, &erasure)).await.is_ok() {
+                done.insert(erasure.erasure_id.clone());
+            }
+        }
+        tokio::time::sleep(INTERVAL).await;
+    }
+}
+
+async fn finish(port: &Port, erasure: &Erasure) -> Result<(), Status> {
+    let Ok(company_id) = CompanyId::parse(&erasure.company_id) else { return Ok(()) };
+    let erased_at = Timestamp(erasure.erased_at_ms);
+    if erasure.everyone {
+        return withdraw_lists(port, company_id, erased_at).await;
+    }
+    // The reverse of `LeadId::key_id`.
+    let names = erasure.contacts.iter().filter_map(|it| it.contact_id.strip_prefix("ctc_led-"));
+    let mut lead_ids: Vec<LeadId> = names.filter_map(|it| LeadId::from_name(it).ok()).collect();
+    port.read(|index| {
+        lead_ids.retain(|it| {
+            index.lead_of(&company_id, it).is_ok_and(|it| !it.erased && it.added_at <= erased_at)
+        });
+    })?;
+    if !lead_ids.is_empty() {
+        port.run(move |it| lead_ids.iter().for_each(|lead_id| it.erase_lead(lead_id))).await?;
+    }
+    Ok(())
+}
+
+/// Withdraws the company's lists that were opened until a time.
+pub(crate) async fn withdraw_lists(
+    port: &Port,
+    company_id: CompanyId,
+    until: Timestamp,
+) -> Result<(), Status> {
+    port.decide(move |it| {
+        let campaigns =
+            it.directory.last_company(&company_id, it.now).into_iter().flat_map(|it| &it.campaigns);
+        let lists: Vec<_> = campaigns.flat_map(|campaign| it.index().lists(&campaign.campaign_id)).collect();
+        lists
+            .iter()
+            .filter(|list| list.opened_at <= until)
+            .try_for_each(|list| it.withdraw_list(&company_id, &list.list_id))
+    })
+    .await
+}

@@ -1,0 +1,99 @@
+//! Keeps the erasures in the journal, and applies those that reached only the journal.
+
+use std::collections::BTreeSet;
+use std::error::Error;
+use std::time::Duration;
+
+use tonic::Status;
+use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_host::key_store::{Erasure, KeyStore};
+use trunkline_runtime_log::archive::{Journal, JournalKind};
+
+const INTERVAL: Duration = Duration::from_secs(60);
+/// A younger entry is left to its request, which knows the person's numbers and so spares the other callers' digests.
+const REQUEST_TIME_MAX: Millis = Millis::from_secs(60);
+
+pub(super) async fn write(journal: &Journal, erasure: &Erasure) -> Result<(), Status> {
+    journal.write(JournalKind::Erasure, &erasure.erasure_id, erasure).await.map_err(|error| {
+        tracing::warn!(%error, "refused an erasure");
+        let message = "the person is not erased: the journal does not answer, so a restore would undo the erasure; \
+                       check `backup.place` or `log.archive`, and repeat the request";
+        status_of(RejectionKind::Unavailable, "JOURNAL_UNAVAILABLE", message)
+    })
+}
+
+/// Never returns.
+pub(super) async fn follow(journal: Journal, keys: KeyStore, clock: Clock) {
+    // At the start, no request of this process is under way.
+    let (mut until, mut failing) = (clock.now(), false);
+    loop {
+        match Box::pin(reconcile(&journal, &keys, until)).await {
+            Ok(()) => failing = false,
+            Err(error) if !std::mem::replace(&mut failing, true) => {
+                tracing::warn!(%error, "could not compare the erasures with the journal; it is tried again");
+            }
+            Err(_) => {}
+        }
+        tokio::time::sleep(INTERVAL).await;
+        until = clock.now() - REQUEST_TIME_MAX;
+    }
+}
+
+/// Applies the entries until a time that the key store lacks, and writes those that the journal lacks: it may be younger than they.
+async fn reconcile(
+    journal: &Journal,
+    keys: &KeyStore,
+    until: Timestamp,
+) -> Result<(), Box<dyn Error + Send + Sync>> {
+    if !journal.is_configured() {
+        return Ok(());
+    }
+    let mut names: BTreeSet<String> = journal.names(JournalKind::Erasure).await?;
+    keys.read_erasures().await?;
+    for erasure in keys.erasures() {
+        if !names.remove(&erasure.erasure_id) {
+            journal.write(JournalKind::Erasure, &erasure.erasure_id, &*erasure).await?;
+        }
+    }
+    for name in names {
+        let erasure: Erasure = journal.read(JournalKind::Erasure, &name).await?;
+        if erasure.erased_at_ms <= until.0 {
+            keys.apply(&erasure).await?;
+            tracing::info!(erasure_id = name, "completed an erasure from the journal");
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use trunkline_runtime_log::archive::{Archive, Folder};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn journal_and_key_store_get_each_others_erasures_and_a_journal_that_is_away_refuses() {
+        let [data, place] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        let journal_in =
+            |folder: &str| Archive::new(Arc::new(Folder::new(place.path().join(folder))), "test").journal();
+        let (keys, journal) = (KeyStore::local(data.path()).unwrap(), journal_in(""));
+        let [older, interrupted, under_way] = [1, 2, 3].map(|erased_at_ms| Erasure {
+            erasure_id: format!("ers_{erased_at_ms}"),
+            company_id: "cmp_a".to_owned(),
+            erased_at_ms,
+            ..Erasure::default()
+        });
+        keys.apply(&older).await.unwrap();
+        write(&journal, &interrupted).await.unwrap();
+        write(&journal, &under_way).await.unwrap();
+        Box::pin(reconcile(&journal, &keys, Timestamp(2))).await.unwrap();
+        assert_eq!(keys.erasures(), [older, interrupted].map(Arc::new));
+        assert_eq!(journal.names(JournalKind::Erasure).await.unwrap().len(), 3);
+        let refused = write(&journal_in("not-mounted"), &under_way).await.unwrap_err();
+        assert_eq!(refused.code(), tonic::Code::Unavailable);
+    }
+}
