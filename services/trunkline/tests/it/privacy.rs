@@ -1,5 +1,7 @@
 //! A person is erased, and the totals stay. The markers are the caller's number, the digits that the caller enters, and notes.
 
+mod fields;
+
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
@@ -27,7 +29,7 @@ const MARKERS: [&str; 5] = ["17177700123", DIGITS, "marker-transfer", "marker-no
 const DAY_MS: i64 = 86_400_000;
 
 /// The tests' operator. Alpha is invoiced, records its calls, asks for an account number, has an inbox, and has this retention.
-fn apply(cluster: &Cluster, dir: &Path, retention: &str) {
+fn document(retention: &str) -> String {
     let address = "address: { street: Hafenstraße 12, postcode: 20457, city: Hamburg, country: DE }";
     let operator = format!(
         "operator:\n  trunks: [{{ id: trk_carrier, address: '127.0.0.1:9' }}]\n  sellers:\n    - id: sel_north\n      name: North GmbH\n      \
@@ -40,15 +42,18 @@ fn apply(cluster: &Cluster, dir: &Path, retention: &str) {
     let steps = "id: flw_alpha-long, steps: [{ name: account, digits: { prompt: hello, least: 8, most: 8, wait: 60s } }],";
     let inbox = "      - { id: que_chat, name: Chat, channel: chat, offer_timeout: 30s }\n    inboxes:\n      \
                  - { id: inb_app, name: App, queue: que_chat, api: {} }\n    flows:\n      - { id: flw_alpha,";
-    let document = document_with(&[
+    document_with(&[
         ("operator:\n", operator.as_str()),
         ("    name: Alpha GmbH\n", company.as_str()),
         ("        name: Alpha, long\n", "        name: Alpha, long\n        recording: always\n"),
         ("id: flw_alpha-long, greeting_prompt: hello,", steps),
         ("    flows:\n      - { id: flw_alpha,", inbox),
-    ]);
+    ])
+}
+
+fn apply(cluster: &Cluster, dir: &Path, retention: &str) {
     let changed = dir.join("changed.yaml");
-    std::fs::write(&changed, document).unwrap();
+    std::fs::write(&changed, document(retention)).unwrap();
     done(cluster, &["apply", "-f", changed.to_str().unwrap()]);
     until("the company's hold at reporting", || {
         let listed = cluster.get("/v1/companies/cmp_alpha/erasures")?;
