@@ -73,7 +73,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["ReceiveProviderWebhook", "ListFailingInboxes"]),
     ]),
     ("trunkline.channels.v1.NoticeService", &[
-        (&[Dialler], &["SendNotice"]),
+        (&[Dialler], &["SendNotice", "ReleaseNotices"]),
     ]),
     ("trunkline.channels.v1.ThreadService", &[
         (&[Gateway], &[
@@ -136,6 +136,9 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.directory.v1.NameService", &[
         // The gateway answers these itself.
         (&[], &["ListNames", "ListCompanyNames"]),
+    ]),
+    ("trunkline.directory.v1.StoreIdentityService", &[
+        (&[AgentState, Channels, Dialler, Media, Quality, Reporting], &["RecordStore"]),
     ]),
     ("trunkline.directory.v1.TrafficService", &[
         (&[Gateway], &["GetTraffic", "MoveTraffic"]),

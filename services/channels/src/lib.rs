@@ -8,6 +8,8 @@
 //! | the encrypted objects | `content.rs` |
 //! | a tenure's handle for requests and inboxes; messages in and out | `port.rs`; `intake.rs`, `outbox.rs` |
 //! | reservations at agent-state; wake-ups of streams; erasure and retention | `reservations.rs`; `watchers.rs`; `erasure.rs` |
+//! | opt-outs in the journal, and notices after a recovery | `recovery.rs` |
+//! | the recipients of e-mails, for erasure; the threads that a recovery lost | `recipients.rs`; `lost_threads.rs` |
 //! | gRPC; the tasks of mailboxes and messengers | `api/`; `inboxes/` |
 
 mod api;
@@ -17,8 +19,11 @@ mod context;
 mod erasure;
 mod inboxes;
 mod intake;
+mod lost_threads;
 mod outbox;
 mod port;
+mod recipients;
+mod recovery;
 mod reservations;
 mod service;
 mod watchers;

@@ -19,7 +19,7 @@ use trunkline_runtime_log::Pace;
 use crate::context::Context;
 use crate::port::Port;
 use crate::watchers::Topic;
-use crate::{erasure, reservations};
+use crate::{erasure, recovery, reservations};
 
 /// How long a takeover waits for the key store to open the references of live contacts.
 const REFERENCES_TIME_MAX: Duration = Duration::from_secs(3);
@@ -87,6 +87,14 @@ impl CellService for Context {
         let topics =
             changed_threads.into_iter().map(Topic::Thread).chain(changed_desks.into_iter().map(Topic::Desk));
         effects.into_iter().map(Effect::Reservation).chain(topics.map(Effect::Notify)).chain(outbox).collect()
+    }
+
+    fn awaits_journal(decision: &Self::Decision<'_>) -> bool {
+        decision
+            .outputs
+            .threads
+            .iter()
+            .any(|it| matches!(it.fact, ThreadFact::OptOutChanged { opted_out: true, .. }))
     }
 
     fn perform(port: &Port, effect: Effect) {
@@ -182,6 +190,7 @@ impl CellService for Context {
         }
         let count = |thread_id| Command::<Self>::new(move |it| it.count_messages(&thread_id));
         commands.extend(uncounted.into_iter().map(count));
+        commands.extend(recovery::hold_notices(port)?);
         Ok(commands)
     }
 
@@ -189,6 +198,8 @@ impl CellService for Context {
         workers.spawn(Box::pin(port.context().inboxes.clone().run(port.clone())));
         workers.spawn(Box::pin(erasure::repeat_recorded(port.clone())));
         workers.spawn(Box::pin(erasure::maintain(port.clone())));
+        workers.spawn(Box::pin(recovery::keep_journal(port.clone())));
+        workers.spawn(Box::pin(recovery::apply_journal(port.clone())));
         workers.spawn(sweep(port.clone()));
         if let Some(webhooks) = port.context().webhooks.clone() {
             let (cell, tenure) = (port.cell(), port.grant().tenure.clone());

@@ -7,6 +7,7 @@
 //! | what the host calls: fold, decide, perform | `service.rs` |
 //! | a tenure's handle for requests; what the cells of a process share | `port.rs`; `context.rs` |
 //! | ask the media nodes, and tick; send permits and demands | `ticks.rs`; `effects.rs` |
+//! | the journal of suppressions, and the restart after a recovery | `recovery.rs` |
 //! | gRPC | `api/` |
 //! | upload, import and results of lists; funnel and compliance | `lists/`; `reports/` |
 
@@ -14,8 +15,10 @@ mod api;
 mod config;
 mod context;
 mod effects;
+mod erasures;
 mod lists;
 mod port;
+mod recovery;
 mod reports;
 mod service;
 mod ticks;

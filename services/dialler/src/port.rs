@@ -134,10 +134,11 @@ impl Port {
                 return Ok(added);
             }
             let (keys, campaign_id, list_id) = (keys.clone(), campaign_id.clone(), list_id.clone());
-            added.extend(
-                self.decide(move |it| it.add_rows(&keys.company_id, &campaign_id, &list_id, part, &keys))
-                    .await?,
-            );
+            // Finishing the list waits for the journal.
+            let owner = self.without_journal_wait();
+            let adding =
+                owner.try_run(move |it| it.add_rows(&keys.company_id, &campaign_id, &list_id, part, &keys));
+            added.extend(adding.await?.map_err(refused)?);
         }
     }
 

@@ -6,15 +6,17 @@ use trunkline_dialler_rules::{
 };
 use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::kernel::rows::RowsMut;
-use trunkline_model::vocabulary::LogName;
+use trunkline_model::vocabulary::{LogName, Timestamp};
 use trunkline_runtime::telemetry::names;
-use trunkline_runtime_host::cell_host::{CellPort, CellService, Records, ServiceSpec, Turn};
+use trunkline_runtime_host::cell_host::{
+    CellPort, CellService, Command, Records, RequestError, ServiceSpec, Turn,
+};
 use trunkline_runtime_host::sources::Input;
 use trunkline_runtime_log::Pace;
 
 use crate::context::Context;
 use crate::port::Port;
-use crate::{effects, ticks};
+use crate::{effects, erasures, recovery, ticks};
 
 impl CellService for Context {
     const SPEC: ServiceSpec = ServiceSpec {
@@ -76,11 +78,23 @@ impl CellService for Context {
         effects
     }
 
+    fn awaits_journal(decision: &Self::Decision<'_>) -> bool {
+        decision.suppresses()
+    }
+
     fn perform(port: &Port, effect: Effect) {
         effects::carry_out(port, effect);
     }
 
+    async fn resume(port: &Port) -> Result<Vec<Command<Self>>, RequestError> {
+        let pause = |at_ms| Command::<Self>::new(move |it| it.pause_for_recovery(Timestamp(at_ms)));
+        Ok(port.lossy_recovery().map(|it| pause(it.at_ms)).into_iter().collect())
+    }
+
     fn spawn_workers(port: &Port, workers: &mut JoinSet<()>) {
+        workers.spawn(Box::pin(recovery::keep_journal(port.clone())));
+        workers.spawn(Box::pin(recovery::apply_journal(port.clone())));
+        workers.spawn(Box::pin(erasures::repeat_recorded(port.clone())));
         workers.spawn(Box::pin(ticks::run(port.clone())));
         workers.spawn(Box::pin(ticks::count_other_calls(port.clone())));
     }

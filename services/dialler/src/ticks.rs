@@ -23,6 +23,7 @@ const OTHER_CALL_COUNT_MAX: usize = 500;
 /// Ticks until the tenure ends.
 pub(crate) async fn run(port: Port) {
     let (context, mut needs_nodes, mut leases_at) = (port.context(), false, Instant::now());
+    let owner = port.without_journal_wait();
     let [alarms, over_limits] =
         [names::CAMPAIGN_ALARMS, names::CAMPAIGNS_OVER_LIMIT].map(|it| port.gauge(it));
     loop {
@@ -40,7 +41,7 @@ pub(crate) async fn run(port: Port) {
                     .flatten(),
             );
         }
-        let ticked = port.run(move |it| {
+        let ticked = owner.run(move |it| {
             it.tick(nodes);
             let statuses: BTreeMap<_, _> =
                 it.state.statuses().map(|(id, it)| (id.clone(), it.clone())).collect();

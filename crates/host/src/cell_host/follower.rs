@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
-use trunkline_runtime_log::history::recoveries;
+use trunkline_runtime_log::history::{RECOVERY_LANE, Recovery, recoveries};
 use trunkline_runtime_log::{LogError, Pace, SharedLog};
 
 use super::rows::{MARKS, RowStore, RowWrite};
@@ -31,6 +31,7 @@ pub(super) struct Follower {
     pending: Vec<Input>,
     /// The lane's last record in each log that an owner folded when it decided it, ahead of the readers.
     decided: BTreeMap<LogName, Position>,
+    recoveries: Vec<Recovery>,
 }
 
 impl Follower {
@@ -46,7 +47,8 @@ impl Follower {
         let marks = store.marks()?;
         let decided: BTreeMap<LogName, Position> =
             store.read(|rows| read(rows, DECIDED))?.unwrap_or_default();
-        let mut lost = recoveries(log).await?.iter().any(|recovery| {
+        let recoveries = recoveries(log).await?;
+        let mut lost = recoveries.iter().any(|recovery| {
             marks.0.iter().any(|((name, cell), mark)| {
                 let reached = decided.get(name).map_or(mark.position, |it| mark.position.max(*it));
                 recovery.outdates(*name, *cell, reached, &mark.fence)
@@ -65,7 +67,7 @@ impl Follower {
         };
         sources.pace(Pace::Background);
         let (lane, log, pending) = (format!("{}/{cell}", spec.name), log.clone(), Vec::new());
-        let mut follower = Self { store, lane, log, partitions, sources, fold, pending, decided };
+        let mut follower = Self { store, lane, log, partitions, sources, fold, pending, decided, recoveries };
         follower.catch_up(&mut |_| {}).await?;
         Ok(follower)
     }
@@ -137,6 +139,16 @@ impl Follower {
     /// The newest epoch of the lane in a partition, as far as that is read.
     pub fn epoch(&self, partition: (LogName, Cell)) -> Option<Epoch> {
         Some(self.sources.marks().0.get(&partition)?.fence.lane(&self.lane)?.epoch)
+    }
+
+    /// The latest recovery that lost records. A standby may have passed the marker of one that ran after its start.
+    pub async fn lossy_recovery(&mut self) -> Result<Option<Recovery>, CellError> {
+        let marks = self.sources.marks();
+        let passed = marks.0.values().filter_map(|it| Some(it.fence.lane(RECOVERY_LANE)?.epoch.0)).max();
+        if passed > self.recoveries.last().map(|it| it.epoch) {
+            self.recoveries = recoveries(&self.log).await?;
+        }
+        Ok(self.recoveries.iter().rfind(|it| it.records_lost).cloned())
     }
 
     pub fn pace(&mut self, pace: Pace) {

@@ -11,12 +11,14 @@
 //! | fold each record once | `follower.rs` |
 //! | the file of rows, which [`crate::store_host`] checkpoints and copies | `rows.rs` |
 //! | a tenure's handle for requests and workers | `port.rs` |
+//! | keep suppressions in the journal, and apply them after a recovery | `journal.rs` |
 //! | what the request handlers of the services share | `request.rs` |
 //! | run a service in its own tests | `testing/` |
 
 mod cells;
 mod context;
 mod follower;
+mod journal;
 mod lane;
 mod owner;
 mod port;
@@ -71,6 +73,11 @@ pub trait CellService: Deref<Target = ServiceContext> + Send + Sync + Sized + 's
         records: &mut Records,
         command: impl FnOnce(&mut Self::Decision<'_>),
     ) -> Vec<Self::Effect>;
+
+    /// Whether a command has suppressed a person, or found that done. Its client then waits for the journal.
+    fn awaits_journal(_: &Self::Decision<'_>) -> bool {
+        false
+    }
 
     /// Carries an effect out, once the facts of its command are durable. Must not block.
     fn perform(_: &Self::Port, _: Self::Effect) {}
@@ -194,7 +201,9 @@ enum CellError {
     #[error("could not take over from the owner before")]
     Resume(#[from] RequestError),
     /// The logs were restored from a backup.
-    #[error("the rows are ahead of the logs, and are folded anew")]
+    #[error(
+        "the rows are ahead of the logs: their file is set aside as `.quarantined-N`, and a new one is folded"
+    )]
     Outdated,
     #[error("another owner has fenced the lane")]
     Fenced,

@@ -11,6 +11,7 @@ use trunkline_model::vocabulary::{Cell, Epoch, Timestamp};
 use trunkline_runtime_log::LogError;
 
 use super::follower::Follower;
+use super::journal::JournalProgress;
 use super::lane::Lane;
 use super::port::PortTenure;
 use super::{CellError, CellPort, CellService, Cells, Command, Records, RequestError, Turn};
@@ -41,7 +42,9 @@ pub(super) async fn own<S: CellService>(
     let lane = Lane::open(&service.platform.log, S::SPEC.writes, cell, epoch, &mut follower).await?;
     let (commands, waiting) = mpsc::channel(S::SPEC.waiting_count_max);
     let (context, store) = (Arc::clone(&service), follower.store.clone());
-    let (state, port) = S::begin(CellPort::new(PortTenure { context, cell, grant, store, commands }));
+    let (lossy_recovery, journal) = (follower.lossy_recovery().await?, JournalProgress::default());
+    let tenure = PortTenure { context, cell, grant, store, commands, lossy_recovery, journal };
+    let (state, port) = S::begin(CellPort::new(tenure));
     let (queue, now) = (S::resume(&port).await?.into(), service.platform.clock.now());
     let mut owner = Owner { service, cell, epoch, port: port.clone(), state, follower, lane, queue, now };
     owner.decide_queue().await?;

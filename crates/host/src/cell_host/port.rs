@@ -10,8 +10,10 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry::{self, Gauge};
 use trunkline_runtime_log::LogError;
+use trunkline_runtime_log::history::Recovery;
 
 use super::CellService;
+use super::journal::JournalProgress;
 use super::rows::RowStore;
 use crate::owner::Grant;
 use crate::owners::not_owned;
@@ -28,6 +30,12 @@ pub enum RequestError {
     Unreadable(&'static str),
     #[error(transparent)]
     TooLarge(LogError),
+    #[error(
+        "the suppression is in effect, but a restore would undo it: the journal does not answer; repeat the request"
+    )]
+    NotJournaled,
+    #[error("the opt-outs that a recovery lost are not read from the journal yet; try again when it answers")]
+    JournalNotApplied,
 }
 
 impl From<RequestError> for Status {
@@ -36,6 +44,9 @@ impl From<RequestError> for Status {
             RequestError::NotOwned | RequestError::Unconfirmed => not_owned(),
             RequestError::Unreadable(reason) => {
                 status_of(RejectionKind::Unavailable, reason, error.to_string())
+            }
+            RequestError::NotJournaled | RequestError::JournalNotApplied => {
+                status_of(RejectionKind::Unavailable, "JOURNAL_UNAVAILABLE", error.to_string())
             }
             RequestError::TooLarge(_) => {
                 status_of(RejectionKind::ResourceExhausted, "TOO_LARGE", error.to_string())
@@ -73,6 +84,7 @@ pub struct CellPort<S: CellService> {
     tenure: Arc<PortTenure<S>>,
     traceparent: String,
     caught_up: bool,
+    awaits_journal: bool,
 }
 
 pub(super) struct PortTenure<S: CellService> {
@@ -81,6 +93,8 @@ pub(super) struct PortTenure<S: CellService> {
     pub grant: Grant,
     pub store: RowStore,
     pub commands: mpsc::Sender<Command<S>>,
+    pub lossy_recovery: Option<Recovery>,
+    pub journal: JournalProgress,
 }
 
 impl<S: CellService> Clone for CellPort<S> {
@@ -89,13 +103,14 @@ impl<S: CellService> Clone for CellPort<S> {
             tenure: Arc::clone(&self.tenure),
             traceparent: self.traceparent.clone(),
             caught_up: self.caught_up,
+            awaits_journal: self.awaits_journal,
         }
     }
 }
 
 impl<S: CellService> CellPort<S> {
     pub(super) fn new(tenure: PortTenure<S>) -> Self {
-        Self { tenure: Arc::new(tenure), traceparent: String::new(), caught_up: false }
+        Self { tenure: Arc::new(tenure), traceparent: String::new(), caught_up: false, awaits_journal: true }
     }
 
     pub fn context(&self) -> &Arc<S> {
@@ -126,6 +141,22 @@ impl<S: CellService> CellPort<S> {
         Self { caught_up: true, ..self.clone() }
     }
 
+    /// The same port, whose commands return before their suppressions are in the journal: for workers, and for the parts of a request
+    /// that ends with [`CellPort::journaled`].
+    #[must_use]
+    pub fn without_journal_wait(&self) -> Self {
+        Self { awaits_journal: false, ..self.clone() }
+    }
+
+    /// The latest recovery that lost records.
+    pub fn lossy_recovery(&self) -> Option<&Recovery> {
+        self.tenure.lossy_recovery.as_ref()
+    }
+
+    pub(super) fn journal_progress(&self) -> &JournalProgress {
+        &self.tenure.journal
+    }
+
     /// A gauge of this cell, for a worker.
     pub fn gauge(&self, name: &'static str) -> CellGauge {
         CellGauge(
@@ -153,7 +184,7 @@ impl<S: CellService> CellPort<S> {
         })
     }
 
-    /// Has the owner run a command. Returns when its facts are durable.
+    /// Has the owner run a command. Returns when its facts are durable, and its suppressions are in the journal.
     pub async fn run<T: Send + 'static>(
         &self,
         command: impl FnOnce(&mut S::Decision<'_>) -> T + Send + 'static,
@@ -172,11 +203,15 @@ impl<S: CellService> CellPort<S> {
             let result = command(decision);
             let accepted = result.is_ok();
             // The client may have gone.
-            let _ = sender.send(result);
+            let _ = sender.send((result, S::awaits_journal(decision)));
             accepted
         });
         self.submit(decide).await?;
-        result.try_recv().map_err(|_| RequestError::Unconfirmed)
+        let (result, suppressed) = result.try_recv().map_err(|_| RequestError::Unconfirmed)?;
+        if suppressed && self.awaits_journal {
+            Box::pin(self.journaled()).await?;
+        }
+        Ok(result)
     }
 
     async fn submit(&self, decide: Decide<S>) -> Result<(), RequestError> {
@@ -189,7 +224,7 @@ impl<S: CellService> CellPort<S> {
 }
 
 /// Falls to zero when it is dropped, so that a former owner reports nothing.
-pub struct CellGauge(Gauge);
+pub struct CellGauge(pub(super) Gauge);
 
 impl CellGauge {
     pub fn set(&self, count: usize) {

@@ -9,13 +9,16 @@
 //! | folds of the threads log; of the contacts and agents logs | `fold/threads.rs`; `fold/contacts.rs` |
 //! | messages, statuses, links and erasure; cases | `decision/messages.rs`; `decision/cases.rs` |
 //! | contacts; their offers; their timers and takeover | `decision/contacts.rs`; `decision/offers.rs`; `decision/timers.rs` |
-//! | what a reply may contain; customers' addresses | `reply.rs`; `address.rs` |
+//! | opt-outs for the journal, and notices after a recovery | `fold/recovery.rs`, `decision/recovery.rs` |
+//! | what a reply may contain; customers' addresses; a person's role in a message | `reply.rs`; `address.rs`; `parties.rs` |
 
 pub mod address;
 mod decision;
 mod fold;
 mod index;
+mod parties;
 mod records;
+mod recovery;
 mod rejection;
 pub mod reply;
 mod rows;
@@ -28,9 +31,11 @@ pub use decision::{
 };
 pub use fold::{fold_agents, fold_contacts, fold_threads};
 pub use index::Index;
+pub use parties::{MessageParties, PartyRole};
 pub use records::{
     CaseRecord, ContactRecord, LiveContact, MessageRecord, OpenOffer, Phase, Reservation, ThreadRecord,
     ThreadWork, Visit,
 };
+pub use recovery::OptOut;
 pub use rejection::Rejection;
 pub use rows::{Order, Rows, RowsMut};

@@ -30,6 +30,10 @@ pub(crate) mod key {
         messages(thread_id: &ThreadId) "message/{}/";
         message(thread_id: &ThreadId, number: u64) "message/{}/{:020}";
         dedup(digest: &str) "dedup/{}";
+        /// The dedup digest of an incoming message.
+        dedup_of(thread_id: &ThreadId, number: u64) "dedup-of/{}/{:020}";
+        /// The time of the last recovery whose lost threads are destroyed.
+        swept(company_id: &CompanyId) "swept/{}";
         reference(digest: &str) "reference/{}";
         outbox(inbox_id: &InboxId) "outbox/{}/";
         outgoing(inbox_id: &InboxId, thread_id: &ThreadId, number: u64) "outbox/{}/{}/{:020}";
@@ -46,6 +50,14 @@ pub(crate) mod key {
         links(customer_id: &CustomerId) "link/{}/";
         link(customer_id: &CustomerId, other: &CustomerId) "link/{}/{}";
         opt_out(inbox_id: &InboxId, customer_id: &CustomerId) "optout/{}/{}";
+        /// The time of the customer's last START.
+        opt_in(inbox_id: &InboxId, customer_id: &CustomerId) "optin/{}/{}";
+        unjournaled(customer_id: &CustomerId, sequence: u64) "unjournaled/{}/{:020}";
+        /// When a campaign's notice was added, or released after a recovery.
+        notice(thread_id: &ThreadId, number: u64) "notice/{}/{:020}";
+        held_notices(inbox_id: &InboxId) "held/{}/";
+        held(inbox_id: &InboxId, added_at_ms: i64, thread_id: &ThreadId, number: u64) "held/{}/{:020}/{}/{:020}";
+        last_sending(inbox_id: &InboxId) "sending/{}";
         last_receipt(inbox_id: &InboxId, customer_id: &CustomerId) "receipt/{}/{}";
         position(inbox_id: &InboxId) "position/{}";
         contact(contact_id: &ContactId) "contact/{}";

@@ -15,6 +15,7 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::index::{Index, key};
+use crate::journal::note_suppression;
 use crate::records::{
     AttemptRecord, BudgetRecord, CallProgress, CampaignSwitch, Consent, LeadClass, LeadEvent, LeadGroup,
     LeadRecord, LeadTally, ListRecord, PastCall, Place, RowRecord, Settlement, Suppression,
@@ -49,8 +50,13 @@ pub fn fold_campaigns(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded
     write(rows, &key::sequence(&meta.stream), &meta.sequence);
     let at = meta.occurred_at;
     write(rows, key::LATEST, &at);
+    note_suppression(rows, meta, fact);
     match fact {
-        CampaignFact::CampaignSwitched { campaign_id, running, alarm, .. } => {
+        CampaignFact::CampaignSwitched { campaign_id, company_id, running, alarm } => {
+            write(rows, &key::switched(campaign_id), &(company_id.clone(), campaign_id.clone()));
+            if *running {
+                write(rows, key::STARTED, &at);
+            }
             let switch = CampaignSwitch { switched_at: at, running: *running, alarm: alarm.clone() };
             write(rows, &key::switch(campaign_id, at.0), &switch);
         }
@@ -184,7 +190,11 @@ fn add_row(rows: &mut dyn RowsMut, at: Timestamp, list: &mut ListRecord, row: &L
         regions,
         time_zones,
         consent_at,
+        email_digest,
     } = row.clone();
+    if !email_digest.is_empty() {
+        write(rows, &key::email(&email_digest, &lead_id), &lead_id);
+    }
     let record = RowRecord { line_number, fate, lead_id: lead_id.clone(), remark, sealed_cells };
     write(rows, &key::row(&list.list_id, line_number), &record);
     list.last_line_number = line_number;

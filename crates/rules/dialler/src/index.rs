@@ -31,12 +31,18 @@ pub(crate) mod key {
     pub(crate) const LIVE: &str = "live/";
     pub(crate) const LATEST: &str = "latest";
     pub(crate) const WITHDRAWING: &str = "withdrawing/";
+    /// The time of the last start of any campaign.
+    pub(crate) const STARTED: &str = "started";
+    pub(crate) const SWITCHED: &str = "switched/";
+    pub(crate) const UNJOURNALED: &str = "unjournaled/";
 
     keys! {
         /// The number of a stream's last fact.
         sequence(stream: &str) "sequence/{}";
         switches(campaign_id: &CampaignId) "switch/{}/";
         switch(campaign_id: &CampaignId, at_ms: i64) "switch/{}/{:015}";
+        /// A campaign that was ever switched, also a removed one.
+        switched(campaign_id: &CampaignId) "switched/{}";
         budget(campaign_id: &CampaignId) "budget/{}";
         list(list_id: &ListId) "list/{}";
         lists(campaign_id: &CampaignId) "lists/{}/";
@@ -50,6 +56,9 @@ pub(crate) mod key {
         /// The leads that have a number, or that are a person.
         holders(digest: &str) "holder/{}/";
         holder(digest: &str, lead_id: &LeadId) "holder/{}/{}";
+        /// The leads that are called, and whose rows also have an e-mail address.
+        emails(digest: &str) "email/{}/";
+        email(digest: &str, lead_id: &LeadId) "email/{}/{}";
         groups(campaign_id: &CampaignId) "group/{}/";
         group(campaign_id: &CampaignId, name: &str) "group/{}/{}";
         queue(group: &str, cause: u8) "queue/{}/{}/";
@@ -68,6 +77,8 @@ pub(crate) mod key {
         suppressions(company_id: &CompanyId) "suppression/{}/";
         suppression(company_id: &CompanyId, digest: &str) "suppression/{}/{}";
         copies(company_id: &CompanyId, registry: &str) "copies/{}/{}";
+        unjournaled_consents(company_id: &CompanyId) "unjournaled/{}/consents/";
+        unjournaled_numbers(company_id: &CompanyId) "unjournaled/{}/numbers/";
     }
 }
 
@@ -123,6 +134,15 @@ impl Index<'_> {
     pub fn holders(self, digest: &str) -> Vec<LeadRecord> {
         let ids: Vec<LeadId> = below(self.0, &key::holders(digest), Order::Ascending, HOLDER_COUNT_MAX);
         ids.iter().filter_map(|it| self.lead(it)).collect()
+    }
+
+    /// The leads that an export or an erasure takes: the holders, and those with this address in their e-mail column.
+    pub fn personal_leads(self, digest: &str) -> Vec<LeadRecord> {
+        let mut ids: Vec<LeadId> = below(self.0, &key::holders(digest), Order::Ascending, usize::MAX);
+        ids.extend(below::<LeadId>(self.0, &key::emails(digest), Order::Ascending, usize::MAX));
+        ids.sort();
+        ids.dedup();
+        ids.iter().filter_map(|it| self.lead(it)).filter(|it| !it.erased).collect()
     }
 
     /// How many leads each list of a campaign has in each class.

@@ -10,6 +10,7 @@
 //! | rows of lists, do-not-call lists, consent, erasure | `list/`; `decision/leads.rs`, `decision/numbers.rs` |
 //! | whose turn it is; how many calls ring; permits | `decision/queue.rs`; `decision/pace.rs`; `decision/attempts.rs` |
 //! | preview and the agent's keys | `decision/desk.rs` |
+//! | suppressions for the journal; the pause and the journal after a recovery | `journal.rs`; `decision/recovery.rs` |
 //! | everything in memory, for simulations | `engine.rs` |
 
 pub mod compliance;
@@ -17,6 +18,7 @@ mod decision;
 mod engine;
 mod fold;
 mod index;
+mod journal;
 pub mod list;
 mod other_calls;
 mod records;
@@ -28,11 +30,12 @@ mod verdict;
 
 pub use decision::{
     CampaignStatus, Constraint, Decision, DialAnswer, DiallerState, Effect, LeadKeys, NewRow, NodeReport,
-    Outputs, POLL_MS, Permit, PoolReport, StandByDemand, split_cells, suppression_key_id,
+    Outputs, POLL_MS, Permit, PoolReport, RECOVERY_ALARM, StandByDemand, split_cells, suppression_key_id,
 };
 pub use engine::{Dialler, Input, Output};
 pub use fold::{fold_agents, fold_campaigns, fold_contacts, hex};
 pub use index::Index;
+pub use journal::{SuppressionCause, SuppressionChange};
 pub use other_calls::{OtherCall, fold_other_calls};
 pub use records::{
     AttemptRecord, CampaignSwitch, LeadClass, LeadRecord, LeadState, LeadTally, ListRecord, Place, RowRecord,

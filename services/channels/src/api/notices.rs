@@ -9,6 +9,7 @@ use trunkline_model::vocabulary::AttemptId;
 
 use super::{ChannelsApi, check_content, email, id, invalid};
 use crate::port::PortError;
+use crate::recovery::NOTICE_COUNT_MAX;
 
 #[tonic::async_trait]
 impl NoticeService for ChannelsApi {
@@ -35,5 +36,27 @@ impl NoticeService for ChannelsApi {
             }
             Err(error) => Err(error.into()),
         }
+    }
+
+    async fn release_notices(
+        &self,
+        request: Request<api::ReleaseNoticesRequest>,
+    ) -> Result<Response<api::ReleaseNoticesResponse>, Status> {
+        let it = request.into_inner();
+        let (inbox, port) = self.of_inbox(&id(&it.inbox_id)?)?;
+        if it.attempt_ids.len() > NOTICE_COUNT_MAX {
+            return Err(invalid(
+                "TOO_MANY_ATTEMPTS",
+                format!("a request has up to {NOTICE_COUNT_MAX} attempts"),
+            ));
+        }
+        let digests = port.content().digests(&inbox.company_id, &inbox.inbox_id).await?;
+        let notices: Vec<String> = it.attempt_ids.iter().map(|it| digests.of("notice", it)).collect();
+        let released = port.act(move |it| {
+            notices.iter().for_each(|digest| it.release_notice(digest));
+            it.index().oldest_held_at(&inbox.inbox_id)
+        });
+        let oldest_held_at_ms = released.await?.map_or(0, |at| at.0);
+        Ok(Response::new(api::ReleaseNoticesResponse { oldest_held_at_ms }))
     }
 }

@@ -6,13 +6,14 @@ use trunkline_channels_api::v1::{GetThreadRequest, PostMessageRequest, PostMessa
 use trunkline_model::facts::{ApiInbox, DirectoryFact, Inbox, InboxTransport, Queue};
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::{Channel, QueuePlan};
-use trunkline_runtime_host::cell_host::testing::TestCluster;
+use trunkline_runtime_host::cell_host::testing::{TestCluster, until};
 
 use super::ChannelsApi;
+use crate::intake::IncomingMessage;
 use crate::{ChannelsConfig, Context};
 
 #[tokio::test]
-async fn a_posted_message_waits_for_an_agent_and_counts_once_also_on_an_empty_disk() {
+async fn a_posted_message_is_masked_waits_for_an_agent_and_counts_once_also_on_an_empty_disk() {
     let (plan, transport) = (
         QueuePlan { channel: Channel::Chat, ..QueuePlan::default() },
         InboxTransport::Api(ApiInbox::default()),
@@ -25,7 +26,7 @@ async fn a_posted_message_waits_for_an_agent_and_counts_once_also_on_an_empty_di
     let place = ChannelsConfig::default().place(&cluster.platform.data_dir, true).unwrap();
     let service = |platform: &_| Context::new(ChannelsConfig::default(), place.clone(), platform).unwrap();
     let [company_id, inbox_id, external_id, address, text] =
-        ["cmp_aurora", "inb_api", "1", "user-42", "Hello"].map(String::from);
+        ["cmp_aurora", "inb_api", "1", "user-42", "Card 4111 1111 1111 1111"].map(String::from);
     let message =
         PostMessageRequest { company_id, inbox_id, external_id, address, text, ..Default::default() };
     let api = ChannelsApi(cluster.start(service).await);
@@ -39,5 +40,42 @@ async fn a_posted_message_waits_for_an_agent_and_counts_once_also_on_an_empty_di
         GetThreadRequest { company_id: message.company_id, thread_id: again.thread_id, after_number: 0 };
     let read = api.get_thread(Request::new(request)).await.unwrap().into_inner();
     let texts: Vec<_> = read.messages.into_iter().map(|it| it.content.unwrap().text).collect();
-    assert_eq!((texts, read.thread.unwrap().state()), (vec![message.text], ThreadState::Waiting));
+    assert_eq!(
+        (texts, read.thread.unwrap().state()),
+        (vec!["Card **** **** **** 1111".to_owned()], ThreadState::Waiting)
+    );
+}
+
+#[tokio::test]
+async fn a_stop_is_acknowledged_by_the_journal_and_outlives_the_loss_of_log_and_messages() {
+    let plan = QueuePlan { channel: Channel::Chat, ..QueuePlan::default() };
+    let inbox =
+        Inbox::new(id("inb_api"), id("cmp_aurora"), id("que_chat"), InboxTransport::Api(ApiInbox::default()));
+    let mut cluster = TestCluster::new([
+        DirectoryFact::CompanyDefined(samples::company("aurora")),
+        DirectoryFact::QueueDefined(Queue { plan, ..samples::queue("chat") }),
+        DirectoryFact::InboxDefined(inbox.clone()),
+    ]);
+    let [lost, empty] = ["lost", "empty"].map(|name| {
+        let place = ChannelsConfig::default().place(&cluster.platform.data_dir.join(name), true).unwrap();
+        move |platform: &trunkline_runtime_host::platform::Platform| {
+            Context::new(ChannelsConfig::default(), place, platform).unwrap()
+        }
+    });
+    let (backup, sender) = (cluster.backup(), "+4930555001");
+    cluster.mount_journal(false);
+    let port = cluster.start(lost).await.ports().remove(0);
+    let stop = IncomingMessage { dedup_id: "1".to_owned(), opt_out: Some(true), ..Default::default() };
+    let receive = || Box::pin(port.receive_from(&inbox, sender, stop.clone()));
+    for _ in 0..2 {
+        assert!(receive().await.unwrap_err().to_string().contains("the journal does not answer"));
+    }
+    cluster.mount_journal(true);
+    assert!(until(async || receive().await.ok()).await.duplicate);
+
+    cluster.recover(backup, true).await;
+    let port = cluster.start(empty).await.ports().remove(0);
+    until(async || port.is_journal_applied().then_some(())).await;
+    let customer_id = port.content().customer(&inbox.company_id, sender).await.unwrap();
+    assert!(port.read(|index| index.opted_out(&inbox.inbox_id, &customer_id)).unwrap());
 }

@@ -8,15 +8,20 @@ use trunkline_connectors::{
 };
 use trunkline_model::facts::{DeliveryStatus, InboxKind};
 use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_runtime_host::cell_host::RequestError;
 
 use super::task::{InboxTask, attributes, not_stored};
 use crate::intake::IncomingMessage;
 use crate::outbox::OutgoingMessage;
+use crate::port::PortError;
 
 /// For this long after a message was sent, a file that cannot be fetched is worth the provider's next attempt.
 const FILE_PATIENCE: Millis = Millis::from_secs(180);
 /// Ends the callback id of each request of a reply but the last.
 const EARLIER_STEP: &str = ".part";
+
+/// The code of a STOP that is stored and in effect, but must not be acknowledged yet.
+pub(super) const NOT_JOURNALED: &str = "not_journaled";
 
 /// Fetches the files of a message and stores it. A file that cannot be had is a notice in the text, and stops nothing.
 pub(super) async fn store<F>(
@@ -72,7 +77,12 @@ where
         opt_out,
         ..IncomingMessage::default()
     };
-    Box::pin(task.port.receive(&task.inbox, message)).await.map(drop).map_err(not_stored)
+    Box::pin(task.port.receive(&task.inbox, message)).await.map(drop).map_err(|error| match error {
+        PortError::Host(RequestError::NotJournaled) => {
+            ProviderError::new(FailureKind::Transient, NOT_JOURNALED, error.to_string())
+        }
+        _ => not_stored(error),
+    })
 }
 
 /// The id that a provider repeats in the statuses of one request of a reply.

@@ -7,7 +7,7 @@ use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tokio::time::Instant;
 use trunkline_connectors::{FailureKind, ProviderError};
-use trunkline_model::facts::DeliveryStatus;
+use trunkline_model::facts::{DeliveryStatus, InboxKind};
 use trunkline_model::vocabulary::{Millis, ThreadId};
 use trunkline_runtime::retry::Backoff;
 
@@ -71,8 +71,11 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
         }
         let listed: BTreeSet<&ReplyKey> = queued.iter().collect();
         waiting.retain(|key, _| listed.contains(key));
+        // After a recovery, only the journal knows who has sent STOP.
+        let stopped =
+            now < paused_until || task.inbox.kind() == InboxKind::Sms && !task.port.is_journal_applied();
         for key in &queued {
-            if attempts.len() >= T::PARALLEL_COUNT || now < paused_until || !transport.is_connected() {
+            if attempts.len() >= T::PARALLEL_COUNT || stopped || !transport.is_connected() {
                 break;
             }
             if waiting.get(key).is_none_or(|(due_at, _)| *due_at <= now) && busy_threads.insert(key.0.clone())

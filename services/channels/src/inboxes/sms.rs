@@ -107,22 +107,28 @@ impl SmsCentre<'_> {
                     assembly.add(part, self.task.now().0);
                     self.save(&assembly).await?;
                     // A STOP blocks the address before the SMS centre hears that it has arrived.
-                    self.store_messages(&mut assembly).await?;
-                    delivery.acknowledge();
+                    if self.store_messages(&mut assembly).await? {
+                        delivery.acknowledge();
+                    }
                 }
-                None => self.store_messages(&mut assembly).await?,
+                None => _ = self.store_messages(&mut assembly).await?,
             }
         }
     }
 
-    async fn store_messages(&self, assembly: &mut SmsAssembly) -> Result<(), ProviderError> {
+    /// Returns whether the journal has each STOP. The link outlasts its outage, so that other messages and STOPs arrive.
+    async fn store_messages(&self, assembly: &mut SmsAssembly) -> Result<bool, ProviderError> {
+        let mut journaled = true;
         while let Some(message) = assembly.next_message(self.task.now().0) {
             assembly.remove(&message.id);
             let no_files = |_| std::future::ready(Err(ProviderError::rejected("file_unavailable")));
-            Box::pin(messenger::store(self.task, message, no_files)).await?;
+            match Box::pin(messenger::store(self.task, message, no_files)).await {
+                Err(error) if error.code == messenger::NOT_JOURNALED => journaled = false,
+                stored => stored?,
+            }
             self.save(assembly).await?;
         }
-        Ok(())
+        Ok(journaled)
     }
 
     async fn save(&self, assembly: &SmsAssembly) -> Result<(), ProviderError> {

@@ -3,7 +3,7 @@
 use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::campaign_service_server::CampaignService;
-use trunkline_dialler_rules::{CampaignAt, Constraint};
+use trunkline_dialler_rules::{CampaignAt, Constraint, RECOVERY_ALARM};
 use trunkline_directory_rules::{PRESETS, preset};
 use trunkline_model::facts::campaigns::Campaign;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
@@ -13,6 +13,7 @@ use trunkline_runtime_host::owners::{not_owned, selected_cell};
 
 use super::DiallerApi;
 use crate::port::Port;
+use crate::recovery::prepare_start;
 
 pub(super) const DUE_COUNT_MAX: usize = 10_000;
 
@@ -31,6 +32,7 @@ fn view(
     let (it, now) = (port.status(&campaign.campaign_id), port.context().platform.clock.now());
     // The switch is newer than the last tick.
     let switch = port.read(|index| index.switch(&campaign.campaign_id, now))?;
+    let recovery = port.lossy_recovery().filter(|_| switch.alarm == RECOVERY_ALARM);
     let (constraint, detail) = match it.constraint {
         _ if !switch.alarm.is_empty() => (Constraint::Alarm, switch.alarm),
         _ if !switch.running => (Constraint::Paused, String::new()),
@@ -56,6 +58,7 @@ fn view(
         opens_at_ms: ms(it.opens_at),
         closes_at_ms: ms(it.closes_at),
         counted_at_ms: it.counted_at.0,
+        lost_since_ms: recovery.map_or(0, |it| it.known_until_ms),
     });
     Ok(view)
 }
@@ -121,6 +124,9 @@ impl CampaignService for DiallerApi {
         let it = request.into_inner();
         let ((port, company_id, campaign), running) =
             (self.campaign(&it.company_id, &it.campaign_id)?, it.running);
+        if running {
+            Box::pin(prepare_start(&port, &campaign)).await?;
+        }
         port.decide(move |it| it.switch(&company_id, &campaign.campaign_id, running)).await?;
         Ok(Response::new(api::SwitchCampaignResponse {}))
     }

@@ -3,8 +3,8 @@
 use tonic::Status;
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_rules::{
-    Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, LeadValues, RuleCheck, Suppression,
-    verdict,
+    Answer, AttemptRecord, CampaignAt, CampaignStatus, Index, LeadRecord, LeadValues, RECOVERY_ALARM,
+    RuleCheck, Suppression, verdict,
 };
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::convert::campaigns as convert;
@@ -95,7 +95,15 @@ pub(super) async fn explain(
         port.read(|index| {
             let subject = CampaignAt::of(directory, &lead.company_id, &lead.campaign_id, at);
             let attempts = attempts(index, lead, at).into_iter().map(attempt_view).collect();
-            api::LeadExplanation { lead: Some(view), attempts, ..judge(index, subject, lead, status) }
+            let mut judged = judge(index, subject, lead, status);
+            let paused =
+                judged.answer == "not_now" && index.switch(&lead.campaign_id, at).alarm == RECOVERY_ALARM;
+            if let Some(recovery) = port.lossy_recovery().filter(|it| paused && it.at_ms <= at.0) {
+                let lost_since = Timestamp(recovery.known_until_ms);
+                judged.summary =
+                    format!("{}; a recovery lost the records since {lost_since}", judged.summary);
+            }
+            api::LeadExplanation { lead: Some(view), attempts, ..judged }
         })
     })
 }

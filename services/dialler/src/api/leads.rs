@@ -135,13 +135,16 @@ impl LeadService for DiallerApi {
         let ((port, company_id), numbers) =
             (self.company(&it.company_id)?, addresses(&it.numbers, SUPPRESSED_COUNT_MAX)?);
         let (keys, mut added_count) = (port.sealing_keys(&company_id).await?, 0);
+        // All parts take effect, also while the journal is away.
+        let owner = port.without_journal_wait();
         for part in numbers.chunks(COMMAND_LEN_MAX) {
             let (part, company_id, keys) = (part.to_vec(), company_id.clone(), keys.clone());
-            let added = port.run(move |it| {
+            let added = owner.run(move |it| {
                 part.iter().map(|number| u32::from(it.suppress(&company_id, number, &keys))).sum::<u32>()
             });
             added_count += added.await?;
         }
+        port.journaled().await?;
         Ok(Response::new(api::SuppressNumbersResponse { added_count }))
     }
 
@@ -215,10 +218,14 @@ impl LeadService for DiallerApi {
             .chunks(5 * COMMAND_LEN_MAX)
             .map(|part| (part.iter().map(|it| keys.digest(it)).collect(), false));
         let parts: Vec<(Vec<String>, bool)> = parts.chain([(Vec::new(), last)]).collect();
+        let owner = port.without_journal_wait();
         for (digests, last) in parts {
             let (company_id, registry) = (company_id.clone(), registry.clone());
-            port.decide(move |it| it.load_registry(&company_id, &registry, dated_at, digests, last)).await?;
+            let loaded =
+                owner.try_run(move |it| it.load_registry(&company_id, &registry, dated_at, digests, last));
+            loaded.await?.map_err(refused)?;
         }
+        port.journaled().await?;
         Ok(Response::new(api::LoadRegistryResponse {}))
     }
 }

@@ -1,11 +1,16 @@
 //! The dialler on the host.
 
-use tonic::Request;
+use tonic::{Request, Status};
+use trunkline_dialler_api::v1::campaign_service_server::CampaignService as _;
 use trunkline_dialler_api::v1::lead_service_server::LeadService as _;
-use trunkline_dialler_api::v1::{ListSuppressionsRequest, SuppressNumbersRequest};
-use trunkline_model::facts::DirectoryFact;
-use trunkline_model::samples;
-use trunkline_runtime_host::cell_host::testing::TestCluster;
+use trunkline_dialler_api::v1::{
+    GetCampaignStatusRequest, ListSuppressionsRequest, SuppressNumbersRequest, SwitchCampaignRequest,
+};
+use trunkline_model::facts::campaigns::{Campaign, CampaignPurpose};
+use trunkline_model::facts::{Company, DirectoryFact};
+use trunkline_model::samples::{self, id};
+use trunkline_runtime_host::cell_host::testing::{NOW, TestCluster, until};
+use trunkline_runtime_log::archive::JournalKind;
 
 use super::{Context, DiallerApi};
 
@@ -22,4 +27,84 @@ async fn a_number_stays_on_the_do_not_call_list_on_an_empty_disk() {
         let numbers: Vec<_> = listed.suppressions.into_iter().map(|it| it.number).collect();
         assert_eq!((added.added_count, &numbers), (added_count, &suppress.numbers));
     }
+}
+
+fn cluster_with_a_campaign() -> TestCluster {
+    let campaigns = vec![Campaign::new(id("cpg_main"), id("que_sales"), CampaignPurpose::Survey)];
+    TestCluster::new([
+        DirectoryFact::CompanyDefined(Company { campaigns, ..samples::company("aurora") }),
+        DirectoryFact::QueueDefined(samples::queue("sales")),
+    ])
+}
+
+/// Suppresses 250 numbers, which takes two commands.
+async fn suppress(api: &DiallerApi) -> Result<(), Status> {
+    let numbers = (100..350).map(|it| format!("+4930555{it}")).collect();
+    let request = SuppressNumbersRequest { company_id: "cmp_aurora".to_owned(), numbers };
+    api.suppress_numbers(Request::new(request)).await.map(drop)
+}
+
+fn suppressed_count(api: &DiallerApi) -> usize {
+    let (port, company_id) = api.company("cmp_aurora").unwrap();
+    port.read(|index| index.suppressions(&company_id, "", usize::MAX).len()).unwrap()
+}
+
+async fn start(api: &DiallerApi) -> Result<(), Status> {
+    let [company_id, campaign_id] = ["cmp_aurora", "cpg_main"].map(String::from);
+    let request = SwitchCampaignRequest { company_id, campaign_id, running: true };
+    api.switch_campaign(Request::new(request)).await.map(drop)
+}
+
+/// Whether the campaign runs, and since when records are lost.
+async fn status(api: &DiallerApi) -> (bool, i64) {
+    let [company_id, campaign_id] = ["cmp_aurora", "cpg_main"].map(String::from);
+    let answer =
+        api.get_campaign_status(Request::new(GetCampaignStatusRequest { company_id, campaign_id })).await;
+    let status = answer.unwrap().into_inner().campaign.unwrap().status.unwrap();
+    (status.running, status.lost_since_ms)
+}
+
+#[tokio::test]
+async fn without_the_journal_a_suppression_holds_unacknowledged_and_the_next_owner_writes_it() {
+    let mut cluster = cluster_with_a_campaign();
+    cluster.mount_journal(false);
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    for _ in 0..2 {
+        assert!(suppress(&api).await.unwrap_err().message().contains("the journal does not answer"));
+        assert_eq!(suppressed_count(&api), 250);
+    }
+    start(&api).await.unwrap();
+
+    cluster.start(Context::new).await;
+    cluster.mount_journal(true);
+    let (journal, kind) = (&cluster.platform.journal, JournalKind::Suppression);
+    let names = until(async || journal.names(kind).await.ok().filter(|it| !it.is_empty())).await;
+    let entry: serde_json::Value = journal.read(kind, names.first().unwrap()).await.unwrap();
+    assert_eq!((names.len(), entry["suppressions"].as_array().unwrap().len()), (1, 250));
+    assert!(!entry.to_string().contains("4930555"));
+}
+
+#[tokio::test]
+async fn after_a_restore_a_campaign_starts_only_by_request_and_with_the_lost_suppressions() {
+    let mut cluster = cluster_with_a_campaign();
+    cluster.mount_journal(true);
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    start(&api).await.unwrap();
+    cluster.recover(cluster.backup(), false).await;
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    assert_eq!(status(&api).await, (true, 0));
+
+    let backup = cluster.backup();
+    until(async || suppress(&api).await.ok()).await;
+    cluster.recover(backup, true).await;
+    cluster.mount_journal(false);
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    assert!(start(&api).await.unwrap_err().message().contains("not read from the journal yet"));
+    assert_eq!((status(&api).await, suppressed_count(&api)), ((false, NOW.0), 0));
+
+    cluster.mount_journal(true);
+    until(async || start(&api).await.ok()).await;
+    assert_eq!(suppressed_count(&api), 250);
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    assert_eq!(status(&api).await, (true, 0));
 }

@@ -3,20 +3,22 @@
 
 mod log;
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::samples::{self, FactRecorder};
-use trunkline_model::vocabulary::{Cell, Epoch, Millis, Timestamp};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
-use trunkline_runtime::clock::Clock;
+use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_log::Record;
-use trunkline_runtime_log::history::fence;
+use trunkline_runtime_log::archive::{Archive, Folder};
+use trunkline_runtime_log::history::{Recovery, fence};
 
 pub use self::log::MemoryLog;
 use super::{CellService, Cells, HostSettings};
@@ -38,6 +40,7 @@ pub struct TestCluster {
     log: MemoryLog,
     recorder: FactRecorder,
     epoch: Epoch,
+    time: ManualClock,
     shutdown: Shutdown,
     dir: tempfile::TempDir,
 }
@@ -45,12 +48,13 @@ pub struct TestCluster {
 impl TestCluster {
     /// A cluster whose configuration has the sample operator and these definitions.
     pub fn new(definitions: impl IntoIterator<Item = DirectoryFact>) -> Self {
-        let (dir, log, clock) = (tempfile::tempdir().unwrap(), MemoryLog::default(), Clock::manual(NOW).0);
+        let (dir, log, (clock, time)) =
+            (tempfile::tempdir().unwrap(), MemoryLog::default(), Clock::manual(NOW));
         let (mint, keys) = (IdGenerator::system(clock.clone()), KeyStore::local(dir.path()).unwrap());
         let platform =
             Platform { keys, ..Platform::new(Arc::new(log.clone()), clock, mint, dir.path(), &[]) };
         let (recorder, shutdown) = (FactRecorder::default(), Shutdown::new());
-        let mut cluster = Self { platform, log, recorder, epoch: Epoch(0), shutdown, dir };
+        let mut cluster = Self { platform, log, recorder, epoch: Epoch(0), time, shutdown, dir };
         let revision = [samples::revision(1, 0), DirectoryFact::OperatorDefined(samples::operator())];
         cluster.append(0, revision.into_iter().chain(definitions));
         cluster
@@ -68,10 +72,54 @@ impl TestCluster {
         self.log.push(F::LOG, Record { sequence: count.max(1) as u64, payload, ..first });
     }
 
-    /// Stops the process before, and starts one on an empty disk. Returns when it owns the cell.
-    pub async fn start<S: CellService>(&mut self, service: impl FnOnce(&Platform) -> S) -> Cells<S> {
+    /// Gives later processes a journal, whose place is there or away from now on.
+    pub fn mount_journal(&mut self, mounted: bool) {
+        let [place, away] = ["journal", "journal-away"].map(|it| self.dir.path().join(it));
+        self.platform.journal = Archive::new(Arc::new(Folder::new(&place)), "test").journal();
+        let (from, to) = if mounted { (away, place) } else { (place, away) };
+        if from.exists() {
+            std::fs::rename(from, to).unwrap();
+        } else {
+            std::fs::create_dir_all(to).unwrap();
+        }
+    }
+
+    /// Moves the clock by a millisecond.
+    pub fn step(&self) -> Timestamp {
+        self.time.set(self.platform.clock.now() + Millis(1));
+        self.platform.clock.now()
+    }
+
+    /// The logs as they are now. Later facts have later times.
+    pub fn backup(&self) -> BTreeMap<LogName, Vec<Record>> {
+        let logs = self.log.0.borrow().clone();
+        self.step();
+        logs
+    }
+
+    /// Stops the process, puts the logs of a backup back, and records a recovery that knows them until [`NOW`].
+    pub async fn recover(&mut self, backup: BTreeMap<LogName, Vec<Record>>, records_lost: bool) {
+        self.stop().await;
+        let kept_counts = backup.iter().map(|(name, it)| (format!("{name}/0"), it.len() as u64)).collect();
+        let (at_ms, epoch, known_until_ms) = (self.step().0, self.epoch.0, NOW.0);
+        let recovery =
+            Recovery { at_ms, epoch, known_until_ms, kept_counts, records_lost, ..Recovery::default() };
+        self.log.0.send_replace(backup.clone());
+        for name in backup.into_keys() {
+            self.log
+                .push(name, if name == LogName::Directory { recovery.record() } else { recovery.marker() });
+        }
+        self.step();
+    }
+
+    async fn stop(&mut self) {
         let before = std::mem::replace(&mut self.shutdown, Shutdown::new());
         assert_eq!((before.drained(PATIENCE).await, before.panicked()), (vec![], vec![]));
+    }
+
+    /// Stops the process before, and starts one on an empty disk. Returns when it owns the cell.
+    pub async fn start<S: CellService>(&mut self, service: impl FnOnce(&Platform) -> S) -> Cells<S> {
+        self.stop().await;
         self.epoch.0 += 1;
         let (epoch, data_dir) = (self.epoch, self.dir.path().join(self.epoch.0.to_string()));
         let platform = Platform { data_dir, health: Health::new(), ..self.platform.clone() };

@@ -229,7 +229,8 @@ fn rows_with_a_decision_that_the_log_has_lost_are_folded_anew() {
     world.log.0.send_modify(|logs| drop(logs.get_mut(&LogName::Workforce).unwrap().pop()));
     let process = world.start(Some(&disk), None);
     assert_eq!(names(&process), ["own-kept"]);
-    process.stop();
+    let aside = std::fs::read(process.stop().join(format!("{ROWS_FILE}.quarantined-1"))).unwrap();
+    assert!(aside.windows(8).any(|it| it == b"own-lost"));
 }
 
 #[test]

@@ -9,7 +9,7 @@ use super::Decision;
 use crate::index::Index;
 use crate::records::ThreadRecord;
 use crate::rejection::Rejection;
-use crate::rows::{key, read};
+use crate::rows::{key, read, write};
 
 /// An address gets at most one receipt in this time, so two robots cannot answer each other for ever.
 const RECEIPT_EVERY: Millis = Millis::from_secs(24 * 3600);
@@ -397,6 +397,11 @@ impl Decision<'_> {
         self.rows.remove(&key::unpurged(thread_id));
     }
 
+    /// Notes that the company's threads that a recovery lost are destroyed. This is no fact either.
+    pub fn swept(&mut self, company_id: &CompanyId, recovered_at: Timestamp) {
+        write(&mut *self.rows, &key::swept(company_id), &recovered_at);
+    }
+
     pub(super) fn writable(&self, thread_id: &ThreadId) -> Result<ThreadRecord, Rejection> {
         let thread = self.index().thread(thread_id).ok_or(Rejection::UnknownThread)?;
         if thread.erased { Err(Rejection::Erased) } else { Ok(thread) }
@@ -445,7 +450,7 @@ impl Decision<'_> {
         Added { thread_id, number, duplicate: false }
     }
 
-    fn set_status(
+    pub(super) fn set_status(
         &mut self,
         thread: &ThreadRecord,
         number: u64,

@@ -7,6 +7,7 @@ mod cases;
 mod contacts;
 mod messages;
 mod offers;
+mod recovery;
 mod timers;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,6 +4,7 @@
 //! fact counts only if it is later than its stream's last one.
 
 mod contacts;
+mod recovery;
 mod threads;
 
 use trunkline_model::facts::Meta;

@@ -12,6 +12,7 @@ pub fn fold_threads(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<T
     if !advance(rows, meta) {
         return;
     }
+    super::recovery::note_for_recovery(rows, meta, fact);
     let at = meta.occurred_at;
     match fact {
         ThreadFact::ThreadOpened { thread_id, company_id, inbox_id, customer_id } => {
@@ -150,6 +151,9 @@ fn message_added(rows: &mut dyn RowsMut, at: Timestamp, fact: &ThreadFact) {
     write(rows, &key::thread(thread_id), &thread);
     if !dedup_digest.is_empty() {
         write(rows, &key::dedup(dedup_digest), &(thread_id.clone(), *number));
+        if agent_id.is_none() && !kind.is_outgoing() {
+            write(rows, &key::dedup_of(thread_id, *number), dedup_digest);
+        }
     }
     remember(rows, reference_digests, thread_id, *number);
     compare_logs(rows, thread_id);

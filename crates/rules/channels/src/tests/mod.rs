@@ -4,6 +4,7 @@
 
 mod contacts;
 mod crashes;
+mod recovery;
 mod texts;
 mod threads;
 

@@ -117,6 +117,7 @@ impl Decision<'_> {
             regions: Vec::new(),
             time_zones: Vec::new(),
             consent_at: None,
+            email_digest: String::new(),
         };
         let lead = lead.and_then(|mut lead| {
             let calls = subject.campaign.inbox_id.is_none();
@@ -154,6 +155,9 @@ impl Decision<'_> {
                 row.person_digest = signs.first().cloned().unwrap_or_default();
                 row.remark = lead.notice.map_or("", |it| it.as_str()).to_owned();
                 row.consent_at = lead.consent_at;
+                if !lead.email.is_empty() && !addresses.contains(&lead.email.as_str()) {
+                    row.email_digest = keys.digest(&lead.email);
+                }
                 (row.regions, row.time_zones) = self.place_of(&lead);
             }
         }
@@ -220,6 +224,8 @@ impl Decision<'_> {
             .open_list(campaign_id, list_id)?
             .map(|it| (it.taken_count, it.merged_count, it.refused_count));
         let (taken_count, merged_count, refused_count) = counts.unwrap_or_default();
+        // Its rows may have withdrawn consents.
+        self.suppresses |= self.index().has_unjournaled_consents(company_id);
         self.record(CampaignFact::ListImported {
             list_id: list_id.clone(),
             campaign_id: campaign_id.clone(),

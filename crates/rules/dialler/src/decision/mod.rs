@@ -6,6 +6,7 @@ mod leads;
 mod numbers;
 mod pace;
 mod queue;
+mod recovery;
 
 use std::collections::BTreeMap;
 
@@ -22,9 +23,10 @@ pub use self::leads::{NewRow, split_cells};
 pub use self::numbers::suppression_key_id;
 use self::pace::CampaignPace;
 pub use self::pace::{CampaignStatus, Constraint, NodeReport, POLL_MS, PoolReport, StandByDemand};
+pub use self::recovery::RECOVERY_ALARM;
 use crate::fold::{fold_campaigns, short_name};
 use crate::index::{Index, key};
-use crate::{CampaignAt, Rejection};
+use crate::{CampaignAt, Rejection, SuppressionChange};
 
 /// A company's keys, with which a decision keeps personal data out of the log.
 pub trait LeadKeys {
@@ -107,6 +109,7 @@ pub struct Decision<'a> {
     pub now: Timestamp,
     /// Whether the clock is so far behind the latest fact that calling hours cannot be trusted.
     clock_behind: bool,
+    suppresses: bool,
     rows: &'a mut dyn RowsMut,
     record: Vec<Recorded<CampaignFact>>,
     outputs: Outputs,
@@ -126,6 +129,7 @@ impl<'a> Decision<'a> {
             directory,
             now: now.max(latest),
             clock_behind,
+            suppresses: false,
             rows,
             record: Vec::new(),
             outputs: Outputs::default(),
@@ -135,6 +139,11 @@ impl<'a> Decision<'a> {
     /// Reads the state, with everything decided so far.
     pub fn index(&self) -> Index<'_> {
         Index(&*self.rows)
+    }
+
+    /// Whether the command has barred a number, or found it barred. Its client is answered once the journal has that.
+    pub fn suppresses(&self) -> bool {
+        self.suppresses
     }
 
     pub fn finish(mut self) -> Outputs {
@@ -176,6 +185,7 @@ impl<'a> Decision<'a> {
     }
 
     fn record(&mut self, fact: CampaignFact) {
+        self.suppresses |= SuppressionChange::of(&fact, self.now).is_some();
         let stream = fact.stream();
         let (name, sequence) = (short_name(&stream), self.index().sequence(&stream) + 1);
         let meta = Meta {

@@ -29,6 +29,8 @@ impl Decision<'_> {
         sealed_number: String,
         source: SuppressionSource,
     ) -> bool {
+        // An earlier request may have left the entry for the journal.
+        self.suppresses = true;
         let new = self.index().suppression(company_id, digest).is_none();
         if new {
             let (company_id, number_digest) = (company_id.clone(), digest.to_owned());
@@ -90,10 +92,24 @@ impl Decision<'_> {
         } else if Some(dated_at) < present {
             return Err(Rejection::OlderCopy);
         }
-        let (company_id, registry) = (company_id.clone(), registry.to_owned());
+        self.add_registry_numbers(company_id, registry, dated_at, number_digests);
+        if last && present != Some(dated_at) {
+            let (company_id, registry) = (company_id.clone(), registry.to_owned());
+            self.record(CampaignFact::RegistryLoaded { company_id, registry, dated_at });
+        }
+        Ok(())
+    }
+
+    pub(super) fn add_registry_numbers(
+        &mut self,
+        company_id: &CompanyId,
+        registry: &str,
+        dated_at: Timestamp,
+        number_digests: Vec<String>,
+    ) {
         if !number_digests.is_empty() {
             let (company_id, registry, digests) =
-                (company_id.clone(), registry.clone(), number_digests.clone());
+                (company_id.clone(), registry.to_owned(), number_digests.clone());
             self.record(CampaignFact::RegistryNumbersAdded {
                 company_id,
                 registry,
@@ -105,10 +121,6 @@ impl Decision<'_> {
                 self.review_holders(&digest);
             }
         }
-        if last && present != Some(dated_at) {
-            self.record(CampaignFact::RegistryLoaded { company_id, registry, dated_at });
-        }
-        Ok(())
     }
 
     /// Counts a call that no campaign made towards the limits of its number. Without a digest, the call is only forgotten.
@@ -132,7 +144,7 @@ impl Decision<'_> {
         }
     }
 
-    fn review_holders(&mut self, digest: &str) {
+    pub(super) fn review_holders(&mut self, digest: &str) {
         for lead in self.index().holders(digest) {
             self.review(&lead.lead_id);
         }

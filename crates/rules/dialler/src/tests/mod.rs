@@ -2,6 +2,7 @@
 
 mod dialling;
 mod examples;
+mod recovery;
 
 use std::collections::VecDeque;
 

@@ -112,12 +112,12 @@ export function CampaignPage(): ReactNode {
 
 function Explanation({ of, mode }: { of: CampaignStatus; mode: string }): ReactNode {
   const t = useText();
-  const { shortPercent, weekday, time } = useFormats();
+  const { shortPercent, weekday, time, dayTime } = useFormats();
   const answered = Number(of.abandonedCount) + Number(of.connectedCount);
   const rate = shortPercent(Math.round((1e4 * Number(of.abandonedCount)) / Math.max(1, answered)) / 1e4);
   return (
     <p className="lead">
-      {of.constraint === 'alarm' && `${t('campaign.alarm', { alarm: of.detail })} `}
+      {of.constraint === 'alarm' && `${t('campaign.alarm', { alarm: of.detail, since: dayTime(of.lostSinceMs) })} `}
       {of.constraint !== 'alarm' && of.detail && (
         <span lang="en">{of.detail.charAt(0).toUpperCase() + of.detail.slice(1)}. </span>
       )}
