@@ -18,6 +18,7 @@ use trunkline_webhooks_rules::Endpoints;
 
 use crate::checkpoints::Checkpoints;
 use crate::endpoint::Endpoint;
+use crate::recoveries::Recoveries;
 use crate::store::StateFile;
 use crate::{Context, TaskError};
 
@@ -29,6 +30,7 @@ pub(crate) const EVENT_LOGS: [LogName; 3] = [LogName::Contacts, LogName::Threads
 pub(crate) struct CellHost {
     pub context: Arc<Context>,
     pub cell: Cell,
+    pub recoveries: Recoveries,
     tenure: Tenure,
     /// `None` until the directory log has been read.
     pub definitions: Mutex<Option<Endpoints>>,
@@ -39,11 +41,12 @@ pub(crate) struct CellHost {
 }
 
 impl CellHost {
-    pub fn new(context: Arc<Context>, cell: Cell, tenure: Tenure) -> Self {
+    pub fn new(context: Arc<Context>, cell: Cell, tenure: Tenure, recoveries: Recoveries) -> Self {
         let (definitions, endpoints) = Default::default();
         Self {
             context,
             cell,
+            recoveries,
             tenure,
             definitions,
             endpoints,
@@ -76,9 +79,9 @@ impl CellHost {
         tokio::select! {
             biased;
             failed = self.supervise() => failed,
-            failed = self.contacts.follow::<ContactFact>(log, cell, file(LogName::Contacts)) => failed,
-            failed = self.threads.follow::<ThreadFact>(log, cell, file(LogName::Threads)) => failed,
-            failed = self.agents.follow::<AgentFact>(log, cell, file(LogName::Agents)) => failed,
+            failed = self.contacts.follow::<ContactFact>(log, cell, &self.recoveries, file(LogName::Contacts)) => failed,
+            failed = self.threads.follow::<ThreadFact>(log, cell, &self.recoveries, file(LogName::Threads)) => failed,
+            failed = self.agents.follow::<AgentFact>(log, cell, &self.recoveries, file(LogName::Agents)) => failed,
         }
     }
 

@@ -12,6 +12,7 @@ use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::{LogError, Pace, SharedLog};
 
 use crate::TaskError;
+use crate::recoveries::Recoveries;
 use crate::store::StateFile;
 
 /// How far back checkpoints reach.
@@ -50,12 +51,14 @@ impl Checkpoints {
         &self,
         log: &SharedLog,
         cell: Cell,
+        recoveries: &Recoveries,
         file: StateFile,
     ) -> Result<Infallible, TaskError> {
         let mut series: Series = file.load().await?.unwrap_or_default();
         let mut reader = loop {
             let marks = series.last().and_then(|(_, marks)| Marks::from_bytes(marks)).unwrap_or_default();
             let caught_up = async {
+                recoveries.check(&marks)?;
                 let (mut reader, mut added) = (marks.reader::<F>(log, cell).await?, series.clone());
                 if let Some(end) = log.end(F::LOG, cell).await? {
                     while let Some(record) = reader.next_to(end).await? {

@@ -10,7 +10,8 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use trunkline_model::facts::Delivered;
-use trunkline_model::vocabulary::{CompanyId, EventId, Millis, Timestamp};
+use trunkline_model::vocabulary::{Cell, CompanyId, EventId, Millis, Timestamp};
+use trunkline_proto::convert::WireFact;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::telemetry::{Telemetry, names};
 use trunkline_runtime_host::sources::{Input, Marks, Sources};
@@ -142,6 +143,7 @@ impl EndpointTask {
             (self.since, self.read_to) = (stored.since, stored.read_to);
             marks = Marks::from_bytes(&stored.marks).filter(|_| marks_valid).unwrap_or_default();
         }
+        self.host.recoveries.check(&marks)?;
         let mut partitions: BTreeSet<_> = marks.0.keys().copied().collect();
         partitions.extend(EVENT_LOGS.map(|log| (log, self.host.cell)));
         if partitions.iter().any(|it| !marks.0.contains_key(it)) {
@@ -198,9 +200,9 @@ impl EndpointTask {
                 () = clock.sleep_until(due_at.filter(|_| !plan_again)) => plan_again = true,
                 input = sources.next(), if has_room => {
                     let added = match input? {
-                        Input::Contacts(_, record) => self.read(&record, clock.now()),
-                        Input::Threads(_, record) => self.read(&record, clock.now()),
-                        Input::Agents(_, record) => self.read(&record, clock.now()),
+                        Input::Contacts(cell, record) => self.read(cell, &record, clock.now()),
+                        Input::Threads(cell, record) => self.read(cell, &record, clock.now()),
+                        Input::Agents(cell, record) => self.read(cell, &record, clock.now()),
                         _ => false,
                     };
                     (moved, changed, plan_again) = (true, changed || added, plan_again || added);
@@ -210,12 +212,11 @@ impl EndpointTask {
     }
 
     /// Adds the wanted events of a record to the outbox; returns whether there were any.
-    fn read<F: EventSource>(&mut self, record: &Delivered<F>, now: Timestamp) -> bool {
+    fn read<F: WireFact + EventSource>(&mut self, cell: Cell, record: &Delivered<F>, now: Timestamp) -> bool {
         let definition = self.endpoint.definition.lock();
         let mut added = false;
-        for recorded in &record.outcome.facts {
-            self.read_to = self.read_to.max(recorded.meta.recorded_at);
-            let Some(event) = F::event(recorded, &definition.company_id) else { continue };
+        self.read_to = record.outcome.facts.iter().map(|it| it.meta.recorded_at).fold(self.read_to, Ord::max);
+        for event in self.host.recoveries.events(cell, record, &definition.company_id) {
             if event.at >= self.since && event.event_type().is_some_and(|it| definition.webhook.wants(it)) {
                 self.endpoint.with_outbox(|it| it.push(event, now));
                 added = true;

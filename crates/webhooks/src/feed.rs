@@ -9,7 +9,7 @@ use trunkline_model::kernel::{restored, saved};
 use trunkline_model::vocabulary::{Cell, CompanyId, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime_host::sources::Marks;
-use trunkline_runtime_log::{LogError, SharedLog};
+use trunkline_runtime_log::LogError;
 use trunkline_webhooks_rules::{Event, EventSource};
 
 use crate::cell::{CellHost, EVENT_LOGS};
@@ -61,7 +61,8 @@ impl Cursor {
         company_id: &CompanyId,
         size: usize,
     ) -> Result<Page, LogError> {
-        let (log, now) = (&host.context.platform.log, host.context.platform.clock.now());
+        let now = host.context.platform.clock.now();
+        host.recoveries.check(&self.marks)?;
         for (partition, mark) in host.marks_before(self.since.max(self.complete_at - OVERLAP)).await.0 {
             self.marks.0.entry(partition).or_insert(mark);
         }
@@ -71,9 +72,9 @@ impl Cursor {
         let mut page = Page { events: Vec::new(), more: false };
         for cell in former.into_iter().chain([host.cell]) {
             // Each log has its share of a page, so that a busy one cannot starve the others.
-            self.read_log::<ThreadFact>(log, cell, company_id, size.div_ceil(2), &mut page).await?;
-            self.read_log::<AgentFact>(log, cell, company_id, size - size / 4, &mut page).await?;
-            self.read_log::<ContactFact>(log, cell, company_id, size, &mut page).await?;
+            self.read_log::<ThreadFact>(host, cell, company_id, size.div_ceil(2), &mut page).await?;
+            self.read_log::<AgentFact>(host, cell, company_id, size - size / 4, &mut page).await?;
+            self.read_log::<ContactFact>(host, cell, company_id, size, &mut page).await?;
             if page.more {
                 return Ok(page);
             }
@@ -85,12 +86,13 @@ impl Cursor {
     /// Reads one partition until its end, or until the page has `size` events.
     async fn read_log<F: WireFact + EventSource>(
         &mut self,
-        log: &SharedLog,
+        host: &CellHost,
         cell: Cell,
         company_id: &CompanyId,
         size: usize,
         page: &mut Page,
     ) -> Result<(), LogError> {
+        let log = &host.context.platform.log;
         let Some(end) = log.end(F::LOG, cell).await? else { return Ok(()) };
         if self.marks.0.get(&(F::LOG, cell)).is_some_and(|it| it.position == end) {
             return Ok(());
@@ -98,7 +100,7 @@ impl Cursor {
         let mut reader = self.marks.reader::<F>(log, cell).await?;
         for _ in 0..RECORD_COUNT_MAX {
             let Some(record) = reader.next_to(end).await? else { break };
-            let events = record.outcome.facts.iter().filter_map(|it| F::event(it, company_id));
+            let events = host.recoveries.events(cell, &record, company_id).into_iter();
             page.events.extend(events.filter(|it| it.at >= self.since));
             if page.events.len() >= size {
                 break;

@@ -12,6 +12,7 @@ mod courier;
 mod endpoint;
 mod feed;
 mod lookup;
+mod recoveries;
 mod sender;
 mod signature;
 mod store;
@@ -34,6 +35,7 @@ use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
 use self::cell::CellHost;
 pub use self::lookup::ContactLookup;
+use self::recoveries::Recoveries;
 pub use self::sender::{Failure, Outcome, Sender};
 pub use self::signature::{SecretError, Secrets};
 pub use trunkline_webhooks_rules::retry_delay;
@@ -110,13 +112,18 @@ impl Webhooks {
     /// tenure of their host.
     pub async fn run(&self, cell: Cell, tenure: Tenure) -> std::convert::Infallible {
         loop {
-            let host = Arc::new(CellHost::new(Arc::clone(&self.context), cell, tenure.clone()));
-            self.cells.lock().insert(cell, Arc::clone(&host));
-            let registration = Registration(self, cell);
-            let Err(error) = Box::pin(host.run()).await;
-            drop(registration);
+            let Err(error) = Box::pin(self.run_once(cell, &tenure)).await;
             tracing::warn!(%cell, error = error_chain(&error), "webhooks begin again");
             tokio::time::sleep(RESTART_AFTER).await;
         }
+    }
+
+    async fn run_once(&self, cell: Cell, tenure: &Tenure) -> Result<std::convert::Infallible, TaskError> {
+        // A recovery ends every tenure, so there is no further one during this call.
+        let recoveries = Recoveries::read(&self.context.platform.log).await?;
+        let host = Arc::new(CellHost::new(Arc::clone(&self.context), cell, tenure.clone(), recoveries));
+        self.cells.lock().insert(cell, Arc::clone(&host));
+        let _registration = Registration(self, cell);
+        host.run().await
     }
 }

@@ -11,7 +11,7 @@ pub const TEST_EVENT: &str = "webhook.test";
 /// An event. It holds ids and codes only, so storing it keeps no personal data.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Event {
-    /// The id of its fact, which is also the `webhook-id` of every attempt.
+    /// The `webhook-id` of every attempt: the id of its fact, or one derived from it after a recovery that lost records.
     pub id: EventId,
     /// The name of an [`EventType`], or [`TEST_EVENT`].
     pub type_name: String,

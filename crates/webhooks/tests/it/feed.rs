@@ -3,6 +3,8 @@ use trunkline_channels_api::v1::webhook_service_server::WebhookService as _;
 use trunkline_channels_api::v1::{ListEventsRequest, ListEventsResponse};
 use trunkline_model::facts::MessageKind;
 use trunkline_model::samples::{Call, call, id};
+use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_runtime_log::history::Recovery;
 
 use crate::delivery::message;
 use crate::support::{COMPANY, Process, START, World, until};
@@ -68,4 +70,37 @@ async fn a_poller_gets_each_own_event_once_across_pages_and_processes() {
             "{after}"
         );
     }
+}
+
+#[tokio::test]
+async fn only_events_after_a_recovery_that_lost_records_get_other_ids_and_a_lost_cursor_is_refused() {
+    let mut world = World::new().await;
+    let webhook = world.webhook("crm");
+    world.define(vec![webhook]).await;
+    world.contacts.write([call("kept").arrived()]).await;
+    world.contacts.write([call("later").arrived()]).await;
+    let (mut pages, mut ids) = (Vec::<ListEventsResponse>::new(), Vec::<Vec<String>>::new());
+    for (epoch, records_lost) in [(1, false), (2, false), (3, true), (4, false), (5, true)] {
+        if epoch > 1 {
+            // The fence and the first call.
+            let kept_counts = [("contacts/0".to_owned(), 2)].into();
+            let history_id = format!("his_{epoch}");
+            let recovery = Recovery { history_id, epoch, kept_counts, records_lost, ..Recovery::default() };
+            world.log.append(LogName::Directory, Cell(0), recovery.record()).unwrap().await.unwrap();
+        }
+        let owner = world.start();
+        let page = poll(&owner, "", START.0).await.unwrap();
+        ids.push(page.events.iter().map(|it| it.id.clone()).collect());
+        pages.push(page);
+        assert_eq!(poll(&owner, &pages[0].cursor, 0).await.is_err(), epoch >= 3);
+        let id = &ids[ids.len() - 1][1];
+        until(async || {
+            world.receiver.received.lock().iter().any(|it| it.header("webhook-id") == id).then_some(())
+        })
+        .await;
+        owner.kill().await;
+    }
+    assert!(ids.iter().all(|it| it[0] == ids[0][0]));
+    let changed: Vec<bool> = ids.windows(2).map(|it| it[0][1] != it[1][1]).collect();
+    assert_eq!(changed, [false, true, false, true]);
 }

@@ -146,7 +146,7 @@ pub struct World {
     pub agents: LogWriter<trunkline_model::facts::AgentFact>,
     directory: LogWriter<DirectoryFact>,
     revision: u64,
-    log: SharedLog,
+    pub log: SharedLog,
     clock: Clock,
     time: ManualClock,
 }
