@@ -5,6 +5,7 @@
 //! in `crates/rules`. Tests take definitions and facts from `samples`.
 
 mod canonical;
+pub mod card_number;
 pub mod contact;
 pub mod csv;
 pub mod facts;

@@ -4,6 +4,7 @@ use bytes::Bytes;
 use trunkline_channels_api::v1::{FileInfo, FileUpload, MessageContent};
 use trunkline_channels_rules::{Added, Incoming, NewMessage, Rejection, ThreadRecord, ThreadSigns, address};
 use trunkline_connectors::files;
+use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
 use trunkline_model::vocabulary::{MessageId, ThreadId, Timestamp};
 
@@ -74,7 +75,21 @@ impl Port {
             if let Some(position) = message.position {
                 self.set_position(inbox, position).await?;
             }
+            // The provider repeats a STOP that the journal could not take.
+            if message.opt_out == Some(true) {
+                self.journaled().await?;
+            }
             return Ok(added);
+        }
+        if matches!(inbox.transport, InboxTransport::Email(_))
+            && content.erasures().await?.is_mail_erased(&dedup_digest)
+        {
+            // A recovery has lost the mail's facts, and the mailbox is read again.
+            if let Some(position) = message.position {
+                self.set_position(inbox, position).await?;
+            }
+            let thread_id = ThreadId::from_name("erased").expect("a word is an id");
+            return Ok(Added { thread_id, number: 0, duplicate: true });
         }
         if self.platform().health.disk_full() {
             return Err(PortError::Unavailable("the disk is full".to_owned()));
@@ -95,6 +110,7 @@ impl Port {
         for other in &others {
             customer_ids.push(content.customer(company_id, other).await?);
         }
+        customer_ids.extend(Box::pin(self.recipients(inbox, &message.content)).await?);
         message.references.retain(|it| !it.is_empty());
         let referenced = &message.references[..message.references.len().min(REFERENCE_COUNT_MAX)];
         // An id that was only referenced leads back for this sender alone. Otherwise all who answer one newsletter would share a
@@ -207,7 +223,7 @@ impl Port {
         Ok(!typed && !self.context().with_directory(|directory, now| directory.inboxes(now).any(is_ours)))
     }
 
-    /// Stores a message's objects in a thread. The message exists only once a fact names them.
+    /// Stores a message's objects in a thread, with card numbers masked. The message exists only once a fact names them.
     pub async fn store(
         &self,
         thread: &ThreadRecord,
@@ -229,7 +245,11 @@ impl Port {
                 byte_count: file.content.len() as u64,
             });
         }
+        // A raw e-mail cannot be masked within its encodings, so one with a card number is not kept.
+        let had_card = mask_cards(&mut content);
+        let original = original.filter(|_| !had_card);
         content.original_stored = original.is_some();
+        content.html &= content.original_stored;
         if let Some(original) = original {
             self.content().put(company_id, thread_id, &format!("{message_id}-raw"), &original).await?;
         }
@@ -276,6 +296,20 @@ impl Port {
         }
         result
     }
+}
+
+/// Masks card numbers in what a person wrote, and returns whether there were any.
+fn mask_cards(content: &mut MessageContent) -> bool {
+    let parameters = content.template.iter_mut().flat_map(|it| &mut it.parameters);
+    let mut found = false;
+    for text in
+        [&mut content.text, &mut content.subject, &mut content.sender_name].into_iter().chain(parameters)
+    {
+        let masked = mask_typed_cards(text);
+        found |= masked != *text;
+        *text = masked;
+    }
+    found
 }
 
 /// The token of a thread's plus address. It cannot be guessed from the thread's id.

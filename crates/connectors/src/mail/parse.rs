@@ -47,6 +47,8 @@ pub struct Mail {
     /// Its text, with quotations.
     pub text: String,
     pub html: bool,
+    /// The text of its HTML parts, which may differ from `text`.
+    pub html_text: String,
     /// Its attachments and inline images.
     pub files: Vec<MailFile>,
     /// The status code that a report states, as `5.1.1`.
@@ -106,6 +108,11 @@ impl Mail {
             Piece::Html(source) => html::to_text(source, TEXT_BYTES_MAX),
         });
         let text = pieces.collect::<Vec<_>>().join("\n\n");
+        let rich = content.views.rich.iter().filter_map(|piece| match piece {
+            Piece::Plain(_) => None,
+            Piece::Html(source) => Some(html::to_text(source, TEXT_BYTES_MAX)),
+        });
+        let html_text = rich.collect::<Vec<_>>().join("\n\n");
         let subject =
             message.values("subject").first().and_then(|it| it.as_text()).map(one_line).unwrap_or_default();
         let signs = Signs {
@@ -142,6 +149,7 @@ impl Mail {
             subject,
             text: prefix(&text, TEXT_BYTES_MAX).trim_start_matches('\n').to_owned(),
             html: content.views.has_html(),
+            html_text,
             files: content.files,
             status,
             reported_recipients,

@@ -27,7 +27,10 @@ const LAYERS: &[(&str, &str)] = &[
     ("crates/document", BELOW_RULES),
     ("crates/exports", "buckets model"),
     // An API that the host named would rebuild every service when it changes.
-    ("crates/host", "model directory-rules proto schemas agent-state-api routing-api runtime runtime-log"),
+    (
+        "crates/host",
+        "https model directory-rules proto schemas agent-state-api routing-api runtime runtime-log",
+    ),
     ("crates/https", ""),
     ("crates/invoices", "model"),
     ("crates/log", "buckets model proto runtime"),
@@ -93,6 +96,7 @@ const TOP: &[&str] = &[
 
 /// Inside the model: a module may use these and itself.
 const EDGES: &[(&str, &[&str])] = &[
+    ("card_number", &["kernel", "vocabulary"]),
     ("kernel", &["vocabulary"]),
     ("vocabulary", &[]),
     ("csv", &[]),

@@ -7,6 +7,7 @@ use trunkline_channels_api::v1::desk_service_server::DeskService;
 use trunkline_channels_rules::{
     CaseChange, NewMessage, Rejection, ThreadRecord, TransferTarget, address, due_at, hex_digest, reply,
 };
+use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{CaseStatus, Inbox, InboxKind};
 use trunkline_model::vocabulary::{
     AgentId, CannedReplyId, ContactId, CustomerId, Millis, Party, ThreadId, Timestamp,
@@ -194,8 +195,10 @@ impl DeskService for ChannelsApi {
         let canned_reply = desk.canned_reply(&inbox, &it.canned_reply_id, &content.text)?;
         let Desk { port, agent_id, contact_id } = desk;
         let digests = port.content().digests(&thread.company_id, &thread.inbox_id).await?;
+        let _customers = port.customers().read().await;
+        let customer_ids = Box::pin(port.recipients(&inbox, &content)).await?;
         let stored = Box::pin(port.store_outgoing(&thread, &digests, content, it.files)).await?;
-        let message = NewMessage { dedup_digest, canned_reply, ..stored };
+        let message = NewMessage { dedup_digest, canned_reply, customer_ids, ..stored };
         port.watchers().set_typing(&thread.thread_id, Party::Agent, false);
         let added = port
             .decide(move |it| it.reply(&agent_id, &contact_id, last_seen_number, template, message))
@@ -454,7 +457,7 @@ impl DeskService for ChannelsApi {
                 return Err(invalid("BAD_TARGET", "a digital contact goes to one queue or to one colleague"));
             }
         };
-        let note = text("note", &it.note, 0..=200)?;
+        let note = mask_typed_cards(&text("note", &it.note, 0..=200)?);
         let mut stored = None;
         if live.thread.is_some() && !note.is_empty() {
             let thread = desk.served()?;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use bytes::Bytes;
 use trunkline_channels_api::v1::{FileUpload, MessageContent};
 use trunkline_connectors::mail::{Mail, MailAddress, MailKind, forwarded, split_quotation};
+use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::EmailInbox;
 use trunkline_model::vocabulary::MessageId;
 
@@ -55,6 +56,8 @@ pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> Incoming
         tokens.into_iter().filter(|it| it.len() >= 16 && it.bytes().all(|it| it.is_ascii_hexdigit()));
     let ids = mail.references.iter().chain(mail.message_id.iter().filter(|_| is_own_reply));
     let ids = ids.map(|it| own_message_id(it).map_or_else(|| format!("<{it}>"), str::to_owned));
+    // The HTML part may say more than the text, and only the raw e-mail has it.
+    let card_in_html = mask_typed_cards(&mail.html_text) != mail.html_text;
     IncomingMessage {
         references: tokens.chain(ids).collect(),
         own_reference: Some(format!("<{}>", mail.message_id.as_ref().unwrap_or(&mail.digest))),
@@ -62,7 +65,7 @@ pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> Incoming
         address: customer.address,
         origin,
         content,
-        original: mail.unreadable.is_none().then_some(raw),
+        original: (mail.unreadable.is_none() && !card_in_html).then_some(raw),
         dedup_id: mail.digest,
         files: mail
             .files
@@ -153,6 +156,18 @@ mod tests {
         let mut message = incoming(Mail::parse(raw.as_bytes(), ""), raw.into(), &EmailInbox::default());
         guard.check(&mut message, at_s);
         (message.origin, message.references)
+    }
+
+    #[test]
+    fn a_raw_mail_with_a_card_only_in_its_html_is_not_kept() {
+        for (html, kept) in [("<b>4111 1111</b>&nbsp;1111 1111", false), ("<b>order 4111</b>", true)] {
+            let raw = format!(
+                "From: ann@example.com\r\nContent-Type: multipart/alternative; boundary=b\r\n\r\n--b\r\n\r\nhello\r\n\
+                --b\r\nContent-Type: text/html\r\n\r\n{html}\r\n--b--\r\n"
+            );
+            let message = incoming(Mail::parse(raw.as_bytes(), ""), raw.into(), &EmailInbox::default());
+            assert_eq!((message.content.text.as_str(), message.original.is_some()), ("hello", kept));
+        }
     }
 
     #[test]
