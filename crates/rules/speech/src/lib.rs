@@ -7,6 +7,7 @@
 mod audio;
 mod figures;
 mod masking;
+mod numbers;
 mod phrases;
 mod piece;
 pub mod search;
@@ -18,5 +19,5 @@ pub use audio::{Audio, Speaker};
 pub use figures::TalkFigures;
 pub use masking::{MASK, mask_card_numbers};
 pub use phrases::find_phrase;
-pub use piece::{Line, Piece, Segment};
+pub use piece::{Line, Piece, Segment, WordTime};
 pub use spans::Span;

@@ -1,160 +1,205 @@
 //! Masks card numbers in a transcript, and says which audio holds them.
 //!
-//! The Luhn check is of no use here: speech recognition drops and adds digits. So any long run of digits is a card number.
+//! The Luhn check is of no use here: speech recognition drops and adds digits. So many digits in a short time are a card number,
+//! unless the words around them say what else they are.
 
 use crate::audio::Speaker;
-use crate::phrases::words;
+use crate::numbers::{NumberKind, Token, count_repeats, tokens};
 use crate::piece::Line;
 use crate::spans::{Span, union};
 
 /// What stands in a transcript for masked words.
 pub const MASK: &str = "****";
 
-/// The shortest card numbers have 12 digits (ISO/IEC 7812).
-const RUN_DIGIT_COUNT_MIN: usize = 12;
-/// A run goes on after a pause of this length, in which the other party may repeat a group.
-const RUN_PAUSE_MS_MAX: i64 = 15_000;
+/// The shortest card numbers have 12 digits (ISO/IEC 7812). Once a card is mentioned, one group is enough.
+const DIGIT_COUNT_MIN: usize = 12;
+const CUED_DIGIT_COUNT_MIN: usize = 4;
+/// The time in which a speaker's digits are counted, and for which a cue lowers their count.
+const WINDOW_MS: i64 = 60_000;
+/// Digits further apart belong to different numbers.
+const PAUSE_MS_MAX: i64 = 30_000;
 /// Expiry date and security code follow the number.
 const AFTERWARDS_MS: i64 = 30_000;
+/// A cue may follow its digits: "737 is the security code".
+const BEFORE_CUE_MS: i64 = 5_000;
+/// So many words between two masked digits of a sentence are taken for misheard digits.
+const MISHEARD_COUNT_MAX: usize = 2;
 
-/// Number words of English, Russian and German, by the digits that each stands for.
-const ONE_DIGIT: &str = "zero oh nought one two three four five six seven eight nine double \
-    ноль нуль ноля нуля один одна два две три четыре пять шесть семь восемь девять \
-    null eins zwei zwo drei vier fünf sechs sieben acht neun";
-const TEENS: &str = "ten eleven twelve thirteen fourteen fifteen sixteen seventeen eighteen nineteen triple \
-    десять одиннадцать двенадцать тринадцать четырнадцать пятнадцать шестнадцать семнадцать восемнадцать девятнадцать \
-    zehn elf zwölf dreizehn vierzehn fünfzehn sechzehn siebzehn achtzehn neunzehn";
-/// Round numbers, whose zeros the next word may fill.
-const TENS: &str = "twenty thirty forty fifty sixty seventy eighty ninety hundred \
-    двадцать тридцать сорок пятьдесят шестьдесят семьдесят восемьдесят девяносто \
-    zwanzig dreißig vierzig fünfzig sechzig siebzig achtzig neunzig";
-const HUNDREDS: &str =
-    "thousand тысяча тысячи тысяч сто двести триста четыреста пятьсот шестьсот семьсот восемьсот девятьсот";
-/// Words between the groups of a number, and what recognition makes of digits. They do not end a run.
-const FILLERS: &str = "and then next is its thats uh um er dash space hyphen sorry okay ok yes yeah right for to too won ate o \
-    и потом затем дальше далее так да тире пробел э und dann weiter ja äh strich";
-/// Words that announce card data.
-const CUES: [&str; 17] = [
-    "card number",
-    "security code",
-    "verification code",
-    "cvv",
-    "cvc",
-    "cvv2",
-    "cvc2",
-    "expiry date",
-    "expiration date",
-    "back of your card",
-    "back of the card",
-    "номер карты",
-    "номер вашей карты",
-    "код безопасности",
-    "kartennummer",
-    "kreditkartennummer",
-    "prüfziffer",
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cue {
+    /// Card data follows.
+    CardData,
+    /// A card is mentioned. A visa may also be a permit, so this alone masks nothing.
+    Card,
+    Phone,
+}
+
+const CUES: [(Cue, &str); 3] = [
+    (
+        Cue::CardData,
+        "card number,long number,security code,verification code,cvv,cvc,cvv2,cvc2,expiry date,expiration date,\
+        back of your card,back of the card,digits on the back,numbers on the back,sixteen digits,16 digits,sixteen digit,16 digit,\
+        номер карты,номер вашей карты,длинный номер,код безопасности,срок действия карты,цифры на обороте,\
+        kartennummer,kreditkartennummer,lange nummer,prüfziffer,prüfnummer,kartenprüfnummer,sicherheitscode",
+    ),
+    (
+        Cue::Card,
+        "visa,mastercard,master card,maestro,amex,american express,diners,discover card,unionpay,union pay,jcb,\
+        credit card,debit card,my card,by card,виза,визой,мастеркард,маэстро,карта мир,картой,kreditkarte,visakarte",
+    ),
+    (
+        Cue::Phone,
+        "phone,telephone,mobile,call me,call you,reach me,reach you,телефон,телефона,мобильный,перезвоните,позвоните,\
+        telefonnummer,rufnummer,handynummer,erreichen",
+    ),
 ];
 
-/// A word of a line, as spaces separate it.
-struct Token {
+/// A word of the call.
+struct SpokenWord<'a> {
+    token: Token<'a>,
     line: usize,
-    digit_count: usize,
-    /// Whether it is a round number, such as `forty`.
-    round: bool,
-    filler: bool,
+    /// Its own time, or else that of its line.
+    span: Span,
+    audio: &'a [Span],
     masked: bool,
 }
 
-/// Masks each run of 12 or more digits, and on both channels every digit from its start until 30 s after it or after words
-/// such as "security code". `lines` are in order of time. Returns the audio to silence.
+/// Masks both parties' digits from the start of a card number, or from words such as "security code", until 30 s afterwards.
+/// `lines` are in order of time. Returns the audio to silence.
 pub fn mask_card_numbers(lines: &mut [Line]) -> Vec<Span> {
-    let mut tokens: Vec<Token> = lines
-        .iter()
-        .enumerate()
-        .flat_map(|(line, it)| it.text.split(' ').map(move |word| Token::of(line, word)))
-        .collect();
-    let mut windows = Vec::new();
-    for speaker in [Speaker::Customer, Speaker::Agent] {
-        windows.extend(runs(lines, &tokens, speaker));
-        windows.extend(cues(lines, speaker));
+    let mut speakers = [Speaker::Customer, Speaker::Agent].map(|it| words_of(lines, it));
+    let mut cues: Vec<(Span, Cue)> = speakers.iter().flat_map(|it| cues_in(it)).collect();
+    cues.sort_by_key(|(span, _)| span.from_ms);
+    let announced = cues.iter().filter(|(_, cue)| *cue == Cue::CardData);
+    let mut windows: Vec<Span> =
+        announced.map(|(it, _)| Span::new(it.from_ms - BEFORE_CUE_MS, it.to_ms)).collect();
+    for said in &mut speakers {
+        read_runs(said, &cues);
+        windows.extend(card_numbers(said, &cues));
     }
-    let windows = windows.into_iter().map(|it| Span::new(it.from_ms, it.to_ms + AFTERWARDS_MS));
-    let windows = union(windows.collect(), 0);
-    let mut after_mask = None;
-    for token in &mut tokens {
-        let within = windows.iter().any(|it| it.overlap(lines[token.line].span).is_some());
-        token.masked = within && (token.digit_count > 0 || (token.filler && after_mask == Some(token.line)));
-        after_mask = token.masked.then_some(token.line);
-    }
-    let (mut silenced, mut tokens) = (Vec::new(), tokens.iter());
-    for line in lines {
-        let mut shown: Vec<&str> = line
-            .text
-            .split(' ')
-            .zip(&mut tokens)
-            .map(|(word, it)| if it.masked { MASK } else { word })
-            .collect();
-        shown.dedup_by(|next, kept| *next == MASK && *kept == MASK);
-        let text = shown.join(" ");
-        if text != line.text {
-            silenced.extend(&line.audio);
-            line.text = text;
+    windows.iter_mut().for_each(|it| it.to_ms += AFTERWARDS_MS);
+    let windows = union(windows, 0);
+    let (mut silenced, mut texts) = (Vec::new(), Vec::new());
+    for said in &mut speakers {
+        mask(said, &windows);
+        silenced.extend(said.iter().filter(|it| it.masked).flat_map(|it| it.audio));
+        for line in said.chunk_by(|one, next| one.line == next.line) {
+            let mut shown: Vec<&str> =
+                line.iter().map(|it| if it.masked { MASK } else { it.token.text }).collect();
+            shown.dedup_by(|next, kept| *next == MASK && *kept == MASK);
+            texts.push((line[0].line, shown.join(" ")));
         }
+    }
+    for (index, text) in texts {
+        lines[index].text = text;
     }
     union(silenced, 0)
 }
 
-/// The times of a speaker's long runs of digits. The other party's words neither add to a run nor end it.
-fn runs(lines: &[Line], tokens: &[Token], speaker: Speaker) -> Vec<Span> {
-    let mut runs: Vec<(Span, usize)> = Vec::new();
-    let mut last: Option<&Token> = None;
-    for token in tokens.iter().filter(|it| lines[it.line].speaker == speaker && !it.filler) {
-        let span = lines[token.line].span;
-        match (runs.last_mut(), last) {
-            _ if token.digit_count == 0 => {}
-            (Some((run, count)), Some(last)) if span.from_ms - run.to_ms <= RUN_PAUSE_MS_MAX => {
-                // "Forty two" has two digits.
-                let filled = last.round && token.digit_count < last.digit_count;
-                *count += if filled { 0 } else { token.digit_count };
-                run.to_ms = run.to_ms.max(span.to_ms);
-            }
-            _ => runs.push((span, token.digit_count)),
-        }
-        last = Some(token).filter(|it| it.digit_count > 0);
-    }
-    runs.into_iter().filter(|(_, count)| *count >= RUN_DIGIT_COUNT_MIN).map(|(span, _)| span).collect()
-}
-
-/// The times of a speaker's lines in which a cue ends.
-fn cues(lines: &[Line], speaker: Speaker) -> Vec<Span> {
-    let (mut said, mut spans) = (String::new(), Vec::new());
-    for line in lines.iter().filter(|it| it.speaker == speaker) {
-        for word in words(&line.text) {
-            said.extend([" ", word.as_str()]);
-            if CUES.iter().any(|cue| said.strip_suffix(cue).is_some_and(|before| before.ends_with(' '))) {
-                spans.push(line.span);
-            }
+fn words_of(lines: &[Line], speaker: Speaker) -> Vec<SpokenWord<'_>> {
+    let mut said = Vec::new();
+    for (index, line) in lines.iter().enumerate().filter(|(_, it)| it.speaker == speaker) {
+        for (place, token) in tokens(&line.text).into_iter().enumerate() {
+            let time = line.word_times.get(place).and_then(Option::as_ref);
+            let (span, audio) = time.map_or((line.span, &line.audio), |it| (it.span, &it.audio));
+            said.push(SpokenWord { token, line: index, span, audio, masked: false });
         }
     }
-    spans
+    count_repeats(&mut said.iter_mut().map(|it| &mut it.token).collect::<Vec<_>>());
+    said
 }
 
-impl Token {
-    fn of(line: usize, text: &str) -> Self {
-        let parts = words(text);
-        let listed = |list: &str, word: &str| list.split_whitespace().any(|it| it == word);
-        let digits = |word: &str| match word.rsplit_once("und") {
-            Some((_, tens)) if listed(TENS, tens) => 2,
-            _ if listed(ONE_DIGIT, word) => 1,
-            _ if listed(TEENS, word) || listed(TENS, word) => 2,
-            _ if listed(HUNDREDS, word) => 3,
-            _ => word.chars().filter(|it| it.is_numeric()).count(),
+/// The cues of one speaker, each with the time of its last word.
+fn cues_in(said: &[SpokenWord<'_>]) -> Vec<(Span, Cue)> {
+    let (mut text, mut cues) = (String::new(), Vec::new());
+    for word in said {
+        for part in &word.token.parts {
+            text.extend([" ", part.as_str()]);
+            let ends = |cue: &str| text.strip_suffix(cue).is_some_and(|before| before.ends_with(' '));
+            cues.extend(
+                CUES.iter().filter(|(_, list)| list.split(',').any(ends)).map(|(cue, _)| (word.span, *cue)),
+            );
+        }
+    }
+    cues
+}
+
+/// The cues of both parties in the window before a word.
+fn cues_before(cues: &[(Span, Cue)], word: Span) -> impl Iterator<Item = Cue> {
+    let recent =
+        cues.iter().filter(move |(it, _)| it.from_ms <= word.to_ms && word.from_ms - it.to_ms <= WINDOW_MS);
+    recent.map(|(_, cue)| *cue)
+}
+
+/// Reads each unbroken run of digits: a homophone within it is a digit, and it may be a telephone number.
+fn read_runs(said: &mut [SpokenWord<'_>], cues: &[(Span, Cue)]) {
+    let in_run = |it: &SpokenWord<'_>| it.token.numeric || it.token.is_homophone() || it.token.is_filler();
+    let unbroken = |one: &SpokenWord<'_>, next: &SpokenWord<'_>| {
+        in_run(one) && in_run(next) && next.span.from_ms - one.span.to_ms <= PAUSE_MS_MAX
+    };
+    for run in said.chunk_by_mut(unbroken) {
+        let unknown = |it: &SpokenWord<'_>| it.token.numeric && it.token.kind == NumberKind::Unknown;
+        let (Some(first), Some(last)) = (run.iter().position(unknown), run.iter().rposition(unknown)) else {
+            continue;
         };
-        let digit_count = match parts.as_slice() {
-            [tens, unit] if listed(TENS, tens) && listed(ONE_DIGIT, unit) => 2,
-            _ => parts.iter().map(|it| digits(it)).sum(),
-        };
-        let round = parts.last().is_some_and(|it| listed(TENS, it) || listed(HUNDREDS, it));
-        let filler = digit_count == 0 && parts.iter().all(|it| listed(FILLERS, it));
-        Self { line, digit_count, round, filler, masked: false }
+        let run = &mut run[first..=last];
+        for word in run.iter_mut().filter(|it| !it.token.numeric && it.token.is_homophone()) {
+            (word.token.numeric, word.token.digit_count) = (true, 1);
+        }
+        let start = &run[0].token;
+        let (international, national) =
+            (start.text.starts_with('+'), start.text.starts_with('0') || start.is("zero null ноль"));
+        // With a prefix that no card has, a telephone number may be as long as the shortest card numbers.
+        let lens = if international || national { 10..=13 } else { 10..=11 };
+        let asked_for = cues_before(cues, run[0].span).last() == Some(Cue::Phone);
+        if (international || asked_for)
+            && lens.contains(&run.iter().map(|it| it.token.digit_count).sum::<usize>())
+        {
+            run.iter_mut().for_each(|it| it.token.kind = NumberKind::Harmless);
+        }
+    }
+}
+
+/// The times in which a speaker says enough digits for a card number, whatever is said between them. Each speaker is counted
+/// alone, or a number that is read back would count twice.
+fn card_numbers(said: &[SpokenWord<'_>], cues: &[(Span, Cue)]) -> Vec<Span> {
+    let digits: Vec<&SpokenWord<'_>> =
+        said.iter().filter(|it| it.token.numeric && it.token.kind == NumberKind::Unknown).collect();
+    let mut found = Vec::new();
+    for near in digits.chunk_by(|one, next| next.span.from_ms - one.span.to_ms <= PAUSE_MS_MAX) {
+        for (index, first) in near.iter().enumerate() {
+            let cued = cues_before(cues, first.span).any(|it| it != Cue::Phone);
+            let (mut count, mut span) = (0, first.span);
+            for it in near[index..].iter().take_while(|it| it.span.from_ms - first.span.to_ms <= WINDOW_MS) {
+                count += it.token.digit_count;
+                span.to_ms = span.to_ms.max(it.span.to_ms);
+            }
+            if count >= if cued { CUED_DIGIT_COUNT_MIN } else { DIGIT_COUNT_MIN } {
+                found.push(span);
+            }
+        }
+    }
+    found
+}
+
+/// Masks one speaker's digits in the windows, and the words beside them that may be misheard digits.
+fn mask(said: &mut [SpokenWord<'_>], windows: &[Span]) {
+    let within = |word: &SpokenWord<'_>| {
+        windows.iter().any(|it| it.from_ms <= word.span.to_ms && word.span.from_ms <= it.to_ms)
+    };
+    for word in said.iter_mut() {
+        word.masked = word.token.numeric && word.token.kind != NumberKind::Harmless && within(word);
+    }
+    for line in said.chunk_by_mut(|one, next| one.line == next.line) {
+        let forwards = (1..line.len()).map(|it| (it, it - 1));
+        for (index, beside) in forwards.chain((1..line.len()).rev().map(|it| (it - 1, it))) {
+            line[index].masked |= line[beside].masked && line[index].token.is_homophone();
+        }
+        let masked: Vec<usize> = (0..line.len()).filter(|it| line[*it].masked).collect();
+        for pair in masked.windows(2).filter(|it| it[1] - it[0] <= MISHEARD_COUNT_MAX + 1) {
+            if !line[pair[0]].token.ends_sentence() {
+                line[pair[0]..pair[1]].iter_mut().for_each(|it| it.masked = true);
+            }
+        }
     }
 }

@@ -11,7 +11,7 @@ const PIECE_MS_MAX: i64 = 28_000;
 const MARGIN_MS: i64 = 200;
 /// The silence after each part of a piece, at which the server can end a segment.
 pub(crate) const PAUSE_MS: i64 = 400;
-/// How wrong the times of a segment may be.
+/// How wrong the times of a segment or a word may be.
 const TIME_ERROR_MS: i64 = 500;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub struct Piece {
     pub(crate) parts: Vec<Span>,
 }
 
-/// A stretch of text as the server returns it.
+/// A stretch of text, or one word, as the server returns it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Segment {
     /// Its time within the piece.
@@ -39,6 +39,16 @@ pub struct Line {
     pub audio: Vec<Span>,
     /// The words, separated by single spaces.
     pub text: String,
+    /// The time of each word before masking. A word without one may be anywhere in `audio`.
+    pub word_times: Vec<Option<WordTime>>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WordTime {
+    /// Its time within the recording.
+    pub span: Span,
+    /// All audio that may hold it. It reaches to the words on both sides, because the server may have left out digits there.
+    pub audio: Vec<Span>,
 }
 
 impl Piece {
@@ -70,9 +80,11 @@ impl Piece {
         self.parts.iter().map(|it| it.length_ms() + PAUSE_MS).sum()
     }
 
-    /// The lines of the server's segments, whose times may be any numbers.
-    pub fn lines(&self, segments: Vec<Segment>) -> Vec<Line> {
+    /// The lines of the server's segments and words, whose times may be any numbers.
+    pub fn lines(&self, segments: Vec<Segment>, words: Vec<Segment>) -> Vec<Line> {
         let (segments, length_ms) = (whole_words(segments), self.length_ms());
+        let word_spans = word_spans(&segments, &whole_words(words), length_ms).unwrap_or_default();
+        let mut word_count = 0;
         let mut start_ms = 0;
         let times: Vec<Span> = segments
             .iter()
@@ -92,9 +104,30 @@ impl Piece {
             let span = [&heard, &audio]
                 .into_iter()
                 .find_map(|it| Some(Span::new(it.first()?.from_ms, it.last()?.to_ms)));
-            Line { speaker: self.speaker, span: span.unwrap_or(self.parts[0]), audio, text: segment.text }
+            let first_word = word_count;
+            word_count += segment.text.split(' ').count();
+            let word_times =
+                (first_word..word_count).map(|it| self.word_time(&word_spans, it, own)).collect();
+            Line {
+                speaker: self.speaker,
+                span: span.unwrap_or(self.parts[0]),
+                audio,
+                text: segment.text,
+                word_times,
+            }
         };
         segments.into_iter().enumerate().map(line).collect()
+    }
+
+    /// `None` for a word whose time cannot be right: it is empty, or outside its segment or all speech.
+    fn word_time(&self, words: &[Span], index: usize, segment: Span) -> Option<WordTime> {
+        let widened = |it: Span| Span::new(it.from_ms - TIME_ERROR_MS, it.to_ms + TIME_ERROR_MS);
+        let own = *words.get(index).filter(|it| it.overlap(widened(segment)).is_some())?;
+        let span = self.in_recording(own).into_iter().max_by_key(|it| it.length_ms())?;
+        let from_ms = words[..index].iter().rfind(|it| **it != own).map_or(0, |it| it.to_ms);
+        let to_ms = words[index..].iter().find(|it| **it != own).map_or(self.length_ms(), |it| it.from_ms);
+        let reach = Span::new(from_ms.min(widened(own).from_ms), to_ms.max(widened(own).to_ms));
+        Some(WordTime { span, audio: self.in_recording(reach) })
     }
 
     fn in_recording(&self, span: Span) -> Vec<Span> {
@@ -106,6 +139,34 @@ impl Piece {
         });
         shared.collect()
     }
+}
+
+/// The time within the piece of each word of the segments; `None` unless the server's words spell the same text, in order of time.
+///
+/// Letters are compared, because servers split words and keep punctuation in different ways.
+fn word_spans(segments: &[Segment], words: &[Segment], length_ms: i64) -> Option<Vec<Span>> {
+    let possible = 0..=length_ms + TIME_ERROR_MS;
+    if !words.is_sorted_by_key(|it| it.span.from_ms)
+        || !words.iter().all(|it| possible.contains(&it.span.from_ms) && possible.contains(&it.span.to_ms))
+    {
+        return None;
+    }
+    let mut timed = words.iter().flat_map(|word| letters(&word.text).map(move |it| (it, word.span)));
+    let mut spans = Vec::new();
+    for word in segments.iter().flat_map(|it| it.text.split(' ')) {
+        let mut span: Option<Span> = None;
+        for letter in letters(word) {
+            let (_, at) = timed.next().filter(|(it, _)| *it == letter)?;
+            span = Some(Span::new(span.unwrap_or(at).from_ms, at.to_ms));
+        }
+        // A dash shares the time of the word before it.
+        spans.push(span.or(spans.last().copied()).unwrap_or(Span::new(0, 0)));
+    }
+    Some(spans)
+}
+
+fn letters(text: &str) -> impl Iterator<Item = char> {
+    text.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase)
 }
 
 /// Joins the segments that whisper.cpp splits within a word, and drops notes such as `[BLANK_AUDIO]`.

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | take waiting recordings, and retry | `worker.rs` |
 //! | measure a recording; transcribe it | `analysis.rs`; `transcription.rs` |
-//! | ask the speech-to-text server; ask media | `server.rs`; `files.rs` |
+//! | ask the speech-to-text server; ask media | `recogniser.rs` and `server.rs`; `files.rs` |
 //! | the search index on disk; fill and prune it | `index.rs`; `indexer.rs` |
 //! | gRPC | `service.rs` |
 
@@ -12,6 +12,7 @@ mod analysis;
 mod files;
 mod index;
 mod indexer;
+mod recogniser;
 mod server;
 mod service;
 #[cfg(test)]

@@ -3,19 +3,28 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::header::{AUTHORIZATION, CONTENT_TYPE};
-use http::{HeaderValue, Request, Uri};
+use http::header::{AUTHORIZATION, CONTENT_TYPE, DATE, RETRY_AFTER};
+use http::{HeaderMap, HeaderName, HeaderValue, Request, Uri};
+use jiff::fmt::rfc2822::DateTimeParser;
+use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::Value;
+use tokio::time::Instant;
 use trunkline_https::HttpClient;
 use trunkline_runtime::config::{Secret, within};
 use trunkline_runtime::error_chain;
+use trunkline_runtime::retry::Backoff;
 use trunkline_speech::{Segment, Span};
 
 const BOUNDARY: &str = "trunkline-7f3a9c51e8d24b60a1c4f09e5d27b836";
 const ANSWER_LEN_MAX: usize = 1 << 20;
 /// The most text for one piece of 28 s, in bytes. A fast speaker needs a quarter of it.
 const TEXT_LEN_MAX: usize = 4_096;
+/// The pauses after a 429 without `Retry-After`, and the longest with it.
+const LIMIT_BACKOFF: Backoff = Backoff::doubling(Duration::from_secs(1), Duration::from_secs(60));
+const RETRY_AFTER_MAX: Duration = Duration::from_secs(3_600);
+/// After this time a refused format is tried again, because the server may have been replaced.
+const FALLBACK_TIME: Duration = Duration::from_secs(600);
 
 /// The speech-to-text server.
 #[derive(Debug, Clone, Deserialize)]
@@ -68,16 +77,118 @@ impl SpeechConfig {
     }
 }
 
-/// The segments of a WAV file. An error is a reason for the operator, and never quotes the answer.
-pub(super) async fn transcribe(
-    client: &HttpClient,
+/// What is asked of the server, best first.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+enum Format {
+    #[default]
+    WordTimes,
+    SegmentTimes,
+    Text,
+}
+
+/// The server's answer for one piece. `words` is empty without word times.
+#[derive(Debug)]
+pub(super) struct Recognition {
+    pub segments: Vec<Segment>,
+    pub words: Vec<Segment>,
+}
+
+/// Each is a reason for the operator, and never quotes the answer.
+#[derive(Debug)]
+pub(super) enum ServerError {
+    /// The same piece may succeed after [`SpeechServer::pause`].
+    Again(String),
+    Failed(String),
+}
+
+/// What a worker has learnt about the server.
+#[derive(Default)]
+struct ServerState {
+    /// The format that replaces a refused one, and until when.
+    fallback: Option<(Format, Instant)>,
+    limited_until: Option<Instant>,
+    /// The answers 429 since the last success.
+    limited_count: u32,
+}
+
+pub(super) struct SpeechServer {
+    client: HttpClient,
+    config: SpeechConfig,
+    state: Mutex<ServerState>,
+}
+
+impl SpeechServer {
+    pub fn new(client: HttpClient, config: SpeechConfig) -> Self {
+        Self { client, config, state: Mutex::default() }
+    }
+
+    /// How long the server's rate limit still forbids requests.
+    pub fn pause(&self) -> Duration {
+        self.state
+            .lock()
+            .limited_until
+            .map_or(Duration::ZERO, |it| it.saturating_duration_since(Instant::now()))
+    }
+
+    /// Posts a WAV file once.
+    pub async fn transcribe(&self, language: &str, wav: &[u8]) -> Result<Recognition, ServerError> {
+        let fallback = self.state.lock().fallback.filter(|(_, until)| Instant::now() < *until);
+        let format = fallback.map(|(it, _)| it).unwrap_or_default();
+        let request = request(&self.config, format, language, wav).map_err(ServerError::Failed)?;
+        let answer =
+            self.client.send(request, Duration::from_millis(self.config.timeout_ms), ANSWER_LEN_MAX).await;
+        let answer = answer.map_err(|error| ServerError::Failed(error_chain(&error)))?;
+        let (reason, told) = (format!("it answered {}", answer.status()), retry_after(answer.headers()));
+        let (mut state, now) = (self.state.lock(), Instant::now());
+        match (answer.status().as_u16(), told) {
+            (200..=299, _) => {
+                state.limited_count = 0;
+                recognition(answer.body())
+                    .ok_or_else(|| ServerError::Failed("its answer is no transcript".to_owned()))
+            }
+            (429, _) | (503, Some(_)) => {
+                let pause = told.unwrap_or(LIMIT_BACKOFF.pause(state.limited_count));
+                state.limited_until = state.limited_until.max(Some(now + pause));
+                state.limited_count = state.limited_count.saturating_add(1);
+                Err(ServerError::Again(reason))
+            }
+            // Servers name a refused format in no common way. If the plainest is refused too, the format was not the cause.
+            (400 | 415 | 422 | 501, _) => {
+                let next = match format {
+                    Format::WordTimes => Some(Format::SegmentTimes),
+                    Format::SegmentTimes => Some(Format::Text),
+                    Format::Text => None,
+                };
+                state.fallback = next.map(|it| (it, now + FALLBACK_TIME));
+                Err(if next.is_some() { ServerError::Again(reason) } else { ServerError::Failed(reason) })
+            }
+            _ => Err(ServerError::Failed(reason)),
+        }
+    }
+}
+
+/// `Retry-After` is seconds or a date (RFC 9110 §10.2.3). A date is compared with the server's own clock.
+pub(super) fn retry_after(headers: &HeaderMap) -> Option<Duration> {
+    let text = |name: HeaderName| headers.get(name)?.to_str().ok();
+    let date = |name| DateTimeParser::new().parse_timestamp(text(name)?).ok().map(|it| it.as_second());
+    let seconds: f64 =
+        text(RETRY_AFTER)?.parse().ok().or_else(|| Some((date(RETRY_AFTER)? - date(DATE)?) as f64))?;
+    Some(Duration::try_from_secs_f64(seconds).ok()?.min(RETRY_AFTER_MAX))
+}
+
+fn request(
     config: &SpeechConfig,
+    format: Format,
     language: &str,
     wav: &[u8],
-) -> Result<Vec<Segment>, String> {
+) -> Result<Request<Bytes>, String> {
     let mut head = String::new();
-    let fields =
-        [("model", config.model.as_str()), ("language", language), ("response_format", "verbose_json")];
+    let response_format = if format == Format::Text { "json" } else { "verbose_json" };
+    let mut fields =
+        vec![("model", config.model.as_str()), ("language", language), ("response_format", response_format)];
+    if format == Format::WordTimes {
+        fields.extend(["segment", "word"].map(|it| ("timestamp_granularities[]", it)));
+    }
     for (name, value) in fields.into_iter().filter(|(_, value)| !value.is_empty()) {
         head +=
             &format!("--{BOUNDARY}\r\nContent-Disposition: form-data; name=\"{name}\"\r\n\r\n{value}\r\n");
@@ -92,27 +203,34 @@ pub(super) async fn transcribe(
     if let Some(key) = Some(config.api_key.reveal().trim()).filter(|it| !it.is_empty()) {
         request = request.header(AUTHORIZATION, format!("Bearer {key}"));
     }
-    let request = request.body(Bytes::from(body)).map_err(|error| error.to_string())?;
-    let answer = client.send(request, Duration::from_millis(config.timeout_ms), ANSWER_LEN_MAX).await;
-    let answer = answer.map_err(|error| error_chain(&error))?;
-    if !answer.status().is_success() {
-        return Err(format!("it answered {}", answer.status()));
-    }
-    segments(answer.body()).ok_or_else(|| "its answer is no transcript".to_owned())
+    request.body(Bytes::from(body)).map_err(|error| error.to_string())
 }
 
 /// whisper.cpp answers unreadable audio with status 200 and `error`. Some servers send `text` without segments.
-fn segments(body: &[u8]) -> Option<Vec<Segment>> {
+fn recognition(body: &[u8]) -> Option<Recognition> {
     // whisper.cpp may end a segment within a character.
     let answer: Value = serde_json::from_str(&String::from_utf8_lossy(body)).ok()?;
     let text = answer["text"].as_str().filter(|_| answer["error"].is_null())?;
-    let segment = |it: &Value| {
+    let timed = |it: &Value, text: &str| {
         let ms = |key: &str| it[key].as_f64().map(|seconds| (seconds * 1_000.0) as i64);
-        Some(Segment { span: Span::new(ms("start")?, ms("end")?), text: it["text"].as_str()?.to_owned() })
+        Some(Segment { span: Span::new(ms("start")?, ms("end")?), text: it[text].as_str()?.to_owned() })
     };
     let segments = match answer["segments"].as_array().filter(|it| !it.is_empty()) {
-        Some(listed) => listed.iter().map(segment).collect::<Option<Vec<_>>>()?,
+        Some(listed) => listed.iter().map(|it| timed(it, "text")).collect::<Option<Vec<_>>>()?,
         None => vec![Segment { span: Span::new(0, i64::MAX), text: text.to_owned() }],
     };
-    (segments.iter().map(|it| it.text.len()).sum::<usize>() <= TEXT_LEN_MAX).then_some(segments)
+    // OpenAI lists the words beside the segments, and whisper.cpp within them.
+    let words: Vec<&Value> = match answer["words"].as_array().filter(|it| !it.is_empty()) {
+        Some(listed) => listed.iter().collect(),
+        None => answer["segments"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .filter_map(|it| it["words"].as_array())
+            .flatten()
+            .collect(),
+    };
+    let words = words.into_iter().map(|it| timed(it, "word")).collect::<Option<Vec<_>>>().unwrap_or_default();
+    (segments.iter().map(|it| it.text.len()).sum::<usize>() <= TEXT_LEN_MAX)
+        .then_some(Recognition { segments, words })
 }

@@ -63,12 +63,22 @@ impl SpeechService for SpeechApi {
             let recent = context.platform.clock.now() < arrived_at(&key) + ANALYSIS_AGE_MAX;
             recent && !context.config.speech.url.is_empty() && transcription::consent(context, &key).is_some()
         };
-        let state = match &transcript {
-            Some(_) => api::TranscriptState::Ready,
-            None if result.map_or_else(expected, |it| it.waiting) => api::TranscriptState::Waiting,
-            None => api::TranscriptState::None,
+        // The transcript is stored before the audio is silenced, and only the fact says that both are done. A company that has
+        // moved to this cell has files without facts.
+        let masking = match result {
+            Some(it) if it.waiting => api::MaskingState::Pending,
+            Some(it) if it.phrases.is_some() => api::MaskingState::Done,
+            None if transcript.is_some() => api::MaskingState::Done,
+            None if expected() => api::MaskingState::Pending,
+            _ => api::MaskingState::None,
         };
-        Ok(Response::new(api::GetCallTranscriptResponse { state: state.into(), analysis, transcript }))
+        let (state, transcript) = match transcript {
+            _ if masking == api::MaskingState::Pending => (api::TranscriptState::Waiting, None),
+            Some(it) => (api::TranscriptState::Ready, Some(it)),
+            None => (api::TranscriptState::None, None),
+        };
+        let (state, masking) = (state.into(), masking.into());
+        Ok(Response::new(api::GetCallTranscriptResponse { state, analysis, transcript, masking }))
     }
 
     async fn search_transcripts(

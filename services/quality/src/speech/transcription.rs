@@ -2,7 +2,6 @@
 
 use prost::Message as _;
 use tonic::Status;
-use trunkline_https::HttpClient;
 use trunkline_media_api::v1::{AudioSpan, RecordingFileKind};
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::facts::{PhraseRule, SpeechSettings};
@@ -13,7 +12,8 @@ use trunkline_quality_rules::speech::{PHRASE_TARGET, RecordingKey, may_pick};
 use trunkline_speech::{Audio, Line, Piece, Span, Speaker, find_phrase, mask_card_numbers};
 
 use super::analysis::{AgentPart, Conversation, not_audio};
-use super::{blocking, is_deleted, server, wire_spans};
+use super::recogniser::Recogniser;
+use super::{blocking, is_deleted, wire_spans};
 use crate::port::Port;
 use crate::service::Context;
 
@@ -25,13 +25,17 @@ pub(super) fn consent(context: &Context, key: &RecordingKey) -> Option<SpeechSet
 }
 
 /// Each step can be repeated: the stored transcript says what to silence, and what to record.
-pub(super) async fn transcribe(port: &Port, client: &HttpClient, key: &RecordingKey) -> Result<(), Status> {
+pub(super) async fn transcribe(
+    port: &Port,
+    recogniser: &Recogniser,
+    key: &RecordingKey,
+) -> Result<(), Status> {
     let (context, kind) = (port.context(), RecordingFileKind::Transcript);
     let files = &context.speech.files;
     let transcript = match files.get::<Transcript>(key, kind).await? {
         Some(stored) => stored,
         None => {
-            let transcript = Box::pin(listen(port, client, key)).await?;
+            let transcript = Box::pin(listen(port, recogniser, key)).await?;
             files.store(key, kind, transcript.encode_to_vec()).await?;
             transcript
         }
@@ -66,13 +70,14 @@ pub(super) async fn transcribe(port: &Port, client: &HttpClient, key: &Recording
     .await
 }
 
-async fn listen(port: &Port, client: &HttpClient, key: &RecordingKey) -> Result<Transcript, Status> {
+async fn listen(port: &Port, recogniser: &Recogniser, key: &RecordingKey) -> Result<Transcript, Status> {
     let context = port.context();
     let (config, files) = (&context.config.speech, &context.speech.files);
     let allowed = || {
         let settings = consent(context, key).filter(|_| !is_deleted(context, key));
         settings.ok_or_else(|| Status::aborted("the recording is erased, or consent is withdrawn"))
     };
+    recogniser.ready().await?;
     let analysis = files.get::<SpeechAnalysis>(key, RecordingFileKind::Analysis).await?;
     let analysis = analysis.ok_or_else(|| Status::not_found("no media node has the recording"))?;
     let (conversation, file) = (Conversation::read(port, key).await?, files.audio(key).await?);
@@ -85,10 +90,7 @@ async fn listen(port: &Port, client: &HttpClient, key: &RecordingKey) -> Result<
     pieces.extend(Piece::pack(Speaker::Agent, &spans(&analysis.agent_speech), &changes));
     let mut lines = Vec::new();
     for piece in pieces {
-        let segments = server::transcribe(client, config, &allowed()?.language, &audio.wav(&piece)).await;
-        lines.extend(piece.lines(
-            segments.map_err(|reason| Status::unavailable(format!("speech-to-text server: {reason}")))?,
-        ));
+        lines.extend(recogniser.lines(key, audio, piece, || allowed().map(|it| it.language)).await?);
     }
     let (phrases, model) = (allowed()?.phrases, config.model.clone());
     blocking(move || Ok(assemble(model, lines, &conversation.agents, &phrases))).await

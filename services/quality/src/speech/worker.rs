@@ -1,6 +1,7 @@
 //! Takes the recordings that wait for one stage, and retries those that fail.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::task::JoinSet;
@@ -15,6 +16,8 @@ use trunkline_runtime::id_generator::time_prefix;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::names;
 
+use super::recogniser::Recogniser;
+use super::server::SpeechServer;
 use super::{DAY_MS, analysis, is_deleted, transcription};
 use crate::port::Port;
 
@@ -38,13 +41,15 @@ type Outcome = (RecordingKey, Result<(), Status>);
 
 /// Never returns.
 pub(super) async fn work(port: Port, stage: SpeechStage) {
-    let (config, mut client) = (&port.context().config.speech, None);
+    let (config, mut recogniser) = (&port.context().config.speech, None::<Arc<Recogniser>>);
     let running_max = if stage == SpeechStage::Transcription { config.request_count_max } else { 1 };
     let mut retries = Retries::default();
     loop {
-        if stage == SpeechStage::Transcription && client.is_none() && !config.url.is_empty() {
-            client =
-                HttpClient::new().inspect_err(|error| tracing::error!(%error, "could not set up TLS")).ok();
+        if stage == SpeechStage::Transcription && recogniser.is_none() && !config.url.is_empty() {
+            let client =
+                HttpClient::new().inspect_err(|error| tracing::error!(%error, "could not set up TLS"));
+            recogniser =
+                client.ok().map(|it| Arc::new(Recogniser::new(SpeechServer::new(it, config.clone()))));
         }
         let batch = next_batch(&port, stage, &mut retries).await;
         let (idle, mut running) = (batch.is_empty(), JoinSet::<Outcome>::new());
@@ -53,14 +58,17 @@ pub(super) async fn work(port: Port, stage: SpeechStage) {
             while let Some((key, since)) =
                 (!failed && running.len() < running_max).then(|| batch.next()).flatten()
             {
-                let (port, client) = (port.clone(), client.clone());
+                let (port, recogniser) = (port.clone(), recogniser.clone());
                 running.spawn(async move {
-                    let result = Box::pin(process(&port, client.as_ref(), stage, &key, since)).await;
+                    let result = Box::pin(process(&port, recogniser.as_deref(), stage, &key, since)).await;
                     (key, result)
                 });
             }
             let Some(ended) = running.join_next().await else { break };
             let (key, result) = ended.expect("the work on a recording does not panic");
+            if let (Some(recogniser), Ok(())) = (&recogniser, &result) {
+                recogniser.forget(&key);
+            }
             // A recording that was lost with its node says nothing about the others.
             failed |= result.as_ref().is_err_and(|it| it.code() != Code::NotFound);
             retries.settle(&port, stage, key, result);
@@ -106,7 +114,7 @@ async fn next_batch(
 
 async fn process(
     port: &Port,
-    client: Option<&HttpClient>,
+    recogniser: Option<&Recogniser>,
     stage: SpeechStage,
     key: &RecordingKey,
     since: Timestamp,
@@ -118,8 +126,9 @@ async fn process(
         _ if transcription::consent(context, key).is_none() => "consent_withdrawn",
         _ if since + TRANSCRIPTION_WAIT_MAX < context.platform.clock.now() => "expired",
         SpeechStage::Transcription => {
-            let client = client.ok_or_else(|| Status::unavailable("quality.speech.url is not set"))?;
-            return transcription::transcribe(port, client, key).await;
+            let recogniser =
+                recogniser.ok_or_else(|| Status::unavailable("quality.speech.url is not set"))?;
+            return transcription::transcribe(port, recogniser, key).await;
         }
     };
     let RecordingKey { company_id, contact_id, recording } = key.clone();

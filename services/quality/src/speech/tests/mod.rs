@@ -1,12 +1,14 @@
 //! Recordings go through the workers of a cell, to a mock of a speech-to-text server and to a real one.
 
 mod cell;
+mod limits;
 mod whisper;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use axum::http::StatusCode;
+use axum::response::AppendHeaders;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -22,6 +24,7 @@ use trunkline_runtime_host::cell_host::testing::{NOW, until};
 
 use self::cell::{World, call};
 use super::SpeechConfig;
+use super::server::{ServerError, SpeechServer};
 
 /// Aurora, which consents and has a required and a forbidden phrase.
 fn aurora() -> Company {
@@ -48,7 +51,8 @@ fn tones(length: usize, customer: &[(usize, usize)], agent: &[(usize, usize)]) -
         .concat()
 }
 
-/// A server that gives these answers in turn, and the last one from then on. Status 0 is no answer. It keeps each request.
+/// A server that gives these answers in turn, and the last one from then on. Status 0 is no answer, and the text
+/// of a 429 is its `Retry-After`. It keeps each request.
 async fn server(answers: Vec<(u16, String)>) -> (SpeechConfig, Arc<Mutex<Vec<Bytes>>>) {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}/v1/audio/transcriptions", listener.local_addr().unwrap());
@@ -62,7 +66,9 @@ async fn server(answers: Vec<(u16, String)>) -> (SpeechConfig, Arc<Mutex<Vec<Byt
             if answers.len() > 1 { answers.pop_front().unwrap() } else { answers[0].clone() };
         async move {
             match StatusCode::from_u16(status) {
-                Ok(status) => (status, text),
+                Ok(status) => {
+                    (status, AppendHeaders((status == 429).then(|| ("retry-after", text.clone()))), text)
+                }
                 Err(_) => std::future::pending().await,
             }
         }
@@ -208,8 +214,8 @@ async fn no_answer_of_a_speech_server_but_a_transcript_is_taken_for_one() {
     ] {
         let (mut config, _) = server(vec![(status, body)]).await;
         config.timeout_ms = if status == 0 { 100 } else { config.timeout_ms };
-        let refused = super::server::transcribe(&client, &config, "", b"RIFF").await.unwrap_err();
-        assert!(refused.starts_with(reason), "{refused}");
+        let refused = SpeechServer::new(client.clone(), config).transcribe("", b"RIFF").await.unwrap_err();
+        assert!(matches!(&refused, ServerError::Failed(it) if it.starts_with(reason)), "{refused:?}");
     }
 }
 

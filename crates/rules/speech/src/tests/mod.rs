@@ -1,6 +1,8 @@
+mod masking;
+
 use crate::search::{self, Query, QueryError};
 use crate::spans::difference;
-use crate::{Audio, Line, Piece, Segment, Span, Speaker, TalkFigures, find_phrase, mask_card_numbers};
+use crate::{Audio, Piece, Segment, Span, Speaker, TalkFigures, find_phrase};
 
 fn seconds(spans: &[(i64, i64)]) -> Vec<Span> {
     spans.iter().map(|(from, to)| Span::new(from * 1_000, to * 1_000)).collect()
@@ -81,7 +83,7 @@ fn the_times_of_segments_are_mapped_back_whatever_they_are() {
             span: Span::new(*from_ms, *to_ms),
             text: (*text).to_owned(),
         };
-        piece.lines(segments.iter().map(segment).collect())
+        piece.lines(segments.iter().map(segment).collect(), Vec::new())
     };
     let usual = lines(&[
         (0, 2_200, " Good\n morning."),
@@ -99,72 +101,6 @@ fn the_times_of_segments_are_mapped_back_whatever_they_are() {
             "a lone segment may be anywhere in its piece"
         );
     }
-}
-
-/// Lines of 2 s each, as start in seconds and text. An agent's lines begin with `>`.
-#[track_caller]
-fn check_masking(said: &[(i64, &str)], expected: &str) {
-    let line = |(at, text): &(i64, &str)| {
-        let span = Span::new(at * 1_000, at * 1_000 + 2_000);
-        let speaker = if text.starts_with('>') { Speaker::Agent } else { Speaker::Customer };
-        Line { speaker, span, audio: vec![span], text: text.trim_start_matches('>').to_owned() }
-    };
-    let mut lines: Vec<Line> = said.iter().map(line).collect();
-    let silenced = mask_card_numbers(&mut lines);
-    assert_eq!(lines.iter().map(|it| it.text.as_str()).collect::<Vec<_>>().join(" | "), expected);
-    for it in lines {
-        assert_eq!(
-            silenced.iter().any(|span| span.overlap(it.span) == Some(it.span)),
-            it.text.contains("****"),
-            "{}",
-            it.text
-        );
-    }
-}
-
-#[test]
-fn long_runs_of_digits_are_masked_although_luhn_fails() {
-    for (said, expected) in [
-        ("461-318-6091390", "****"),
-        ("It is 4111 1111, then 1111 1111. Thanks.", "It is **** Thanks."),
-        ("four six one three, double eight six oh nine for one three nine zero", "****"),
-        ("forty-two seventy six thirteen eighty one fifty five ninety", "****"),
-        ("сорок два семьдесят шесть ноль ноль двенадцать тридцать четыре пятьдесят пять", "****"),
-        ("einundvierzig elf zweiundzwanzig dreißig zwölf fünfundfünfzig", "****"),
-    ] {
-        check_masking(&[(0, said)], expected);
-    }
-}
-
-#[test]
-fn other_numbers_are_kept() {
-    for said in [
-        "booking 482913",
-        "Call me on 030 1234 5678.",
-        "6 to 13 February 2027 costs 1,148 euros and 50 cents",
-        "forty two seventy six thirteen eighty one fifty five",
-    ] {
-        check_masking(&[(0, said)], said);
-    }
-    check_masking(&[(0, "482913"), (3, ">482913, got it")], "482913 | 482913, got it");
-    check_masking(&[(0, "482913"), (40, "482913")], "482913 | 482913");
-}
-
-#[test]
-fn a_number_in_groups_its_read_back_and_the_digits_after_it_are_masked() {
-    let said = [
-        (0, "2 seats"),
-        (5, "4111 1111"),
-        (8, ">4111, go on"),
-        (11, "1111 1111"),
-        (30, "March 28"),
-        (50, ">That is 90 euros"),
-    ];
-    check_masking(&said, "2 seats | **** | **** go on | **** | March **** | That is 90 euros");
-    check_masking(
-        &[(0, ">And the security"), (3, ">code?"), (6, "It's 737"), (40, "Seat 14")],
-        "And the security | code? | It's **** | Seat 14",
-    );
 }
 
 #[test]

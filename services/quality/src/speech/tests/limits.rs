@@ -1,0 +1,95 @@
+//! Servers with a rate limit, and with fewer formats.
+
+use std::time::{Duration, Instant};
+
+use http::HeaderMap;
+use serde_json::json;
+use trunkline_quality_api::v1::{MaskingState, TranscriptState};
+use trunkline_runtime_host::cell_host::testing::until;
+
+use super::super::server::{ServerError, SpeechServer, retry_after};
+use super::cell::{World, call};
+use super::{aurora, says, server, tones};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn finished_pieces_of_speech_outlast_a_rate_limit_and_a_failure() {
+    let (mut world, call) = (World::new(vec![aurora()]), call(1));
+    world.record(&call, &tones(4, &[(0, 1)], &[(2, 3)]), Vec::new(), &call);
+    let answers = vec![says("Hello"), (429, "2".to_owned()), (500, String::new()), says("Welcome")];
+    let ((config, requests), began) = (server(answers).await, Instant::now());
+    let speech = world.start(config).await.speech(&call, TranscriptState::Ready).await;
+    assert!(began.elapsed() >= Duration::from_secs(2));
+    assert_eq!(speech.masking(), MaskingState::Done);
+    let texts: Vec<_> = speech.transcript.unwrap().lines.into_iter().map(|it| it.text).collect();
+    assert_eq!(texts, ["Hello", "Welcome"]);
+    let requests = requests.lock();
+    assert_eq!(requests.iter().map(|it| *it == requests[0]).collect::<Vec<_>>(), [true, false, false, false]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn speech_that_waits_for_a_rate_limit_is_marked_as_unmasked() {
+    let (mut world, call) = (World::new(vec![aurora()]), call(1));
+    world.record(&call, &tones(2, &[(0, 1)], &[]), Vec::new(), &call);
+    let (config, requests) = server(vec![(429, "3000".to_owned()), says("Too early")]).await;
+    let process = world.start(config).await;
+    until(async || requests.lock().first().cloned()).await;
+    assert_eq!(process.speech(&call, TranscriptState::Waiting).await.masking(), MaskingState::Pending);
+}
+
+#[tokio::test]
+async fn a_speech_server_that_refuses_a_format_gets_a_plainer_one() {
+    let refusal = (400, String::new());
+    let (config, requests) =
+        server(vec![refusal.clone(), refusal.clone(), says("a"), says("b"), refusal, says("c")]).await;
+    let (server, mut outcomes) =
+        (SpeechServer::new(trunkline_https::HttpClient::new().unwrap(), config), Vec::new());
+    for index in 0..6 {
+        let outcome = match server.transcribe("", b"RIFF").await {
+            Ok(_) => "heard",
+            Err(ServerError::Again(_)) => "again",
+            Err(ServerError::Failed(_)) => "failed",
+        };
+        let sent = String::from_utf8_lossy(&requests.lock()[index]).into_owned();
+        let format =
+            ["word", "verbose_json", "json"].into_iter().find(|it| sent.contains(&format!("\n{it}\r")));
+        outcomes.push(format!("{} {outcome}", format.unwrap()));
+    }
+    assert_eq!(
+        outcomes,
+        ["word again", "verbose_json again", "json heard", "json heard", "json failed", "word heard"]
+    );
+}
+
+#[tokio::test]
+async fn word_times_of_speech_are_read_beside_or_within_segments() {
+    let words = json!([{"word": "Hi", "start": 0.25, "end": 0.5}]);
+    for (answer, expected) in [
+        (json!({"text": "Hi", "words": words}), vec![(250, 500)]),
+        (
+            json!({"text": "Hi", "segments": [{"text": "Hi", "start": 0, "end": 1, "words": words}]}),
+            vec![(250, 500)],
+        ),
+        (json!({"text": "Hi", "words": [{"word": "Hi"}]}), vec![]),
+    ] {
+        let (config, _) = server(vec![(200, answer.to_string())]).await;
+        let server = SpeechServer::new(trunkline_https::HttpClient::new().unwrap(), config);
+        let words = server.transcribe("", b"RIFF").await.unwrap().words;
+        assert_eq!(words.iter().map(|it| (it.span.from_ms, it.span.to_ms)).collect::<Vec<_>>(), expected);
+    }
+}
+
+#[test]
+fn retry_after_of_a_speech_server_is_seconds_or_a_date() {
+    for (value, seconds) in [
+        ("7", Some(7)),
+        ("999999", Some(3_600)),
+        ("Sun, 06 Nov 1994 08:50:07 GMT", Some(30)),
+        ("-1", None),
+        ("soon", None),
+    ] {
+        let mut headers = HeaderMap::new();
+        headers.insert("retry-after", value.parse().unwrap());
+        headers.insert("date", "Sun, 06 Nov 1994 08:49:37 GMT".parse().unwrap());
+        assert_eq!(retry_after(&headers), seconds.map(Duration::from_secs), "{value}");
+    }
+}
