@@ -7659,7 +7659,7 @@ export interface components {
              * @description Unix time of these figures.
              */
             countedAtMs: string;
-            /** @description The alarm (`wrong_numbers`, `blocked`), or the rule, the hours or the failure in English; may be empty. */
+            /** @description The alarm (`wrong_numbers`, `blocked`, `recovery`), or the rule, the hours or the failure in English; may be empty. */
             detail: string;
             /**
              * Format: uint64
@@ -7678,6 +7678,11 @@ export interface components {
              * @description The lines in use.
              */
             lineCount: string;
+            /**
+             * Format: int64
+             * @description With the alarm `recovery`, the Unix time after which records are lost; otherwise 0.
+             */
+            lostSinceMs: string;
             /**
              * Format: int64
              * @description Unix time at which the next closed calling hours open; 0 if none are closed.
@@ -10780,6 +10785,11 @@ export interface components {
         "trunkline.quality.v1.GetCallTranscriptResponse": {
             /** @description Absent until the recording is analysed, and once it is deleted. */
             analysis?: components["schemas"]["trunkline.quality.v1.SpeechAnalysis"];
+            /**
+             * @description Whether its audio is masked.
+             * @enum {string}
+             */
+            masking: "MASKING_STATE_UNSPECIFIED" | "MASKING_STATE_PENDING" | "MASKING_STATE_DONE" | "MASKING_STATE_NONE";
             /**
              * @description Whether it has a transcript.
              * @enum {string}

@@ -12,6 +12,7 @@ import { Failed } from '../../parts/Why';
 import { marksOf, waveformOf, type Mark, type Waveform } from './waveform';
 
 const Transcript = lazy(() => import('../speech/Transcript').then((it) => ({ default: it.Transcript })));
+const MaskingWarning = lazy(() => import('../speech/Transcript').then((it) => ({ default: it.MaskingWarning })));
 
 const BAR_COUNT = 160;
 const HEIGHT = 56;
@@ -88,6 +89,7 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
       ))}
       <Failed of={read} />
       <Suspense>
+        {address && !reading && <MaskingWarning companyId={company} contactId={contact} recording={number} />}
         {reading && (
           <Transcript
             companyId={company}
