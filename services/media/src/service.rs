@@ -38,9 +38,9 @@ use crate::call;
 use crate::call::open_lines::OpenLines;
 use crate::config::MediaConfig;
 use crate::error::MediaError;
+use crate::failover::absent_nodes;
 use crate::failover::recovery;
 use crate::failover::standby::Standby;
-use crate::failover::takeover;
 use crate::intake::dispatch;
 use crate::intake::phone_calls;
 use crate::node::follow;
@@ -145,8 +145,9 @@ impl Media {
             }
             let ip = config.rtp_ip.unwrap_or(stack.local().ip());
             let audio = AudioAddress { ip, advertised: stack.advertised().ip() };
+            let recordings_dir = platform.data_dir.join("media").join("recordings");
             let recordings =
-                RecordingStore::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
+                RecordingStore::open_checked(&config.recordings, &recordings_dir, &platform.stores);
             let recordings = recordings.map_err(MediaError::Config)?;
             recordings.migrate_voicemail(&platform.data_dir.join("media").join("voicemail"));
             let passwords = DigestAuthenticator::new(secret);
@@ -212,7 +213,7 @@ impl Media {
             spawn_endless(
                 &followers,
                 "media take-overs",
-                takeover::watch(Arc::clone(&node), standby, lost_nodes),
+                absent_nodes::watch(Arc::clone(&node), standby, lost_nodes),
             );
             privacy::load_keys(&node).await;
             spawn_endless(&followers, "media privacy", privacy::maintain(Arc::clone(&node)));

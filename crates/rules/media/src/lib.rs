@@ -63,6 +63,7 @@ pub use dialling::{
     Availability, CallFor, DialParty, DialRefusal, dialled_target, placed_terms, queue_to_call_for,
     queues_to_call_for, serves,
 };
+pub use failover::absence::{Absence, LeaseEnd};
 pub use failover::live_contacts::{LiveContact, LiveContacts, PendingCallback};
 pub use failover::lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
 pub use failover::neighbours::Neighbours;

@@ -31,7 +31,7 @@ pub(crate) enum Next {
     Continue(Box<CallStart>, oneshot::Receiver<()>),
     /// The call ends. These are the dialogs of its parties.
     End(Vec<SipDialog>),
-    /// Nothing: the contact waits for its own node.
+    /// The contact has no call to continue or to hang up on.
     Leave,
 }
 

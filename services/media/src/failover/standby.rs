@@ -2,15 +2,16 @@
 //!
 //! Without this, a node would first have to read the contacts log when another one has died, while callers hear nothing.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use futures::future::join_all;
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tracing::error;
-use trunkline_media_rules::LiveContacts;
+use trunkline_media_rules::{LiveContact, LiveContacts};
 use trunkline_model::facts::{ContactFact, Delivered};
-use trunkline_model::vocabulary::{Cell, Epoch};
+use trunkline_model::vocabulary::{Cell, ContactId, Epoch, NodeId};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Health;
 use trunkline_runtime::shutdown::Shutdown;
@@ -26,7 +27,14 @@ use crate::node::followed_state::KnownContacts;
 use crate::node::inbox::CallMessage;
 
 #[derive(Clone)]
-pub(crate) struct Standby(Arc<Mutex<Vec<mpsc::Sender<Fence>>>>);
+pub(crate) struct Standby(Arc<Mutex<Vec<FollowedCell>>>);
+
+#[derive(Clone)]
+struct FollowedCell {
+    fences: mpsc::Sender<Fence>,
+    /// Empty until the cell's log has been read to its end.
+    known: Arc<Mutex<KnownContacts>>,
+}
 
 /// A request to fence a lane and return the contacts that its owner had.
 struct Fence {
@@ -42,21 +50,40 @@ impl Standby {
         each_cell(&node.platform.log, followers, move |cell| {
             let (fences, asked) = mpsc::channel(4);
             let (node, shutdown) = (Arc::clone(&known), group.clone());
+            let contacts = Arc::<Mutex<KnownContacts>>::default();
+            all.0.lock().push(FollowedCell { fences, known: Arc::clone(&contacts) });
             group.spawn("media standby", async move {
-                if let Err(error) = follow(&node, cell, asked, &shutdown).await {
+                if let Err(error) = follow(&node, cell, asked, &contacts, &shutdown).await {
                     stop(&node, "contacts", &error, &shutdown);
                 }
             });
-            all.0.lock().push(fences);
         });
         standby
+    }
+
+    /// The media nodes that have live contacts.
+    pub fn nodes(&self) -> BTreeSet<NodeId> {
+        let mut nodes = BTreeSet::new();
+        for cell in self.0.lock().iter() {
+            nodes.extend(cell.known.lock().nodes());
+        }
+        nodes
+    }
+
+    /// The live contacts of a media node, in all cells.
+    pub fn contacts_of(&self, node_id: &NodeId) -> Vec<(ContactId, LiveContact)> {
+        let (lane, mut contacts) = (format!("media/{node_id}"), Vec::new());
+        for cell in self.0.lock().iter() {
+            contacts.extend(cell.known.lock().of(&lane).take());
+        }
+        contacts
     }
 
     /// Fences a lane in every cell under `epoch`, whose lease this node holds. Returns the contacts that were live
     /// there. A cell that cannot be fenced is left as it is.
     pub async fn fence(&self, lane: &str, epoch: Epoch) -> Vec<LiveContacts> {
-        let ask = |fences: &mpsc::Sender<Fence>| {
-            let (fences, lane) = (fences.clone(), lane.to_owned());
+        let ask = |cell: &FollowedCell| {
+            let (fences, lane) = (cell.fences.clone(), lane.to_owned());
             async move {
                 let (reply, answer) = oneshot::channel();
                 fences.send(Fence { lane, epoch, reply }).await.ok()?;
@@ -79,6 +106,7 @@ async fn follow(
     node: &Arc<Node>,
     cell: Cell,
     mut asked: mpsc::Receiver<Fence>,
+    known: &Mutex<KnownContacts>,
     shutdown: &Shutdown,
 ) -> Result<(), LogError> {
     // Not part of the node's readiness: it takes new calls meanwhile.
@@ -89,11 +117,12 @@ async fn follow(
         reader.fold_to_end(|delivered| known.fold(&delivered)).await?;
         Ok::<_, LogError>((known, reader))
     };
-    let (mut known, mut reader) = tokio::select! {
+    let (contacts, mut reader) = tokio::select! {
         biased;
         () = shutdown.begun() => return Ok(()),
         caught_up = caught_up => caught_up?,
     };
+    *known.lock() = contacts;
     reader.pace(Pace::Unhurried);
     loop {
         tokio::select! {
@@ -101,14 +130,14 @@ async fn follow(
             () = shutdown.begun() => return Ok(()),
             Some(fence) = asked.recv() => {
                 reader.pace(Pace::Prompt);
-                let live = begin_epoch(node, cell, &fence, &mut reader, &mut known).await;
+                let live = begin_epoch(node, cell, &fence, &mut reader, known).await;
                 reader.pace(Pace::Unhurried);
                 // The task that asked may have ended.
                 let _ = fence.reply.send(live);
             }
             delivered = reader.next() => {
                 let delivered = delivered?;
-                known.fold(&delivered);
+                known.lock().fold(&delivered);
                 notify_contacts(node, &delivered);
             }
         }
@@ -120,12 +149,12 @@ async fn begin_epoch(
     cell: Cell,
     fence: &Fence,
     reader: &mut FactReader<ContactFact>,
-    known: &mut KnownContacts,
+    known: &Mutex<KnownContacts>,
 ) -> Result<LiveContacts, LogError> {
     let (log, Fence { lane, epoch, .. }) = (&node.platform.log, fence);
     let (writer, position) = FactWriter::<ContactFact>::open(log, cell, lane, *epoch).await?;
-    reader.catch_up(&writer, position, |delivered| known.fold(&delivered)).await?;
-    Ok(known.of(lane))
+    reader.catch_up(&writer, position, |delivered| known.lock().fold(&delivered)).await?;
+    Ok(known.lock().of(lane))
 }
 
 /// Another node writes about a contact of this node: it has taken the contact over, because this node seemed lost. The contact

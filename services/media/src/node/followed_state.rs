@@ -58,6 +58,11 @@ impl KnownContacts {
         self.0.get(lane).cloned().unwrap_or_default()
     }
 
+    /// The media nodes that have contacts.
+    pub(crate) fn nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.0.keys().filter_map(|lane| NodeId::parse(lane.strip_prefix("media/")?).ok())
+    }
+
     /// Those of all other lanes.
     pub(crate) fn elsewhere(&self, lane: &str) -> impl Iterator<Item = &ContactId> {
         self.0.iter().filter(move |(other, _)| *other != lane).flat_map(|(_, live)| live.ids())

@@ -14,6 +14,7 @@ mod failover;
 mod flows;
 mod lease_lost;
 mod monitoring;
+mod orphans;
 mod outage;
 mod queue_exits;
 mod recordings;

@@ -4,7 +4,7 @@
 //! the lost node may still write.
 
 use crate::failover::live_contacts::{LiveContact, LiveContacts};
-use trunkline_model::facts::{ContactFact, SipDialog};
+use trunkline_model::facts::{About, ContactFact, SipDialog};
 use trunkline_model::vocabulary::{
     AgentId, Channel, ContactId, FlowId, LegId, NodeId, OfferId, Party, PhoneNumber, QueueId, Timestamp,
 };
@@ -16,8 +16,8 @@ pub enum FailoverAction {
     Continue(Box<LostCall>),
     /// The call ends. These are the dialogs of its parties.
     Ends(Vec<SipDialog>),
-    /// The contact waits for its own node, which alone can continue or end it: no caller is on a line, the caller's message is
-    /// on the node's disk, or the node's version did not record the dialogs.
+    /// There is no call to continue: no caller is on a line, the caller was leaving a voicemail, or the node's version did not
+    /// record the dialogs.
     Stays,
 }
 
@@ -134,6 +134,23 @@ impl LiveContact {
             }
             _ => None,
         }
+    }
+
+    /// The facts with which another node takes a callback over. There is at least one, because a contact is in the lane of its
+    /// last fact: a callback that has nothing open states its description again.
+    pub fn moved(&self, contact_id: &ContactId, at: Timestamp) -> Vec<ContactFact> {
+        let mut facts = self.closed(contact_id, at);
+        if facts.is_empty() {
+            let about = self.about.clone().unwrap_or_else(|| About {
+                channel: Channel::Voice,
+                reference: String::new(),
+                subject: String::new(),
+                link: String::new(),
+                author: String::new(),
+            });
+            facts.push(ContactFact::ContactDescribed { contact_id: contact_id.clone(), about });
+        }
+        facts
     }
 
     /// The facts that close what was open at `at`, except the conversation, which continues.

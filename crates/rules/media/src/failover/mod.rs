@@ -1,5 +1,6 @@
 //! What a media node needs to continue the contacts of a failed node, folded from the logs.
 
+pub(crate) mod absence;
 mod contact_legs;
 pub(crate) mod live_contacts;
 pub(crate) mod lost_call;

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use trunkline_model::facts::AgentFact;
-use trunkline_model::vocabulary::NodeId;
+use trunkline_model::vocabulary::{NodeId, Timestamp};
+
+use super::absence::LeaseEnd;
 
 /// The media nodes that the agents log names, and whether their leases are held.
 #[derive(Debug, Clone, Default)]
@@ -17,6 +19,10 @@ struct Neighbour {
     held: bool,
     /// Whether the node itself holds it.
     serving: bool,
+    /// Whether the node itself gave its last lease back.
+    stopped: bool,
+    /// The node's last renewal, once a take-over has learnt it.
+    alive_at: Option<Timestamp>,
 }
 
 impl Neighbours {
@@ -31,6 +37,7 @@ impl Neighbours {
                 (neighbour.held, neighbour.serving) = (true, own);
                 if own {
                     neighbour.address.clone_from(address);
+                    (neighbour.stopped, neighbour.alive_at) = (false, None);
                 }
                 None
             }
@@ -40,8 +47,11 @@ impl Neighbours {
                 (neighbour.held, neighbour.serving) = (false, false);
                 Some(node_id)
             }
-            AgentFact::LeaseReleased { resource, .. } => {
-                let neighbour = self.0.entry(node_of(resource)?).or_default();
+            AgentFact::LeaseReleased { resource, holder, .. } => {
+                let node_id = node_of(resource)?;
+                let own = *holder == node_id;
+                let neighbour = self.0.entry(node_id).or_default();
+                neighbour.stopped |= own;
                 (neighbour.held, neighbour.serving) = (false, false);
                 None
             }
@@ -51,7 +61,8 @@ impl Neighbours {
 
     /// Registers a node that holds its lease, when the fact of the grant was not read.
     pub fn know(&mut self, node_id: NodeId, address: String) {
-        self.0.entry(node_id).or_insert(Neighbour { serving: !address.is_empty(), address, held: true });
+        let serving = !address.is_empty();
+        self.0.entry(node_id).or_insert(Neighbour { serving, address, held: true, ..Neighbour::default() });
     }
 
     /// The nodes whose leases are held, with the addresses where they answer gRPC.
@@ -68,6 +79,24 @@ impl Neighbours {
     /// The nodes that do not hold their own lease: they have stopped or died, or cannot reach agent-state.
     pub fn absent(&self) -> impl Iterator<Item = &NodeId> {
         self.0.iter().filter(|(_, it)| !it.serving).map(|(node_id, _)| node_id)
+    }
+
+    /// Whether a node is known to hold the lease of this one.
+    pub fn leased(&self, node_id: &NodeId) -> bool {
+        self.0.get(node_id).is_some_and(|it| it.held)
+    }
+
+    /// How the node's own lease ended, some time ago.
+    pub fn lease_end(&self, node_id: &NodeId) -> LeaseEnd {
+        if self.0.get(node_id).is_some_and(|it| it.stopped) { LeaseEnd::Released } else { LeaseEnd::Lapsed }
+    }
+
+    /// When a lost node last renewed its lease. `renewed_at` is what agent-state says at a take-over. Only the first answer
+    /// counts: a later one is about the take-over before.
+    pub fn last_alive_at(&mut self, node_id: &NodeId, renewed_at: Option<Timestamp>) -> Option<Timestamp> {
+        let neighbour = self.0.entry(node_id.clone()).or_default();
+        neighbour.alive_at = neighbour.alive_at.or(renewed_at);
+        neighbour.alive_at
     }
 
     /// Whether no node holds the lease of this one.
@@ -89,6 +118,27 @@ mod tests {
 
     fn lapsed(resource: &str, holder: &str) -> AgentFact {
         AgentFact::LeaseLapsed { resource: resource.to_owned(), holder: id(holder), epoch: Epoch(1) }
+    }
+
+    #[test]
+    fn a_takeover_changes_neither_how_a_lease_ended_nor_when_its_node_last_lived() {
+        let a: NodeId = id("nod_a");
+        let released = |holder: &str| AgentFact::LeaseReleased {
+            resource: "media/nod_a".to_owned(),
+            holder: id(holder),
+            epoch: Epoch(1),
+        };
+        let mut neighbours = Neighbours::default();
+        assert_eq!((neighbours.leased(&a), neighbours.lease_end(&a)), (false, LeaseEnd::Lapsed));
+        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(5))), Some(Timestamp(5)));
+        neighbours.fold(&released("nod_b"));
+        assert_eq!(neighbours.lease_end(&a), LeaseEnd::Lapsed);
+        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(3_600_000))), Some(Timestamp(5)));
+        neighbours.fold(&leased(&a, 2, "a:1"));
+        assert!(neighbours.leased(&a));
+        neighbours.fold(&released("nod_a"));
+        assert_eq!(neighbours.lease_end(&a), LeaseEnd::Released);
+        assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(9))), Some(Timestamp(9)));
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! The part of agent-state that a media node uses: leases, phones, accept and release.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 
 use tokio::sync::{Mutex, mpsc, watch};
 use tokio_stream::wrappers::TcpListenerStream;
@@ -12,6 +13,7 @@ use trunkline_model::facts::*;
 use trunkline_model::samples::record;
 use trunkline_model::vocabulary::*;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime_host::lease::LEASE_HELD;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::facts::FactWriter;
 
@@ -19,6 +21,10 @@ pub struct FakeAgentState {
     writer: Mutex<(FactWriter<AgentFact>, u64)>,
     epoch: AtomicU64,
     pub leases: Mutex<Vec<LeaseView>>,
+    /// The holder of each lease. A lease lapses only when a test says so.
+    pub holders: Mutex<BTreeMap<String, String>>,
+    /// What it gives as the last renewal of the lease before a new one; zero for none.
+    pub renewed_at_ms: AtomicI64,
     /// The offer by which it lists any agent as talking. Without one, it does not list agents.
     pub talks_by: Mutex<Option<OfferId>>,
     /// Whether it accepts reservations.
@@ -46,6 +52,8 @@ impl FakeAgentState {
             writer: Mutex::new((writer, 0)),
             epoch: AtomicU64::new(100),
             leases: Mutex::default(),
+            holders: Mutex::default(),
+            renewed_at_ms: AtomicI64::new(0),
             talks_by: Mutex::default(),
             grants: AtomicBool::new(true),
             renews: AtomicBool::new(true),
@@ -101,6 +109,9 @@ impl FakeAgentState {
 
     /// The same for a fact whose time matters.
     pub async fn tell_at(&self, at: i64, fact: AgentFact) {
+        if let AgentFact::LeaseLapsed { resource, .. } = &fact {
+            self.holders.lock().await.remove(resource);
+        }
         let (writer, count) = &mut *self.writer.lock().await;
         *count += 1;
         writer.append(&record(at.max(count.cast_signed()), *count, [fact])).unwrap().await.unwrap();
@@ -208,13 +219,18 @@ impl AgentStateService for Service {
 
     async fn acquire_lease(
         &self,
-        _: Request<AcquireLeaseRequest>,
+        request: Request<AcquireLeaseRequest>,
     ) -> Result<Response<AcquireLeaseResponse>, Status> {
         if !self.0.renews.load(Ordering::Acquire) {
             return Err(Status::unavailable("no leader"));
         }
+        let AcquireLeaseRequest { resource, holder, .. } = request.into_inner();
+        if *self.0.holders.lock().await.entry(resource).or_insert_with(|| holder.clone()) != holder {
+            return Err(status_of(RejectionKind::Conflict, LEASE_HELD, "another node holds the lease"));
+        }
         let epoch = self.0.epoch.fetch_add(1, Ordering::AcqRel);
-        Ok(Response::new(AcquireLeaseResponse { epoch, expires_at_ms: 0, previous_renewed_at_ms: 0 }))
+        let previous_renewed_at_ms = self.0.renewed_at_ms.load(Ordering::Acquire);
+        Ok(Response::new(AcquireLeaseResponse { epoch, expires_at_ms: 0, previous_renewed_at_ms }))
     }
 
     async fn renew_lease(
@@ -229,8 +245,14 @@ impl AgentStateService for Service {
 
     async fn release_lease(
         &self,
-        _: Request<ReleaseLeaseRequest>,
+        request: Request<ReleaseLeaseRequest>,
     ) -> Result<Response<ReleaseLeaseResponse>, Status> {
+        let it = request.into_inner();
+        self.0
+            .holders
+            .lock()
+            .await
+            .retain(|resource, holder| *resource != it.resource || *holder != it.holder);
         Ok(Response::new(ReleaseLeaseResponse {}))
     }
 
