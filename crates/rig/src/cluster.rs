@@ -122,11 +122,35 @@ impl Cluster {
             cluster.make_topics().await?;
             cluster
         };
-        std::fs::write(
-            cluster.dir.join(FILE),
-            serde_json::to_string_pretty(&cluster).map_err(Failure::new)?,
-        )?;
+        cluster.save()?;
         Ok(cluster)
+    }
+
+    fn save(&self) -> Result<(), Failure> {
+        Ok(std::fs::write(self.dir.join(FILE), serde_json::to_string_pretty(self).map_err(Failure::new)?)?)
+    }
+
+    /// Adds a second process of a service that is found by its lease. It is not started.
+    pub fn add_standby(&mut self, service: &str) -> Result<(), Failure> {
+        let name = format!("{service}-2");
+        let mut process = Process::new(&name, service, &self.dir.join(&name), "127.0.0.1")?;
+        process.config = Some(self.dir.join("trunkline.toml"));
+        self.processes.push(process);
+        self.save()
+    }
+
+    /// Gives processes that start from now on a key store in the folder `keys`, and a message store in `messages`.
+    pub fn add_stores(&self) -> Result<(), Failure> {
+        let [keys, messages, master_key, config] =
+            ["keys", "messages", "master.keys", "trunkline.toml"].map(|name| self.dir.join(name));
+        std::fs::create_dir(&keys)?;
+        std::fs::create_dir(&messages)?;
+        std::fs::write(&master_key, "5a".repeat(32))?;
+        let (keys, messages, master_key) = (keys.display(), messages.display(), master_key.display());
+        let sections = format!(
+            "\n[key_store]\nplace = \"file://{keys}\"\nmaster_key_file = \"{master_key}\"\n\n[channels]\nplace = \"file://{messages}\"\n"
+        );
+        Ok(std::fs::write(&config, std::fs::read_to_string(&config)? + &sections)?)
     }
 
     /// Creates a cluster of only agent-state voters in an empty directory, one per place and all with these settings. Starts

@@ -1,11 +1,15 @@
 //! The disaster rounds. Each follows a runbook in `docs/runbooks` with the commands that stand there, and ends with a call that
-//! must be billed and with `trunkline verify`.
+//! must be billed and with `trunkline verify`. The rounds of [`owners`] need no runbook: the services recover by themselves.
 //!
-//! The rounds on Kafka share a cluster, so that a later one begins with what an earlier one recovered.
+//! The rounds on Kafka share a cluster, so that a later one begins with what an earlier one recovered. Those that need a key
+//! store share another.
 
 mod kafka;
+mod key_store;
 mod one_process;
+mod owners;
 mod stage;
+mod workloads;
 
 use std::path::Path;
 use std::time::Instant;
@@ -14,6 +18,7 @@ use serde_json::Value;
 use trunkline_rig::Failure;
 
 use self::stage::Stage;
+use self::workloads::{Evaluations, Leads, Messages, Shifts};
 use crate::length::Length;
 use crate::taking_over::Outcome;
 
@@ -32,9 +37,43 @@ enum Disaster {
     Archive,
     DataDirectory,
     FullDisk,
+    KeyStore,
+    Quality,
+    Workforce,
+    Dialler,
+    Channels,
 }
 
-pub const ROUNDS: [Round; 6] = [
+impl Disaster {
+    fn needs_key_store(self) -> bool {
+        matches!(self, Self::KeyStore | Self::Quality | Self::Workforce | Self::Dialler | Self::Channels)
+    }
+
+    async fn play(self, stage: &mut Stage) -> Result<Value, Failure> {
+        match self {
+            Self::DataDirectory => Box::pin(one_process::restore_backup(stage)).await,
+            Self::FullDisk => Box::pin(one_process::fill_disk(stage)).await,
+            Self::Voters => Box::pin(kafka::lose_voters(stage)).await,
+            Self::Archive => Box::pin(kafka::lose_archive(stage)).await,
+            Self::OlderKafka => Box::pin(kafka::older_kafka(stage)).await,
+            Self::Kafka => Box::pin(kafka::lose_kafka(stage)).await,
+            Self::KeyStore => Box::pin(key_store::lose_key_store(stage)).await,
+            Self::Quality => {
+                let evaluations = Box::pin(Evaluations::start(stage)).await?;
+                Box::pin(owners::play(stage, evaluations)).await
+            }
+            Self::Workforce => Box::pin(owners::play(stage, Shifts::from_next_week())).await,
+            Self::Dialler => {
+                let leads = Leads::start(stage).await?;
+                Box::pin(owners::play(stage, leads)).await
+            }
+            Self::Channels => Box::pin(owners::play(stage, Messages::default())).await,
+        }
+    }
+}
+
+/// `break-channels` is the last, because it leaves a contact open.
+pub const ROUNDS: [Round; 11] = [
     Round {
         name: "restore-backup",
         what: "back up during a call, lose the data directory, recover",
@@ -71,6 +110,36 @@ pub const ROUNDS: [Round; 6] = [
         length: Length::Long,
         disaster: Disaster::Kafka,
     },
+    Round {
+        name: "lose-key-store",
+        what: "empty the key store during a call, recover it alone",
+        length: Length::Long,
+        disaster: Disaster::KeyStore,
+    },
+    Round {
+        name: "break-quality",
+        what: "kill -9, pause and wipe the owner of quality while calls are evaluated",
+        length: Length::Long,
+        disaster: Disaster::Quality,
+    },
+    Round {
+        name: "break-workforce",
+        what: "kill -9, pause and wipe the owner of workforce while shifts are planned",
+        length: Length::Long,
+        disaster: Disaster::Workforce,
+    },
+    Round {
+        name: "break-dialler",
+        what: "kill -9, pause and wipe the owner of the dialler while leads are added and called",
+        length: Length::Long,
+        disaster: Disaster::Dialler,
+    },
+    Round {
+        name: "break-channels",
+        what: "kill -9, pause and wipe the owner of channels while a customer writes",
+        length: Length::Long,
+        disaster: Disaster::Channels,
+    },
 ];
 
 impl Round {
@@ -86,30 +155,26 @@ impl Round {
 
 /// Plays the chosen rounds, and prints how each came out.
 pub async fn play(names: &[String], dir: &Path, program: &Path) -> Result<Vec<Outcome>, Failure> {
-    let (mut outcomes, mut on_kafka) = (Vec::new(), None);
+    let (mut outcomes, mut on_kafka) = (Vec::new(), None::<Stage>);
     for round in ROUNDS.iter().filter(|it| it.chosen(names)) {
         eprintln!("chaos: {}: {}", round.name, round.what);
         let (began, disaster) = (Instant::now(), round.disaster);
         let alone = matches!(disaster, Disaster::DataDirectory | Disaster::FullDisk);
-        let mut stage = match on_kafka.take() {
+        let mut stage = match on_kafka.take().filter(|it| it.carrier.is_some() == disaster.needs_key_store())
+        {
             Some(stage) if !alone => stage,
             _ if alone => {
                 Stage::one_process(&dir.join(round.name), program, disaster == Disaster::FullDisk).await?
             }
+            _ if disaster.needs_key_store() => {
+                Box::pin(Stage::with_stores(&dir.join(round.name), program)).await?
+            }
             _ => Stage::on_kafka(&dir.join(round.name), program).await?,
         };
         let calls_before = stage.call_count;
-        let played = match disaster {
-            Disaster::DataDirectory => Box::pin(one_process::restore_backup(&mut stage)).await,
-            Disaster::FullDisk => Box::pin(one_process::fill_disk(&mut stage)).await,
-            Disaster::Voters => Box::pin(kafka::lose_voters(&mut stage)).await,
-            Disaster::Archive => Box::pin(kafka::lose_archive(&mut stage)).await,
-            Disaster::OlderKafka => Box::pin(kafka::older_kafka(&mut stage)).await,
-            Disaster::Kafka => Box::pin(kafka::lose_kafka(&mut stage)).await,
-        };
-        let (figures, failed) = match played {
+        let (figures, failed) = match disaster.play(&mut stage).await {
             Ok(figures) => (figures, Vec::new()),
-            Err(failure) => (Value::Null, vec![("the runbook works", failure.to_string())]),
+            Err(failure) => (Value::Null, vec![("the cluster recovers", failure.to_string())]),
         };
         let (seconds, call_count) = (began.elapsed().as_secs(), stage.call_count - calls_before);
         let silence_ms_max = std::mem::take(&mut stage.silence_ms_max);

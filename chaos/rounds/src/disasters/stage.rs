@@ -9,6 +9,7 @@ use trunkline_agent_state_api::v1 as api;
 use trunkline_loadtest::facts::History;
 use trunkline_loadtest::plan::OPERATOR_KEY;
 use trunkline_rig::http::{int, list};
+use trunkline_rig::sipp::{Phone, Sipp};
 use trunkline_rig::{
     Cluster, ClusterGuard, Failure, Process, Shape, State, Trunkline, caught_up, clear, unix_ms, until,
 };
@@ -17,6 +18,7 @@ use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 
+use super::owners::SERVICES;
 use crate::taking_over::party::Party;
 
 const DOCUMENT: &str = r#"
@@ -38,7 +40,8 @@ companies:
     service_level_threshold: 20s
     queues:
       - { id: que_calls, name: Calls, required_skills: [skl_voice], offer_timeout: 15s, wrap_up: 0s, miss_count_max: 0, reoffer_after: 1s }
-    flows: [{ id: flw_calls, greeting_prompt: beep, music: macroform-cold_day, queue: que_calls }]
+    flows:
+      - { id: flw_calls, greeting_prompt: beep, music: macroform-cold_day, queue: que_calls }
     numbers: [{ number: "+49 30 23125 600", flow: flw_calls }]
     contracts: [{ id: ctr_calls, version: 1, unit: work_time, price: 0.60 EUR per minute, first_increment: 1s, increment: 1s }]
   - id: cmp_fees
@@ -56,6 +59,8 @@ agents:
   - { id: agt_1, name: One, skills: [skl_voice], sip_user: "1", sip_password: rescue-1 }
   - { id: agt_2, name: Two, skills: [skl_voice], sip_user: "2", sip_password: rescue-2 }
 "#;
+/// The path of the company that takes the calls.
+pub const COMPANY: &str = "/v1/companies/cmp_calls";
 const DIALLED: &str = "+493023125600";
 /// The command that issues the invoice of the first month, which may be cancelled and issued again.
 pub const ISSUE: [&str; 4] = ["invoice", "issue", "cmp_fees", "2026-01"];
@@ -72,7 +77,35 @@ pub struct Stage {
     pub call_count: usize,
     /// The longest silence that [`Stage::still_talks`] found, in ms.
     pub silence_ms_max: i64,
+    /// The number that the next calls come from.
+    pub caller: &'static str,
+    /// Answers the calls of the campaign. Only a stage [with stores](Stage::with_stores) has one.
+    pub carrier: Option<Sipp>,
     phones: [Party; 2],
+}
+
+/// [`DOCUMENT`] with a campaign through the carrier, an inbox, an evaluation form and a staff group.
+fn document_with_back_office(carrier: &Sipp) -> String {
+    let operator = format!(
+        "  trunks: [{{ id: trk_carrier, address: '127.0.0.1:{}' }}]
+  rule_sets: [{{ id: rul_any }}]
+  staff_groups: [{{ id: stg_calls, name: Calls, queues: [que_calls] }}]
+  sellers:
+",
+        carrier.port
+    );
+    let company = "      - { id: que_chat, name: Chat, channel: chat, required_skills: [skl_voice], offer_timeout: 15s }
+    inboxes: [{ id: inb_app, name: App, queue: que_chat, api: {} }]
+    evaluation_forms: [{ id: frm_calls, title: Calls, groups: [{ title: Opening, questions: [{ key: greeting, text: Greets }] }] }]
+    campaigns:
+      - { id: cpg_notices, queue: que_calls, purpose: notice, mode: agentless, flow: flw_notice, caller_id: '+493023125600', per_second: 2, lines: 4 }
+    flows:
+      - id: flw_notice
+        music: macroform-cold_day
+        queue: que_calls
+        steps: [{ name: notice, menu: { prompt: beep, wait: 1s, tries: 1 }, on: [{ is: 1, to: { queue: que_calls } }], to: { end: beep } }]
+";
+    DOCUMENT.replacen("  sellers:\n", &operator, 1).replacen("    flows:\n", company, 1)
 }
 
 /// A failure with this message unless the condition holds.
@@ -91,7 +124,24 @@ impl Stage {
         cluster.archive(KEPT_MS, Some(SNAPSHOT_EVERY))?;
         cluster.up().await?;
         let data = cluster.dir.clone();
-        Self::open(cluster, data).await
+        Self::open(cluster, data, None).await
+    }
+
+    /// As [`Stage::on_kafka`], with a key store, a message store, a carrier, and a standby for each of [`SERVICES`].
+    pub async fn with_stores(dir: &Path, program: &Path) -> Result<Self, Failure> {
+        clear(dir)?;
+        let shape = Shape { voters: 1, media: 1, routing: 1, ..Shape::default() };
+        let mut cluster = Cluster::make(&dir.join("data"), program, shape).await?;
+        let added = SERVICES.iter().try_for_each(|service| cluster.add_standby(service));
+        let cluster = cluster.hold();
+        added?;
+        cluster.archive(KEPT_MS, Some(SNAPSHOT_EVERY))?;
+        cluster.add_stores()?;
+        cluster.up().await?;
+        let carrier =
+            Phone { user: "carrier", password: "", codec: ("PCMU", 0), plan: "0;0;0\n", site: None };
+        let (carrier, data) = (carrier.listen(&dir.join("carrier")).await?, cluster.dir.clone());
+        Self::open(cluster, data, Some(carrier)).await
     }
 
     /// All services in one process, whose data directory holds nothing of the round's own.
@@ -114,16 +164,21 @@ impl Stage {
         if let Some(pid) = cluster.processes.first().and_then(Process::pid).filter(|_| small_disk) {
             data = PathBuf::from(format!("/proc/{pid}/root{}", data.display()));
         }
-        Self::open(cluster, data).await
+        Self::open(cluster, data, None).await
     }
 
-    async fn open(cluster: ClusterGuard, data: PathBuf) -> Result<Self, Failure> {
+    async fn open(cluster: ClusterGuard, data: PathBuf, carrier: Option<Sipp>) -> Result<Self, Failure> {
         let (trunkline, document) =
             (Trunkline { program: cluster.program.clone(), data }, cluster.dir.join("operator.yaml"));
-        std::fs::write(&document, DOCUMENT)?;
+        std::fs::write(
+            &document,
+            carrier.as_ref().map_or_else(|| DOCUMENT.to_owned(), document_with_back_office),
+        )?;
         trunkline.demand(&["apply", "-f", &document.display().to_string(), "--author", "chaos"]).await?;
         let phones = [Party::open(2_000).await?, Party::open(2_100).await?];
-        let mut stage = Self { cluster, trunkline, call_count: 0, silence_ms_max: 0, phones };
+        let caller = "+4917139200077";
+        let mut stage =
+            Self { cluster, trunkline, call_count: 0, silence_ms_max: 0, caller, carrier, phones };
         stage.sign_in(true).await?;
         stage.bills_a_call().await?;
         Ok(stage)
@@ -167,9 +222,7 @@ impl Stage {
     /// Places a call, and returns when it is answered.
     pub async fn dial(&self) -> Result<Party, Failure> {
         let caller = Party::open(400).await?;
-        caller
-            .call(&self.cluster.sip_for(0), "+4917139200077", DIALLED, &format!("rescue-{}", unix_ms()))
-            .await?;
+        caller.call(&self.cluster.sip_for(0), self.caller, DIALLED, &format!("rescue-{}", unix_ms())).await?;
         Ok(caller)
     }
 
@@ -235,6 +288,17 @@ impl Stage {
             demand(count > before, format!("the invoice still has {count} items"))
         })
         .await?;
+        self.verify().await
+    }
+
+    /// How many facts of this name a log has.
+    pub async fn fact_count(&self, log: &str, name: &str) -> Result<usize, Failure> {
+        let lines = self.trunkline.demand(&["tail", log, "--json", "--name", name]).await?;
+        Ok(lines.lines().filter(|line| line.starts_with('{')).count())
+    }
+
+    /// Checks that `verify` finds nothing. Returns what it says.
+    pub async fn verify(&self) -> Result<Value, Failure> {
         let verified = self.trunkline.run(&["verify", "--json"]).await?;
         let said: Value = serde_json::from_str(&verified.stdout).unwrap_or_default();
         let broken: Vec<&Value> =
