@@ -82,10 +82,12 @@ enum Command {
     Topics(inspect::topics::TopicsArgs),
     /// Take snapshots of the states of the services, from which this version of the program starts fast.
     Snapshot(server::snapshots::SnapshotArgs),
-    /// Copy the logs, the key store and the objects that facts refer to, while the cluster runs.
+    /// Copy the logs, the key store, the messages and the recordings while the cluster runs; list and verify the copies.
     Backup(recovery::backup::BackupArgs),
-    /// Bring a cluster back from what is left of its voters, log, archive and backup, and say what was lost.
+    /// Bring a cluster back from what is left of its voters, log, archive and backup, and say what was lost; or restore one store.
     Recover(recovery::recover::RecoverArgs),
+    /// Go on without the key store, the messages or the recordings, when no copy of them is left.
+    AcceptLoss(stores::accept_loss::AcceptLossArgs),
     /// Copy the logs into an embedded log that can be read anywhere.
     Export(inspect::export::ExportArgs),
     /// Import another ACD's call history into the logs of a data directory, for a company of their own.
@@ -98,7 +100,7 @@ enum Command {
     Audit(inspect::audit::AuditArgs),
     /// Show, export or erase the personal data of one customer, or erase that of all customers of a company.
     Erase(privacy::erase::EraseArgs),
-    /// Encrypt the key store with another master key.
+    /// Encrypt the key store with another master key, or give the company keys new versions.
     RotateKey(privacy::rotate_key::RotateKeyArgs),
     /// Show the present activity of each agent, updated until Ctrl-C.
     Agents(reports::agents::AgentsArgs),
@@ -199,12 +201,13 @@ fn main() -> ExitCode {
             Command::Snapshot(args) => server::snapshots::run(args).await,
             Command::Backup(args) => Box::pin(recovery::backup::run(args)).await,
             Command::Recover(args) => Box::pin(recovery::recover::run(args)).await,
+            Command::AcceptLoss(args) => Box::pin(stores::accept_loss::run(args)).await,
             Command::Export(args) => inspect::export::run(args).await,
             Command::Verify(args) => Box::pin(inspect::verify::run(args)).await,
             Command::Rebuild(args) => stores::rebuild::run(args).await,
             Command::Audit(args) => inspect::audit::run(args).await,
             Command::Erase(args) => privacy::erase::run(args).await,
-            Command::RotateKey(args) => privacy::rotate_key::run(args).await,
+            Command::RotateKey(args) => Box::pin(privacy::rotate_key::run(args)).await,
             Command::Agents(args) => reports::agents::run(args).await,
             Command::Queues(args) => reports::queues::run(args).await,
             Command::Raft(args) => raft::run(args).await,

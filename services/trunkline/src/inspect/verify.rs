@@ -13,6 +13,9 @@ pub(crate) struct VerifyArgs {
     /// Print JSON instead of a table.
     #[arg(long)]
     json: bool,
+    /// Also fail when a store of reporting or billing could not be compared.
+    #[arg(long)]
+    require_stores: bool,
     #[command(flatten)]
     source: history::Source,
 }
@@ -57,12 +60,15 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
         explained.iter().chain(&violations).chain(&stores.remarks).for_each(|line| println!("{line}"));
     }
     match violations.len() {
+        0 if args.require_stores && stores.uncompared_count > 0 => {
+            Err(Failure::world(format!("{} store(s) could not be compared", stores.uncompared_count)))
+        }
         0 => Ok(()),
         count => Err(Failure::world(format!("{count} violation(s) of the promises"))),
     }
 }
 
-fn cut(recovery: &Recovery, cell_count: u32) -> RecoveryCut {
+pub(crate) fn cut(recovery: &Recovery, cell_count: u32) -> RecoveryCut {
     let partitions =
         LogName::ALL.into_iter().flat_map(|log| (0..cell_count).map(move |cell| (log, Cell(cell))));
     RecoveryCut {

@@ -1,13 +1,17 @@
-//! Finds the contacts and sessions that a disaster interrupted.
+//! Finds the contacts, sessions and campaigns that a disaster interrupted.
 
 use std::collections::{BTreeSet, VecDeque};
 
 use trunkline_agent_state_rules::LoggedState;
+use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::facts::{AgentFact, ContactFact};
 use trunkline_model::vocabulary::{AgentId, Cell, ContactId, Millis, OfferId, Timestamp};
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::history::AGENTS_LANE;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
+
+use super::inventory::each_fact;
+use crate::Failure;
 
 /// Conversations that began at most this long before the agents log ends are looked up in it. Clocks differ by far less.
 const LOOK_BACK: Millis = Millis::from_secs(600);
@@ -86,6 +90,22 @@ impl Interrupted {
         .flatten()
         .collect()
     }
+}
+
+/// The line about the campaigns that a loss of records pauses: the dialler no longer knows whom they have called.
+pub(super) async fn paused_line(whole: &SharedLog) -> Result<String, Failure> {
+    let mut campaigns = BTreeSet::new();
+    each_fact::<CampaignFact>(whole, |it| match it.fact {
+        CampaignFact::CampaignSwitched { campaign_id, running: true, .. } => {
+            _ = campaigns.insert(campaign_id)
+        }
+        CampaignFact::CampaignSwitched { campaign_id, .. } => _ = campaigns.remove(&campaign_id),
+        _ => {}
+    })
+    .await?;
+    let running =
+        line("those that were running", &campaigns).unwrap_or_else(|| "none was running".to_owned());
+    Ok(format!("paused: every campaign and notice, until a manager starts it again; {running}"))
 }
 
 fn line(what: &str, ids: &BTreeSet<impl ToString>) -> Option<String> {

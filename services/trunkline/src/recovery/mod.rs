@@ -1,41 +1,48 @@
-//! `trunkline backup` and `trunkline recover`.
+//! `trunkline backup` and `trunkline recover` (ADR 0063).
 //!
 //! ```text
-//! <backup>/backup.json     the cluster
-//! <backup>/<cluster>/      an archive of the logs, with its recovery point
-//! <backup>/objects/<name>/ files that facts refer to, with `<name>.json` beside it
-//! <backup>/keys/           the key store
-//! <backup>/files/          the identity and the keys of an all-in-one process
+//! <backup>/backup.json            the cluster, and the time of the newest generation
+//! <backup>/generations/<id>.json  a good run: its recovery point and totals
+//! <backup>/catalog.json           every copy below, with its digest and the runs that saw it
+//! <backup>/<cluster>/             an archive of the logs, with its recovery point and the journal
+//! <backup>/objects/<name>/        messages and recordings
+//! <backup>/keys/                  the key store
+//! <backup>/files/                 the identity and the keys of an all-in-one process
+//! <backup>/versions/              later contents of files in those three
+//! <backup>/verified.json          the last check that passed
+//! <backup>/locks/                 the command that works on it
 //! ```
 
+pub(crate) mod age;
 pub(crate) mod backup;
+mod catalog;
 pub(crate) mod config;
+mod erasures;
+mod generations;
+mod identity;
+mod inventory;
+mod lock;
 mod losses;
 mod numbers;
 pub(crate) mod recover;
 mod restore;
+mod store_restore;
 mod stores;
+#[cfg(test)]
+mod tests;
+mod verify;
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use clap::Args;
-use serde::{Deserialize, Serialize};
 use trunkline_runtime::config::{ConfigError, Settings};
-use trunkline_runtime_log::LogError;
-use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
-use trunkline_runtime_log::settings::{LogSettings, place, settings};
+use trunkline_runtime_log::archive::{Archive, Journal, JournalError, PlaceError};
+use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, settings};
+use trunkline_runtime_log::{EmbeddedLog, KafkaLog, LogError};
 
+use self::config::BackupConfig;
 use crate::Failure;
 use crate::endpoints::DATA_DIR;
-
-const MANIFEST: &str = "backup.json";
-
-/// The file `backup.json`. It is written last, so a backup that has it was complete once.
-#[derive(Debug, Serialize, Deserialize)]
-struct Manifest {
-    cluster: String,
-}
 
 /// The settings of the cluster.
 #[derive(Args)]
@@ -52,31 +59,40 @@ struct ClusterArgs {
 }
 
 impl ClusterArgs {
-    fn read(&self) -> Result<(LogSettings, Settings), Failure> {
+    /// The sections that every command here needs, and the others.
+    fn read(&self) -> Result<(ClusterSettings, Settings), Failure> {
         let flags = self.settings.iter().map(String::as_str);
         let mut settings =
             settings(&self.data, self.config.as_deref()).and_then(|it| it.flags(flags)).map_err(usage)?;
-        Ok((settings.section("log", LogSettings::check).map_err(usage)?, settings))
+        let log = settings.section("log", LogSettings::check).map_err(usage)?;
+        let backup = settings.section("backup", BackupConfig::check).map_err(usage)?;
+        Ok((ClusterSettings { log, backup }, settings))
     }
 }
 
-/// The folder or bucket of a backup. A bucket is reached as the archive's is.
-fn backup_place(named: &str, log: &LogSettings) -> Result<Arc<dyn ArchiveStore>, Failure> {
-    let url = match named.contains("://") {
-        true => named.to_owned(),
-        false => format!("file://{}", std::path::absolute(Path::new(named))?.display()),
-    };
-    place(&url, log.bucket_key())
-        .map_err(Failure::usage)?
-        .ok_or_else(|| Failure::usage("name a folder or a bucket"))
+/// Where the logs and the backups are.
+#[derive(Default)]
+struct ClusterSettings {
+    log: LogSettings,
+    backup: BackupConfig,
 }
 
-async fn manifest(place: &dyn ArchiveStore, named: &str) -> Result<Option<Manifest>, Failure> {
-    match place.get(MANIFEST).await {
-        Ok(file) => serde_json::from_slice(&file)
-            .map_err(|error| Failure::world(format!("{named}/{MANIFEST}: {error}"))),
-        Err(PlaceError::Missing) => Ok(None),
-        Err(error) => Err(failed_at(named)(error)),
+impl ClusterSettings {
+    /// The cluster of a log that exists.
+    async fn cluster_of_log(&self, data: &Path) -> Result<String, Failure> {
+        let cluster = match self.log.kind {
+            LogKind::Embedded => EmbeddedLog::cluster_of(&data.join(LOG_DIR)).map_err(|it| it.to_string()),
+            LogKind::Kafka => {
+                KafkaLog::cluster_of(&self.log.kafka()).await.map(Some).map_err(|it| it.to_string())
+            }
+        };
+        Ok(cluster.map_err(Failure::world)?.unwrap_or_default())
+    }
+
+    /// The journal that the cluster writes, and then the archive's, which it wrote before `backup.place` was set.
+    fn journals(&self, cluster: &str) -> Result<Vec<Journal>, Failure> {
+        let backups = self.backup.place().map_err(Failure::usage)?.map(|place| Archive::new(place, cluster));
+        Ok(backups.iter().chain(&self.log.archive(cluster)).map(Archive::journal).collect())
     }
 }
 
@@ -90,4 +106,8 @@ fn failed(error: LogError) -> Failure {
 
 fn failed_at(what: &str) -> impl Fn(PlaceError) -> Failure + '_ {
     move |error| Failure::world(format!("{what}: {error}"))
+}
+
+fn journal_failed(error: JournalError) -> Failure {
+    Failure::world(error.to_string())
 }

@@ -1,7 +1,7 @@
 //! `trunkline recover`: brings a cluster back from what is left of its voters, its log, its archive and a backup.
 //!
-//! The command writes only to the log and the archive, so it runs wherever those can be reached. It appends what the log lacks,
-//! records what is lost, and begins a new history. The voters take that up by themselves, with or without their data.
+//! The command writes only to the log, the archive, the journal and the stores, so it runs wherever those can be reached. It appends
+//! what the log lacks, records what is lost, and begins a new history. The voters take that up by themselves, with or without their data.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -15,16 +15,19 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime_log::archive::{Archive, ArchiveStore, RecoveryPoint, record_count};
+use trunkline_runtime_log::archive::{Archive, JournalKind, RecoveryPoint, record_count};
 use trunkline_runtime_log::history::{Recovery, lane_end, recoveries};
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
 use trunkline_runtime_log::{EmbeddedLog, KafkaLog, OpenError, SharedLog};
 
-use super::losses::Interrupted;
+use super::generations::{Backup, MANIFEST, Manifest};
+use super::identity::own_marker;
+use super::losses::{Interrupted, paused_line};
 use super::numbers::{self, UsedNumbers};
 use super::restore::{Appender, Difference, differences, last_records, partitions, restore, shortfall};
-use super::stores::Stores;
-use super::{ClusterArgs, backup_place, failed, failed_at, manifest};
+use super::store_restore::RestoreTarget;
+use super::stores::{StoreName, Stores};
+use super::{ClusterArgs, ClusterSettings, failed, failed_at, journal_failed};
 use crate::config::apply::author;
 use crate::history::open_to_read;
 use crate::key::KeyArgs;
@@ -44,9 +47,16 @@ const EPOCH_MARGIN: u64 = 1_000_000_000;
 
 #[derive(Args)]
 pub(crate) struct RecoverArgs {
-    /// A backup from `trunkline backup`. The log is filled up from it, and then from `log.archive`.
+    /// A backup from `trunkline backup`. The log is filled up from it, and then from `log.archive`. Default: `backup.place`, unless
+    /// the log has gone on beyond it.
     #[arg(long, value_name = "PLACE")]
     from: Option<String>,
+    /// Only add to this store the files that it lacks, while the cluster runs. The logs stay as they are.
+    #[arg(long, value_name = "STORE", conflicts_with_all = ["keep_log", "last_invoice", "no_later_invoices", "list"])]
+    only: Option<StoreName>,
+    /// With `--only`: take each file as this generation has it, from `trunkline backup list`. Default: the newest.
+    #[arg(long, value_name = "ID", requires = "only")]
+    generation: Option<String>,
     /// Say what would be done, and append nothing.
     #[arg(long)]
     dry_run: bool,
@@ -92,38 +102,91 @@ impl Source {
 }
 
 pub(crate) async fn run(args: RecoverArgs) -> Result<(), Failure> {
-    let (mut section, mut settings) = args.cluster.read()?;
+    let (mut settings, mut rest) = args.cluster.read()?;
     let data = &args.cluster.data;
     if args.list {
-        for recovery in recoveries(&open_to_read(&section, data).await?).await.map_err(failed)? {
+        for recovery in recoveries(&open_to_read(&settings.log, data).await?).await.map_err(failed)? {
             println!("{} at {} by {}", recovery.history_id, Timestamp(recovery.at_ms), recovery.author);
             recovery.report.iter().for_each(|line| println!("  {line}"));
         }
         return Ok(());
     }
-    let stores = Stores::of(&mut settings, section.kind, data)?;
-    let (backup, cluster) = identify(&args, &section).await?;
-    let mut sources = Vec::new();
-    if let Some((name, place)) = args.from.as_ref().zip(backup.clone()) {
-        sources.push(Source::open(name, Archive::new(place, &cluster)).await?);
+    let stores = Stores::of(&mut rest, settings.log.kind, data)?;
+    if let Some(name) = args.only {
+        let backup = Backup::named(args.from.as_deref(), &settings.backup, &settings.log)?;
+        let cluster = backup.cluster().await?;
+        backup.check_cluster(&cluster, &settings.cluster_of_log(data).await?)?;
+        let target = RestoreTarget { settings: &settings, cluster: &cluster, stores: &stores };
+        return Box::pin(target.restore_one(name, (&backup, args.generation.as_deref()), data, args.dry_run))
+            .await;
     }
-    if let Some(archive) = section.archive(&cluster) {
-        sources.push(Source::open(&section.archive, archive).await?);
+    let (mut backup, cluster) = identify(&args, &settings).await?;
+    let mut sources = Vec::new();
+    if let Some(backup) = &backup {
+        sources.push(Source::open(&backup.name, backup.archive(&cluster)).await?);
+    }
+    if let Some(archive) = settings.log.archive(&cluster) {
+        sources.push(Source::open(&settings.log.archive, archive).await?);
     }
     let cell_count = sources.iter().filter_map(|it| Some(it.point.as_ref()?.cell_count)).max().unwrap_or(0);
-    section.cluster = cluster;
-    let log = open(&mut section, &args, cell_count).await?;
+    settings.log.cluster.clone_from(&cluster);
+    let log = open(&mut settings.log, &args, cell_count).await?;
     let plain = log.shared();
-    let recovered = recover(&args, &section, &plain, &sources, backup.map(|place| (place, stores))).await;
+    let recovered = async {
+        if args.from.is_none() && backup.is_some() && !needs_backup(&plain, &sources).await? {
+            backup = None;
+            sources.remove(0);
+        }
+        let target = RestoreTarget { settings: &settings, cluster: &cluster, stores: &stores };
+        Box::pin(recover(&args, &target, &plain, &sources, backup.as_ref())).await
+    };
+    let recovered = recovered.await;
     log.close().await;
     recovered
+}
+
+/// Whether the log needs the backup in `backup.place`, the first of `sources`: it has not gone on beyond it, or a recovery was
+/// interrupted. Otherwise only voters or a few records are lost, and the stores are not touched.
+async fn needs_backup(log: &SharedLog, sources: &[Source]) -> Result<bool, Failure> {
+    let backup = &sources[0].archive;
+    let lacking = differences(log, backup).await.map_err(failed)?;
+    if lacking.iter().any(Difference::forked) {
+        return Ok(false);
+    }
+    if !lacking.is_empty() || sources.iter().any(|it| it.point.as_ref().is_some_and(|point| point.recovering))
+    {
+        return Ok(true);
+    }
+    for (name, cell) in partitions(log) {
+        if record_count(log, name, cell).await.map_err(failed)?
+            > backup.record_count(name, cell).await.map_err(failed)?
+        {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// The backup, and the id of the cluster.
 async fn identify(
     args: &RecoverArgs,
-    section: &LogSettings,
-) -> Result<(Option<Arc<dyn ArchiveStore>>, String), Failure> {
+    settings: &ClusterSettings,
+) -> Result<(Option<Backup>, String), Failure> {
+    let (mut backup, mut wanted) = (None, args.cluster_id.clone());
+    if args.from.is_some() {
+        let named = Backup::named(args.from.as_deref(), &settings.backup, &settings.log)?;
+        (wanted, backup) = (Some(named.cluster().await?), Some(named));
+    } else if let Some(configured) = Backup::configured(&settings.backup)?.filter(|_| !args.keep_log) {
+        let manifest = configured.read::<Manifest>(MANIFEST).await.map_err(|it| {
+            let advice = "to recover without the backup and its journal, give `--set backup.place=`";
+            Failure::world(format!("{}; {advice}", it.message))
+        })?;
+        // Before the first backup, the place has only the journal.
+        if let Some(manifest) = manifest.filter(|it| wanted.as_ref().is_none_or(|id| *id == it.cluster)) {
+            (wanted, backup) = (Some(manifest.cluster), Some(configured));
+        }
+    }
+    let section = &settings.log;
     let dir = args.cluster.data.join(LOG_DIR);
     let own = match section.kind {
         LogKind::Embedded => {
@@ -131,18 +194,12 @@ async fn identify(
         }
         LogKind::Kafka => {
             let found = KafkaLog::cluster_of(&section.kafka()).await;
-            let advice = "on a new Kafka, first run `trunkline topics create` with the old `log.cluster`";
+            let old = wanted.as_deref().unwrap_or("OLD_ID");
+            let advice =
+                format!("on a new Kafka, first run `trunkline topics create --set log.cluster={old}`");
             Some(found.map_err(|error| Failure::world(format!("{error}; {advice}")))?)
         }
     };
-    let (mut backup, mut wanted) = (None, args.cluster_id.clone());
-    if let Some(from) = &args.from {
-        let place = backup_place(from, section)?;
-        let found = manifest(&*place, from)
-            .await?
-            .ok_or_else(|| Failure::usage(format!("{from} holds no complete backup")))?;
-        (backup, wanted) = (Some(place), Some(found.cluster));
-    }
     match (own, wanted) {
         (Some(own), Some(wanted)) if own != wanted => Err(Failure::usage(format!(
             "the log belongs to cluster {own}, not to {wanted}; recover into an empty data directory, or into topics created with `log.cluster={wanted}`"
@@ -215,11 +272,12 @@ async fn ask_voters(args: &ClusterArgs, kind: LogKind) -> Result<(String, bool),
 
 async fn recover(
     args: &RecoverArgs,
-    section: &LogSettings,
+    target: &RestoreTarget<'_>,
     log: &SharedLog,
     sources: &[Source],
-    backup: Option<(Arc<dyn ArchiveStore>, Stores)>,
+    backup: Option<&Backup>,
 ) -> Result<(), Failure> {
+    let section = &target.settings.log;
     let (found, log_is_older) = ask_voters(&args.cluster, section.kind).await?;
     let archive = sources.last().filter(|_| !section.archive.is_empty());
     let archives: Vec<&Archive> = sources.iter().map(|it| &it.archive).collect();
@@ -244,6 +302,16 @@ async fn recover(
         );
         return Ok(());
     }
+    for store in
+        StoreName::ALL.into_iter().filter(|_| backup.is_some()).filter_map(|it| target.stores.get(it))
+    {
+        own_marker(store, target.cluster).await?;
+    }
+    // An earlier run that the voters have not taken up may have found the loss, and left no other trace of it.
+    let earlier = recoveries(&section.whole(log.clone(), &section.cluster)).await.map_err(failed)?.pop();
+    let lost_earlier = earlier.is_some_and(|it| {
+        it.records_lost && (waiting.recovered_at.is_some() || it.history_id != waiting.history_id)
+    });
     let (used, complete, newer_ledger) = used_numbers(args, log, sources, archive).await?;
     let log_lost = log_is_older || newer_ledger || unfinished || backup.is_some() || !plan.is_empty();
     if log_lost && !complete && !args.last_invoice.is_empty() {
@@ -269,7 +337,7 @@ async fn recover(
     let mut recovery = Recovery {
         history_id: format!("his_{}", IdGenerator::system(clock.clone()).name()),
         author: author(args.author.as_ref()),
-        records_lost: log_lost || args.keep_log,
+        records_lost: log_lost || lost_earlier || args.keep_log,
         report: vec![format!("found: {found}")],
         ..Recovery::default()
     };
@@ -301,11 +369,14 @@ async fn recover(
             known_until = known_until.max(Timestamp(source.point.as_ref().map_or(0, |it| it.at_ms)));
         }
     }
-    if let Some((place, stores)) = &backup {
-        recovery.report.extend(stores.restore(place).await?);
+    let whole = section.whole(log.clone(), &section.cluster);
+    if let Some(backup) = backup {
+        recovery.report.extend(Box::pin(target.restore_all(backup, &whole)).await?);
+    } else if recovery.records_lost {
+        let count = target.stores.apply(&target.erasures(None).await?, false).await?;
+        recovery.report.push(format!("repeated: {count} erasures"));
     }
 
-    let whole = section.whole(log.clone(), &section.cluster);
     let last = last_records(&whole).await.map_err(failed)?;
     let now = clock.now();
     let until = known_until.max(last.recorded_at).min(now);
@@ -314,6 +385,10 @@ async fn recover(
         false => format!("kept: the whole log, up to {until}"),
     });
     recovery.report.extend(Interrupted::read(&whole).await.map_err(failed)?.lines(until));
+    if recovery.records_lost {
+        recovery.report.push(merge_journals(target, sources, until).await?);
+        recovery.report.push(paused_line(&whole).await?);
+    }
     recovery.skipped_numbers = used.missing_in(&whole).await.map_err(failed)?;
     for (seller, (first, last)) in &recovery.skipped_numbers {
         let numbers =
@@ -339,6 +414,38 @@ async fn recover(
         recovery.history_id
     );
     Ok(())
+}
+
+/// Copies the journals of the sources into the cluster's, which the services apply when they start. Returns the line of the report.
+async fn merge_journals(
+    target: &RestoreTarget<'_>,
+    sources: &[Source],
+    until: Timestamp,
+) -> Result<String, Failure> {
+    let Some(own) = target.settings.journals(target.cluster)?.into_iter().next() else {
+        let mut count = 0;
+        for source in sources {
+            count +=
+                source.archive.journal().names(JournalKind::Suppression).await.map_err(journal_failed)?.len();
+        }
+        let unused = match count {
+            0 => String::new(),
+            count => format!(
+                "; the backup's journal has {count} opt-outs, which count once backup.place names the backup"
+            ),
+        };
+        return Ok(format!(
+            "no journal: repeat the erasures, opt-outs, do-not-call entries and withdrawn consents since {until} from your own records{unused}"
+        ));
+    };
+    for source in sources {
+        source.archive.journal().copy_to(&own).await.map_err(journal_failed)?;
+    }
+    let erasure_count = own.names(JournalKind::Erasure).await.map_err(journal_failed)?.len();
+    let opt_out_count = own.names(JournalKind::Suppression).await.map_err(journal_failed)?.len();
+    Ok(format!(
+        "journal: {erasure_count} erasures, and {opt_out_count} opt-outs, which the services apply when they start"
+    ))
 }
 
 /// What a source has and the log lacks. Refuses a fork unless the log is to be kept.

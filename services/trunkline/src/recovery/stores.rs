@@ -1,316 +1,324 @@
-//! What a backup holds beside the logs: the objects that facts refer to, the key store, and the identity of an all-in-one process.
-//!
-//! A store is restored only where nothing is left of it. A backup therefore never brings back a key that the cluster still knows
-//! to be erased, or a recording that it has deleted.
+//! What a backup holds beside the logs: the key store, the objects that facts refer to, and the identity of an all-in-one process.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use async_trait::async_trait;
-use bytes::Bytes;
+use clap::ValueEnum;
 use futures::{StreamExt as _, TryStreamExt as _};
+use serde::Deserialize;
 use trunkline_channels::ChannelsConfig;
+use trunkline_media::RecordingsConfig;
+use trunkline_runtime::clock::Clock;
 use trunkline_runtime::config::Settings;
 use trunkline_runtime::files::write_atomically;
-use trunkline_runtime_host::key_store::{KeyStoreConfig, copy_key_store};
-use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
+use trunkline_runtime_host::key_store::{KeyStore, KeyStoreConfig};
+use trunkline_runtime_host::store_identity::MARKER;
+use trunkline_runtime_log::archive::{ArchiveStore, Folder};
 use trunkline_runtime_log::settings::LogKind;
 
+use super::catalog::{COPY_COUNT, Catalog, FileCopy};
+use super::erasures::{Erasures, RECORDS};
+use super::generations::Backup;
+use super::inventory::{Inventory, pattern, tree_of};
 use super::{failed_at, usage};
 use crate::Failure;
 
+pub(super) const FILES_FOLDER: &str = "files";
 /// The files of an all-in-one process that cannot be made again, by their paths in its data directory.
-const FILES: [&str; 3] = ["node_id", MASTER_KEY, "media/recordings/key"];
-const MASTER_KEY: &str = "keys/master.key";
-/// Objects that are copied at a time.
-const COPY_COUNT: usize = 8;
+pub(super) const FILES: [&str; 3] = ["node_id", MASTER_KEY, RECORDINGS_KEY];
+pub(super) const MASTER_KEY: &str = "keys/master.key";
+const RECORDINGS_KEY: &str = "media/recordings/key";
+/// Marks a store whose restore has begun, so that another attempt completes it.
+pub(super) const UNFINISHED: &str = "restore-unfinished";
+/// Processes read the key store again when this file has other content.
+pub(super) const CHANGE_TOKEN: &str = "changed";
+pub(super) const NO_RECORDINGS: &str = "not included: recordings and voicemails, which lie on the media nodes unless media.recordings.place is set";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub(super) enum StoreName {
+    Keys,
+    Messages,
+    Recordings,
+}
+
+impl StoreName {
+    /// The keys come last: an object is written after its key, so a backup has the key of each of its objects.
+    pub(super) const ALL: [Self; 3] = [Self::Messages, Self::Recordings, Self::Keys];
+
+    /// Its folder in a backup.
+    pub(super) fn folder(self) -> &'static str {
+        match self {
+            Self::Keys => "keys",
+            Self::Messages => "objects/messages",
+            Self::Recordings => "objects/recordings",
+        }
+    }
+
+    pub(super) fn setting(self) -> &'static str {
+        match self {
+            Self::Keys => "key_store.place",
+            Self::Messages => "channels.place",
+            Self::Recordings => "media.recordings.place",
+        }
+    }
+
+    /// The file of an all-in-one process without which the store cannot be read.
+    pub(super) fn key_file(self) -> Option<&'static str> {
+        match self {
+            Self::Keys => Some(MASTER_KEY),
+            Self::Messages => None,
+            Self::Recordings => Some(RECORDINGS_KEY),
+        }
+    }
+}
+
+impl fmt::Display for StoreName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.folder().trim_start_matches("objects/"))
+    }
+}
 
 /// A folder or bucket of the cluster.
-struct Store {
-    name: &'static str,
-    place: Arc<dyn ArchiveStore>,
+pub(super) struct Store {
+    pub name: StoreName,
+    pub place: Arc<dyn ArchiveStore>,
     /// Its folder in the data directory, which may be missing; `None` for one that a setting names.
     local: Option<PathBuf>,
 }
 
+impl Store {
+    /// Whether it is a folder of the data directory.
+    pub(super) fn is_local(&self) -> bool {
+        self.local.is_some()
+    }
+
+    /// Whether it is a folder of the data directory that was never made, or is lost.
+    pub(super) fn is_absent(&self) -> bool {
+        self.local.as_ref().is_some_and(|dir| !dir.is_dir())
+    }
+
+    /// Its files, with their versions.
+    pub(super) async fn walk(&self) -> Result<BTreeMap<String, String>, Failure> {
+        if self.is_absent() {
+            return Ok(BTreeMap::new());
+        }
+        self.place.walk("").await.map_err(failed_at(self.name.setting()))
+    }
+
+    pub(super) async fn write(&self, path: &str, content: Vec<u8>) -> Result<(), Failure> {
+        if let Some(dir) = &self.local {
+            std::fs::create_dir_all(dir)?;
+        }
+        self.place.replace(path, content.into()).await.map_err(failed_at(self.name.setting()))
+    }
+
+    pub(super) async fn remove(&self, path: &str) -> Result<(), Failure> {
+        self.place.remove(path).await.map_err(failed_at(self.name.setting()))
+    }
+
+    /// Adds the copies that the store lacks, except its marker. Overwrites nothing. Returns the paths that it added.
+    pub(super) async fn fill(
+        &self,
+        backup: &Backup,
+        copies: &BTreeMap<&str, &FileCopy>,
+        erasures: &Erasures,
+    ) -> Result<Vec<String>, Failure> {
+        if let Some(dir) = &self.local {
+            std::fs::create_dir_all(dir)?;
+        }
+        // Any revision of a key tree in the store is at least as new as the backup's.
+        let present: BTreeSet<String> =
+            self.walk().await?.keys().map(|path| pattern(self.name, path)).collect();
+        let mut lacking: Vec<(String, FileCopy)> =
+            copies.iter().map(|(path, copy)| ((*path).to_owned(), (*copy).clone())).collect();
+        lacking.retain(|(path, _)| path != MARKER && !present.contains(&pattern(self.name, path)));
+        let add = |(path, copy): (String, FileCopy)| async move {
+            let content = copy.read(backup).await?;
+            if erasures.cover_address(&path, &content) {
+                return Ok(None);
+            }
+            let put = self.place.put_new(&path, content).await;
+            Ok::<_, Failure>(put.map_err(failed_at(self.name.setting()))?.then_some(path))
+        };
+        let added: Vec<Option<String>> =
+            futures::stream::iter(lacking).map(add).buffer_unordered(COPY_COUNT).try_collect().await?;
+        Ok(added.into_iter().flatten().collect())
+    }
+}
+
+/// The copies of a store that a restore from the run `base` takes: none that is erased, and the newest revision of each key tree.
+pub(super) fn restorable<'a>(
+    catalog: &'a Catalog,
+    store: StoreName,
+    base: i64,
+    inventory: &Inventory,
+) -> BTreeMap<&'a str, &'a FileCopy> {
+    let mut copies = catalog.select(store.folder(), base);
+    let newest = Revisions::of(copies.keys().copied());
+    copies.retain(|path, _| !newest.supersede(path) && !inventory.is_erased(store, path));
+    copies
+}
+
+/// The newest revision of each key tree. Only an erasure or retention makes a new one, and the older ones hold the destroyed keys.
+pub(super) struct Revisions(BTreeMap<String, u32>);
+
+impl Revisions {
+    pub(super) fn of<'a>(paths: impl Iterator<Item = &'a str>) -> Self {
+        let ascending: BTreeSet<(&str, u32)> = paths.filter_map(Self::parse).collect();
+        Self(ascending.into_iter().map(|(tree, revision)| (tree.to_owned(), revision)).collect())
+    }
+
+    pub(super) fn supersede(&self, path: &str) -> bool {
+        Self::parse(path)
+            .is_some_and(|(tree, revision)| self.0.get(tree).is_some_and(|newest| revision < *newest))
+    }
+
+    fn parse(path: &str) -> Option<(&str, u32)> {
+        tree_of(path).and_then(|(tree, revision)| Some((tree, revision.parse().ok()?)))
+    }
+}
+
+/// The part of section `media` that names the store. The secrets of the rest need not be on this machine.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct MediaSection {
+    recordings: RecordingsConfig,
+}
+
 pub(super) struct Stores {
-    objects: Vec<Store>,
-    keys: Option<Store>,
+    stores: Vec<Store>,
+    key_store: KeyStoreConfig,
     /// The data directory, with the embedded log.
-    data: Option<PathBuf>,
+    pub data: Option<PathBuf>,
 }
 
 impl Stores {
     pub(super) fn of(settings: &mut Settings, kind: LogKind, data: &Path) -> Result<Self, Failure> {
         let data = (kind == LogKind::Embedded).then(|| data.to_owned());
-        let store = |name: &'static str, named: Option<Arc<dyn ArchiveStore>>, default: &str| match named {
-            Some(place) => Some(Store { name, place, local: None }),
-            None => data.as_ref().map(|data| data.join(default)).map(|dir| Store {
-                name,
-                place: Arc::new(Folder::new(&dir)),
-                local: Some(dir),
-            }),
-        };
-        let keys = settings.section("key_store", |_: &KeyStoreConfig| Ok(())).map_err(usage)?;
-        let keys = store(
-            "keys",
-            keys.place().map_err(|reason| Failure::usage(format!("key_store.{reason}")))?,
-            "keys/store",
-        );
+        let key_store = settings.section("key_store", |_: &KeyStoreConfig| Ok(())).map_err(usage)?;
         let channels = settings.section("channels", |_: &ChannelsConfig| Ok(())).map_err(usage)?;
-        // Only the place that the settings name: the default folder must not be made here.
-        let messages = channels.place(Path::new(""), false);
-        let messages = messages.map_err(|reason| Failure::usage(format!("channels.{reason}")))?;
-        let objects = [
-            store("messages", messages, "channels/objects"),
-            store("recordings", None, "media/recordings/shelf"),
-        ];
-        Ok(Self { objects: objects.into_iter().flatten().collect(), keys, data })
-    }
-
-    /// Brings the copies in a backup up to date. Returns what it has, with counts.
-    pub(super) async fn back_up(
-        &self,
-        backup: &Arc<dyn ArchiveStore>,
-    ) -> Result<Vec<(String, usize)>, Failure> {
-        let mut counts = Vec::new();
-        for store in self.objects.iter().filter(|it| it.exists()) {
-            let count =
-                copy_objects(&*store.place, backup, store.name).await.map_err(failed_at(store.name))?;
-            counts.push((format!("files of {}", store.name), count));
-        }
-        if let Some(keys) = self.keys.as_ref().filter(|it| it.exists()) {
-            let copy = Below(backup.clone(), "keys".to_owned());
-            copy_key_store(&*keys.place, &copy).await.map_err(failed_at("the key store"))?;
-            counts.push((
-                "files of the key store".to_owned(),
-                backup.walk("keys").await.map_err(failed_at("keys"))?.len(),
-            ));
-        }
-        for (name, path) in self.files().filter(|(_, path)| path.exists()) {
-            backup
-                .replace(&format!("files/{name}"), std::fs::read(path)?.into())
-                .await
-                .map_err(failed_at(name))?;
-        }
-        Ok(counts)
-    }
-
-    /// Restores the stores that are empty. Returns a line for the report about each.
-    pub(super) async fn restore(&self, backup: &Arc<dyn ArchiveStore>) -> Result<Vec<String>, Failure> {
-        let mut lines = Vec::new();
-        for store in self.objects.iter().chain(&self.keys) {
-            let folder =
-                if store.name == "keys" { "keys".to_owned() } else { format!("objects/{}", store.name) };
-            let count = restore_store(store, &**backup, &folder).await.map_err(failed_at(store.name))?;
-            lines.extend(count.map(|count| match (store.name, count) {
-                (name, 0) => format!("kept: the store of {name}, which is not empty"),
-                ("keys", count) => {
-                    format!("restored: {count} files of the key store; repeat every erasure since the backup")
-                }
-                (name, count) => format!("restored: {count} files of {name}"),
-            }));
-        }
-        let has_keys = !backup.walk("keys").await.map_err(failed_at("keys"))?.is_empty();
-        for (name, path) in self.files().filter(|(_, path)| !path.exists()) {
-            match backup.get(&format!("files/{name}")).await {
-                Err(PlaceError::Missing) if name == MASTER_KEY && has_keys => lines.push(format!(
-                    "missing: {MASTER_KEY}; unless the settings name the master key, personal data cannot be read without it"
-                )),
-                Err(PlaceError::Missing) => {}
-                content => {
-                    std::fs::create_dir_all(path.parent().unwrap_or(&path))?;
-                    write_atomically(&path, content.map_err(failed_at(name))?)?;
-                    std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600))?;
-                }
-            }
-        }
-        Ok(lines)
-    }
-
-    fn files(&self) -> impl Iterator<Item = (&'static str, PathBuf)> {
-        self.data.iter().flat_map(|data| FILES.map(|name| (name, data.join(name))))
-    }
-}
-
-impl Store {
-    fn exists(&self) -> bool {
-        self.local.as_ref().is_none_or(|dir| dir.is_dir())
-    }
-}
-
-/// Copies the objects that are new or changed, and deletes the copies of deleted ones. Returns how many there are.
-async fn copy_objects(
-    from: &dyn ArchiveStore,
-    backup: &Arc<dyn ArchiveStore>,
-    name: &str,
-) -> Result<usize, PlaceError> {
-    let (to, index) = (Below(backup.clone(), format!("objects/{name}")), format!("objects/{name}.json"));
-    let copied: BTreeMap<String, String> = match backup.get(&index).await {
-        Err(PlaceError::Missing) => BTreeMap::new(),
-        // Without a readable index everything is copied again.
-        file => serde_json::from_slice(&file?).unwrap_or_default(),
-    };
-    let present = from.walk("").await?;
-    copy_each(
-        from,
-        &to,
-        present
-            .iter()
-            .filter(|(path, version)| copied.get(*path) != Some(*version))
-            .map(|(path, _)| path)
-            .collect(),
-    )
-    .await?;
-    for path in to.walk("").await?.keys().filter(|path| !present.contains_key(*path)) {
-        to.remove(path).await?;
-    }
-    backup.replace(&index, serde_json::to_vec(&present).unwrap_or_default().into()).await?;
-    Ok(present.len())
-}
-
-async fn copy_each(
-    from: &dyn ArchiveStore,
-    to: &dyn ArchiveStore,
-    paths: Vec<&String>,
-) -> Result<(), PlaceError> {
-    let copy = |path: &'_ String| {
-        let path = path.clone();
-        async move {
-            match from.get(&path).await {
-                // It was deleted since it was listed.
-                Err(PlaceError::Missing) => Ok(()),
-                content => to.replace(&path, content?).await,
-            }
-        }
-    };
-    futures::stream::iter(paths).map(copy).buffer_unordered(COPY_COUNT).try_collect().await
-}
-
-/// Returns the number of files restored: 0 for a store that was kept, `None` when the backup has none.
-async fn restore_store(
-    store: &Store,
-    backup: &dyn ArchiveStore,
-    folder: &str,
-) -> Result<Option<usize>, PlaceError> {
-    /// Marks a restore that has begun, so that another attempt completes it.
-    const UNFINISHED: &str = "restore-unfinished";
-    let files = backup.walk(folder).await?;
-    if files.is_empty() {
-        return Ok(None);
-    }
-    if let Some(dir) = &store.local {
-        std::fs::create_dir_all(dir)
-            .map_err(|error| PlaceError::Failed { action: "make", reason: error.to_string() })?;
-    }
-    let present = store.place.walk("").await?;
-    if !present.is_empty() && !present.contains_key(UNFINISHED) {
-        return Ok(Some(0));
-    }
-    store.place.replace(UNFINISHED, Bytes::from_static(b"trunkline recover\n")).await?;
-    let copy = |path: String| async move {
-        store.place.replace(&path, backup.get(&format!("{folder}/{path}")).await?).await
-    };
-    let count = files.len();
-    futures::stream::iter(files.into_keys())
-        .map(copy)
-        .buffer_unordered(COPY_COUNT)
-        .try_collect::<()>()
-        .await?;
-    store.place.remove(UNFINISHED).await?;
-    Ok(Some(count))
-}
-
-/// A folder of a store, as a store.
-struct Below(Arc<dyn ArchiveStore>, String);
-
-impl Below {
-    fn path(&self, path: &str) -> String {
-        format!("{}/{path}", self.1).trim_end_matches('/').to_owned()
-    }
-}
-
-#[async_trait]
-impl ArchiveStore for Below {
-    async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
-        self.0.list(&self.path(folder)).await
-    }
-
-    async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
-        self.0.walk(&self.path(folder)).await
-    }
-
-    async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {
-        self.0.get(&self.path(path)).await
-    }
-
-    async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError> {
-        self.0.put_new(&self.path(path), content).await
-    }
-
-    async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError> {
-        self.0.replace(&self.path(path), content).await
-    }
-
-    async fn remove(&self, path: &str) -> Result<(), PlaceError> {
-        self.0.remove(&self.path(path)).await
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn stores(data: &Path) -> Stores {
-        Stores::of(&mut Settings::new(), LogKind::Embedded, data).ok().unwrap()
-    }
-
-    fn write(data: &Path, path: &str, text: &str) {
-        std::fs::create_dir_all(data.join(path).parent().unwrap()).unwrap();
-        std::fs::write(data.join(path), text).unwrap();
-    }
-
-    #[tokio::test]
-    async fn a_backup_follows_deletions_and_fills_only_stores_that_are_empty() {
-        let [data, place, new] = [(); 3].map(|()| tempfile::tempdir().unwrap());
-        let (data, new) = (data.path(), new.path());
-        let backup: Arc<dyn ArchiveStore> = Arc::new(Folder::new(place.path()));
-        let (message, erased_key, key) =
-            ("channels/objects/a/b/1", "keys/store/keys/cmp_a/one", "keys/store/keys/cmp_a/two");
-        for path in [
-            message,
-            "channels/objects/a/2",
-            "keys/store/companies/cmp_a",
-            erased_key,
-            key,
-            "keys/master.key",
+        let media = settings.section("media", |_: &MediaSection| Ok(())).map_err(usage)?;
+        let mut stores = Vec::new();
+        for (name, named, default) in [
+            (StoreName::Keys, key_store.place(), "keys/store"),
+            // Only the place that the settings name: the default folder must not be made here.
+            (StoreName::Messages, channels.place(Path::new(""), false), "channels/objects"),
+            (StoreName::Recordings, media.recordings.place(), "media/recordings/shelf"),
         ] {
-            write(data, path, "first");
+            let section = name.setting().trim_end_matches("place");
+            stores.extend(match named.map_err(|reason| Failure::usage(format!("{section}{reason}")))? {
+                Some(place) => Some(Store { name, place, local: None }),
+                None => data.as_ref().map(|data| data.join(default)).map(|dir| Store {
+                    name,
+                    place: Arc::new(Folder::new(&dir)),
+                    local: Some(dir),
+                }),
+            });
         }
-        stores(data).back_up(&backup).await.ok().unwrap();
+        Ok(Self { stores, key_store, data })
+    }
 
-        // The cluster erases a key. A restore from the older backup leaves its key store alone.
-        std::fs::remove_file(data.join(erased_key)).unwrap();
-        let lines = stores(data).restore(&backup).await.ok().unwrap();
-        assert!(lines.contains(&"kept: the store of keys, which is not empty".to_owned()), "{lines:?}");
-        assert!(!data.join(erased_key).exists());
+    /// The stores of an all-in-one process in `dir`, with the master key that the settings name.
+    pub(super) fn scratch(settings: &mut Settings, dir: &Path) -> Result<Self, Failure> {
+        let mut stores = Self::of(&mut Settings::new(), LogKind::Embedded, dir)?;
+        stores.key_store = match settings.section("key_store", |_: &KeyStoreConfig| Ok(())) {
+            Ok(config) => config,
+            // The secret of the cluster's bucket need not be on this machine.
+            Err(_) => settings.section_of_others("key_store").map_err(usage)?,
+        };
+        if !stores.key_store.place.is_empty() {
+            stores.key_store.place = format!("file://{}/keys/store", dir.display());
+        }
+        Ok(stores)
+    }
 
-        std::fs::remove_file(data.join("channels/objects/a/2")).unwrap();
-        write(data, message, "the second");
-        stores(data).back_up(&backup).await.ok().unwrap();
-        stores(new).restore(&backup).await.ok().unwrap();
-        let restored = Folder::new(new).walk("").await.unwrap();
-        assert_eq!(
-            Vec::from_iter(restored.keys()),
-            [message, "keys/master.key", "keys/store/companies/cmp_a", key]
-        );
-        assert_eq!(std::fs::read_to_string(new.join(message)).unwrap(), "the second");
+    pub(super) fn get(&self, name: StoreName) -> Option<&Store> {
+        self.stores.iter().find(|it| it.name == name)
+    }
 
-        std::fs::remove_file(place.path().join("files").join(MASTER_KEY)).unwrap();
-        std::fs::remove_file(new.join(MASTER_KEY)).unwrap();
-        let lines = stores(new).restore(&backup).await.ok().unwrap();
-        assert!(lines.last().unwrap().starts_with("missing: keys/master.key"), "{lines:?}");
+    /// The key store with its master key, or why that is not at hand. Never makes a master key.
+    pub(super) fn open_keys(&self) -> Result<KeyStore, String> {
+        self.key_store.check().map_err(|reason| format!("key_store.{reason}"))?;
+        let data = self
+            .data
+            .as_deref()
+            .filter(|data| data.join(MASTER_KEY).exists() || !self.key_store.transit_address.is_empty());
+        let keys = self.key_store.open(data)?;
+        if keys.is_configured() { Ok(keys) } else { Err("the settings name no master key".to_owned()) }
+    }
+
+    /// Adds the erasure records of the key store.
+    pub(super) async fn read_erasures(&self, erasures: &mut Erasures) -> Result<(), Failure> {
+        match self.get(StoreName::Keys).filter(|it| !it.is_absent()) {
+            Some(keys) => erasures.read_folder(&*keys.place, RECORDS).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Applies erasures to the key store: all of them to one that was restored, otherwise those that it has no record of. Returns how many.
+    pub(super) async fn apply(&self, erasures: &Erasures, restored: bool) -> Result<usize, Failure> {
+        let Some(store) = self.get(StoreName::Keys) else { return Ok(0) };
+        let files = store.walk().await?;
+        // An empty store has nothing to erase, and must stay empty until it is restored.
+        let has_keys = files.keys().any(|path| path.starts_with("companies/"));
+        let due: Vec<_> = erasures
+            .iter()
+            .filter(|it| {
+                has_keys && (restored || !files.contains_key(&format!("{RECORDS}/{}", it.erasure_id)))
+            })
+            .collect();
+        if !due.is_empty() {
+            let refused = |reason: String| {
+                Failure::world(format!(
+                    "could not repeat the erasures: {reason}; start nothing, and run the command again"
+                ))
+            };
+            let keys = self.open_keys().map_err(refused)?;
+            for erasure in &due {
+                Box::pin(keys.apply(erasure)).await.map_err(|error| refused(error.to_string()))?;
+            }
+        }
+        if restored {
+            store.write(CHANGE_TOKEN, Clock::system().now().0.to_string().into_bytes()).await?;
+        }
+        Ok(due.len())
+    }
+
+    /// Restores those of the named files of an all-in-one process that are missing.
+    pub(super) async fn restore_files(
+        &self,
+        names: &[&str],
+        backup: &Backup,
+        catalog: &Catalog,
+        base: i64,
+    ) -> Result<(), Failure> {
+        let Some(data) = &self.data else { return Ok(()) };
+        let copies = catalog.select(FILES_FOLDER, base);
+        for (name, copy) in
+            copies.into_iter().filter(|(name, _)| names.contains(name) && !data.join(name).exists())
+        {
+            let mut content = copy.read(backup).await?.to_vec();
+            if name == MASTER_KEY {
+                // After a rotation during that run or since, the company keys are under more than one master key.
+                let mut lines: Vec<String> = Vec::new();
+                for version in catalog.since(&format!("{FILES_FOLDER}/{name}"), base) {
+                    for line in String::from_utf8_lossy(&version.read(backup).await?).lines() {
+                        let line = format!("{line}\n");
+                        if !lines.contains(&line) {
+                            lines.push(line);
+                        }
+                    }
+                }
+                content = lines.concat().into_bytes();
+            }
+            let path = data.join(name);
+            std::fs::create_dir_all(path.parent().unwrap_or(&path))?;
+            write_atomically(&path, content)?;
+            std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600))?;
+        }
+        Ok(())
     }
 }

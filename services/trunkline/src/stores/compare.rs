@@ -36,6 +36,7 @@ pub(crate) struct Comparison {
     pub violations: Vec<String>,
     /// Which stores were compared, why others were not, and how to rebuild those that differ.
     pub remarks: Vec<String>,
+    pub uncompared_count: usize,
 }
 
 /// Reads the stores of all processes that answer, and those in the data directory that no process has open. Call it before the logs
@@ -121,7 +122,10 @@ pub(crate) fn compare(readings: Vec<StoreReading>, history: &History, source: &S
             Err(StoreFailure::Unavailable(reason)) => Err(reason),
         };
         let remark = match found {
-            Err(reason) => format!("{name} was not compared: {reason}"),
+            Err(reason) => {
+                comparison.uncompared_count += 1;
+                format!("{name} was not compared: {reason}")
+            }
             Ok(found) if found.is_empty() => format!("{name} agrees with the logs"),
             Ok(found) => {
                 comparison.violations.extend(found.iter().map(|it| format!("{NAME}: {name}: {it}")));

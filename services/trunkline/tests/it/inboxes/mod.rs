@@ -1,11 +1,13 @@
 //! Mailboxes, messengers and SMS through a whole process.
 
+mod backups;
 mod mail;
 mod messengers;
 mod notices;
 #[path = "../../../../../crates/connectors/tests/peers/mod.rs"]
 mod peers;
 mod provider;
+mod stores;
 mod threads;
 
 use std::path::PathBuf;

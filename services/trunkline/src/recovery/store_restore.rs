@@ -1,0 +1,173 @@
+//! Restores stores from a backup: all that are empty for a whole recovery, and one for `trunkline recover --only`.
+//!
+//! Erased files are left out, the erasures are applied to the keys, and the store's marker comes last. Until then, processes refuse
+//! a store that was empty.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use trunkline_model::vocabulary::Timestamp;
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime_host::store_identity::MARKER;
+use trunkline_runtime_log::SharedLog;
+
+use super::ClusterSettings;
+use super::catalog::Catalog;
+use super::erasures::Erasures;
+use super::generations::Backup;
+use super::identity::{Identities, own_marker};
+use super::inventory::{Inventory, UPLOAD_TIME_MAX, pattern};
+use super::stores::{FILES, NO_RECORDINGS, StoreName, Stores, UNFINISHED, restorable};
+use crate::Failure;
+use crate::history::open_to_read;
+
+/// The cluster that a restore writes to.
+pub(super) struct RestoreTarget<'a> {
+    pub settings: &'a ClusterSettings,
+    pub cluster: &'a str,
+    pub stores: &'a Stores,
+}
+
+impl RestoreTarget<'_> {
+    /// The erasures that the journals, the key store and a backup know.
+    pub(super) async fn erasures(&self, backup: Option<&Backup>) -> Result<Erasures, Failure> {
+        let mut erasures = Erasures::default();
+        self.stores.read_erasures(&mut erasures).await?;
+        for journal in self.settings.journals(self.cluster)? {
+            erasures.read_journal(&journal).await?;
+        }
+        if let Some(backup) = backup {
+            erasures.read_backup(backup, self.cluster).await?;
+        }
+        Ok(erasures)
+    }
+
+    async fn inventory(&self, backup: &Backup, log: &SharedLog) -> Result<Inventory, Failure> {
+        Box::pin(Inventory::read(log, self.erasures(Some(backup)).await?)).await
+    }
+
+    /// Restores the stores that are empty, after the logs. A store that is left is newer than the backup. Returns the lines of the report.
+    pub(super) async fn restore_all(&self, backup: &Backup, log: &SharedLog) -> Result<Vec<String>, Failure> {
+        let generation = backup.generation(None).await?;
+        let (catalog, inventory) =
+            (Catalog::load(backup, generation.run).await?, self.inventory(backup, log).await?);
+        self.stores.restore_files(&FILES, backup, &catalog, generation.run).await?;
+        let (identities, mut lines) = (Identities::read(log, self.cluster).await?, Vec::new());
+        for name in StoreName::ALL {
+            let copies = restorable(&catalog, name, generation.run, &inventory);
+            let Some(store) = self.stores.get(name) else {
+                if !copies.is_empty() {
+                    lines.push(format!(
+                        "not restored: {} files of {name}; set {}, and run `trunkline recover --only {name}`",
+                        copies.len(),
+                        name.setting()
+                    ));
+                } else if name == StoreName::Recordings {
+                    lines.push(NO_RECORDINGS.to_owned());
+                }
+                continue;
+            };
+            let present = store.walk().await?;
+            let kept = present.keys().any(|path| path != MARKER) && !present.contains_key(UNFINISHED);
+            if kept {
+                lines.push(format!("kept: the store of {name}, which is not empty"));
+            } else if !copies.is_empty() {
+                store.write(UNFINISHED, b"trunkline recover\n".to_vec()).await?;
+                store.fill(backup, &copies, &inventory.erasures).await?;
+                lines.push(format!("restored: {} files of {name}", copies.len()));
+            }
+            if name == StoreName::Keys {
+                let count = self.stores.apply(&inventory.erasures, !kept && !copies.is_empty()).await?;
+                lines.push(format!("repeated: {count} erasures"));
+                if let (false, Err(reason)) = (copies.is_empty(), self.stores.open_keys()) {
+                    lines.push(format!(
+                        "missing: the master key, without which personal data cannot be read: {reason}"
+                    ));
+                }
+            }
+            if !kept && !copies.is_empty() {
+                identities.mark(store, backup, &copies).await?;
+                store.remove(UNFINISHED).await?;
+            }
+            lines.extend(identities.check(store).await.err().map(|it| format!("refused: {}", it.message)));
+            lines.extend(self.losses(name, &inventory, &catalog, Timestamp(i64::MAX)).await?);
+        }
+        Ok(lines)
+    }
+
+    /// Adds to one store what it lacks, while the cluster runs.
+    pub(super) async fn restore_one(
+        &self,
+        name: StoreName,
+        (backup, generation): (&Backup, Option<&str>),
+        data: &Path,
+        dry_run: bool,
+    ) -> Result<(), Failure> {
+        let unset =
+            || Failure::usage(format!("the settings name no store of {name}; set {}", name.setting()));
+        let store = self.stores.get(name).ok_or_else(unset)?;
+        let (log, base) =
+            (open_to_read(&self.settings.log, data).await?, backup.generation(generation).await?.run);
+        let (catalog, inventory) = (Catalog::load(backup, base).await?, self.inventory(backup, &log).await?);
+        if catalog.select(name.folder(), base).is_empty() {
+            return Err(Failure::usage(format!("{} holds no {name}", backup.name)));
+        }
+        let copies = restorable(&catalog, name, base, &inventory);
+        let identities = Identities::read(&log, self.cluster).await?;
+        identities.check_target(store, backup, &copies).await?;
+        if dry_run {
+            let present: BTreeSet<String> =
+                store.walk().await?.keys().map(|path| pattern(name, path)).collect();
+            let count = copies.keys().filter(|path| !present.contains(&pattern(name, path))).count();
+            println!("to restore: {count} files of {name}; nothing was written");
+            return Ok(());
+        }
+        self.stores.restore_files(name.key_file().as_slice(), backup, &catalog, base).await?;
+        let mut added = store.fill(backup, &copies, &inventory.erasures).await?;
+
+        // An erasure may have passed meanwhile.
+        let inventory = self.inventory(backup, &log).await?;
+        let kept = restorable(&catalog, name, base, &inventory);
+        for path in added.iter().filter(|path| !kept.contains_key(path.as_str())) {
+            store.remove(path).await?;
+        }
+        added.retain(|path| kept.contains_key(path.as_str()));
+        println!("restored: {} files of {name}", added.len());
+        if name == StoreName::Keys {
+            println!("repeated: {} erasures", self.stores.apply(&inventory.erasures, true).await?);
+            if self.settings.journals(self.cluster)?.is_empty() {
+                println!("no journal: repeat the erasures that `trunkline audit` lists since the backup");
+            }
+        }
+        if own_marker(store, self.cluster).await?.is_none() {
+            identities.mark(store, backup, &copies).await?;
+        }
+        let uploaded_until = Clock::system().now() - UPLOAD_TIME_MAX;
+        if let Some(line) = self.losses(name, &inventory, &catalog, uploaded_until).await? {
+            println!("{line}");
+        }
+        identities.check(store).await
+    }
+
+    /// The line about what the logs name and the store still lacks.
+    async fn losses(
+        &self,
+        name: StoreName,
+        inventory: &Inventory,
+        catalog: &Catalog,
+        uploaded_until: Timestamp,
+    ) -> Result<Option<String>, Failure> {
+        let Some(store) = self.stores.get(name) else { return Ok(None) };
+        let present = store.walk().await?;
+        let mut missing =
+            inventory.missing(name, present.keys().map(String::as_str), &BTreeSet::new(), uploaded_until);
+        missing.retain(|it| !catalog.is_given_up(name, it));
+        Ok(missing.first().map(|first| {
+            format!(
+                "lost: {} files of {name} that the logs name, such as {first}; backups fail until they are back, or until \
+                 `trunkline backup --accept-loss {name}`",
+                missing.len()
+            )
+        }))
+    }
+}

@@ -1,0 +1,254 @@
+//! `trunkline backup verify`: restores a backup into a scratch folder, and checks it. It needs nothing of the cluster.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use clap::Args;
+use futures::{StreamExt as _, TryStreamExt as _};
+use trunkline_invariants::{INVARIANTS, RecoveryCut};
+use trunkline_model::vocabulary::{CompanyId, ThreadId, Timestamp};
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime::error_chain;
+use trunkline_runtime_host::key_store::{KeyStore, KeyStoreError};
+use trunkline_runtime_log::archive::{JournalKind, RecoveryPoint};
+use trunkline_runtime_log::history::recoveries;
+use trunkline_runtime_log::settings::LogSettings;
+use trunkline_runtime_log::{EmbeddedLog, SharedLog};
+
+use super::catalog::{COPY_COUNT, Catalog, FileCopy};
+use super::erasures::Erasures;
+use super::generations::{Backup, Generation, VERIFIED, Verified};
+use super::identity::Identities;
+use super::inventory::{Inventory, UPLOAD_TIME_MAX, thread_of};
+use super::lock::BackupLock;
+use super::restore::{differences, partitions, restore, shortfall};
+use super::stores::{FILES, NO_RECORDINGS, StoreName, Stores, restorable};
+use super::{ClusterArgs, failed, failed_at, journal_failed};
+use crate::logs::OpenLog;
+use crate::{Failure, history};
+
+#[derive(Args)]
+pub(super) struct BackupVerifyArgs {
+    /// The backup. Default: `backup.place`.
+    #[arg(long, value_name = "PLACE")]
+    from: Option<String>,
+    /// The generation whose files are checked, from `trunkline backup list`. Default: the newest.
+    #[arg(long, value_name = "ID")]
+    generation: Option<String>,
+    /// A folder with room for the logs and the key store. What is written there is deleted afterwards. Default: the system's
+    /// temporary folder.
+    #[arg(long, value_name = "DIR")]
+    scratch: Option<PathBuf>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
+}
+
+pub(super) async fn run(args: BackupVerifyArgs) -> Result<(), Failure> {
+    let (settings, mut rest) = args.cluster.read()?;
+    let backup = Backup::named(args.from.as_deref(), &settings.backup, &settings.log)?;
+    let cluster = backup.cluster().await?;
+    let parent = std::path::absolute(args.scratch.unwrap_or_else(std::env::temp_dir))?;
+    let scratch = std::fs::create_dir_all(&parent)
+        .and_then(|()| {
+            let mut builder = tempfile::Builder::new();
+            builder.prefix("trunkline-verify-").permissions(Permissions::from_mode(0o700)).tempdir_in(&parent)
+        })
+        .map_err(|error| {
+            Failure::world(format!("could not make a folder in {}: {error}", parent.display()))
+        })?;
+    let stores = Stores::scratch(&mut rest, scratch.path())?;
+
+    // A copy that cannot be written does not change either.
+    let lock = BackupLock::take(&backup).await;
+    let lock = lock.inspect_err(|it| eprintln!("trunkline: the check is not recorded: {}", it.message)).ok();
+    let recorded = lock.is_some();
+    let restored = async {
+        let generation = backup.generation(args.generation.as_deref()).await?;
+        let log = restore_logs(&backup, &cluster, &generation.point, &settings.log, scratch.path()).await?;
+        Box::pin(check_files(&backup, &cluster, &generation, &stores, &log.shared())).await?;
+        Ok::<_, Failure>((generation, log))
+    };
+    let restored = Box::pin(restored).await;
+    if let Some(lock) = lock {
+        lock.release().await;
+    }
+    let (generation, log) = restored?;
+    let checked = Box::pin(check_invariants(&log.shared())).await;
+    log.close().await;
+    checked?;
+    let id = if generation.run == 0 { "of an earlier release".to_owned() } else { generation.id() };
+    println!("generation {id} of cluster {cluster} can be restored");
+    if recorded {
+        backup.write(VERIFIED, &Verified { generation: id, verified_at_ms: Clock::system().now().0 }).await?;
+    }
+    Ok(())
+}
+
+/// Restores the logs, which must reach both the generation's recovery point and their own.
+async fn restore_logs(
+    backup: &Backup,
+    cluster: &str,
+    of_generation: &RecoveryPoint,
+    section: &LogSettings,
+    dir: &Path,
+) -> Result<OpenLog, Failure> {
+    let archive = backup.archive(cluster);
+    let newest = archive.recovery_point().await.map_err(failed_at(&backup.name))?.unwrap_or_default();
+    let mut options = section.embedded(dir, cluster.to_owned());
+    options.cells = newest.cell_count.max(of_generation.cell_count).max(1);
+    let (log, _) = EmbeddedLog::open(options).map_err(|error| Failure::world(error_chain(&error)))?;
+    let log = OpenLog::Embedded(Arc::new(log));
+    let (shared, mut count) = (log.shared(), 0);
+    for difference in differences(&shared, &archive).await.map_err(failed)? {
+        restore(&shared, &archive, &difference).await?;
+        count += difference.archive_count;
+    }
+    for point in [of_generation, &newest] {
+        if let Some(found) = shortfall(&shared, &[], point).await.map_err(failed)? {
+            return Err(Failure::world(format!("{} is incomplete: it has {found}", backup.name)));
+        }
+    }
+    println!("restored: {count} records, up to {}", Timestamp(newest.at_ms));
+    Ok(log)
+}
+
+/// Restores the key store, and reads every other file. Messages are decrypted if the master key is at hand.
+async fn check_files(
+    backup: &Backup,
+    cluster: &str,
+    generation: &Generation,
+    stores: &Stores,
+    log: &SharedLog,
+) -> Result<(), Failure> {
+    let (journal, base) = (backup.archive(cluster).journal(), generation.run);
+    for name in journal.names(JournalKind::Suppression).await.map_err(journal_failed)? {
+        journal.read::<serde_json::Value>(JournalKind::Suppression, &name).await.map_err(journal_failed)?;
+    }
+    let mut erasures = Erasures::default();
+    erasures.read_backup(backup, cluster).await?;
+    let inventory = Box::pin(Inventory::read(log, erasures)).await?;
+    let (catalog, identities) = (Catalog::load(backup, base).await?, Identities::read(log, cluster).await?);
+    stores.restore_files(&FILES, backup, &catalog, base).await?;
+
+    let mut keys = None;
+    for name in [StoreName::Keys, StoreName::Messages, StoreName::Recordings] {
+        let copies = restorable(&catalog, name, base, &inventory);
+        if name == StoreName::Recordings
+            && copies.is_empty()
+            && generation.stores.iter().all(|it| it.name != "recordings")
+        {
+            println!("{NO_RECORDINGS}");
+            continue;
+        }
+        let uploaded_until = Timestamp(generation.point.at_ms) - UPLOAD_TIME_MAX;
+        let mut missing = inventory.missing(name, copies.keys().copied(), &BTreeSet::new(), uploaded_until);
+        missing.retain(|it| !catalog.is_given_up(name, it));
+        if let Some(first) = missing.first() {
+            return Err(Failure::world(format!(
+                "{} lacks {} files of {name} that its logs name, such as {first}; run `trunkline backup`",
+                backup.name,
+                missing.len()
+            )));
+        }
+        match stores.get(name).filter(|_| name == StoreName::Keys && !copies.is_empty()) {
+            Some(store) => {
+                store.fill(backup, &copies, &inventory.erasures).await?;
+                identities.mark(store, backup, &copies).await?;
+                let in_backup = |reason: String| {
+                    Failure::world(format!(
+                        "in {}, {}",
+                        backup.name,
+                        reason.split(';').next().unwrap_or_default()
+                    ))
+                };
+                identities.check(store).await.map_err(|it| in_backup(it.message))?;
+                keys = open_trees(stores, &copies).await?;
+                if let Some(keys) = &keys {
+                    keys.check_fingerprints(identities.named(store))
+                        .await
+                        .map_err(|it| in_backup(it.to_string()))?;
+                }
+            }
+            None => {
+                let checks = futures::stream::iter(&copies)
+                    .map(|(path, copy)| check_file(backup, name, path, copy, keys.as_ref()));
+                checks.buffer_unordered(COPY_COUNT).try_collect::<()>().await?;
+            }
+        }
+        println!("read: {} files of {name}", copies.len());
+    }
+    Ok(())
+}
+
+fn unreadable(error: KeyStoreError) -> Failure {
+    Failure::world(format!("the keys of the backup do not open: {error}"))
+}
+
+/// Opens every key tree. `None` when the master key is not at hand.
+async fn open_trees(
+    stores: &Stores,
+    copies: &BTreeMap<&str, &FileCopy>,
+) -> Result<Option<KeyStore>, Failure> {
+    let keys = match stores.open_keys() {
+        Ok(keys) => keys,
+        Err(reason) => {
+            println!("not checked: whether the keys open, because {reason}");
+            return Ok(None);
+        }
+    };
+    let companies = copies.keys().filter_map(|path| path.strip_prefix("trees/")?.split('/').next());
+    for company in companies.collect::<BTreeSet<_>>() {
+        if let Ok(company_id) = CompanyId::parse(company) {
+            Box::pin(keys.load(&company_id, Timestamp(0)..=Timestamp(i64::MAX))).await.map_err(unreadable)?;
+        }
+    }
+    Ok(Some(keys))
+}
+
+async fn check_file(
+    backup: &Backup,
+    store: StoreName,
+    path: &str,
+    copy: &FileCopy,
+    keys: Option<&KeyStore>,
+) -> Result<(), Failure> {
+    let content = copy.read(backup).await?;
+    let (Some(keys), Some((company, thread))) = (keys, thread_of(store, path)) else { return Ok(()) };
+    let (Ok(company_id), true) = (CompanyId::parse(company), ThreadId::parse(thread).is_ok()) else {
+        return Ok(());
+    };
+    // Without a key, no log names the thread.
+    match Box::pin(keys.key(&company_id, "threads", thread)).await.map_err(unreadable)? {
+        Some(key) if key.open(path, &content).is_none() => {
+            Err(Failure::world(format!("{path} of the backup does not open with its thread's key")))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// The backup of a running cluster ends in the middle of contacts, which explains what it would explain after a restore.
+async fn check_invariants(log: &SharedLog) -> Result<(), Failure> {
+    let history = history::read(log).await?;
+    let end = RecoveryCut {
+        kept_counts: partitions(log).into_iter().map(|it| (it, u64::MAX)).collect(),
+        skipped_numbers: BTreeMap::new(),
+    };
+    let earlier = recoveries(log).await.map_err(failed)?;
+    let cuts = earlier.iter().map(|it| crate::inspect::verify::cut(it, log.cell_count())).chain([end]);
+    let explained: Vec<_> = cuts.map(|it| it.explained(&history)).collect();
+    let found = INVARIANTS.iter().flat_map(|it| (it.check)(&history));
+    let violations: Vec<_> =
+        found.filter(|violation| !explained.iter().any(|it| it.covers(violation))).collect();
+    violations.iter().for_each(|violation| println!("{violation}"));
+    if !violations.is_empty() {
+        let count = violations.len();
+        return Err(Failure::world(format!(
+            "the logs of the backup have {count} violation(s) of the promises"
+        )));
+    }
+    println!("checked: {} invariants", INVARIANTS.len());
+    Ok(())
+}
