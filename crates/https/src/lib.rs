@@ -5,6 +5,7 @@
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,6 +17,8 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::connect::dns::Name;
 use hyper_util::client::legacy::{self, Client};
 use hyper_util::rt::TokioExecutor;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject as _;
 use rustls::{ClientConfig, RootCertStore};
 use tower::util::BoxCloneSyncService;
 
@@ -50,19 +53,37 @@ impl HttpClient {
         Self::restricted(|_| Ok(()))
     }
 
+    /// As [`HttpClient::new`], but it trusts only the certificate authorities in a PEM file.
+    ///
+    /// # Errors
+    /// One sentence that names the file.
+    pub fn with_authorities(file: &Path) -> Result<Self, String> {
+        let pem =
+            std::fs::read(file).map_err(|error| format!("could not read {}: {error}", file.display()))?;
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(CertificateDer::pem_slice_iter(&pem).flatten());
+        if roots.is_empty() {
+            return Err(format!("{} holds no certificate", file.display()));
+        }
+        Self::with_roots(roots, Arc::new(|_| Ok(()))).map_err(|error| error.to_string())
+    }
+
     /// A client that connects only to addresses that `check` accepts, against server-side request forgery. Addresses are checked
     /// after each DNS lookup, because a name may lead elsewhere from one request to the next.
     pub fn restricted(
         check: impl Fn(IpAddr) -> io::Result<()> + Send + Sync + 'static,
     ) -> Result<Self, rustls::Error> {
-        let check: AddressCheck = Arc::new(check);
+        // A system without certificates can still ask servers without TLS.
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+        Self::with_roots(roots, Arc::new(check))
+    }
+
+    fn with_roots(roots: RootCertStore, check: AddressCheck) -> Result<Self, rustls::Error> {
         let resolved = Arc::clone(&check);
         let resolver = tower::service_fn(move |name: Name| resolve(name, Arc::clone(&resolved)));
         let mut tcp = HttpConnector::new_with_resolver(Resolver::new(resolver));
         tcp.enforce_http(false);
-        // A system without certificates can still ask servers without TLS.
-        let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
         #[expect(deprecated, reason = "the provider with newer algorithms needs a C++ build of minutes")]
         let provider = rustls::crypto::ring::default_provider();
         let tls = ClientConfig::builder_with_provider(Arc::new(provider))
