@@ -6,6 +6,8 @@
 //! ```
 //! Each file has a key of its own, which HKDF-SHA256 makes of the company's key, the salt and the name of the recording. So a
 //! part cannot be moved to another place or file. A file whose last part is missing was being written when its node was lost.
+//!
+//! The key file may hold several master keys. A file does not say which is its own: each is tried on its first part.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write as _};
@@ -27,25 +29,36 @@ const PART_LEN_MAX: usize = 16 << 20;
 /// The parts of a file that is encrypted at once. Each becomes one message when it is served.
 const WHOLE_PART_LEN: usize = 1 << 20;
 
-/// The master key. Each company's key is derived from it and the company's id.
-pub(crate) struct MasterKey([u8; 32]);
+/// The versions of the master key, at least one. The first encrypts. Each company's key is derived from a version and the company's id.
+pub(crate) struct MasterKey(Vec<[u8; 32]>);
 
 /// The key material that, with the salt, decrypts one recording.
 #[derive(Clone)]
 pub(crate) struct RecordingKey {
-    company: Prk,
+    /// One for each version of the master key.
+    company: Vec<Prk>,
     name: String,
 }
 
 impl MasterKey {
-    /// The key in a file: 64 hex digits.
+    /// The keys in a file: 64 hex digits a line.
     pub fn read(path: &Path) -> Result<Self, String> {
         let text = std::fs::read_to_string(path)
             .map_err(|error| format!("could not read {}: {error}", path.display()))?;
-        let mut key = [0; 32];
-        hex::decode_to_slice(text.trim(), &mut key)
-            .map_err(|_| format!("{} does not hold 64 hex digits", path.display()))?;
-        Ok(Self(key))
+        let parse = |line: &str| {
+            let mut key = [0; 32];
+            hex::decode_to_slice(line, &mut key).ok().map(|()| key)
+        };
+        let keys: Option<Vec<_>> =
+            text.lines().map(str::trim).filter(|it| !it.is_empty()).map(parse).collect();
+        let keys = keys.filter(|it| !it.is_empty());
+        keys.map(Self).ok_or_else(|| format!("a line of {} does not hold 64 hex digits", path.display()))
+    }
+
+    /// Identifies each version in the log, and reveals nothing of it.
+    pub fn fingerprints(&self) -> Vec<String> {
+        let digest = |key: &[u8; 32]| Sha256::new().chain_update("fingerprint").chain_update(key).finalize();
+        self.0.iter().map(|key| hex::encode(&digest(key)[..16])).collect()
     }
 
     /// The key in a file, which is made when there is none.
@@ -66,17 +79,22 @@ impl MasterKey {
     }
 
     pub fn of(&self, name: &RecordingName) -> RecordingKey {
-        let company = Salt::new(HKDF_SHA256, name.company_id.as_str().as_bytes()).extract(&self.0);
-        RecordingKey { company, name: name.to_string() }
+        let salt = Salt::new(HKDF_SHA256, name.company_id.as_str().as_bytes());
+        RecordingKey { company: self.0.iter().map(|key| salt.extract(key)).collect(), name: name.to_string() }
     }
 }
 
 impl RecordingKey {
+    /// The key of a new file.
     fn with(&self, salt: &[u8]) -> io::Result<LessSafeKey> {
+        self.derive(&self.company[0], salt)
+    }
+
+    fn derive(&self, company: &Prk, salt: &[u8]) -> io::Result<LessSafeKey> {
         // Hashing gives every name the same length.
         let name = Sha256::digest(&self.name);
         let info = [salt, name.as_slice()];
-        let key = self.company.expand(&info, &AES_256_GCM).map_err(io::Error::other)?;
+        let key = company.expand(&info, &AES_256_GCM).map_err(io::Error::other)?;
         Ok(LessSafeKey::new(UnboundKey::from(key)))
     }
 }
@@ -177,7 +195,13 @@ impl<'a> DecryptingReader<'a> {
             byte_count += length - MAX_TAG_LEN;
             rest = after;
         }
-        Some(Self { key: key.with(salt).ok()?, parts: parts.into_iter(), byte_count })
+        let opens = |key: &LessSafeKey| {
+            parts.first().is_some_and(|(number, head, sealed)| {
+                key.open_in_place(nonce(*number), Aad::from(*head), &mut sealed.to_vec()).is_ok()
+            })
+        };
+        let older = key.company[1..].iter().filter_map(|it| key.derive(it, salt).ok()).find(opens);
+        Some(Self { key: older.or_else(|| key.with(salt).ok())?, parts: parts.into_iter(), byte_count })
     }
 }
 
@@ -238,6 +262,21 @@ mod tests {
         for no_recording in [&b""[..], b"RIFF", &written[..20]] {
             assert!(audio(no_recording, &key).is_err());
         }
+    }
+
+    #[test]
+    fn the_first_key_of_the_file_encrypts_and_every_key_decrypts() {
+        let dir = tempfile::tempdir().unwrap();
+        let key = |bytes: &[&str]| {
+            let lines: String = bytes.iter().map(|it| it.repeat(32) + "\n").collect();
+            std::fs::write(dir.path().join("key"), lines).unwrap();
+            MasterKey::read(&dir.path().join("key")).unwrap().of(&name("cmp_acme", 1))
+        };
+        let (leaked, rotated) = (key(&["0a"]), key(&["0b", "0a"]));
+        let (before, after) = (encrypt(b"before", &leaked).unwrap(), encrypt(b"after", &rotated).unwrap());
+        assert_eq!(decrypt(&before, &rotated).unwrap(), b"before");
+        assert_eq!(decrypt(&after, &key(&["0a", "0b"])).unwrap(), b"after");
+        assert!(decrypt(&after, &leaked).is_err() && decrypt(&before, &key(&["0b"])).is_err());
     }
 
     #[test]
