@@ -33,3 +33,4 @@ pub mod sources;
 pub mod store;
 pub mod store_admin;
 pub mod store_host;
+pub mod store_identity;

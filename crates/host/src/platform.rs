@@ -14,6 +14,7 @@ use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::Journal;
 
 use crate::key_store::KeyStore;
+use crate::store_identity::Stores;
 
 /// The name of the file that keeps the node's identity, under the data directory.
 const NODE_ID_FILE: &str = "node_id";
@@ -28,6 +29,8 @@ pub struct Platform {
     pub log: SharedLog,
     /// The keys that encrypt personal data.
     pub keys: KeyStore,
+    /// Opens the folders and buckets that must be the cluster's own.
+    pub stores: Stores,
     /// What a restore must not undo.
     pub journal: Journal,
     /// The only reader of time.
@@ -74,8 +77,21 @@ impl Platform {
     ) -> Self {
         let (node_id, data_dir, keys) = (mint.node(), data_dir.to_owned(), KeyStore::default());
         let (telemetry, health, endpoints) = (Telemetry::off(), Health::new(), Endpoints::default());
-        let journal = Journal::default();
-        Self { log, keys, journal, clock, mint, telemetry, data_dir, node_id, health, endpoints, schemas }
+        let (stores, journal) = (Stores::default(), Journal::default());
+        Self {
+            log,
+            keys,
+            stores,
+            journal,
+            clock,
+            mint,
+            telemetry,
+            data_dir,
+            node_id,
+            health,
+            endpoints,
+            schemas,
+        }
     }
 
     /// The same process with spans under the service's own name.

@@ -10,6 +10,7 @@ mod audit;
 mod configuration;
 mod owner;
 mod service;
+mod stores;
 mod traffic;
 pub mod trial;
 

@@ -13,6 +13,7 @@ use trunkline_directory_api::v1::approval_service_server::ApprovalServiceServer;
 use trunkline_directory_api::v1::certification_service_server::CertificationServiceServer;
 use trunkline_directory_api::v1::configuration_service_server::ConfigurationServiceServer;
 use trunkline_directory_api::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
+use trunkline_directory_api::v1::store_identity_service_server::StoreIdentityServiceServer;
 use trunkline_directory_api::v1::traffic_service_server::TrafficServiceServer;
 use trunkline_directory_rules::{self as core, ApplyRevision};
 use trunkline_model::facts::{AudioSamples, AuditEntry, DirectoryFact};
@@ -31,6 +32,7 @@ use crate::access::{Access, AccessRequest};
 use crate::alerts::AlertApi;
 use crate::audit::{self, AuditDoor, Auditor};
 use crate::owner::{self, State};
+use crate::stores::StoreIdentityApi;
 use crate::traffic::Sites;
 use trunkline_directory_document::{Document, PlacedProblem};
 
@@ -95,6 +97,7 @@ pub fn run(
         let sites = Sites { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
         let alerts = AlertApi { gate: gate.clone(), clock: platform.clock.clone() };
         let auditor = Auditor { log: platform.log.clone(), door: door.clone() };
+        let stores = StoreIdentityApi { gate: gate.clone(), log: platform.log.clone() };
         let mut routes = Routes::builder();
         routes
             .add_service(
@@ -106,6 +109,7 @@ pub fn run(
             .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX))
             .add_service(AccessServiceServer::new(access))
             .add_service(AlertServiceServer::new(alerts))
+            .add_service(StoreIdentityServiceServer::new(stores))
             .add_service(TrafficServiceServer::new(sites))
             .add_service(AuditServiceServer::new(auditor));
         let own = owner::run(&platform, ttl, &address, &gate, &shutdown);

@@ -8,9 +8,10 @@ use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime_host::key_store::{KEYS_DIR, KeyStore, KeyStoreConfig};
+use trunkline_runtime_host::store_identity::{COMPANIES, NamedStores, StoreKind, check};
 use trunkline_runtime_log::facts::FactReader;
-use trunkline_runtime_log::settings::{LogSettings, ReadError, log_settings};
-use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
+use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, ReadError, log_settings};
+use trunkline_runtime_log::{EmbeddedLog, KafkaLog, LogError, ReadFrom, SharedLog};
 
 use crate::Failure;
 use crate::endpoints::DATA_DIR;
@@ -36,7 +37,9 @@ impl Source {
 
     /// The key store of these logs; none for a copy that `trunkline export` made.
     pub(crate) fn keys(&self) -> Result<KeyStore, Failure> {
-        let local = self.data.join(KEYS_DIR).is_dir().then_some(self.data.as_path());
+        // A lost key store must not get a new master key from a command that only reads.
+        let local =
+            self.data.join(KEYS_DIR).join("store").join(COMPANIES).is_dir().then_some(self.data.as_path());
         self.key_store_config()?.open(local).map_err(Failure::world)
     }
 
@@ -54,6 +57,38 @@ pub(crate) async fn open_to_read(settings: &LogSettings, data: &Path) -> Result<
         ReadError::NoLogs { .. } => Failure::usage(error.to_string()),
         ReadError::Embedded(_) | ReadError::Kafka(_) => Failure::world(error.to_string()),
     })
+}
+
+/// The cluster that the logs belong to.
+pub(crate) async fn cluster_of(settings: &LogSettings, data: &Path) -> Result<String, Failure> {
+    let cluster = match settings.kind {
+        LogKind::Embedded => EmbeddedLog::cluster_of(&data.join(LOG_DIR)).map_err(|it| it.to_string()),
+        LogKind::Kafka => {
+            KafkaLog::cluster_of(&settings.kafka()).await.map(Some).map_err(|it| it.to_string())
+        }
+    };
+    Ok(cluster.map_err(Failure::world)?.unwrap_or_default())
+}
+
+/// The key store for a command that writes keys. Fails unless it is the one that the log names, and the master key opens it.
+pub(crate) async fn checked_keys(
+    config: &KeyStoreConfig,
+    embedded_dir: Option<&Path>,
+    log: &SharedLog,
+    cluster: &str,
+) -> Result<KeyStore, Failure> {
+    let Some(place) = config.place_or_default(embedded_dir).map_err(Failure::world)? else {
+        return Ok(KeyStore::default());
+    };
+    let stores = NamedStores::read(log, cluster).await.map_err(|error| Failure::world(error.to_string()))?;
+    let named = stores.get(StoreKind::Keys);
+    let found = check(&*place, cluster, StoreKind::Keys, named).await;
+    let found = found.map_err(|error| Failure::world(error.to_string()))?;
+    let keys = config.open(embedded_dir).map_err(Failure::world)?;
+    // The log does not name the keys of a store that has just replaced a lost one.
+    let named = named.filter(|it| found.as_ref() == Some(&it.marker));
+    keys.check_fingerprints(named).await.map_err(|error| Failure::world(error.to_string()))?;
+    Ok(keys)
 }
 
 /// Reads everything that counts, up to where each partition ends now.

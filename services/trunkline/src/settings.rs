@@ -56,6 +56,14 @@ impl Service {
         matches!(self, Self::Gateway | Self::Media | Self::AgentState)
     }
 
+    /// Whether it encrypts or reads personal data. A process of the other services needs no access to the key store.
+    pub(crate) fn uses_keys(self) -> bool {
+        matches!(
+            self,
+            Self::Media | Self::Channels | Self::Dialler | Self::Quality | Self::Reporting | Self::AgentState
+        )
+    }
+
     /// Whether a waiting caller waits for it.
     pub(crate) fn is_on_call_path(self) -> bool {
         matches!(self, Self::Media | Self::Routing | Self::AgentState)
@@ -307,7 +315,10 @@ impl Config {
     pub(crate) fn read(mut settings: Settings, services: &[Service]) -> Result<Self, ConfigError> {
         let config = Self {
             log: settings.section("log", LogSettings::check_to_write)?,
-            key_store: settings.section("key_store", KeyStoreConfig::check)?,
+            key_store: match services.iter().any(|it| it.uses_keys()) {
+                true => settings.section("key_store", KeyStoreConfig::check)?,
+                false => settings.section_of_others("key_store")?,
+            },
             backup: settings.section("backup", BackupConfig::check)?,
             process: settings.section("process", |it: &ProcessSection| it.keyless().map(drop))?,
             listen: settings.section("listen", |_: &ListenSection| Ok(()))?,

@@ -10,9 +10,10 @@ use parking_lot::RwLock;
 use tokio::sync::{Mutex, OnceCell};
 
 use super::KeyStoreError;
-use super::cipher::{DataKey, KEY_LEN, random};
+use super::cipher::{KEY_LEN, random};
 use super::objects::{KeyObjects, TreeName, TreeUse};
 use super::tree::KeyTree;
+use super::versions::CompanyKey;
 
 /// 48 bits of a contact's hash: among a million contacts of one day, an erasure hits a second one once in 280 million times.
 pub(super) const CONTACT_DEPTH: u8 = 12;
@@ -62,7 +63,7 @@ impl CacheState {
 /// The trees of one company that this process has generated or read.
 pub(super) struct CompanyKeys {
     pub company: String,
-    key: OnceCell<DataKey>,
+    key: OnceCell<CompanyKey>,
     state: RwLock<CacheState>,
     /// Held during a synchronisation, so that an older listing never replaces a newer one.
     syncing: Mutex<()>,
@@ -78,9 +79,8 @@ impl CompanyKeys {
         }
     }
 
-    /// The company key, which never changes.
-    pub async fn key(&self, objects: &KeyObjects) -> Result<&DataKey, KeyStoreError> {
-        self.key.get_or_try_init(|| objects.company_key(&self.company)).await
+    pub async fn key(&self, objects: &KeyObjects) -> Result<&CompanyKey, KeyStoreError> {
+        self.key.get_or_try_init(|| Box::pin(objects.company_key(&self.company))).await
     }
 
     /// The tree for writing, and the key of a leaf, unless that is erased. Calls `on_generated` when no tree was in memory.
@@ -199,6 +199,9 @@ impl CompanyKeys {
             let unstored = state.trees.iter().filter(|(_, it)| it.revision.is_none());
             unstored.map(|(name, it)| (*name, it.tree.clone())).collect()
         };
+        if !unstored.is_empty() {
+            objects.read_new_versions(self.key(objects).await?).await?;
+        }
         for (name, tree) in &unstored {
             objects.put_tree((&self.company, self.key(objects).await?), *name, 0, tree).await?;
             self.state.write().trees.entry(*name).and_modify(|it| it.revision = Some(0));

@@ -67,6 +67,11 @@ impl DataKey {
         Some(plain)
     }
 
+    /// Identifies the key in the log, and reveals nothing of it.
+    pub(super) fn fingerprint(&self) -> String {
+        hex::encode(&hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &self.0), b"fingerprint").as_ref()[..16])
+    }
+
     /// A key for digests that reveals nothing of this one.
     pub(super) fn digest_key(&self) -> DigestKey {
         let derived = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, &self.0), b"digests");

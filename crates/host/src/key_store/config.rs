@@ -1,21 +1,23 @@
-//! The settings of the key store, and its master keys.
+//! The settings of the key store, and how it is opened.
 
-use std::fs::OpenOptions;
-use std::io::{self, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use serde::Deserialize;
+use trunkline_https::HttpClient;
 use trunkline_runtime::config::Secret;
-use trunkline_runtime::files::rename_into_place;
 use trunkline_runtime_log::archive::{ArchiveStore, Folder};
 
-use super::cipher::{DataKey, KEY_LEN, random};
+use super::cipher::{DataKey, random};
+use super::master::{MasterKey, read_master_keys, unusable, write_master_keys};
+use super::transit::Transit;
 use super::{KeyStore, KeyStoreError};
+use crate::store_identity::{COMPANIES, StoreError, Stores};
 
 /// The folder of the default key store, in a data directory.
 pub const KEYS_DIR: &str = "keys";
+const STORE_DIR: &str = "store";
+const MASTER_KEY: &str = "master.key";
 
 /// Section `key_store`.
 #[derive(Debug, Clone, Default, Deserialize)]
@@ -26,8 +28,20 @@ pub struct KeyStoreConfig {
     /// Kafka does not encrypt personal data and cannot erase it.
     pub place: String,
     /// A file with the master keys, 64 hex digits a line. The first encrypts the key store; any of them may decrypt it. Needed
-    /// with `place`.
+    /// with `place`, unless `transit_address` is set.
     pub master_key_file: PathBuf,
+    /// The address of a Vault or OpenBao server whose transit engine holds the master key, as `https://vault:8200`.
+    pub transit_address: String,
+    /// The name of the master key in the transit engine.
+    pub transit_key: String,
+    /// Where the transit engine is mounted. Without it, `transit`.
+    pub transit_mount: String,
+    /// The token for the server.
+    pub transit_token: Secret,
+    /// A file with the token, in place of `transit_token`. It is read for each request, so an agent can renew it.
+    pub transit_token_file: PathBuf,
+    /// A PEM file with the certificate authorities of the server. Without it, those of the system.
+    pub transit_ca_file: PathBuf,
     /// The address of a storage service with the interface of S3. Without it, that of Amazon.
     pub s3_endpoint: String,
     /// The region of the bucket. Without it, `us-east-1`.
@@ -54,75 +68,161 @@ impl KeyStoreConfig {
         place(&self.place, key).map_err(|reason| format!("place: {reason}"))
     }
 
+    /// The place that the settings name. Otherwise the folder in `default_dir`, a data directory, which is made; or none.
+    ///
+    /// # Errors
+    /// One sentence that names the wrong setting or the folder.
+    pub fn place_or_default(
+        &self,
+        default_dir: Option<&Path>,
+    ) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
+        match (self.place().map_err(|reason| format!("key_store.{reason}"))?, default_dir) {
+            (None, Some(dir)) => local_place(dir).map(Some).map_err(|error| error.to_string()),
+            (place, _) => Ok(place),
+        }
+    }
+
+    fn transit(&self) -> Result<Option<Transit>, String> {
+        let has_token = !self.transit_token.reveal().is_empty();
+        let (has_token_file, has_ca_file) = (is_set(&self.transit_token_file), is_set(&self.transit_ca_file));
+        if self.transit_address.is_empty() {
+            let others = has_token || has_token_file || has_ca_file || !self.transit_key.is_empty();
+            return if others {
+                Err("transit_address: is needed with the other transit settings".to_owned())
+            } else {
+                Ok(None)
+            };
+        }
+        let address = self.transit_address.trim_end_matches('/');
+        let uri = address.parse::<http::Uri>().ok();
+        if !uri.is_some_and(|it| matches!(it.scheme_str(), Some("http" | "https")) && it.query().is_none()) {
+            return Err("transit_address: expected an address such as https://vault:8200".to_owned());
+        }
+        let is_name = |text: &str| {
+            !text.is_empty() && text.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_.".contains(&it))
+        };
+        let mount =
+            if self.transit_mount.is_empty() { "transit" } else { self.transit_mount.trim_matches('/') };
+        if !is_name(&self.transit_key) {
+            return Err(
+                "transit_key: expected the name of a key, of letters, digits, `-`, `_` and `.`".to_owned()
+            );
+        }
+        if !mount.split('/').all(is_name) {
+            return Err("transit_mount: expected a path such as transit".to_owned());
+        }
+        if has_token == has_token_file {
+            return Err("transit_token: set either this or key_store.transit_token_file".to_owned());
+        }
+        let client = match has_ca_file {
+            true => HttpClient::with_authorities(&self.transit_ca_file)
+                .map_err(|reason| format!("transit_ca_file: {reason}"))?,
+            false => HttpClient::new().map_err(|error| format!("transit_address: {error}"))?,
+        };
+        Ok(Some(Transit {
+            client,
+            mount_url: format!("{address}/v1/{mount}"),
+            key: self.transit_key.clone(),
+            token: self.transit_token.clone(),
+            token_file: self.transit_token_file.clone(),
+        }))
+    }
+
     /// Checks the settings, and reads the master keys.
     ///
     /// # Errors
     /// One sentence that begins with the name of the wrong setting.
     pub fn check(&self) -> Result<(), String> {
-        match (self.place()?, self.master_key_file.as_os_str().is_empty()) {
-            (None, true) => Ok(()),
-            (None, false) => Err("place: is needed with key_store.master_key_file".to_owned()),
-            (Some(_), true) => Err("master_key_file: is needed with key_store.place".to_owned()),
-            (Some(_), false) => read_master_keys(&self.master_key_file)
+        let has_transit = self.transit()?.is_some();
+        match (self.place()?, is_set(&self.master_key_file)) {
+            (None, true) => Err("place: is needed with key_store.master_key_file".to_owned()),
+            (Some(_), false) if !has_transit => {
+                Err("master_key_file: is needed with key_store.place".to_owned())
+            }
+            (_, false) => Ok(()),
+            (Some(_), true) => read_master_keys(&self.master_key_file)
                 .map(drop)
                 .map_err(|it| format!("master_key_file: {it}")),
         }
     }
 
-    /// The key store that the settings name. Otherwise the one in `default_dir`, a data directory, or none. Makes no request.
+    fn master(&self, default_dir: Option<&Path>) -> Result<MasterKey, String> {
+        let transit = self.transit().map_err(|reason| format!("key_store.{reason}"))?;
+        let file = match default_dir.filter(|_| self.place.is_empty()) {
+            None => self.master_key_file.clone(),
+            Some(dir) if transit.is_some() => dir.join(KEYS_DIR).join(MASTER_KEY),
+            Some(dir) => local_master_key(dir).map_err(|error| error.to_string())?,
+        };
+        Ok(MasterKey { file, transit })
+    }
+
+    /// The key store that the settings name. Otherwise the one in `default_dir`, a data directory, or none. Makes no request, so a
+    /// command that writes keys calls [`crate::store_identity::check`] first.
     ///
     /// # Errors
     /// One sentence that names the wrong setting or file.
     pub fn open(&self, default_dir: Option<&Path>) -> Result<KeyStore, String> {
-        match (self.place().map_err(|reason| format!("key_store.{reason}"))?, default_dir) {
-            (Some(place), _) => Ok(KeyStore::new(place, self.master_key_file.clone())),
-            (None, Some(dir)) => KeyStore::local(dir).map_err(|error| error.to_string()),
-            (None, None) => Ok(KeyStore::default()),
+        let Some(place) = self.place_or_default(default_dir)? else { return Ok(KeyStore::default()) };
+        Ok(KeyStore::with_master(place, None, self.master(default_dir)?))
+    }
+
+    /// As [`KeyStoreConfig::open`], for a process: returns when the store is the cluster's and the master key opens it, or when
+    /// it is away. `embedded_dir` is the data directory of an embedded log.
+    ///
+    /// # Errors
+    /// With an embedded log, also the refusal of the store. On Kafka the process waits for an operator instead.
+    pub async fn open_checked(
+        &self,
+        embedded_dir: Option<&Path>,
+        stores: &Stores,
+    ) -> Result<KeyStore, String> {
+        let Some(place) = self.place_or_default(embedded_dir)? else {
+            return match self.transit_address.is_empty() {
+                true => Ok(KeyStore::default()),
+                false => Err("key_store.place: is needed with key_store.transit_address".to_owned()),
+            };
+        };
+        let Some(store) = stores.open_keys(place).await else { return self.open(embedded_dir) };
+        // Before a missing master key is made, which would stand in the way of the restored one.
+        if self.place.is_empty()
+            && let Err(StoreError::Refused(sentence)) = store.verify().await
+        {
+            return Err(sentence);
         }
+        let keys = KeyStore::with_master(store.clone(), Some(store.clone()), self.master(embedded_dir)?);
+        let checked = (keys.clone(), store.clone());
+        let check = move || {
+            let (keys, store) = checked.clone();
+            futures::FutureExt::boxed(async move { keys.check(&store).await })
+        };
+        stores.admit(store, Box::new(check), embedded_dir.is_none()).await?;
+        Ok(keys)
     }
 }
 
 impl KeyStore {
     /// The key store in a data directory. Its folder and its master key are made when they are missing.
     pub fn local(data_dir: &Path) -> Result<Self, KeyStoreError> {
-        let (folder, master) =
-            (data_dir.join(KEYS_DIR).join("store"), data_dir.join(KEYS_DIR).join("master.key"));
-        std::fs::create_dir_all(&folder).map_err(|error| unusable("make", &folder, &error))?;
-        if !master.exists() {
-            write_master_keys(&master, &[DataKey(random())])?;
-        }
-        let place: Arc<dyn ArchiveStore> = Arc::new(Folder::new(folder));
-        Ok(Self::new(place, master))
+        Ok(Self::new(local_place(data_dir)?, local_master_key(data_dir)?))
     }
 }
 
-fn unusable(action: &str, path: &Path, error: &io::Error) -> KeyStoreError {
-    KeyStoreError::MasterKey(format!("could not {action} {}: {error}", path.display()))
+fn is_set(path: &Path) -> bool {
+    !path.as_os_str().is_empty()
 }
 
-/// The keys of a file, at least one. It is read at each use, so that a rotation needs no restart.
-pub(super) fn read_master_keys(path: &Path) -> Result<Vec<DataKey>, KeyStoreError> {
-    let text = std::fs::read_to_string(path).map_err(|error| unusable("read", path, &error))?;
-    let mut keys = Vec::new();
-    for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()) {
-        let mut key = [0; KEY_LEN];
-        hex::decode_to_slice(line.trim(), &mut key).map_err(|_| {
-            KeyStoreError::MasterKey(format!("line {number} of {} is not 64 hex digits", path.display()))
-        })?;
-        keys.push(DataKey(key));
-    }
-    if keys.is_empty() {
-        return Err(KeyStoreError::MasterKey(format!("{} holds no key", path.display())));
-    }
-    Ok(keys)
+fn local_place(data_dir: &Path) -> Result<Arc<dyn ArchiveStore>, KeyStoreError> {
+    let folder = data_dir.join(KEYS_DIR).join(STORE_DIR);
+    std::fs::create_dir_all(&folder).map_err(|error| unusable("make", &folder, &error))?;
+    Ok(Arc::new(Folder::new(folder)))
 }
 
-/// Replaces the file atomically. Only its owner may read it.
-pub(super) fn write_master_keys(path: &Path, keys: &[DataKey]) -> Result<(), KeyStoreError> {
-    let text: String = keys.iter().map(|key| hex::encode(key.0) + "\n").collect();
-    let partial = path.with_extension("partial");
-    let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&partial);
-    file.and_then(|mut file| file.write_all(text.as_bytes()))
-        .and_then(|()| rename_into_place(&partial, path))
-        .map_err(|error| unusable("write", path, &error))
+/// The file of the master key in a data directory. It is made only for a store that has no keys yet.
+fn local_master_key(data_dir: &Path) -> Result<PathBuf, KeyStoreError> {
+    let dir = data_dir.join(KEYS_DIR);
+    let file = dir.join(MASTER_KEY);
+    if !file.exists() && !dir.join(STORE_DIR).join(COMPANIES).exists() {
+        write_master_keys(&file, &[DataKey(random())])?;
+    }
+    Ok(file)
 }

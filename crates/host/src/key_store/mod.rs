@@ -6,18 +6,25 @@
 //! | `erasure.rs` | destroys keys |
 //! | `cache.rs` | the trees in a process's memory, with which calls go on during an outage |
 //! | `objects.rs` | the objects in the folder or bucket |
+//! | `versions.rs` | the company keys |
+//! | `master.rs`, `transit.rs` | the master key, in a file or in Vault |
 //! | `tree.rs`, `cipher.rs` | the cryptography |
-//! | `config.rs` | the settings and the master keys |
+//! | `config.rs` | the settings, and opening the store |
 
 mod cache;
 mod cipher;
 mod config;
 mod erasure;
 mod fields;
+mod master;
 mod objects;
 #[cfg(test)]
+mod rotation_tests;
+#[cfg(test)]
 mod tests;
+mod transit;
 mod tree;
+mod versions;
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -39,8 +46,10 @@ pub use self::cipher::{DataKey, DigestKey};
 pub use self::config::{KEYS_DIR, KeyStoreConfig};
 use self::erasure::ErasureIndex;
 pub use self::erasure::{ErasedContact, Erasure};
+use self::master::MasterKey;
 use self::objects::KeyObjects;
-pub use self::objects::copy_key_store;
+use self::versions::{CompanyKey, OpenedKeys};
+use crate::store_identity::{CheckedStore, NamedStore, StoreError};
 
 /// Stands for the company of a call to an unknown number.
 const NO_COMPANY: &str = "none";
@@ -65,12 +74,27 @@ pub enum KeyStoreError {
     NotConfigured,
     #[error("the key store is unavailable: {0}")]
     Unavailable(String),
-    /// The file of master keys cannot be used.
+    /// It is not the store that the log names.
+    #[error("{0}")]
+    Refused(String),
+    /// The file of master keys or the transit key cannot be used.
     #[error("{0}")]
     MasterKey(String),
     /// An object cannot be decrypted or parsed.
-    #[error("{0} of the key store is damaged, or under a key that key_store.master_key_file lacks")]
+    #[error("{0} of the key store is damaged, or under another master key")]
     Unreadable(String),
+}
+
+impl From<KeyStoreError> for StoreError {
+    fn from(error: KeyStoreError) -> Self {
+        match error {
+            KeyStoreError::Unavailable(_) => Self::Away(error.to_string()),
+            KeyStoreError::NotConfigured | KeyStoreError::Refused(_) => Self::Refused(error.to_string()),
+            KeyStoreError::MasterKey(_) | KeyStoreError::Unreadable(_) => Self::Refused(format!(
+                "{error}; give this process the cluster's master key, or run `trunkline recover --only keys --from BACKUP`"
+            )),
+        }
+    }
 }
 
 impl From<KeyStoreError> for Status {
@@ -149,7 +173,15 @@ impl Inner {
 impl KeyStore {
     /// The key store in a folder or bucket. Makes no request.
     pub fn new(place: Arc<dyn ArchiveStore>, master_key_file: PathBuf) -> Self {
-        let objects = KeyObjects { place, master_key_file };
+        Self::with_master(place, None, MasterKey { file: master_key_file, transit: None })
+    }
+
+    fn with_master(
+        place: Arc<dyn ArchiveStore>,
+        checked: Option<Arc<CheckedStore>>,
+        master: MasterKey,
+    ) -> Self {
+        let objects = KeyObjects { place, checked, master, opened: OpenedKeys::default() };
         Self(Some(Arc::new(Inner {
             objects,
             companies: RwLock::default(),
@@ -163,13 +195,33 @@ impl KeyStore {
         self.0.is_some()
     }
 
-    /// Its folder or bucket, for [`copy_key_store`].
+    /// Its folder or bucket.
     pub fn place(&self) -> Option<Arc<dyn ArchiveStore>> {
         self.0.as_ref().map(|inner| inner.objects.place.clone())
     }
 
     fn inner(&self) -> Result<&Inner, KeyStoreError> {
         self.0.as_deref().ok_or(KeyStoreError::NotConfigured)
+    }
+
+    /// Checks that the master key opens every company key, and that each key that the log names has the fingerprint named there.
+    /// Writes nothing.
+    pub async fn check_fingerprints(&self, named: Option<&NamedStore>) -> Result<(), StoreError> {
+        Box::pin(self.inner()?.objects.fingerprints(named)).await?;
+        Ok(())
+    }
+
+    /// The check of a running process. Returns the fingerprints of the company keys.
+    async fn check(&self, store: &CheckedStore) -> Result<BTreeMap<String, String>, StoreError> {
+        let objects = &self.inner()?.objects;
+        store.verify().await?;
+        let found = objects.fingerprints(store.named().as_ref()).await?;
+        if !found.is_empty() {
+            return Ok(found);
+        }
+        // From the first start on there is a key by which a process finds that its master key is not that of the others.
+        objects.company_key(NO_COMPANY).await?;
+        Ok(objects.fingerprints(None).await?)
     }
 
     /// Stores the trees that this process generates, and follows the changes of others. Never returns. One task of a process
@@ -238,13 +290,13 @@ impl KeyStore {
         company_id: &CompanyId,
         kind: &str,
         id: &str,
-    ) -> Result<(String, [DataKey; 1]), KeyStoreError> {
+    ) -> Result<(String, CompanyKey), KeyStoreError> {
         let plain =
             |text: &str| text.bytes().all(|it| it.is_ascii_alphanumeric() || it == b'_' || it == b'-');
         assert!(plain(kind) && plain(id), "the name of a key is made of ids");
         let inner = self.inner()?;
         let company_key = inner.company(company_id.as_str()).key(&inner.objects).await?.clone();
-        Ok((format!("keys/{company_id}/{kind}.{id}"), [company_key]))
+        Ok((format!("keys/{company_id}/{kind}.{id}"), company_key))
     }
 
     /// Stores a random key for one thing, such as a thread. Returns the existing key if there is one.
@@ -269,7 +321,7 @@ impl KeyStore {
         id: &str,
     ) -> Result<Option<DataKey>, KeyStoreError> {
         let (path, wrapping) = self.named(company_id, kind, id).await?;
-        self.inner()?.objects.wrapped_key(&path, &wrapping).await
+        self.inner()?.objects.named_key(&path, &wrapping).await
     }
 
     /// Destroys a key. Does nothing when there is none.
@@ -289,13 +341,25 @@ impl KeyStore {
         Ok(inner.company(company_id.as_str()).key(&inner.objects).await?.digest_key())
     }
 
-    /// Wraps every company key under the first key of the master key file, after which the others can be removed from the file.
-    /// Returns how many were under another key.
+    /// Wraps every company key under the transit key, or else under the first key of the master key file. The other master keys
+    /// are then no longer needed. Returns how many versions were written.
     ///
     /// # Errors
     /// When the key store cannot be written, or no master key opens a company key; the latter changes nothing.
     pub async fn rewrap(&self) -> Result<usize, KeyStoreError> {
-        self.inner()?.objects.rewrap().await
+        Box::pin(self.inner()?.objects.rewrap()).await
+    }
+
+    /// Gives every company key a new version, so that a leaked one opens no later key. Returns the number of companies.
+    pub async fn add_key_versions(&self) -> Result<usize, KeyStoreError> {
+        let inner = self.inner()?;
+        let count = Box::pin(inner.objects.add_versions()).await?;
+        // An erasure may have deleted a tree just before it was written again.
+        inner.read_erasures().await?;
+        for erasure in self.erasures().into_iter().filter(|it| it.everyone) {
+            Box::pin(self.complete(&erasure)).await?;
+        }
+        Ok(count)
     }
 
     /// Replaces the master key with a new random one, in a file that only this machine reads. Returns the number of company keys.
@@ -303,13 +367,13 @@ impl KeyStore {
     /// # Errors
     /// As of [`KeyStore::rewrap`]. The file then keeps the old keys beside the new one.
     pub async fn replace_master_key(&self) -> Result<usize, KeyStoreError> {
-        let file = &self.inner()?.objects.master_key_file;
-        let mut keys = config::read_master_keys(file)?;
+        let file = &self.inner()?.objects.master.file;
+        let mut keys = master::read_master_keys(file)?;
         keys.insert(0, DataKey(cipher::random()));
-        config::write_master_keys(file, &keys)?;
+        master::write_master_keys(file, &keys)?;
         // Twice: a running process may have created a company key with the file as it was.
         let count = self.rewrap().await? + self.rewrap().await?;
-        config::write_master_keys(file, &keys[..1])?;
+        master::write_master_keys(file, &keys[..1])?;
         Ok(count)
     }
 }

@@ -1,7 +1,8 @@
 //! The objects of the key store, and their names.
 //!
 //! ```text
-//! companies/<company>                            the company key, under the master key
+//! store.json                                     whose store this is
+//! companies/<company>[.<version>]                a version of the company key, under the master key
 //! trees/<company>/<use>-<day>-<id>-<revision>    a key tree, under the company key
 //! keys/<company>/<kind>.<id>                     a named key, under the company key
 //! erasures/<id>                                  the contacts that one erasure covers, as JSON
@@ -10,7 +11,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,10 +19,11 @@ use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
 use super::KeyStoreError;
 use super::cipher::{DataKey, random};
-use super::config::read_master_keys;
+use super::master::MasterKey;
 use super::tree::KeyTree;
+use super::versions::{CompanyKey, OpenedKeys};
+use crate::store_identity::CheckedStore;
 
-pub(super) const COMPANIES: &str = "companies";
 pub(super) const ERASURES: &str = "erasures";
 const CHANGED: &str = "changed";
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
@@ -73,10 +74,13 @@ impl TreeName {
     }
 }
 
-/// Reads and writes the objects. Keeps nothing in memory.
+/// Reads and writes the objects. Keeps only the company keys in memory.
 pub(super) struct KeyObjects {
     pub place: Arc<dyn ArchiveStore>,
-    pub master_key_file: PathBuf,
+    /// The same place, in a running process.
+    pub checked: Option<Arc<CheckedStore>>,
+    pub master: MasterKey,
+    pub opened: OpenedKeys,
 }
 
 async fn in_time<T>(
@@ -92,7 +96,7 @@ async fn in_time<T>(
 }
 
 /// Whether a name is that of a complete object. A folder also lists files that are being written.
-pub(super) fn complete(name: &str) -> bool {
+fn complete(name: &str) -> bool {
     !name.ends_with(".partial")
 }
 
@@ -118,6 +122,10 @@ impl KeyObjects {
         in_time(path, self.place.put_new(path, content.into())).await
     }
 
+    pub async fn replace(&self, path: &str, content: Vec<u8>) -> Result<(), KeyStoreError> {
+        in_time(path, self.place.replace(path, content.into())).await
+    }
+
     pub async fn remove(&self, path: &str) -> Result<(), KeyStoreError> {
         in_time(path, self.place.remove(path)).await
     }
@@ -128,56 +136,27 @@ impl KeyObjects {
 
     /// Makes the other processes read trees and erasures again.
     pub async fn announce_change(&self) -> Result<(), KeyStoreError> {
-        in_time(CHANGED, self.place.replace(CHANGED, hex::encode(random::<16>()).into())).await
+        self.replace(CHANGED, hex::encode(random::<16>()).into()).await
     }
 
-    /// The key at `path`, under one of `wrapping`.
-    pub async fn wrapped_key(
+    /// The named key at `path`.
+    pub async fn named_key(
         &self,
         path: &str,
-        wrapping: &[DataKey],
+        company_key: &CompanyKey,
     ) -> Result<Option<DataKey>, KeyStoreError> {
-        let Some(wrapped) = self.get(path).await? else { return Ok(None) };
-        let key = wrapping.iter().find_map(|it| it.open(path, &wrapped)?.try_into().ok());
-        key.map(|key| Some(DataKey(key))).ok_or_else(|| KeyStoreError::Unreadable(path.to_owned()))
+        let Some(key) = self.get_sealed(company_key, path).await? else { return Ok(None) };
+        key.try_into().map(|key| Some(DataKey(key))).map_err(|_| KeyStoreError::Unreadable(path.to_owned()))
     }
 
-    /// Stores a random key at `path`, under the first of `wrapping`. Returns the key that is there afterwards.
-    pub async fn create_key(&self, path: &str, wrapping: &[DataKey]) -> Result<DataKey, KeyStoreError> {
+    /// Stores a random key at `path`. Returns the key that is there afterwards.
+    pub async fn create_key(&self, path: &str, company_key: &CompanyKey) -> Result<DataKey, KeyStoreError> {
         let key = DataKey(random());
-        if self.put_new(path, wrapping[0].seal(path, &key.0)).await? {
+        if self.put_new(path, self.seal(company_key, path, &key.0)).await? {
             return Ok(key);
         }
-        let existing = self.wrapped_key(path, wrapping).await?;
+        let existing = self.named_key(path, company_key).await?;
         existing.ok_or_else(|| KeyStoreError::Unavailable(format!("{path} was destroyed meanwhile")))
-    }
-
-    /// The key of a company, which is created when there is none.
-    pub async fn company_key(&self, company: &str) -> Result<DataKey, KeyStoreError> {
-        let (path, masters) = (format!("{COMPANIES}/{company}"), read_master_keys(&self.master_key_file)?);
-        match self.wrapped_key(&path, &masters).await? {
-            Some(key) => Ok(key),
-            None => self.create_key(&path, &masters).await,
-        }
-    }
-
-    /// Wraps every company key under the first master key. Returns how many were under another.
-    pub async fn rewrap(&self) -> Result<usize, KeyStoreError> {
-        let masters = read_master_keys(&self.master_key_file)?;
-        let mut stale = Vec::new();
-        for company in self.list(COMPANIES).await? {
-            let path = format!("{COMPANIES}/{company}");
-            match self.wrapped_key(&path, &masters[..1]).await {
-                Err(KeyStoreError::Unreadable(_)) => {
-                    stale.extend(self.wrapped_key(&path, &masters).await?.map(|key| (path, key)));
-                }
-                current => _ = current?,
-            }
-        }
-        for (path, key) in &stale {
-            in_time(path, self.place.replace(path, masters[0].seal(path, &key.0).into())).await?;
-        }
-        Ok(stale.len())
     }
 
     /// The newest revision of each tree of a company.
@@ -190,26 +169,25 @@ impl KeyObjects {
     /// `None` when that revision was replaced or destroyed.
     pub async fn tree(
         &self,
-        (company, key): (&str, &DataKey),
+        (company, key): (&str, &CompanyKey),
         name: TreeName,
         revision: u32,
     ) -> Result<Option<KeyTree>, KeyStoreError> {
         let path = name.path(company, revision);
-        let Some(sealed) = self.get(&path).await? else { return Ok(None) };
-        let tree = key.open(&path, &sealed).and_then(|bytes| KeyTree::from_bytes(&bytes));
-        tree.map(Some).ok_or(KeyStoreError::Unreadable(path))
+        let Some(bytes) = self.get_sealed(key, &path).await? else { return Ok(None) };
+        KeyTree::from_bytes(&bytes).map(Some).ok_or(KeyStoreError::Unreadable(path))
     }
 
     /// Returns `false` when the revision exists.
     pub async fn put_tree(
         &self,
-        (company, key): (&str, &DataKey),
+        (company, key): (&str, &CompanyKey),
         name: TreeName,
         revision: u32,
         tree: &KeyTree,
     ) -> Result<bool, KeyStoreError> {
         let path = name.path(company, revision);
-        self.put_new(&path, key.seal(&path, &tree.to_bytes())).await
+        self.put_new(&path, self.seal(key, &path, &tree.to_bytes())).await
     }
 
     /// Deletes the revisions of a tree below `kept`, and what an interrupted write left of them.
@@ -239,18 +217,42 @@ impl KeyObjects {
     /// more than once. Returns whether the tree changed.
     pub async fn change_tree(
         &self,
-        company: (&str, &DataKey),
+        company: (&str, &CompanyKey),
         name: TreeName,
         change: impl Fn(&mut KeyTree) + Send,
+    ) -> Result<bool, KeyStoreError> {
+        let revised = move |before: &KeyTree| {
+            let mut tree = before.clone();
+            change(&mut tree);
+            (tree != *before).then_some(tree)
+        };
+        self.revise_tree(company, name, revised).await
+    }
+
+    /// Replaces a tree by a revision with the same keys, under the newest version of the company key.
+    pub async fn write_tree_again(
+        &self,
+        company: (&str, &CompanyKey),
+        name: TreeName,
+    ) -> Result<(), KeyStoreError> {
+        self.revise_tree(company, name, |tree| Some(tree.clone())).await.map(drop)
+    }
+
+    /// `revised` gives the next revision, if there is to be one.
+    async fn revise_tree(
+        &self,
+        company: (&str, &CompanyKey),
+        name: TreeName,
+        revised: impl Fn(&KeyTree) -> Option<KeyTree> + Send,
     ) -> Result<bool, KeyStoreError> {
         for _ in 0..CONFLICT_COUNT_MAX {
             let Some(revision) = self.trees(company.0).await?.get(&name).copied() else { return Ok(false) };
             let Some(before) = self.tree(company, name, revision).await? else { continue };
-            let mut tree = before.clone();
-            change(&mut tree);
+            let next = revised(&before);
+            let (unchanged, tree) = (next.is_none(), next.unwrap_or(before));
             let kept = match () {
                 () if tree.is_empty() => u32::MAX,
-                () if tree == before => revision,
+                () if unchanged => revision,
                 () if !self.put_tree(company, name, revision + 1, &tree).await? => continue,
                 // The name of a deleted revision is free again, so a slow writer may have created one below the newest.
                 () if self.trees(company.0).await?.get(&name) != Some(&(revision + 1)) => continue,
@@ -261,43 +263,4 @@ impl KeyObjects {
         }
         Err(KeyStoreError::Unavailable(format!("other processes keep changing the tree {name}")))
     }
-}
-
-/// Makes `to` a copy of the key store `from`: for a backup, or for a restore into an empty place. Keys that were destroyed in
-/// `from` are deleted in `to`. Returns the number of objects written. The master key is not needed, and not copied.
-///
-/// # Errors
-/// When a request fails. A repeated copy completes the work.
-pub async fn copy_key_store(from: &dyn ArchiveStore, to: &dyn ArchiveStore) -> Result<usize, PlaceError> {
-    let mut folders = vec![COMPANIES.to_owned(), ERASURES.to_owned()];
-    for company in from.list(COMPANIES).await?.into_iter().filter(|name| complete(name)) {
-        folders.extend([format!("trees/{company}"), format!("keys/{company}")]);
-    }
-    let mut count = 0;
-    for folder in folders {
-        let present: BTreeSet<String> = to.list(&folder).await?.into_iter().collect();
-        let mut wanted = BTreeSet::new();
-        // A tree that gets a new revision during the copy is missing under its listed name, so the folder is listed again.
-        let mut changing = true;
-        while std::mem::take(&mut changing) {
-            wanted = from.list(&folder).await?.into_iter().filter(|name| complete(name)).collect();
-            // Only company keys change under their name, in a rotation.
-            for name in wanted.iter().filter(|name| folder == COMPANIES || !present.contains(*name)) {
-                let path = format!("{folder}/{name}");
-                match from.get(&path).await {
-                    Err(PlaceError::Missing) => changing = true,
-                    content => {
-                        to.replace(&path, content?).await?;
-                        count += 1;
-                    }
-                }
-            }
-        }
-        if folder != ERASURES && folder != COMPANIES {
-            for name in to.list(&folder).await?.into_iter().filter(|name| !wanted.contains(name)) {
-                to.remove(&format!("{folder}/{name}")).await?;
-            }
-        }
-    }
-    Ok(count)
 }

@@ -252,25 +252,20 @@ async fn erasing_everyone_spares_other_companies_and_later_contacts() {
 }
 
 #[tokio::test]
-async fn a_backup_follows_erasures_and_a_restored_key_is_destroyed_again() {
-    let [dir, old, new] = [(); 3].map(|()| tempfile::tempdir().unwrap());
+async fn a_restored_key_is_destroyed_again() {
+    let [dir, backup] = [(); 2].map(|()| tempfile::tempdir().unwrap());
     let keys = process(dir.path());
-    let (place, master) = (keys.place().unwrap(), dir.path().join("keys/master.key"));
     let sealed = seal(&keys, "ctc_a", NOON, "text");
     keys.flush().await.unwrap();
-    for backup in [&old, &new] {
-        copy_key_store(&*place, &Folder::new(backup.path())).await.unwrap();
+    let (place, copy) = (keys.place().unwrap(), Arc::new(Folder::new(backup.path())));
+    for path in place.walk("").await.unwrap().into_keys() {
+        copy.put_new(&path, place.get(&path).await.unwrap()).await.unwrap();
     }
     keys.erase(&aurora(), erasure("1", &["ctc_a"]), &[]).await.unwrap();
-    copy_key_store(&*place, &Folder::new(new.path())).await.unwrap();
-    let restored =
-        |backup: &tempfile::TempDir| KeyStore::new(Arc::new(Folder::new(backup.path())), master.clone());
-    assert_eq!(
-        [restored(&old).open(&sealed).await.unwrap(), restored(&new).open(&sealed).await.unwrap()],
-        ["text", ""]
-    );
-    restored(&old).complete(&keys.erasures()[0]).await.unwrap();
-    assert_eq!(restored(&old).open(&sealed).await.unwrap(), "");
+    let restored = || KeyStore::new(copy.clone(), dir.path().join("keys/master.key"));
+    assert_eq!(restored().open(&sealed).await.unwrap(), "text");
+    restored().complete(&keys.erasures()[0]).await.unwrap();
+    assert_eq!(restored().open(&sealed).await.unwrap(), "");
 }
 
 #[tokio::test]

@@ -19,6 +19,7 @@ use trunkline_runtime::config::Secret;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::{CAMPAIGN_CONTACT, contact_prefixes, time_of};
 use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_host::store_identity::{StoreKind, Stores};
 use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
 use trunkline_runtime_log::settings::{BucketKey, place};
 
@@ -45,8 +46,8 @@ pub struct RecordingsConfig {
     /// The folder or bucket for finished recordings, as `file:///srv/recordings` or `s3://bucket/folder`. Without one, each node
     /// keeps its own.
     pub place: String,
-    /// A file with the key that recordings are encrypted with: 64 hex digits, the same on every media node. Needed with `place`.
-    /// Without one, the node makes a key of its own.
+    /// A file with the keys of the recordings, 64 hex digits a line, the same on every media node. The first encrypts; any of them
+    /// may decrypt. Needed with `place`. Without one, the node makes a key of its own.
     pub key_file: PathBuf,
     /// The address of a storage service with the interface of S3. Without it, that of Amazon.
     pub s3_endpoint: String,
@@ -59,7 +60,8 @@ pub struct RecordingsConfig {
 }
 
 impl RecordingsConfig {
-    fn place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
+    /// The folder or bucket that `place` names; `None` when it is empty.
+    pub fn place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
         let region = if self.s3_region.is_empty() { "us-east-1" } else { &self.s3_region };
         let key = BucketKey {
             endpoint: &self.s3_endpoint,
@@ -141,9 +143,14 @@ struct Inner {
 }
 
 impl RecordingStore {
+    #[cfg(test)]
+    pub fn open(config: &RecordingsConfig, dir: &Path) -> Result<Self, String> {
+        Self::open_checked(config, dir, &Stores::default())
+    }
+
     /// # Errors
     /// When the key cannot be read or made.
-    pub fn open(config: &RecordingsConfig, dir: &Path) -> Result<Self, String> {
+    pub fn open_checked(config: &RecordingsConfig, dir: &Path, stores: &Stores) -> Result<Self, String> {
         let (spool, local) = (dir.join(SPOOL_DIR), dir.join(LOCAL_PLACE_DIR));
         std::fs::create_dir_all(&spool)
             .and_then(|()| std::fs::create_dir_all(&local))
@@ -154,6 +161,7 @@ impl RecordingStore {
         };
         let master = master.map_err(|reason| format!("recordings.key_file: {reason}"))?;
         let place = config.place().map_err(|reason| format!("recordings.{reason}"))?;
+        let place = place.map(|it| stores.open(StoreKind::Recordings, it, master.fingerprints()));
         let place = place.unwrap_or_else(|| Arc::new(Folder::new(local)));
         let (in_progress, finished) = (Mutex::default(), Notify::new());
         Ok(Self(Arc::new(Inner {

@@ -1,20 +1,40 @@
-//! `trunkline rotate-key`: puts the key store under another master key.
+//! `trunkline rotate-key`: puts the key store under another master key, and gives the company keys new versions.
 
 use clap::Args;
+use trunkline_runtime_host::key_store::KeyStoreError;
+use trunkline_runtime_log::settings::{LOG_DIR, LogKind, log_settings};
 
 use crate::{Failure, history};
 
 #[derive(Args)]
 pub(crate) struct RotateKeyArgs {
+    /// Also give every company key a new version, as after a leak. Earlier releases cannot read what is encrypted afterwards.
+    #[arg(long)]
+    company_keys: bool,
     #[command(flatten)]
     source: history::Source,
 }
 
 pub(crate) async fn run(args: RotateKeyArgs) -> Result<(), Failure> {
-    let (config, keys) = (args.source.key_store_config()?, args.source.keys()?);
-    let failed = |error: trunkline_runtime_host::key_store::KeyStoreError| Failure::world(error.to_string());
-    // The operator distributes a cluster's file. A data directory's own is read by one machine only.
-    if config.place.is_empty() {
+    let (config, data) = (args.source.key_store_config()?, &args.source.data);
+    let section = log_settings(data, args.source.config.as_deref(), &[]);
+    let section = section.map_err(|error| Failure::usage(error.to_string()))?;
+    let embedded = section.kind == LogKind::Embedded && data.join(LOG_DIR).is_dir();
+    // Over an empty place the command would succeed, and the old master key would be thrown away.
+    let keys = if embedded || section.kind == LogKind::Kafka {
+        let (log, cluster) = (args.source.open().await?, history::cluster_of(&section, data).await?);
+        history::checked_keys(&config, embedded.then_some(data.as_path()), &log, &cluster).await?
+    } else {
+        args.source.keys()?
+    };
+    let failed = |error: KeyStoreError| Failure::world(error.to_string());
+    if !config.transit_address.is_empty() {
+        let (count, key) = (keys.rewrap().await.map_err(failed)?, &config.transit_key);
+        println!(
+            "encrypted {count} company keys with the transit key {key}; its older versions and a master key file are no longer needed"
+        );
+    } else if config.place.is_empty() {
+        // The operator distributes a cluster's file. A data directory's own is read by one machine only.
         let count = keys.replace_master_key().await.map_err(failed)?;
         println!("replaced the master key, and encrypted {count} company keys with the new one");
     } else {
@@ -22,6 +42,10 @@ pub(crate) async fn run(args: RotateKeyArgs) -> Result<(), Failure> {
         println!(
             "encrypted {count} company keys with the first key of {file}; its other keys are no longer needed"
         );
+    }
+    if args.company_keys {
+        let count = keys.add_key_versions().await.map_err(failed)?;
+        println!("gave {count} company keys a new version; take a backup now");
     }
     Ok(())
 }

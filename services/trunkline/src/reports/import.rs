@@ -90,7 +90,7 @@ pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
         return Err(Failure::world("these files have no complete call"));
     }
     let config = crate::history::Source { data: args.data.clone(), config: None }.key_store_config()?;
-    let keys = config.open(Some(&args.data)).map_err(Failure::world)?;
+    let keys = Box::pin(crate::history::checked_keys(&config, Some(&args.data), &log, &cluster)).await?;
     keys.load(import.company_id(), Timestamp(0)..=Timestamp(i64::MAX))
         .await
         .map_err(|error| Failure::world(error.to_string()))?;

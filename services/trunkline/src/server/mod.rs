@@ -7,4 +7,5 @@ mod mirror;
 pub(crate) mod process;
 pub(crate) mod runtimes;
 pub(crate) mod snapshots;
+mod stores;
 mod voter;

@@ -20,14 +20,17 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
 use trunkline_runtime::tls::expiry;
+use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime_host::platform::{self, Endpoints, Platform};
+use trunkline_runtime_host::store_identity::{StoreKind, Stores};
 use trunkline_runtime_log::archive::{Archiver, Mirror};
 use trunkline_runtime_log::settings::LogKind;
 use trunkline_runtime_log::{MeteredLog, SharedLog, WholeLog};
 
 use crate::endpoints::Addresses;
+use crate::recovery::age;
 use crate::server::disk::Disk;
-use crate::server::{archive, mirror, voter};
+use crate::server::{archive, mirror, stores, voter};
 use crate::settings::{Config, EndpointsSection, Service, identify};
 use crate::{Failure, logs};
 
@@ -162,11 +165,29 @@ pub(crate) async fn run(
     let goes_on = services.iter().all(|service| service.goes_on_without_log());
     ops_stage.spawn("log", log.clone().watch(log_health, goes_on));
 
-    // The processes of a cluster share no data directory, so only the embedded log has a key store by default.
-    let keys = config
-        .key_store
-        .open((config.log.kind == LogKind::Embedded).then_some(data))
-        .map_err(Failure::world)?;
+    let endpoints = Endpoints {
+        keyless: config.process.keyless().map_err(Failure::usage)?,
+        ..endpoints(&config.endpoints, &grpc)
+    };
+    let recorder = stores::recorder(&endpoints, &mint);
+    let own_stores =
+        Stores::new(whole.clone(), &cluster, recorder, health.clone(), telemetry.clone(), ops_stage.clone());
+    let opened = async {
+        if !services.iter().any(|service| service.uses_keys()) {
+            return Ok(KeyStore::default());
+        }
+        // The processes of a cluster share no data directory, so only the embedded log has a key store by default.
+        config
+            .key_store
+            .open_checked((config.log.kind == LogKind::Embedded).then_some(data), &own_stores)
+            .await
+    };
+    let keys = tokio::select! {
+        biased;
+        () = stop.begun() => return Ok(()),
+        () = ops_stage.begun() => return failed.take().map_or(Ok(()), Err),
+        keys = Box::pin(opened) => keys.map_err(Failure::world)?,
+    };
     if keys.is_configured() {
         let (maintained, ended) = (keys.clone().maintain(health.component("key_store")), ops_stage.clone());
         ops_stage.spawn("key store", async move {
@@ -179,6 +200,7 @@ pub(crate) async fn run(
 
     let platform = Platform {
         keys,
+        stores: own_stores,
         journal: config.backup.journal(&config.log, &cluster).map_err(Failure::usage)?,
         schemas: trunkline_schemas::DESCRIPTOR,
         log: Arc::new(MeteredLog::new(whole, &telemetry)),
@@ -188,10 +210,7 @@ pub(crate) async fn run(
         data_dir: data.to_owned(),
         node_id,
         health: health.clone(),
-        endpoints: Endpoints {
-            keyless: config.process.keyless().map_err(Failure::usage)?,
-            ..endpoints(&config.endpoints, &grpc)
-        },
+        endpoints,
     };
     let mut sip = None;
     let mut drain = Drain::new();
@@ -207,10 +226,17 @@ pub(crate) async fn run(
                 start(&stage, name, &failed, $of::run(config, listener, platform, shutdown));
             }};
         }
+        if *service == Service::Directory {
+            let (backup, clock) = (config.backup.clone(), platform.clock.clone());
+            stage.spawn("backup metrics", age::export(backup, telemetry.clone(), clock, stage.clone()));
+        }
         if *service == Service::Directory
             && let Some(archive) = config.log.archive(&cluster)
         {
             let (log, kept) = (log.shared(), config.log.kept());
+            let whole = config.log.whole(log.clone(), &cluster);
+            let watched = stores::watch_archive(archive.clone(), whole, telemetry.clone(), stage.clone());
+            stage.spawn("archive metrics", watched);
             let archiver = Archiver::new(log, archive, platform.clock.clone(), kept);
             stage.spawn(
                 "archive",
@@ -235,6 +261,7 @@ pub(crate) async fn run(
                     .channels
                     .place(data, config.log.kind == LogKind::Embedded)
                     .map_err(Failure::world)?;
+                let place = place.map(|it| platform.stores.open(StoreKind::Messages, it, Vec::new()));
                 let (config, listener) = (config.channels.clone(), listeners.take(*service)?);
                 start(
                     &stage,

@@ -1,0 +1,93 @@
+//! Ties the key store, the messages and the recordings to the cluster's log, so that an empty or foreign place is never taken for
+//! one of them (ADR 0062).
+//!
+//! Each store has a [`Marker`] in the object [`MARKER`]. The directory log names the same marker, and the fingerprint of each key.
+//!
+//! | file | what |
+//! |---|---|
+//! | `marker.rs` | the marker, and [`check`], which compares a place with the log |
+//! | `records.rs` | the records in the log: [`NamedStores`] |
+//! | `place.rs` | a store of a running process, which is checked before it is written or anything is taken for deleted |
+//! | `follower.rs` | what a process knows of the log |
+//! | `process.rs` | the [`Stores`] of a process: has new stores and keys recorded, and reports health and metrics |
+//!
+//! A command reads [`NamedStores::read`] and calls [`check`]. Whatever fills a store writes the marker **last**, because processes
+//! use the store from then on. A backup of an earlier release has no marker: write that of [`NamedStore::marker`].
+//!
+//! In the key store only `store.json`, `changed` and the objects in `companies/` change under their names. A rotation encrypts the
+//! latter with another master key, and adds `companies/<company>.<version>`.
+
+mod follower;
+mod marker;
+mod place;
+mod process;
+mod records;
+#[cfg(test)]
+mod tests;
+
+use serde::{Deserialize, Serialize};
+
+pub use self::marker::{MARKER, Marker, check};
+pub use self::place::CheckedStore;
+pub use self::process::{Recorder, StoreHealth, Stores};
+pub use self::records::{NamedStore, NamedStores, StoreRecord};
+
+/// The folder of the company keys in the key store.
+pub const COMPANIES: &str = "companies";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum StoreKind {
+    Keys,
+    Messages,
+    /// The place that media nodes share. The folder of a single node has no marker.
+    Recordings,
+}
+
+impl StoreKind {
+    pub const ALL: [Self; 3] = [Self::Keys, Self::Messages, Self::Recordings];
+
+    /// Its name in commands and metrics.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Keys => "keys",
+            Self::Messages => "messages",
+            Self::Recordings => "recordings",
+        }
+    }
+
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|it| it.name() == name)
+    }
+
+    fn title(self) -> &'static str {
+        match self {
+            Self::Keys => "the key store",
+            Self::Messages => "the store of messages",
+            Self::Recordings => "the store of recordings",
+        }
+    }
+
+    /// The refusal of a store that has lost something, with the commands that help.
+    pub(crate) fn incomplete(self, finding: &str) -> StoreError {
+        let (title, name) = (self.title(), self.name());
+        StoreError::Refused(format!(
+            "{title} {finding}; mount it, or run `trunkline recover --only {name} --from BACKUP`, or, if no copy is left, `trunkline accept-loss {name}`"
+        ))
+    }
+
+    fn away(self, reason: impl std::fmt::Display) -> StoreError {
+        StoreError::Away(format!("{} is away: {reason}", self.title()))
+    }
+}
+
+/// Why a store cannot be used, in one sentence.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum StoreError {
+    /// It does not answer, which says nothing about its content.
+    #[error("{0}")]
+    Away(String),
+    /// It answers, and is not the store that the log names, or the key does not open it. The sentence names the remedy.
+    #[error("{0}")]
+    Refused(String),
+}
