@@ -1,0 +1,1 @@
+export{t as MaskingWarning,r as Transcript}from"./Transcript-CKpTgcuI.js";

@@ -1,1 +1,0 @@
-import"./store-B1UCDcXa.js";export{n as PhoneDock}from"./phone-CGwBUgrG.js";
