@@ -138,7 +138,11 @@ impl Decision<'_> {
             let lost_at = (attempt.expires_at + ring_ms).max(self.state.started_at) + LOST_AFTER;
             let in_call = !progress.connected.is_empty()
                 || progress.answered_at.is_some() && attempt.mode == DialMode::Agentless;
-            if progress.is_over() || now >= lost_at && !in_call {
+            // A restore may keep a connection and lose its reservation, which is then never released.
+            let unreleased = progress.node_lost
+                && progress.wrapping_up.is_empty()
+                && progress.ended_at.is_some_and(|at| now >= at.max(self.state.started_at) + LOST_AFTER);
+            if progress.is_over() || unreleased || now >= lost_at && !in_call {
                 let (outcome, counted) = outcome_of(attempt, progress);
                 self.settle(attempt, progress, outcome, counted);
                 return false;

@@ -122,3 +122,17 @@ fn a_recovery_pauses_a_campaign_once_and_a_start_lets_it_dial() {
     assert_eq!(world.tick(1).len(), 1);
     assert!(!world.dialler.index().awaits_restart(&main_id()));
 }
+
+#[test]
+fn a_lost_call_whose_reservation_is_never_released_frees_its_line() {
+    let mut world = world();
+    world.import(lead(NUMBER));
+    let permit = world.tick(1).remove(0);
+    world.start(&permit, Call::Talks("maybe"));
+    world.end(&permit, ContactEndCause::MediaLost);
+    for (seconds, settled) in [(59, vec![]), (1, vec![(AttemptOutcome::Connected, true)])] {
+        world.wait(seconds);
+        world.tick(0);
+        assert_eq!(world.settled(), settled);
+    }
+}
