@@ -147,10 +147,12 @@ fn assert_gone(cluster: &Cluster, values: &[(String, String)], paths: &[String],
 fn a_marker_in_each_personal_field_is_in_no_file_backup_or_answer_after_the_erasure() {
     let dir = TempDir::new().unwrap();
     let home = dir.path().join("cluster");
-    let (data, backup) = (home.join("data"), home.join("backup"));
-    [&data, &backup].into_iter().for_each(|it| std::fs::create_dir_all(it).unwrap());
+    let [data, backup, archive] = ["data", "backup", "archive"].map(|it| home.join(it));
+    [&data, &backup, &archive].into_iter().for_each(|it| std::fs::create_dir_all(it).unwrap());
     let place = format!("file://{}", backup.display());
-    std::fs::write(data.join("trunkline.toml"), format!("[backup]\nplace = \"{place}\"\n")).unwrap();
+    let settings =
+        format!("[backup]\nplace = \"{place}\"\n[log]\narchive = \"file://{}\"\n", archive.display());
+    std::fs::write(data.join("trunkline.toml"), settings).unwrap();
     let cluster = Cluster::start(&data, &[]);
     let campaign = format!(
         "    campaigns: [{{ id: cpg_alpha, queue: que_alpha, purpose: notice, mode: agentless, flow: flw_alpha, lines: 1, \
