@@ -41,7 +41,7 @@ fn document(retention: &str) -> String {
     );
     let steps = "id: flw_alpha-long, steps: [{ name: account, digits: { prompt: hello, least: 8, most: 8, wait: 60s } }],";
     let inbox = "      - { id: que_chat, name: Chat, channel: chat, offer_timeout: 30s }\n    inboxes:\n      \
-                 - { id: inb_app, name: App, queue: que_chat, api: {} }\n    flows:\n      - { id: flw_alpha,";
+                 - { id: inb_app, name: App, queue: que_chat, api: { files: true } }\n    flows:\n      - { id: flw_alpha,";
     document_with(&[
         ("operator:\n", operator.as_str()),
         ("    name: Alpha GmbH\n", company.as_str()),
