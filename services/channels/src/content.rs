@@ -384,7 +384,7 @@ impl ContentStore {
         let customer_id = match self.stored_customer(path.clone()).await? {
             Some(known) if !erased(&known) => known,
             before => {
-                // A person who comes back after an erasure is a new customer.
+                // After an erasure, a returning person gets a new customer id.
                 if before.is_some() {
                     self.place()?.remove(&path).await?;
                     self.customers.remove(&path);

@@ -160,7 +160,7 @@ fn read_runs(said: &mut [SpokenWord<'_>], cues: &[(Span, Cue)]) {
     }
 }
 
-/// The times in which a speaker says enough digits for a card number, whatever is said between them. Each speaker is counted
+/// The times in which a speaker says enough digits for a card number, with any words between them. Each speaker is counted
 /// alone, or a number that is read back would count twice.
 fn card_numbers(said: &[SpokenWord<'_>], cues: &[(Span, Cue)]) -> Vec<Span> {
     let digits: Vec<&SpokenWord<'_>> =

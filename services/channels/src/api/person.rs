@@ -86,7 +86,7 @@ async fn of_address(port: &Port, company_id: &CompanyId, typed: &str) -> Result<
     Ok(port.read(|index| found.iter().flat_map(|it| index.person(it)).collect())?)
 }
 
-/// A contact names its thread. It also names an anonymous visitor, who has no other name.
+/// A contact names its thread. It is also the only name of an anonymous visitor.
 async fn of_contact(
     port: &Port,
     company_id: &CompanyId,

@@ -71,7 +71,7 @@ pub(super) async fn run<T: Transport>(task: &InboxTask, transport: &T) {
         }
         let listed: BTreeSet<&ReplyKey> = queued.iter().collect();
         waiting.retain(|key, _| listed.contains(key));
-        // After a recovery, only the journal knows who has sent STOP.
+        // After a recovery, only the journal has every customer's STOP.
         let stopped =
             now < paused_until || task.inbox.kind() == InboxKind::Sms && !task.port.is_journal_applied();
         for key in &queued {
