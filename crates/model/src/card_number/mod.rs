@@ -12,9 +12,11 @@ use crate::vocabulary::iban_holds;
 
 /// PCI DSS allows the last four digits to stay, and agents need them to tell a customer's cards apart.
 const KEPT_DIGIT_COUNT: usize = 4;
+const CARD_LEN_MIN: usize = 14;
 const CARD_LEN_MAX: usize = 19;
 /// The longest separator of two groups, in characters. A quoted e-mail wraps with `\r\n> `.
 const SEPARATOR_LEN_MAX: usize = 6;
+const URL_SPACE: [char; 3] = ['%', '2', '0'];
 /// How far a security code may be from its card number, and from the word that names it, in characters.
 const CODE_DISTANCE_MAX: usize = 100;
 const CODE_NAME_DISTANCE_MAX: usize = 30;
@@ -44,6 +46,13 @@ const ISSUERS: [(RangeInclusive<u32>, &[usize]); 19] = [
 ];
 /// The groups in which card numbers are printed, and their halves.
 const LAYOUTS: [&[usize]; 5] = [&[4, 4, 4, 4], &[4, 4, 4, 4, 3], &[4, 6, 5], &[4, 6, 4], &[8, 8]];
+/// How many groups on each side of a card number show whether it is part of a longer number.
+const NEIGHBOUR_COUNT_MAX: usize = 8;
+/// The countries of the IBAN registry (ISO 13616), each with the length of its IBANs.
+const IBAN_LENS: &str = "AD24 AE23 AL28 AT20 AZ28 BA20 BE16 BG22 BH22 BI27 BR29 BY28 CH21 CR22 CY28 CZ24 DE22 DJ27 DK18 DO28 \
+    EE20 EG29 ES24 FI18 FK18 FO18 FR27 GB22 GE22 GI23 GL18 GR27 GT28 HN28 HR21 HU28 IE22 IL23 IQ23 IS26 IT27 JO30 KW30 KZ20 \
+    LB28 LC32 LI21 LT20 LU20 LV21 LY25 MC27 MD24 ME22 MK19 MN20 MR27 MT31 MU30 NI28 NL18 NO15 OM23 PK24 PL28 PS29 PT25 QA29 \
+    RO24 RS22 RU33 SA24 SC31 SD18 SE24 SI19 SK24 SM27 SO23 ST25 SV28 TL23 TN24 TR26 UA29 VA22 VG24 XK20 YE30";
 /// The zero of each script's decimal digits. All are in the Basic Multilingual Plane, so masking keeps UTF-16 offsets.
 const ZEROS: [u32; 20] = [
     0x30, 0x660, 0x6f0, 0x966, 0x9e6, 0xa66, 0xae6, 0xb66, 0xbe6, 0xc66, 0xce6, 0xd66, 0xde6, 0xe50, 0xed0,
@@ -81,12 +90,17 @@ struct Digits {
 impl Digits {
     fn of(text: &str) -> Self {
         let (chars, mut groups) = (text.chars().collect::<Vec<_>>(), Vec::<Range<usize>>::new());
-        for place in (0..chars.len()).filter(|it| digit(chars[*it]).is_some()) {
+        // In a URL, `%20` is a space.
+        let escaped = |place: usize| {
+            (1..=2).any(|back| place.checked_sub(back).is_some_and(|it| chars[it..].starts_with(&URL_SPACE)))
+        };
+        for place in (0..chars.len()).filter(|it| digit(chars[*it]).is_some() && !escaped(*it)) {
             match groups.last_mut() {
                 Some(last) if last.end == place => last.end += 1,
                 _ => groups.push(place..place + 1),
             }
         }
+        let groups = groups.into_iter().flat_map(|it| split_off_expiry(&chars, it)).collect();
         Self { chars, groups }
     }
 
@@ -96,28 +110,38 @@ impl Digits {
         &self.chars[start..self.groups[index].start]
     }
 
-    /// Whether only a separator stands between a group and the one before it.
-    fn continues(&self, index: usize) -> bool {
+    fn digits(&self, groups: Range<usize>) -> Vec<u32> {
+        self.groups[groups].iter().flat_map(|it| digits_of(&self.chars[it.clone()])).collect()
+    }
+
+    /// Whether only a few characters, and no word, stand between a group and the one before it.
+    fn adjoins(&self, index: usize) -> bool {
         (1..self.groups.len()).contains(&index)
             && self.gap(index).len() <= SEPARATOR_LEN_MAX
-            && self.gap(index).iter().all(|it| separates(*it))
+            && self.gap(index).iter().all(|it| separates(*it) || !it.is_alphabetic())
+    }
+
+    /// Whether only a usual separator stands between a group and the one before it.
+    fn continues(&self, index: usize) -> bool {
+        self.adjoins(index) && self.gap(index).iter().all(|it| separates(*it))
     }
 
     fn cards(&self) -> Vec<Range<usize>> {
-        let (mut cards, mut first) = (Vec::new(), 0);
+        let (mut cards, mut first) = (Vec::<Range<usize>>::new(), 0);
         while first < self.groups.len() {
             if let Some(end) = self.iban_end(self.groups[first].start) {
                 first = self.groups.partition_point(|it| it.start < end);
                 continue;
             }
+            let after_card = cards.last().is_some_and(|it| it.end == first);
             let (mut digits, mut found) = (Vec::new(), None);
-            for last in (first..self.groups.len()).take_while(|it| *it == first || self.continues(*it)) {
+            for last in (first..self.groups.len()).take_while(|it| *it == first || self.adjoins(*it)) {
                 if digits.len() + self.groups[last].len() > CARD_LEN_MAX {
                     break;
                 }
-                digits.extend(self.chars[self.groups[last].clone()].iter().filter_map(|it| digit(*it)));
+                digits.extend(digits_of(&self.chars[self.groups[last].clone()]));
                 // The first match wins: 16 digits and a security code pass as 19 digits one time in ten.
-                if is_card_number(&digits) && self.is_written_as_card(first..last + 1, digits.len()) {
+                if is_card_number(&digits) && self.is_written_as_card(&(first..last + 1), after_card) {
                     found = Some(first..last + 1);
                     break;
                 }
@@ -129,18 +153,74 @@ impl Digits {
     }
 
     /// One number in ten has a right check digit, so a list of numbers or two dates must not be read as one.
-    fn is_written_as_card(&self, card: Range<usize>, digit_count: usize) -> bool {
+    fn is_written_as_card(&self, card: &Range<usize>, after_card: bool) -> bool {
+        let lens: Vec<usize> = self.groups[card.clone()].iter().map(|it| it.len()).collect();
         // E.164 allows 15 digits.
-        if digit_count <= 15 && self.gap(card.start).ends_with(&['+']) {
+        if lens.iter().sum::<usize>() <= 15 && self.gap(card.start).ends_with(&['+']) {
             return false;
         }
-        let lens: Vec<usize> = self.groups[card.clone()].iter().map(|it| it.len()).collect();
-        let apart = |index: usize| !self.continues(index) || self.gap(index).contains(&'\n');
-        let dated = matches!(lens[..], [2, 2, 4, ..])
-            || (card.start + 1..card.end).any(|it| self.gap(it).contains(&'.'));
-        lens.len() == 1
-            || LAYOUTS.contains(&lens.as_slice())
-            || (apart(card.start) && apart(card.end) && !dated)
+        let expires = self.is_expiry_date(card.end);
+        if lens.len() == 1 {
+            return expires || !self.is_fraction(card.start);
+        }
+        let gaps = || card.start + 1..card.end;
+        let (usual, halves) = (gaps().all(|it| self.continues(it)), lens == [8, 8]);
+        let wrapped = gaps().any(|it| self.gap(it).contains(&'\n'));
+        if !LAYOUTS.contains(&lens.as_slice()) || (halves && wrapped) {
+            // A line break ends a number only if none is within it.
+            let apart =
+                |index: usize| !self.continues(index) || (!wrapped && self.gap(index).contains(&'\n'));
+            let dated = matches!(lens[..], [2, 2, 4, ..]) || gaps().any(|it| self.gap(it).contains(&'.'));
+            return usual && !dated && apart(card.start) && (apart(card.end) || (wrapped && expires));
+        }
+        // Commas and slashes also part the items of a list.
+        if !usual && (halves || gaps().any(|it| self.gap(it) != self.gap(card.start + 1))) {
+            return false;
+        }
+        let (before, after) = self.neighbours(card);
+        if halves || !usual {
+            return before.first() != Some(&lens[0]) && (expires || after.first() != Some(&lens[0]));
+        }
+        let before_card = after.len() >= 4 && is_card_number(&self.digits(card.end..card.end + 4));
+        expires || after_card || before_card || lens[1] != 4 || !make_longer_number(&before, &after)
+    }
+
+    /// The lengths of the groups before and after a card number that have its separators, nearest first.
+    fn neighbours(&self, card: &Range<usize>) -> (Vec<usize>, Vec<usize>) {
+        let joined = |index: &usize| (card.start + 1..card.end).any(|it| self.gap(it) == self.gap(*index));
+        let before = (1..=card.start).rev().take(NEIGHBOUR_COUNT_MAX).take_while(joined);
+        let after = (card.end..self.groups.len()).take(NEIGHBOUR_COUNT_MAX).take_while(joined);
+        (
+            before.map(|it| self.groups[it - 1].len()).collect(),
+            after.map(|it| self.groups[it].len()).collect(),
+        )
+    }
+
+    /// Whether an expiry date begins at a group, directly after the one before: `1228`, `12/28`, `1 2028`.
+    fn is_expiry_date(&self, index: usize) -> bool {
+        if !self.adjoins(index) {
+            return false;
+        }
+        let first = self.digits(index..index + 1);
+        match first.len() {
+            1 | 2 => self.adjoins(index + 1) && is_expiry(&first, &self.digits(index + 1..index + 2)),
+            _ => is_expiry(&first[..2], &first[2..]),
+        }
+    }
+
+    /// Whether a group is the decimal places of a number. A comma also parts the cells of a CSV file, so it counts only in `0,…`.
+    fn is_fraction(&self, index: usize) -> bool {
+        let Some(whole) = index.checked_sub(1) else { return false };
+        let is_cell =
+            self.gap(whole).ends_with(&[',']) || self.chars.get(self.groups[index].end) == Some(&',');
+        match self.gap(index) {
+            ['.'] => {
+                self.groups[whole].len() <= 3
+                    && !self.gap(whole).last().is_some_and(|it| it.is_alphabetic() || *it == '/')
+            }
+            [','] => self.digits(whole..index) == [0] && !is_cell,
+            _ => false,
+        }
     }
 
     /// The end of the IBAN whose check digits begin at a place.
@@ -153,13 +233,15 @@ impl Digits {
         if !begins || start.checked_sub(1).is_some_and(in_word) {
             return None;
         }
+        let country: String = head[..2].iter().map(char::to_ascii_uppercase).collect();
+        let len: usize =
+            IBAN_LENS.split(' ').find_map(|it| it.strip_prefix(country.as_str()))?.parse().ok()?;
         let mut iban = String::new();
         for (place, it) in self.chars.iter().enumerate().skip(start) {
-            // ISO 13616 allows 34 characters, in groups of four. Norway's 15 are the fewest.
-            if in_word(place) && iban.len() < 34 {
+            if in_word(place) {
                 iban.push(it.to_ascii_uppercase());
-                if iban.len() >= 15 && !in_word(place + 1) && iban_holds(&iban) {
-                    return Some(place + 1);
+                if iban.len() == len {
+                    return (!in_word(place + 1) && iban_holds(&iban)).then_some(place + 1);
                 }
             } else if !it.is_whitespace() || !in_word(place + 1) {
                 break;
@@ -185,7 +267,10 @@ impl Digits {
         let named = words
             .split(|it: char| !it.is_alphabetic())
             .any(|it| CODE_NAMES.contains(&it) || (near_card && CODE_NAMES_NEAR_CARD.contains(&it)));
-        named || before.is_some_and(|card| self.follows_as_code(index, card))
+        // CVC is also the name of companies: "CVC 2024 annual report".
+        let year = matches!(self.digits(index..index + 1)[..], [1, 9, _, _] | [2, 0, _, _])
+            && matches!(self.chars[group.end..], [' ', letter, ..] if letter.is_alphabetic());
+        (named && (near_card || !year)) || before.is_some_and(|card| self.follows_as_code(index, card))
     }
 
     /// Whether a group without a name stands where a security code does: after the card number or its expiry date.
@@ -196,10 +281,52 @@ impl Digits {
         let plain = |it: &char| separates(*it) || ",;:/|(".contains(*it);
         let decimal = index + 1 < self.groups.len() && matches!(self.gap(index + 1), ['.' | ',']);
         self.groups[index].len() == code_len
-            && matches!(lens(card.end..index)[..], [] | [4] | [1 | 2, 2 | 4])
+            && matches!(lens(card.end..index)[..], [] | [4 | 6] | [1 | 2, 2 | 4])
             && self.gap(index).iter().all(plain)
             && !decimal
     }
+}
+
+/// Parts a card number from the expiry date and the security code that follow it without a separator.
+fn split_off_expiry(chars: &[char], group: Range<usize>) -> impl Iterator<Item = Range<usize>> + use<> {
+    let mut cuts = [group.end; 2];
+    // At least a month follows the card number, and at most a month, a year and a code.
+    if (CARD_LEN_MIN + 2..=CARD_LEN_MAX + 10).contains(&group.len()) {
+        let digits: Vec<u32> = digits_of(&chars[group.clone()]).collect();
+        let year_after_slash: Vec<u32> = match &chars[group.end..] {
+            ['/', rest @ ..] => rest.iter().take(5).map_while(|it| digit(*it)).collect(),
+            _ => Vec::new(),
+        };
+        let date_len = |rest: &[u32]| match rest.len() {
+            2 => is_expiry(rest, &year_after_slash).then_some(2),
+            len => [4, 6].into_iter().find(|it| {
+                matches!(len.checked_sub(*it), Some(0 | 3 | 4)) && is_expiry(&rest[..2], &rest[2..*it])
+            }),
+        };
+        let found = (CARD_LEN_MIN..digits.len())
+            .filter(|len| is_card_number(&digits[..*len]))
+            .find_map(|len| Some([len, len + date_len(&digits[len..])?]));
+        cuts = found.map_or(cuts, |lens| lens.map(|it| group.start + it));
+    }
+    [group.start..cuts[0], cuts[0]..cuts[1], cuts[1]..group.end].into_iter().filter(|it| !it.is_empty())
+}
+
+/// The core has no clock, so any year from 2020 to 2049 counts.
+fn is_expiry(month: &[u32], year: &[u32]) -> bool {
+    matches!(month, [1..=9] | [0, 1..=9] | [1, 0..=2]) && matches!(year, [2..=4, _] | [2, 0, 2..=4, _])
+}
+
+/// Whether groups of these lengths make four groups of four part of a longer number, such as a parcel's. One more group does
+/// not, and neither does a security code.
+fn make_longer_number(before: &[usize], after: &[usize]) -> bool {
+    let (last, middle) = after.split_last().map_or((0, after), |(last, middle)| (*last, middle));
+    before.iter().chain(middle).all(|it| *it == 4)
+        && last <= 4
+        && before.len() + after.len() - usize::from(last == 3) >= 2
+}
+
+fn digits_of(chars: &[char]) -> impl Iterator<Item = u32> {
+    chars.iter().filter_map(|it| digit(*it))
 }
 
 fn digit(character: char) -> Option<u32> {
@@ -216,6 +343,8 @@ fn separates(character: char) -> bool {
             character,
             '-' | '.' | '>' | '\u{ad}' | '\u{200b}'..='\u{2015}' | '\u{2060}' | '\u{2212}' | '\u{ff0d}'
         )
+        // Japanese keyboards write the long vowel mark for a dash.
+        || matches!(character, '\u{30fc}' | '\u{ff70}')
 }
 
 fn is_card_number(digits: &[u32]) -> bool {
