@@ -3,8 +3,10 @@
 //! The Luhn check is of no use here: speech recognition drops and adds digits. So many digits in a short time are a card number,
 //! unless the words around them say what else they are.
 
+use std::ops::Range;
+
 use crate::audio::Speaker;
-use crate::numbers::{NumberKind, Token, count_repeats, tokens};
+use crate::numbers::{NumberKind, REFERENCE_DIGIT_COUNT_MAX, Token, count_repeats, find_counts, tokens};
 use crate::piece::Line;
 use crate::spans::{Span, union};
 
@@ -24,6 +26,10 @@ const AFTERWARDS_MS: i64 = 30_000;
 const BEFORE_CUE_MS: i64 = 5_000;
 /// So many words between two masked digits of a sentence are taken for misheard digits.
 const MISHEARD_COUNT_MAX: usize = 2;
+/// So many words may stand between "order number" and its digits: "yes, it is".
+const LEAD_IN_COUNT_MAX: usize = 3;
+/// Poland's IBANs have 26 digits. A longer run may hold a card number too.
+const IBAN_DIGIT_COUNT_MAX: usize = 26;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Cue {
@@ -32,9 +38,18 @@ enum Cue {
     /// A card is mentioned. A visa may also be a permit, so this alone masks nothing.
     Card,
     Phone,
+    /// The name of a number that is no card's, such as an order's.
+    Reference,
+    Iban,
 }
 
-const CUES: [(Cue, &str); 3] = [
+impl Cue {
+    fn is_about_card(self) -> bool {
+        matches!(self, Self::CardData | Self::Card)
+    }
+}
+
+const CUES: [(Cue, &str); 5] = [
     (
         Cue::CardData,
         "card number,long number,security code,verification code,cvv,cvc,cvv2,cvc2,expiry date,expiration date,\
@@ -52,6 +67,14 @@ const CUES: [(Cue, &str); 3] = [
         "phone,telephone,mobile,call me,call you,reach me,reach you,телефон,телефона,мобильный,перезвоните,позвоните,\
         telefonnummer,rufnummer,handynummer,erreichen",
     ),
+    (
+        Cue::Reference,
+        "order number,order id,booking number,booking reference,reference number,invoice number,ticket number,\
+        customer number,policy number,tracking number,postcode,post code,postal code,zip code,\
+        номер заказа,номер брони,номер договора,номер заявки,индекс,\
+        bestellnummer,buchungsnummer,kundennummer,rechnungsnummer,sendungsnummer,postleitzahl",
+    ),
+    (Cue::Iban, "iban,ибан"),
 ];
 
 /// A word of the call.
@@ -61,14 +84,31 @@ struct SpokenWord<'a> {
     /// Its own time, or else that of its line.
     span: Span,
     audio: &'a [Span],
+    /// The last cue of either party since the speaker's previous word.
+    follows: Option<Cue>,
     masked: bool,
+}
+
+impl SpokenWord<'_> {
+    /// Whether its digits count towards a card number.
+    fn counts(&self) -> bool {
+        self.token.numeric && self.token.kind == NumberKind::Unknown
+    }
 }
 
 /// Masks both parties' digits from the start of a card number, or from words such as "security code", until 30 s afterwards.
 /// `lines` are in order of time. Returns the audio to silence.
 pub fn mask_card_numbers(lines: &mut [Line]) -> Vec<Span> {
     let mut speakers = [Speaker::Customer, Speaker::Agent].map(|it| words_of(lines, it));
-    let mut cues: Vec<(Span, Cue)> = speakers.iter().flat_map(|it| cues_in(it)).collect();
+    let cues = speakers.each_mut().map(|it| cues_in(it));
+    for (listener, heard) in speakers.iter_mut().rev().zip(&cues) {
+        for (span, cue) in heard {
+            if let Some(answer) = listener.iter_mut().find(|it| it.span.from_ms > span.from_ms) {
+                answer.follows = Some(*cue);
+            }
+        }
+    }
+    let mut cues = cues.concat();
     cues.sort_by_key(|(span, _)| span.from_ms);
     let announced = cues.iter().filter(|(_, cue)| *cue == Cue::CardData);
     let mut windows: Vec<Span> =
@@ -102,73 +142,138 @@ fn words_of(lines: &[Line], speaker: Speaker) -> Vec<SpokenWord<'_>> {
         for (place, token) in tokens(&line.text).into_iter().enumerate() {
             let time = line.word_times.get(place).and_then(Option::as_ref);
             let (span, audio) = time.map_or((line.span, &line.audio), |it| (it.span, &it.audio));
-            said.push(SpokenWord { token, line: index, span, audio, masked: false });
+            said.push(SpokenWord { token, line: index, span, audio, follows: None, masked: false });
         }
     }
-    count_repeats(&mut said.iter_mut().map(|it| &mut it.token).collect::<Vec<_>>());
+    let mut tokens: Vec<_> = said.iter_mut().map(|it| &mut it.token).collect();
+    count_repeats(&mut tokens);
+    find_counts(&mut tokens);
     said
 }
 
-/// The cues of one speaker, each with the time of its last word.
-fn cues_in(said: &[SpokenWord<'_>]) -> Vec<(Span, Cue)> {
-    let (mut text, mut cues) = (String::new(), Vec::new());
+/// The cues of one speaker, each with the time of its last word. Marks the words that follow them.
+fn cues_in(said: &mut [SpokenWord<'_>]) -> Vec<(Span, Cue)> {
+    let (mut text, mut cues, mut last) = (String::new(), Vec::new(), None);
     for word in said {
+        word.follows = last.take();
         for part in &word.token.parts {
             text.extend([" ", part.as_str()]);
             let ends = |cue: &str| text.strip_suffix(cue).is_some_and(|before| before.ends_with(' '));
-            cues.extend(
-                CUES.iter().filter(|(_, list)| list.split(',').any(ends)).map(|(cue, _)| (word.span, *cue)),
-            );
+            for (cue, _) in CUES.iter().filter(|(_, list)| list.split(',').any(ends)) {
+                cues.push((word.span, *cue));
+                last = Some(*cue);
+            }
         }
     }
     cues
 }
 
 /// The cues of both parties in the window before a word.
-fn cues_before(cues: &[(Span, Cue)], word: Span) -> impl Iterator<Item = Cue> {
-    let recent =
-        cues.iter().filter(move |(it, _)| it.from_ms <= word.to_ms && word.from_ms - it.to_ms <= WINDOW_MS);
-    recent.map(|(_, cue)| *cue)
+fn cues_before(cues: &[(Span, Cue)], word: Span) -> impl DoubleEndedIterator<Item = (Span, Cue)> {
+    cues.iter()
+        .copied()
+        .filter(move |(it, _)| it.from_ms <= word.to_ms && word.from_ms - it.to_ms <= WINDOW_MS)
 }
 
-/// Reads each unbroken run of digits: a homophone within it is a digit, and it may be a telephone number.
+/// Reads each unbroken run of digits: a homophone within it is a digit, and it may be a telephone number or a reference.
+/// A cue ends a run, so the answers to two questions are two numbers. All digits that remain unknown count together.
 fn read_runs(said: &mut [SpokenWord<'_>], cues: &[(Span, Cue)]) {
-    let in_run = |it: &SpokenWord<'_>| it.token.numeric || it.token.is_homophone() || it.token.is_filler();
+    // Four capitals are the bank code of an IBAN.
+    let in_run =
+        |it: &Token<'_>| it.numeric || it.is_homophone() || it.is_filler() || it.capital_count() == 4;
     let unbroken = |one: &SpokenWord<'_>, next: &SpokenWord<'_>| {
-        in_run(one) && in_run(next) && next.span.from_ms - one.span.to_ms <= PAUSE_MS_MAX
+        in_run(&one.token)
+            && in_run(&next.token)
+            && next.follows.is_none()
+            && next.span.from_ms - one.span.to_ms <= PAUSE_MS_MAX
     };
-    for run in said.chunk_by_mut(unbroken) {
-        let unknown = |it: &SpokenWord<'_>| it.token.numeric && it.token.kind == NumberKind::Unknown;
-        let (Some(first), Some(last)) = (run.iter().position(unknown), run.iter().rposition(unknown)) else {
-            continue;
-        };
-        let run = &mut run[first..=last];
+    let (mut runs, mut start) = (Vec::new(), 0);
+    for run in said.chunk_by(unbroken) {
+        let ends = run.iter().position(SpokenWord::counts).zip(run.iter().rposition(SpokenWord::counts));
+        runs.extend(ends.map(|(first, last)| start + first..start + last + 1));
+        start += run.len();
+    }
+    for Range { start, end } in runs {
+        let (before, run) = said[..end].split_at_mut(start);
         for word in run.iter_mut().filter(|it| !it.token.numeric && it.token.is_homophone()) {
             (word.token.numeric, word.token.digit_count) = (true, 1);
         }
-        let start = &run[0].token;
-        let (international, national) =
-            (start.text.starts_with('+'), start.text.starts_with('0') || start.is("zero null ноль"));
-        // With a prefix that no card has, a telephone number may be as long as the shortest card numbers.
-        let lens = if international || national { 10..=13 } else { 10..=11 };
-        let asked_for = cues_before(cues, run[0].span).last() == Some(Cue::Phone);
-        if (international || asked_for)
-            && lens.contains(&run.iter().map(|it| it.token.digit_count).sum::<usize>())
-        {
-            run.iter_mut().for_each(|it| it.token.kind = NumberKind::Harmless);
+        if let Some(len) = phone_number_len(before, run, cues) {
+            run[..len].iter_mut().for_each(|it| it.token.kind = NumberKind::Harmless);
+        } else if is_announced(before, run, cues) {
+            let digits = run.iter_mut().filter(|it| it.counts());
+            digits.for_each(|it| it.token.kind = NumberKind::Labelled);
         }
     }
+}
+
+fn digit_count(words: &[SpokenWord<'_>]) -> usize {
+    words.iter().map(|it| it.token.digit_count).sum()
+}
+
+/// Whether the words have enough unknown digits for a card's first group.
+fn has_group<'a>(words: impl Iterator<Item = &'a SpokenWord<'a>>) -> bool {
+    words.filter(|it| it.counts()).map(|it| it.token.digit_count).sum::<usize>() >= CUED_DIGIT_COUNT_MIN
+}
+
+/// How many words at the start of a run are a telephone number.
+fn phone_number_len(
+    before: &[SpokenWord<'_>],
+    run: &[SpokenWord<'_>],
+    cues: &[(Span, Cue)],
+) -> Option<usize> {
+    let start = &run[0].token;
+    let international = start.text.starts_with('+');
+    let last_cue = cues_before(cues, run[0].span).rfind(|(_, it)| *it == Cue::Phone || it.is_about_card());
+    // After a group of other digits, the run may be the rest of a card number.
+    let asked_for = last_cue.is_some_and(|(asked, cue)| {
+        cue == Cue::Phone && !has_group(before.iter().rev().take_while(|it| it.span.from_ms >= asked.to_ms))
+    });
+    if !international && !asked_for {
+        return None;
+    }
+    if international || start.text.starts_with('0') || start.is("zero null ноль") {
+        // No card has such a prefix. So the number may be as long as the shortest cards', and another may follow in the next line.
+        let line_ends =
+            (1..=run.len()).filter(|it| run.get(*it).is_none_or(|next| next.line != run[*it - 1].line));
+        let mut lens = line_ends.filter(|it| (10..=13).contains(&digit_count(&run[..*it])));
+        let shortest = lens.next();
+        return lens.find(|it| *it == run.len()).or(shortest);
+    }
+    (10..=11).contains(&digit_count(run)).then_some(run.len())
+}
+
+/// Whether a run is an IBAN or a reference that either party has named, while neither speaks of a card.
+fn is_announced(before: &[SpokenWord<'_>], run: &[SpokenWord<'_>], cues: &[(Span, Cue)]) -> bool {
+    let recent = || cues_before(cues, run[0].span).map(|(_, cue)| cue);
+    // After a group of other digits, the run may be the rest of a card number.
+    let near = before.iter().rev().take_while(|it| run[0].span.from_ms - it.span.to_ms <= PAUSE_MS_MAX);
+    if recent().any(Cue::is_about_card) || has_group(near) {
+        return false;
+    }
+    let count = digit_count(run);
+    let spelled =
+        before.iter().rev().take(2).map(|it| it.token.capital_count()).take_while(|it| (1..=2).contains(it));
+    let has_country = run[0].token.capital_count() == 2 || spelled.sum::<usize>() >= 2;
+    if has_country && recent().any(|it| it == Cue::Iban) {
+        return count <= IBAN_DIGIT_COUNT_MAX;
+    }
+    let lead_in = before.iter().rev().take(LEAD_IN_COUNT_MAX).take_while(|it| !it.token.numeric);
+    let named = run[..1].iter().chain(lead_in).find_map(|it| it.follows) == Some(Cue::Reference)
+        && recent().any(|it| it == Cue::Reference);
+    // Most cards have 15 or 16 digits, and a short reference with a card after it has more than 18.
+    let long = matches!(count, 12..=14 | 17 | 18) && run[0].line == run[run.len() - 1].line;
+    named && (count <= REFERENCE_DIGIT_COUNT_MAX || long)
 }
 
 /// The times in which a speaker says enough digits for a card number, with any words between them. Each speaker is counted
 /// alone, or a number that is read back would count twice.
 fn card_numbers(said: &[SpokenWord<'_>], cues: &[(Span, Cue)]) -> Vec<Span> {
-    let digits: Vec<&SpokenWord<'_>> =
-        said.iter().filter(|it| it.token.numeric && it.token.kind == NumberKind::Unknown).collect();
+    let digits: Vec<&SpokenWord<'_>> = said.iter().filter(|it| it.counts()).collect();
     let mut found = Vec::new();
     for near in digits.chunk_by(|one, next| next.span.from_ms - one.span.to_ms <= PAUSE_MS_MAX) {
         for (index, first) in near.iter().enumerate() {
-            let cued = cues_before(cues, first.span).any(|it| it != Cue::Phone);
+            let cued = cues_before(cues, first.span).any(|(_, it)| it.is_about_card());
             let (mut count, mut span) = (0, first.span);
             for it in near[index..].iter().take_while(|it| it.span.from_ms - first.span.to_ms <= WINDOW_MS) {
                 count += it.token.digit_count;

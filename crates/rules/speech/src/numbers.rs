@@ -40,9 +40,12 @@ const LABELS: &str = "booking order reference invoice ticket customer policy pos
 const AFTER_LABEL: &str = "number code id is was номер ist lautet";
 /// Words after a number that make it a length, as in "the three digits on the back".
 const LENGTHS: &str = "digit digits цифры цифр ziffern";
+/// Words after "one" that make it no digit, as in "one more question".
+const AFTER_ONE: &str =
+    "more other last moment second sec minute question thing момент вопрос секунда минута";
 /// Amounts and references have fewer digits than half a card number and than a whole one.
 const AMOUNT_DIGIT_COUNT_MAX: usize = 7;
-const REFERENCE_DIGIT_COUNT_MAX: usize = 11;
+pub(crate) const REFERENCE_DIGIT_COUNT_MAX: usize = 11;
 
 /// What the words around a number say it is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,7 +54,7 @@ pub(crate) enum NumberKind {
     Unknown,
     /// A date or a reference. It may be an expiry date, or have a misleading label.
     Labelled,
-    /// An amount, a length or a telephone number.
+    /// An amount, a length, a count or a telephone number.
     Harmless,
 }
 
@@ -108,6 +111,17 @@ pub(crate) fn count_repeats(said: &mut [&mut Token<'_>]) {
     }
 }
 
+/// Finds the "one" of "one more question" in the words of one speaker. After a digit it may end a number, and stays a digit.
+pub(crate) fn find_counts(said: &mut [&mut Token<'_>]) {
+    for index in 0..said.len() {
+        let after_digit = said[..index].last().is_some_and(|it| it.numeric || it.is_homophone());
+        let one = said[index].is("one один одна") && !said[index].ends_clause() && !after_digit;
+        if one && said.get(index + 1).is_some_and(|it| it.is(AFTER_ONE)) {
+            said[index].kind = NumberKind::Harmless;
+        }
+    }
+}
+
 fn kind_of(before: &[Token<'_>], number: &[Token<'_>], after: &[Token<'_>]) -> NumberKind {
     let digit_count: usize = number.iter().map(|it| it.digit_count).sum();
     let (first, last) = (&number[0], &number[number.len() - 1]);
@@ -159,6 +173,12 @@ impl<'a> Token<'a> {
 
     pub fn is_filler(&self) -> bool {
         self.parts.is_empty() || self.is(FILLERS)
+    }
+
+    /// How many capital letters it has, if it has no other letters: an IBAN's `DE89`, `D-E` and `NWBK`.
+    pub fn capital_count(&self) -> usize {
+        let letters = || self.text.chars().filter(|it| it.is_alphabetic());
+        if letters().all(|it| it.is_ascii_uppercase()) { letters().count() } else { 0 }
     }
 
     pub fn ends_sentence(&self) -> bool {

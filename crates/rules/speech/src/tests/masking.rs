@@ -64,6 +64,57 @@ fn other_numbers_are_kept() {
     check_masking(&[(0, "482913"), (40, "482913")], "482913 | 482913");
 }
 
+/// A call whose lines are parted by ` | ` and begin 4 s apart.
+#[track_caller]
+fn check_call(said: &str, expected: &str) {
+    let lines: Vec<(i64, &str)> = (0..).step_by(4).zip(said.split(" | ")).collect();
+    check_masking(&lines, &expected.replace('>', ""));
+}
+
+#[test]
+fn numbers_that_were_asked_for_or_announced_are_kept() {
+    for said in [
+        ">Your phone number? | 0171 3920001 | >And your postcode | 50667 | >I have one more question",
+        ">Your postcode? | 50667 | >And your phone? | 0171 3920001",
+        ">Your phone number? | 0171 3920001 | >Where do you live? | 50667 Bonn",
+        ">Your phone number? | 415 555 0123 | >And the zip code? | 94107",
+        ">Your order number? | Yes, it is 4829 1377 | >And your postcode? | 50667",
+        "My order number is 302-1234567-1234567 | >It comes in two days",
+        "My IBAN is DE89 3704 0044 0532 0130 00 | >DE89 3704 0044 0532 0130 00, thank you",
+        ">Your IBAN? | D E 89 3704 0044 | >Yes | 0532 0130 00",
+        "The IBAN is GB29 NWBK 6016 1331 9268 19",
+    ] {
+        check_call(said, said);
+    }
+}
+
+#[test]
+fn the_name_of_another_number_hides_no_card() {
+    for (said, expected) in [
+        ("My order number is 4929 5500 8882 1673", "My order number is ****"),
+        (">Order number? | 482 | 4929 5500 8882 1673", "Order number? | **** | ****"),
+        (">Order number? | 4929 5500 8882 | >Yes | 16", "Order number? | **** | Yes | ****"),
+        ("By Visa | >Order number? | 4929 5500", "By Visa | Order number? | ****"),
+        (
+            ">Order number? | I lost it, just take 4929 5500 | wait | 8882 1673",
+            "Order number? | I lost it, just take **** | wait | ****",
+        ),
+        ("I have no IBAN | 4929 5500 8882 1673 1228", "I have no IBAN | ****"),
+        ("IBAN DE89 3704 0044 0532 0130 00 | 4929 5500 8882 1673", "IBAN **** | ****"),
+        (">Your phone? | 0171 3920001 | 4929 5500 | 8882 1673", "Your phone? | 0171 3920001 | **** | ****"),
+        ("I pay by phone | 4929 | wait | 0716 5500 8882", "I pay by phone | **** | wait | ****"),
+        ("4929 5500 | >I need the postcode too | 8882 1673 1228", "**** | I need the postcode too | ****"),
+        ("4929 5500 | >I need the postcode too | 8882 1673", "**** | I need the postcode too | ****"),
+        (
+            "I pay with my visa. | >Sure | It is 49, 29, | >49, 29 and then, | double 5, double O. | then it is triple 8, 2, | 16, 73.",
+            "I pay with my visa. | Sure | It is **** | **** and then, | **** | then it is **** | ****",
+        ),
+        ("4929 5500 8882 167 one moment | >One more question", "**** moment | One more question"),
+    ] {
+        check_call(said, expected);
+    }
+}
+
 #[test]
 fn a_number_in_groups_its_read_back_and_the_digits_after_it_are_masked() {
     let said = [
@@ -126,11 +177,44 @@ fn only_the_time_of_digits_is_silenced_unless_word_times_cannot_be_right() {
         [(0, 1, " Yes,"), (1, 3, " CVV"), (3, 4, " 7"), (4, 5, "37"), (5, 5, "."), (7, 10, " I promise.")];
     assert_eq!([silenced(&words), silenced(&tokens)], [[Span::new(2_500, 7_000)]; 2]);
     assert_eq!(silenced(&[]), [Span::new(0, 10_000)]);
-    for wrong in [(3, 3, "737"), (5, 3, "737"), (0, 5, "737"), (3, 99, "737"), (3, 5, "747")] {
+    let mut instant = words;
+    instant[2] = (3, 3, "737");
+    assert_eq!(silenced(&instant), [Span::new(2_500, 7_000)]);
+    assert_eq!(silenced(&words.map(|(.., text)| (0, 0, text))), [Span::new(0, 10_000)]);
+    for wrong in [(5, 3, "737"), (0, 5, "737"), (3, 99, "737"), (3, 5, "747")] {
         let mut words = words;
         words[2] = wrong;
         assert_eq!(silenced(&words), [Span::new(0, 10_000)], "{wrong:?}");
     }
+}
+
+/// The tokens are those of whisper.cpp 1.8.3 with whisper-tiny. The digits are spoken from 1,792 ms to 5,858 ms.
+#[test]
+fn real_word_times_cover_the_digits_although_punctuation_has_times_of_its_own() {
+    let timed =
+        |(from, to, text): (i64, i64, &str)| Segment { span: Span::new(from, to), text: text.to_owned() };
+    let segments = [(0, 5_860, " patience, four, nine, two, nine."), (5_860, 9_860, " I'm sorry. CVV")];
+    let tokens = [
+        (1_290, 1_520, " patience"),
+        (2_030, 2_330, ","),
+        (2_330, 2_990, " four"),
+        (2_990, 3_240, ","),
+        (3_240, 3_330, " nine"),
+        (4_280, 4_280, ","),
+        (4_420, 4_690, " two"),
+        (4_690, 4_780, ","),
+        (5_070, 5_490, " nine"),
+        (5_490, 5_700, "."),
+        (6_010, 6_010, " I"),
+        (6_130, 6_300, "'m"),
+        (6_300, 7_040, " sorry"),
+        (7_040, 7_380, "."),
+        // Not part of the answer: a cue, so that one group of digits is masked.
+        (7_480, 7_550, " CVV"),
+    ];
+    let piece = &Piece::pack(Speaker::Customer, &[Span::new(200, 9_800)], &[])[0];
+    let mut lines = piece.lines(segments.map(timed).to_vec(), tokens.map(timed).to_vec());
+    assert_eq!(mask_card_numbers(&mut lines), [Span::new(1_520, 6_010)]);
 }
 
 /// Knuth's linear congruential generator of MMIX.
