@@ -6,6 +6,7 @@ use trunkline_channels_rules::{Added, Incoming, NewMessage, Rejection, ThreadRec
 use trunkline_connectors::files;
 use trunkline_model::card_number::mask_typed_cards;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
+use trunkline_model::stores::{RAW_PART, message_part};
 use trunkline_model::vocabulary::{MessageId, ThreadId, Timestamp};
 
 use crate::content::Digests;
@@ -15,6 +16,8 @@ use crate::port::{Port, PortError};
 const REFERENCE_COUNT_MAX: usize = 50;
 /// How many other addresses of a sender are remembered for erasure.
 const ALIAS_COUNT_MAX: usize = 4;
+/// The longest attachment that is searched for card numbers, in bytes. The search needs some ten times as much memory.
+const MASKED_FILE_LEN_MAX: usize = 1 << 20;
 
 /// What wrote an incoming message.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -95,6 +98,7 @@ impl Port {
             return Err(PortError::Unavailable("the disk is full".to_owned()));
         }
         let _customers = self.customers().read().await;
+        let address_ids = Box::pin(self.address_ids(inbox, sender)).await?;
         let mut customer_ids = vec![content.customer(company_id, sender).await?];
         let others: Vec<String> = {
             let typed = std::iter::once(&message.content.claimed_email);
@@ -155,6 +159,7 @@ impl Port {
             sent_at: message.sent_at,
             receipt,
             opt_out: message.opt_out,
+            address_ids,
             position: message.position,
         };
         let (inbox, thread_id) = (inbox.clone(), thread.thread_id.clone());
@@ -182,14 +187,26 @@ impl Port {
         }
         let _customers = self.customers().read().await;
         let address = address::of_sender(inbox.kind(), &content.sender_address);
+        // Before anything is stored: a refused notice must not bring an erased customer back.
+        let address_ids = Box::pin(self.address_ids(inbox, &address)).await?;
+        if self.read(|index| index.last_sent_stop(&inbox.inbox_id, &address_ids))? {
+            // An earlier release records a START for the customer alone.
+            let known = self.content().find_customer(&inbox.company_id, &address).await?;
+            if self.read(|index| index.last_sent_stop(&inbox.inbox_id, address_ids.iter().chain(&known)))? {
+                return Err(Rejection::OptedOut.into());
+            }
+        }
         let customer_id = self.content().customer(&inbox.company_id, &address).await?;
         let signs =
             ThreadSigns { customer_id, reference_digests: Vec::new(), case_number: None, automatic: false };
         let thread = self.thread_for(inbox, signs).await?;
         let stored = Box::pin(self.store_outgoing(&thread, &digests, content, Vec::new())).await?;
-        let (thread_id, message) = (thread.thread_id.clone(), NewMessage { dedup_digest, ..stored });
-        let queued = self.decide(move |it| it.notice(&thread_id, message)).await;
-        self.purge_if_erased(&thread, queued).await
+        let (record, message) = (thread.clone(), NewMessage { dedup_digest, ..stored });
+        let queued = self.decide(move |it| {
+            it.update_opt_out(&record, None, &address_ids);
+            it.notice(&record.thread_id, message)
+        });
+        self.purge_if_erased(&thread, queued.await).await
     }
 
     async fn thread_for(&self, inbox: &Inbox, signs: ThreadSigns) -> Result<ThreadRecord, PortError> {
@@ -228,16 +245,18 @@ impl Port {
         &self,
         thread: &ThreadRecord,
         mut content: MessageContent,
-        files: Vec<FileUpload>,
+        mut files: Vec<FileUpload>,
         original: Option<Bytes>,
     ) -> Result<NewMessage, PortError> {
         let ThreadRecord { company_id, thread_id, .. } = thread;
         let message_id =
             MessageId::from_name(&self.platform().mint.name()).expect("a generated name is an id");
         content.files.clear();
-        for (place, file) in files.iter().enumerate() {
+        let mut had_card = false;
+        for (place, file) in files.iter_mut().enumerate() {
+            had_card |= mask_file(file).await?;
             self.content()
-                .put(company_id, thread_id, &format!("{message_id}-{place}"), &file.content)
+                .put(company_id, thread_id, &message_part(&message_id, place), &file.content)
                 .await?;
             content.files.push(FileInfo {
                 file_name: files::name_or_default(&file.file_name, &file.content),
@@ -246,12 +265,14 @@ impl Port {
             });
         }
         // A raw e-mail cannot be masked within its encodings, so one with a card number is not kept.
-        let had_card = mask_cards(&mut content);
+        had_card |= mask_cards(&mut content);
         let original = original.filter(|_| !had_card);
         content.original_stored = original.is_some();
         content.html &= content.original_stored;
         if let Some(original) = original {
-            self.content().put(company_id, thread_id, &format!("{message_id}-raw"), &original).await?;
+            self.content()
+                .put(company_id, thread_id, &message_part(&message_id, RAW_PART), &original)
+                .await?;
         }
         let byte_count =
             content.text.len() as u64 + content.files.iter().map(|it| it.byte_count).sum::<u64>();
@@ -301,9 +322,12 @@ impl Port {
 /// Masks card numbers in what a person wrote, and returns whether there were any.
 fn mask_cards(content: &mut MessageContent) -> bool {
     let parameters = content.template.iter_mut().flat_map(|it| &mut it.parameters);
+    // The other attributes are ids and addresses, which replies depend on.
+    let page_url = content.attributes.iter_mut().filter(|it| it.key == "page_url").map(|it| &mut it.value);
+    let file_names = content.files.iter_mut().map(|it| &mut it.file_name);
+    let others = parameters.chain(page_url).chain(file_names);
     let mut found = false;
-    for text in
-        [&mut content.text, &mut content.subject, &mut content.sender_name].into_iter().chain(parameters)
+    for text in [&mut content.text, &mut content.subject, &mut content.sender_name].into_iter().chain(others)
     {
         let masked = mask_typed_cards(text);
         found |= masked != *text;
@@ -312,7 +336,40 @@ fn mask_cards(content: &mut MessageContent) -> bool {
     found
 }
 
+/// Masks card numbers in an attachment that is text, and returns whether there were any.
+async fn mask_file(file: &mut FileUpload) -> Result<bool, PortError> {
+    if file.content.len() > MASKED_FILE_LEN_MAX || files::media_type(&file.content) != "text/plain" {
+        return Ok(false);
+    }
+    let Ok(text) = String::from_utf8(file.content.to_vec()) else { return Ok(false) };
+    let masked = tokio::task::spawn_blocking(move || Bytes::from(mask_typed_cards(&text))).await;
+    let masked = masked.map_err(|error| PortError::Unavailable(error.to_string()))?;
+    Ok(std::mem::replace(&mut file.content, masked) != file.content)
+}
+
 /// The token of a thread's plus address. It cannot be guessed from the thread's id.
 pub(crate) fn reply_token(digests: &Digests, thread_id: &ThreadId) -> String {
     digests.of("reply-token", thread_id.as_str())[..20].to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_channels_api::v1::Attribute;
+
+    use super::*;
+
+    #[test]
+    fn cards_are_masked_in_a_page_address_and_a_file_name_but_not_in_ids() {
+        let content = |number: &str| MessageContent {
+            attributes: vec![
+                Attribute { key: "page_url".to_owned(), value: format!("https://example.com/?c={number}") },
+                Attribute { key: "message_id".to_owned(), value: "4111111111111111@example.com".to_owned() },
+            ],
+            files: vec![FileInfo { file_name: format!("{number}.png"), ..FileInfo::default() }],
+            ..MessageContent::default()
+        };
+        let mut stored = content("4111111111111111");
+        assert!(mask_cards(&mut stored));
+        assert_eq!(stored, content("************1111"));
+    }
 }

@@ -10,6 +10,7 @@ use crate::files::prefix;
 
 /// A longer text is cut, and the raw message is attached.
 const TEXT_BYTES_MAX: usize = 200_000;
+const HTML_SOURCE_BYTES_MAX: usize = 1 << 20;
 const SUBJECT_BYTES_MAX: usize = 1_000;
 /// The most recipients and referenced ids that are kept.
 const LIST_LEN_MAX: usize = 50;
@@ -49,6 +50,8 @@ pub struct Mail {
     pub html: bool,
     /// The text of its HTML parts, which may differ from `text`.
     pub html_text: String,
+    /// The markup of its HTML parts, up to 1 MiB in all. Links and form fields hold values that the text lacks.
+    pub html_source: String,
     /// Its attachments and inline images.
     pub files: Vec<MailFile>,
     /// The status code that a report states, as `5.1.1`.
@@ -113,6 +116,12 @@ impl Mail {
             Piece::Html(source) => Some(html::to_text(source, TEXT_BYTES_MAX)),
         });
         let html_text = rich.collect::<Vec<_>>().join("\n\n");
+        let mut html_source = String::new();
+        for piece in &content.views.rich {
+            if let Piece::Html(source) = piece {
+                html_source.push_str(prefix(source, HTML_SOURCE_BYTES_MAX - html_source.len()));
+            }
+        }
         let subject =
             message.values("subject").first().and_then(|it| it.as_text()).map(one_line).unwrap_or_default();
         let signs = Signs {
@@ -150,6 +159,7 @@ impl Mail {
             text: prefix(&text, TEXT_BYTES_MAX).trim_start_matches('\n').to_owned(),
             html: content.views.has_html(),
             html_text,
+            html_source,
             files: content.files,
             status,
             reported_recipients,

@@ -57,7 +57,7 @@ pub(super) fn incoming(mail: Mail, raw: Bytes, mailbox: &EmailInbox) -> Incoming
     let ids = mail.references.iter().chain(mail.message_id.iter().filter(|_| is_own_reply));
     let ids = ids.map(|it| own_message_id(it).map_or_else(|| format!("<{it}>"), str::to_owned));
     // The HTML part may say more than the text, and only the raw e-mail has it.
-    let card_in_html = mask_typed_cards(&mail.html_text) != mail.html_text;
+    let card_in_html = [&mail.html_text, &mail.html_source].into_iter().any(|it| mask_typed_cards(it) != *it);
     IncomingMessage {
         references: tokens.chain(ids).collect(),
         own_reference: Some(format!("<{}>", mail.message_id.as_ref().unwrap_or(&mail.digest))),
@@ -160,7 +160,13 @@ mod tests {
 
     #[test]
     fn a_raw_mail_with_a_card_only_in_its_html_is_not_kept() {
-        for (html, kept) in [("<b>4111 1111</b>&nbsp;1111 1111", false), ("<b>order 4111</b>", true)] {
+        for (html, kept) in [
+            ("<b>4111 1111</b>&nbsp;1111 1111", false),
+            ("<a href='https://example.com/?c=4111111111111111'>pay</a>", false),
+            ("<input value='4111 1111 1111 1111'>", false),
+            ("<p style='top: -0.5309136012499991%'>hi</p>", true),
+            ("<b>order 4111</b>", true),
+        ] {
             let raw = format!(
                 "From: ann@example.com\r\nContent-Type: multipart/alternative; boundary=b\r\n\r\n--b\r\n\r\nhello\r\n\
                 --b\r\nContent-Type: text/html\r\n\r\n{html}\r\n--b--\r\n"
