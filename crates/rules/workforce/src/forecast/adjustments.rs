@@ -12,6 +12,8 @@ const REASON_LEN_MAX: usize = 200;
 const PENDING_COUNT_MAX: usize = 200;
 
 /// The adjustments of all companies. Withdrawn ones stay, because the track record judges what was known at the time.
+///
+/// An id is unique within its company. A withdrawal names no company: it applies to that of the id's latest `ForecastAdjusted`.
 #[derive(Clone, Copy)]
 pub struct Adjustments<'a>(pub &'a dyn Rows);
 
@@ -45,6 +47,9 @@ impl Adjustments<'_> {
             WorkforceFact::ForecastAdjusted { adjustment } => {
                 write(rows, &format!("adjustment/{}", adjustment.adjustment_id), &adjustment.company_id);
                 let mut all = Adjustments(&*rows).of(&adjustment.company_id);
+                if all.iter().any(|it| it.adjustment.adjustment_id == adjustment.adjustment_id) {
+                    return;
+                }
                 all.push(AdjustmentRecord {
                     adjustment: adjustment.clone(),
                     made_at: at,
@@ -86,14 +91,14 @@ impl Adjustments<'_> {
     /// Decides on a new adjustment. A retry gives no fact.
     ///
     /// # Errors
-    /// When a field is out of range, a queue is another company's, or the id is taken.
+    /// When a field is out of range, a queue is another company's, or the company has used the id.
     pub fn adjust(
         self,
         directory: &Directory,
         now: Timestamp,
         adjustment: ForecastAdjustment,
     ) -> Result<Vec<WorkforceFact>, AdjustmentRejection> {
-        let all = self.company_of(&adjustment.adjustment_id).into_iter().flat_map(|it| self.of(&it));
+        let all = self.of(&adjustment.company_id).into_iter();
         match all.map(|it| it.adjustment).find(|it| it.adjustment_id == adjustment.adjustment_id) {
             Some(same) if same == adjustment => return Ok(Vec::new()),
             Some(_) => return Err(AdjustmentRejection::IdTaken(adjustment.adjustment_id)),
@@ -126,7 +131,15 @@ impl Adjustments<'_> {
         match named.filter(|it| it.adjustment.promotion || !by_client) {
             None => Err(AdjustmentRejection::UnknownAdjustment(adjustment_id)),
             Some(it) if it.withdrawn_at.is_some() => Ok(Vec::new()),
-            Some(_) => Ok(vec![WorkforceFact::AdjustmentWithdrawn { adjustment_id, author }]),
+            Some(AdjustmentRecord { adjustment, .. }) => {
+                // If another company has used the id since, repeating the adjustment points the withdrawal at this one.
+                let reused = self.company_of(&adjustment_id).as_ref() != Some(company_id);
+                let repeated = reused.then_some(WorkforceFact::ForecastAdjusted { adjustment });
+                Ok(repeated
+                    .into_iter()
+                    .chain([WorkforceFact::AdjustmentWithdrawn { adjustment_id, author }])
+                    .collect())
+            }
         }
     }
 }

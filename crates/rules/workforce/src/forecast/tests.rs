@@ -224,6 +224,27 @@ fn an_adjustment_is_made_once_and_a_client_withdraws_only_its_promotions() {
     assert_eq!(Adjustments(&rows).in_force(&id("cmp_a")).len(), 0);
 }
 
+#[test]
+fn two_companies_use_the_same_adjustment_id_and_each_withdraws_its_own() {
+    let (mut rows, directory) = (std::collections::BTreeMap::<String, Vec<u8>>::new(), Directory::default());
+    let companies = ["cmp_a", "cmp_b"];
+    for company in companies {
+        let own = ForecastAdjustment {
+            company_id: id(company),
+            ..adjustment(AdjustmentKind::Factor, 12_000, (0, 1))
+        };
+        let facts = Adjustments(&rows).adjust(&directory, start(0), own).unwrap();
+        Adjustments::fold(&mut rows, &facts[0], start(0));
+    }
+    for (company, expected) in [("cmp_a", [0, 1]), ("cmp_b", [0, 0])] {
+        for fact in Adjustments(&rows).withdraw(&id(company), id("adj_1"), false, String::new()).unwrap() {
+            Adjustments::fold(&mut rows, &fact, start(1));
+        }
+        assert_eq!(companies.map(|it| Adjustments(&rows).in_force(&id(it)).len()), expected);
+        assert_eq!(Adjustments(&rows).of(&id(company)).len(), 1);
+    }
+}
+
 fn staffed(volume: &[f64], work_secs: f64, deadline: Option<Millis>) -> StaffedQueue {
     let definition = ServiceLevel { threshold_ms: Millis::from_secs(20), ..ServiceLevel::DEFAULT };
     let (work_ms, open) = (vec![work_secs * 1_000.0; volume.len()], vec![true; volume.len()]);
