@@ -210,8 +210,9 @@ impl Gateway {
             }
             Service::Gateway => api::display_names::answer(self, visitor, route, &request).await?,
             _ => {
-                let mut answer =
-                    self.upstreams.call(route, &request, traceparent, visitor.credential.as_ref()).await?;
+                let answer =
+                    self.upstreams.call(route, &request, traceparent, visitor.credential.as_ref()).await;
+                let mut answer = answer.map_err(|status| filter.refusal(status))?;
                 self.audit.call(&visitor.actor, route, &request, Some(&answer));
                 self.cover(&visitor.caller, &mut answer);
                 answer
@@ -233,7 +234,8 @@ impl Gateway {
         traceparent: &str,
     ) -> Result<Messages, Status> {
         let filter = Box::pin(scope::admit(&self.upstreams, visitor, route, request)).await?;
-        let messages = self.upstreams.open(route, request, traceparent, visitor.credential.as_ref()).await?;
+        let messages = self.upstreams.open(route, request, traceparent, visitor.credential.as_ref()).await;
+        let messages = messages.map_err(|status| filter.refusal(status))?;
         let upstreams = Arc::clone(&self.upstreams);
         Ok(messages.and_then(move |mut message| {
             let (filter, upstreams) = (filter.clone(), Arc::clone(&upstreams));

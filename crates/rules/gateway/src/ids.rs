@@ -12,6 +12,7 @@ pub enum IdKind {
     Skill,
     Contact,
     Offer,
+    Thread,
     /// Any other object of one company.
     CompanyRecord,
     /// An object of one agent, and of no company.
@@ -21,7 +22,7 @@ pub enum IdKind {
 }
 
 /// The nouns of id fields. A field may put a role before its noun, as in `to_queue_id`.
-const NOUNS: [(IdKind, &[&str]); 11] = [
+const NOUNS: [(IdKind, &[&str]); 12] = [
     (IdKind::Company, &["company"]),
     (IdKind::Queue, &["queue"]),
     (IdKind::Campaign, &["campaign"]),
@@ -31,6 +32,7 @@ const NOUNS: [(IdKind, &[&str]); 11] = [
     (IdKind::Skill, &["skill"]),
     (IdKind::Contact, &["contact"]),
     (IdKind::Offer, &["offer"]),
+    (IdKind::Thread, &["thread"]),
     (IdKind::AgentRecord, &["request", "session"]),
     (IdKind::CompanyRecord, COMPANY_RECORDS),
 ];
@@ -38,7 +40,7 @@ const NOUNS: [(IdKind, &[&str]); 11] = [
 const COMPANY_RECORDS: &[&str] = &[
     "adjustment", "attempt", "calendar", "calibration", "canned_reply", "contest", "contract", "credit_note", "customer", "defect",
     "dispute", "evaluation", "event", "exam", "export", "flow", "form", "inbox", "invoice", "item", "lead", "leg", "line", "list",
-    "message", "proposal", "schedule", "script", "sip_call", "thread", "trial", "upload",
+    "message", "proposal", "schedule", "script", "sip_call", "trial", "upload",
 ];
 /// These count only without a role: nothing checks them.
 const UNOWNED: [&str; 10] =
@@ -102,6 +104,8 @@ pub enum Resolver {
     ServingAgent,
     /// Reporting has the contact's company and agents.
     ContactParties,
+    /// Channels has the thread's latest contact and the agents who wrote in it.
+    ThreadParties,
     /// Agent-state has the company of each of the agent's offers.
     AgentOffers,
     /// The service looks it up under the company or contact of the path, or under the principal's own agent.
@@ -116,7 +120,7 @@ impl Resolver {
     /// `None` when nothing can hold the id to the limit, so that it is refused.
     pub fn of(kind: IdKind, limit: Limit, place: IdPlace) -> Option<Self> {
         use IdKind::*;
-        let of_company = matches!(kind, Queue | Campaign | Contact | CompanyRecord);
+        let of_company = matches!(kind, Queue | Campaign | Contact | Thread | CompanyRecord);
         match (limit, kind) {
             (_, Unowned) => Some(Self::Unowned),
             (Limit::OwnAgent, Company | StaffGroup | Team | Skill) => None,
@@ -133,12 +137,13 @@ impl Resolver {
                 Some(Self::Service)
             }
             (Limit::Teams, Contact) => Some(Self::ContactParties),
+            (Limit::Teams, Thread) if place.under_company => Some(Self::ThreadParties),
             _ if of_company && place.under_company => Some(Self::Service),
             (_, Queue | Campaign | StaffGroup | Agent | Team | Skill) => Some(Self::Directory),
             (_, Contact) => Some(Self::ContactParties),
             (_, Offer) => place.under_agent.then_some(Self::AgentOffers),
-            (_, CompanyRecord) if place.under_contact => Some(Self::Service),
-            (_, CompanyRecord) => place.under_agent.then_some(Self::UnsharedAgent),
+            (_, Thread | CompanyRecord) if place.under_contact => Some(Self::Service),
+            (_, Thread | CompanyRecord) => place.under_agent.then_some(Self::UnsharedAgent),
             (_, AgentRecord) => place.under_agent.then_some(Self::Service),
         }
     }

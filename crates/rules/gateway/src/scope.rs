@@ -36,6 +36,8 @@ pub enum ContactUse {
     Control,
     /// Listen in, or take it over.
     Monitor,
+    /// Stop listening to it, also after a transfer to another team.
+    Leave,
 }
 
 /// An offer that an agent holds, from its reservation to the end of its wrap-up.
@@ -160,6 +162,7 @@ impl SupervisorScope {
                 contact.waiting || contact.agent_ids.is_empty() || any_covered(contact.agent_ids)
             }
             ContactUse::Control | ContactUse::Monitor => any_covered(contact.connected_agent_ids),
+            ContactUse::Leave => true,
         };
         self.covers(contact.company_id) && (of_team || !self.team_limited)
     }

@@ -220,6 +220,12 @@ fn a_call_that_is_transferred_to_another_team_can_be_read_and_no_longer_monitore
     assert_eq!(check(&early, "cmp_aurora", bert, &[], false), [false; 3]);
     assert_eq!(check(&aurora, "cmp_aurora", bert, bert, false), [true; 3]);
     assert_eq!(check(&aurora, "cmp_borealis", bert, bert, false), [false; 3]);
+    let leaves = |company_id| {
+        let contact =
+            ContactParties { company_id, agent_ids: bert, connected_agent_ids: bert, waiting: false };
+        early.covers_contact(contact, ContactUse::Leave)
+    };
+    assert!(leaves("cmp_aurora") && !leaves("cmp_borealis"));
 }
 
 #[test]
@@ -259,6 +265,8 @@ fn an_id_has_a_resolver_only_where_something_holds_it_to_the_limit() {
         ("agent_id", Limit::Companies, company, Some(Resolver::Directory)),
         ("agent_id", Limit::Companies, IdPlace { filter: true, ..company }, Some(Resolver::Service)),
         ("contact_id", Limit::Teams, company, Some(Resolver::ContactParties)),
+        ("thread_id", Limit::Teams, company, Some(Resolver::ThreadParties)),
+        ("thread_id", Limit::Companies, company, Some(Resolver::Service)),
         ("company_id", Limit::OwnAgent, agent, None),
     ] {
         assert_eq!(

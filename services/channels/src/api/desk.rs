@@ -450,6 +450,10 @@ impl DeskService for ChannelsApi {
         let it = request.get_ref();
         let desk = self.desk(&request, &it.agent_id, &it.contact_id)?;
         let live = desk.port.query(|index| index.live(&desk.contact_id).ok_or(Rejection::UnknownContact))?;
+        // Any other refusal would tell an agent that the contact of another company exists.
+        if live.agent_id() != Some(&desk.agent_id) {
+            return Err(refused(Rejection::NotTheirs));
+        }
         let target = match (optional_id(&it.to_queue_id)?, optional_id(&it.to_agent_id)?) {
             (Some(queue_id), None) => TransferTarget::Queue(queue_id),
             (None, Some(agent_id)) => TransferTarget::Agent(agent_id),

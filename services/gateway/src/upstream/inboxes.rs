@@ -1,15 +1,20 @@
-//! The gateway's requests to channels about inboxes.
+//! The gateway's requests to channels about inboxes and their threads.
 
 use std::time::Duration;
 
-use tonic::Status;
+use http::HeaderValue;
 use tonic::transport::Channel;
+use tonic::{Code, Request, Status};
 use trunkline_channels_api::v1::inbox_service_client::InboxServiceClient;
+use trunkline_channels_api::v1::thread_service_client::ThreadServiceClient;
 use trunkline_channels_api::v1::{
-    FailingInbox, ListFailingInboxesRequest, ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
+    FailingInbox, GetThreadRequest, GetThreadResponse, ListFailingInboxesRequest,
+    ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse,
 };
+use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
-use super::Upstreams;
+use super::{Upstreams, show};
+use crate::surface::Service;
 
 impl Upstreams {
     /// Hands a provider's webhook request to the owner of its inbox.
@@ -24,6 +29,26 @@ impl Upstreams {
         let asked = Box::pin(self.channels().await?.ask(&request.inbox_id, attempt, self.time_max));
         let asked = tokio::time::timeout(self.time_max(true), asked).await;
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
+    }
+
+    /// A page of a company's thread, on behalf of a client; `None` when the company has no such thread.
+    pub(crate) async fn thread(
+        &self,
+        page: &GetThreadRequest,
+        key: Option<&HeaderValue>,
+    ) -> Result<Option<GetThreadResponse>, Status> {
+        let ask = |channel: Channel, _: Duration| {
+            let mut request = Request::new(page.clone());
+            show(&mut request, key);
+            let mut client =
+                ThreadServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
+            async move { client.get_thread(request).await }
+        };
+        let cell = self.cell_of(&page.company_id, "");
+        match Box::pin(self.owners(Service::Channels)?.ask(cell, self.time_max, ask)).await {
+            Err(status) if matches!(status.code(), Code::NotFound | Code::InvalidArgument) => Ok(None),
+            answer => answer.map(Some),
+        }
     }
 
     /// The failing inboxes of all cells.

@@ -6,6 +6,8 @@ use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use tonic::Status;
 use trunkline_agent_state_api::v1::{AgentActivity, AgentView};
 use trunkline_gateway_rules::{ContactParties, ContactUse, IdKind, SupervisorScope};
+use trunkline_reporting_api::v1::GetAgentDayResponse;
+use trunkline_runtime::grpc::{RejectionKind, reason_of, status_of};
 
 use super::{outside, text};
 use crate::upstream::Upstreams;
@@ -23,8 +25,10 @@ const NEED_FIELDS: [&str; 4] = ["needed_count", "need_problem", "shortfalls", "s
 /// What a principal gets of the answers to an admitted request.
 #[derive(Debug, Clone)]
 pub(crate) enum AnswerFilter {
-    /// The principal has no limit, or asks about its own work as an agent.
+    /// The principal has no limit.
     Whole,
+    /// The principal asks about its own work as an agent.
+    OwnWork,
     /// All of this company.
     Company(String),
     Supervisor {
@@ -42,6 +46,15 @@ impl AnswerFilter {
         matches!(self, Self::Supervisor { .. })
     }
 
+    /// Filters a service's refusal. To an agent, a live contact of others looks like one that does not exist.
+    pub(crate) fn refusal(&self, status: Status) -> Status {
+        if matches!(self, Self::OwnWork) && matches!(reason_of(&status), Some("NOT_THEIRS" | "CONTACT_GONE"))
+        {
+            return status_of(RejectionKind::NotFound, "CONTACT_GONE", "the agent has no such live contact");
+        }
+        status
+    }
+
     /// Filters an answer, or a message of a stream.
     ///
     /// # Errors
@@ -51,7 +64,7 @@ impl AnswerFilter {
         upstreams: &Upstreams,
         answer: &mut DynamicMessage,
     ) -> Result<(), Status> {
-        if matches!(self, Self::Whole) {
+        if matches!(self, Self::Whole | Self::OwnWork) {
             return Ok(());
         }
         if self.judge(answer, "company_id", IdKind::Company) == Some(false) {
@@ -115,14 +128,18 @@ impl AnswerFilter {
             }
         }
         hidden.iter().for_each(|it| message.clear_field(it));
-        if shortened && descriptor.name() == "AgentView" {
-            show_as_busy(message);
+        match (self, descriptor.name()) {
+            (_, "AgentView") if shortened => show_as_busy(message),
+            (Self::Supervisor { agent_id, .. }, "GetAgentDayResponse") if shortened => {
+                recount_day(message, agent_id)
+            }
+            _ => {}
         }
     }
 
     fn covers(&self, kind: IdKind, id: &str) -> bool {
         match self {
-            Self::Whole => true,
+            Self::Whole | Self::OwnWork => true,
             Self::Company(company_id) => kind != IdKind::Company || id == company_id,
             Self::Supervisor { scope, .. } => !kind.in_directory() || scope.covers(id),
         }
@@ -151,7 +168,19 @@ impl AnswerFilter {
     fn shows_row(&self, row: &DynamicMessage) -> bool {
         let Self::Supervisor { scope, .. } = self else { return self.owns(row) };
         let judge = |field: &str, kind: IdKind| self.judge(row, field, kind);
+        let shared_agent = || scope.shares(&text(row, "agent_id"));
         match row.descriptor().name() {
+            // These sum up all of an agent's work, and cannot be cut down to the scope.
+            "AudioQualityRow" | "Kpi" if shared_agent() => false,
+            "Kpi" => {
+                let statement = part(row, "statement");
+                let work = statement.as_ref().and_then(|it| it.get_field_by_name("work"));
+                let work = work.as_ref().and_then(|it| it.as_list()).unwrap_or_default();
+                judge("agent_id", IdKind::Agent) == Some(true)
+                    && work.iter().filter_map(Value::as_message).all(|it| self.owns(it))
+            }
+            // With the idle time, the rest of the wall clock would be the work for other companies.
+            "TimesheetLine" if shared_agent() && text(row, "activity") == "idle" => false,
             "DisplayName" => {
                 judge("company_id", IdKind::Company).unwrap_or_else(|| scope.covers(&text(row, "id")))
             }
@@ -186,6 +215,21 @@ impl AnswerFilter {
 /// The message in a field, if it is set.
 fn part(message: &DynamicMessage, field: &str) -> Option<DynamicMessage> {
     message.has_field_by_name(field).then(|| message.get_field_by_name(field)?.as_message().cloned())?
+}
+
+/// Counts an agent's day again, as reporting does, from the contacts that are left.
+fn recount_day(message: &mut DynamicMessage, agent_id: &str) {
+    let day: GetAgentDayResponse = message.transcode_to().unwrap_or_default();
+    let segments = day.contacts.iter().flat_map(|it| &it.agent_segments);
+    let handled = segments.filter(|it| {
+        it.agent_id == agent_id
+            && it.ended_at_ms != 0
+            && !matches!(it.role.as_str(), "consulted" | "conference")
+    });
+    let (handled_count, handling_ms) = handled
+        .fold((0, 0), |(count, sum_ms), it| (count + 1, sum_ms + it.talk_ms + it.hold_ms + it.wrap_up_ms));
+    message.set_field_by_name("handled_count", Value::U32(handled_count));
+    message.set_field_by_name("handling_ms", Value::I64(handling_ms));
 }
 
 /// Of an agent's contacts outside the scope, whose slots are gone, only the fact remains that the agent is busy.

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use http::Method;
+use http::{HeaderValue, Method};
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use tonic::Status;
 use trunkline_agent_state_api::v1::{AgentActivity, AgentSlot};
+use trunkline_channels_api::v1::GetThreadRequest;
 use trunkline_directory_rules::{Grant, GrantScope, Permission};
 use trunkline_gateway_rules::{
     AgentOffer, ContactParties, ContactUse, IdKind, IdPlace, Limit, OfferRefusal, Resolver, SupervisorScope,
@@ -47,12 +48,15 @@ pub(super) const UNANCHORED_RPCS: [&str; 20] = [
     "WatchAgents",
     "WatchQueues",
 ];
+/// These list the contacts or threads of all teams, in rows that do not say which team had them.
+const CLOSED_TO_TEAMS: [&str; 2] = ["ListCases", "ListEvents"];
 
 /// Checks a request of any protocol, and returns the filter for its answers. Fills in the agent or offer that the request leaves
 /// to the service, so that the service acts on what was checked.
 ///
 /// # Errors
-/// NOT_FOUND for anything outside the limit, or the status of a service that could not resolve an id.
+/// NOT_FOUND for anything outside the limit, FAILED_PRECONDITION for a change that would reach a contact outside it, or the status
+/// of a service that could not resolve an id.
 pub(crate) async fn admit(
     upstreams: &Upstreams,
     principal: &Principal,
@@ -65,7 +69,7 @@ pub(crate) async fn admit(
         return Err(outside());
     }
     let scope = principal.scope.as_ref();
-    let mut contacts = BTreeSet::new();
+    let (mut contacts, mut threads) = (BTreeSet::new(), BTreeSet::new());
     for (path, id) in ids(request) {
         let covered = match resolver(route, limit, &path) {
             None => false,
@@ -79,6 +83,10 @@ pub(crate) async fn admit(
                 contacts.insert((id, path == "contact_id"));
                 true
             }
+            Some(Resolver::ThreadParties) => {
+                threads.insert(id);
+                true
+            }
         };
         if !covered {
             return Err(outside());
@@ -87,23 +95,43 @@ pub(crate) async fn admit(
     let of_company = AnswerFilter::Company(text(request, "company_id"));
     let scope = match (limit, scope) {
         (Limit::Companies | Limit::Teams, Some(scope)) => scope,
-        (Limit::OwnAgent, _) => return Ok(AnswerFilter::Whole),
+        (Limit::OwnAgent, _) => return Ok(AnswerFilter::OwnWork),
         _ => return Ok(of_company),
     };
 
-    let (agent_id, usage) = (text(request, "agent_id"), contact_use(route));
+    let agent_id = text(request, "agent_id");
+    let usage = contact_use(route, scope.is_own_agent(&agent_id));
     if scope.shares(&agent_id) && leaves_company_open(route, request) {
         return Err(outside());
     }
     for (contact_id, subject) in &contacts {
-        check_contact(upstreams, scope, contact_id, if *subject { usage } else { ContactUse::Read }).await?;
+        if !covers_contact(upstreams, scope, contact_id, if *subject { usage } else { ContactUse::Read })
+            .await?
+        {
+            return Err(outside());
+        }
+    }
+    for thread_id in threads {
+        let page =
+            GetThreadRequest { company_id: text(request, "company_id"), thread_id, after_number: u64::MAX };
+        if !Box::pin(covers_thread(upstreams, principal.credential.as_ref(), scope, page, usage)).await? {
+            return Err(outside());
+        }
     }
     if route.rpc.input().get_field_by_name("offer_id").is_some() {
         pin_offer(upstreams, scope, route, request).await?;
+    } else if changes_whole_agent(route) {
+        // A sign-out or a forced state ends wrap-ups, whose time is billed. An offer that comes after this check is still
+        // ringing when the change applies, and at worst returns to its queue.
+        if upstreams.slots(&agent_id).await?.iter().any(|it| !scope.covers(&it.company_id)) {
+            let message = "the agent has a contact outside your scope: try again when it has ended";
+            return Err(status_of(RejectionKind::FailedPrecondition, "AGENT_BUSY", message));
+        }
     }
-    // A contact is shown whole or not at all.
-    let whole_contact = usage == ContactUse::Read && request.has_field_by_name("contact_id");
-    if route.company_scoped() && (limit == Limit::Companies || whole_contact) {
+    // A contact or thread is shown whole or not at all.
+    let whole = usage == ContactUse::Read
+        && ["contact_id", "thread_id"].iter().any(|it| request.has_field_by_name(it));
+    if route.company_scoped() && (limit == Limit::Companies || whole) {
         return Ok(of_company);
     }
     let shared_staff_group = scope.shares(&text(request, "staff_group_id"));
@@ -125,7 +153,10 @@ fn limit(
             }
             if is_own_work(scope, route, request) {
                 Ok(Some(Limit::OwnAgent))
-            } else if scope.allows(route.permission) && open_to_supervisors(route) {
+            } else if scope.allows(route.permission)
+                && open_to_supervisors(route)
+                && !(scope.team_limited() && CLOSED_TO_TEAMS.contains(&route.rpc.name()))
+            {
                 Ok(Some(if scope.team_limited() { Limit::Teams } else { Limit::Companies }))
             } else {
                 Err(outside())
@@ -143,12 +174,11 @@ pub(super) fn open_to_supervisors(route: &Route) -> bool {
     route.path_fields().any(|it| ANCHORS.contains(&it)) || UNANCHORED_RPCS.contains(&route.rpc.name())
 }
 
-/// Whether the supervisor asks, as its own agent, what any agent may ask. It may also stop listening to a call that has left
-/// its scope.
+/// Whether the supervisor asks, as its own agent, what any agent may ask.
 fn is_own_work(scope: &SupervisorScope, route: &Route, request: &DynamicMessage) -> bool {
-    let as_agent =
-        Grant::of(Role::Agent).allows(route.permission) || route.rpc.name().starts_with("StopListening");
-    as_agent && route.agent_scoped() && scope.is_own_agent(&text(request, "agent_id"))
+    Grant::of(Role::Agent).allows(route.permission)
+        && route.agent_scoped()
+        && scope.is_own_agent(&text(request, "agent_id"))
 }
 
 /// Restricts an agent to itself: a request that names no agent is about the requesting agent. `false` when it names another.
@@ -198,18 +228,27 @@ pub(super) fn resolver(route: &Route, limit: Limit, path: &str) -> Option<Resolv
     Resolver::of(IdKind::of(path.rsplit('.').next()?)?, limit, place)
 }
 
-/// Whether a request begins work for an agent, and leaves the choice of the queue or campaign to the service.
+/// Whether a request begins work for an agent, and leaves the choice of the queue or campaign to the service. A phone
+/// gets the calls of all queues.
 fn leaves_company_open(route: &Route, request: &DynamicMessage) -> bool {
     let input = route.rpc.input();
     let empty = |field: &str| input.get_field_by_name(field).is_some_and(|it| !request.has_field(&it));
     route.method != Method::GET
         && route.agent_scoped()
-        && (empty("queue_id") || empty("campaign_id"))
+        && (empty("queue_id") || empty("campaign_id") || route.rpc.name() == "ConnectPhone")
         && !request.has_field_by_name("to_agent_id")
 }
 
-fn contact_use(route: &Route) -> ContactUse {
+/// Whether a request changes an agent's state or begins work for it, whatever contacts the agent has.
+fn changes_whole_agent(route: &Route) -> bool {
+    route.method != Method::GET
+        && matches!(route.permission, Permission::AgentsForce | Permission::ContactsHandle)
+        && route.path_fields().eq(["agent_id"])
+}
+
+fn contact_use(route: &Route, by_own_agent: bool) -> ContactUse {
     match route.permission {
+        Permission::CallsMonitor if by_own_agent && route.rpc.name() == "StopListening" => ContactUse::Leave,
         Permission::CallsMonitor => ContactUse::Monitor,
         // Scoring changes nothing in the contact, which has ended.
         Permission::EvaluationsWrite | Permission::CalibrationsScore => ContactUse::Read,
@@ -218,20 +257,44 @@ fn contact_use(route: &Route) -> ContactUse {
     }
 }
 
-async fn check_contact(
+async fn covers_contact(
     upstreams: &Upstreams,
     scope: &SupervisorScope,
     contact_id: &str,
     usage: ContactUse,
-) -> Result<(), Status> {
-    let parties = upstreams.contact_parties(contact_id).await?.ok_or_else(outside)?;
+) -> Result<bool, Status> {
+    let Some(parties) = upstreams.contact_parties(contact_id).await? else { return Ok(false) };
     let contact = ContactParties {
         company_id: &parties.company_id,
         agent_ids: &parties.agent_ids,
         connected_agent_ids: &parties.connected_agent_ids,
         waiting: parties.waiting,
     };
-    scope.covers_contact(contact, usage).then_some(()).ok_or_else(outside)
+    Ok(scope.covers_contact(contact, usage))
+}
+
+/// A thread is within reach as its latest contact is. Like a transferred call, it also stays readable for a team that wrote in it.
+async fn covers_thread(
+    upstreams: &Upstreams,
+    key: Option<&HeaderValue>,
+    scope: &SupervisorScope,
+    mut page: GetThreadRequest,
+    usage: ContactUse,
+) -> Result<bool, Status> {
+    let Some(thread) = upstreams.thread(&page, key).await?.and_then(|it| it.thread) else { return Ok(false) };
+    if thread.contact_id.is_empty() || covers_contact(upstreams, scope, &thread.contact_id, usage).await? {
+        return Ok(true);
+    }
+    let mut next = (usage == ContactUse::Read).then_some(0);
+    while let Some(after_number) = next {
+        page.after_number = after_number;
+        let Some(answer) = upstreams.thread(&page, key).await? else { break };
+        if answer.messages.iter().any(|it| scope.covers(&it.agent_id)) {
+            return Ok(true);
+        }
+        next = answer.messages.last().filter(|_| answer.truncated).map(|it| it.number);
+    }
+    Ok(false)
 }
 
 /// Names the checked offer in the request. If the agent has gone on to another contact by then, agent-state refuses it.

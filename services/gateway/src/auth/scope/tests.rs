@@ -7,7 +7,7 @@ use trunkline_gateway_rules::{IdKind, Limit, SupervisorScope};
 use trunkline_model::facts::{Agent, DirectoryFact, Person, Queue, Role};
 use trunkline_model::kernel::replay;
 use trunkline_model::samples::{self, id, revision};
-use trunkline_model::vocabulary::{Clause, Timestamp};
+use trunkline_model::vocabulary::{Clause, SkillLevel, Timestamp};
 
 use super::answer::{AnswerFilter, OWNERS};
 use super::request::{UNANCHORED_RPCS, keep_to_itself, open_to_supervisors, resolver};
@@ -84,8 +84,10 @@ fn unresolved(surface: &Surface) -> Vec<String> {
             route.path_fields().any(|it| ["company_id", "queue_id", "contact_id"].contains(&it));
         let mixed = limits.contains(&Limit::Companies) && !of_one_company;
         for field in id_fields(&route.rpc.output(), &[]).iter().filter(|_| !limits.is_empty()) {
-            let needs_owner =
-                matches!(field.kind, Some(IdKind::Contact | IdKind::Offer | IdKind::CompanyRecord));
+            let needs_owner = matches!(
+                field.kind,
+                Some(IdKind::Contact | IdKind::Offer | IdKind::Thread | IdKind::CompanyRecord)
+            );
             let owned = field.owned || WITHOUT_OWNER.iter().any(|(message, _)| *message == field.message);
             if field.kind.is_none() || (mixed && needs_owner && !owned) {
                 findings.push(format!("{rpc}: {} of the answer has no resolver", field.path));
@@ -120,7 +122,7 @@ fn an_id_field_of_an_unknown_kind_is_found() {
     }
 }
 
-/// Anna's team, which serves Aurora.
+/// The team of Anna and Cleo, limited to Aurora. Cleo also serves Boreal.
 fn scope() -> SupervisorScope {
     let required_skills = vec![Clause::has(id("skl_loans"))];
     let directory: Directory = replay(&[
@@ -133,8 +135,17 @@ fn scope() -> SupervisorScope {
         }),
         DirectoryFact::AgentDefined(Agent { team_id: Some(id("tem_early")), ..samples::agent("anna") }),
         DirectoryFact::AgentDefined(samples::agent("bert")),
+        DirectoryFact::AgentDefined(Agent {
+            team_id: Some(id("tem_early")),
+            skills: vec![SkillLevel { skill_id: id("skl_loans"), level: 1 }],
+            ..samples::agent("cleo")
+        }),
     ]);
-    let person = Person { teams: vec![id("tem_early")], ..samples::person("sven", Role::Supervisor) };
+    let person = Person {
+        teams: vec![id("tem_early")],
+        companies: vec![id("cmp_aurora")],
+        ..samples::person("sven", Role::Supervisor)
+    };
     SupervisorScope::of(&directory, &person, Timestamp(1)).unwrap()
 }
 
@@ -145,7 +156,29 @@ fn answers_lose_the_agents_queues_and_contacts_of_others() {
     let (aurora, boreal) = (json!({"companyId": "cmp_aurora"}), json!({"companyId": "cmp_boreal"}));
     let contact = |segments: serde_json::Value| json!({"companyId": "cmp_aurora", "agentSegments": segments});
     let (transferred, of_others) = (contact(json!([anna, bert])), contact(json!([bert])));
+    let cleo = json!({"agentId": "agt_cleo"});
+    let kpi = |work: serde_json::Value| json!({"agentId": "agt_anna", "statement": {"work": work}});
+    let time = |agent_id: &str, activity: &str| json!({"agentId": agent_id, "activity": activity});
+    let handled = |company_id: &str, talk_ms: &str| {
+        let segment = json!({"agentId": "agt_anna", "endedAtMs": "9", "talkMs": talk_ms});
+        json!({"companyId": company_id, "agentSegments": [segment]})
+    };
     for (name, given, expected) in [
+        (
+            "quality.v1.ListKpisResponse",
+            json!({"kpis": [kpi(json!([aurora])), kpi(json!([aurora, boreal])), bert, cleo]}),
+            json!({"kpis": [kpi(json!([aurora]))]}),
+        ),
+        (
+            "reporting.v1.ListTimesheetsResponse",
+            json!({"lines": [time("agt_anna", "idle"), time("agt_cleo", "idle"), time("agt_cleo", "paused"), boreal]}),
+            json!({"lines": [time("agt_anna", "idle"), time("agt_cleo", "paused")]}),
+        ),
+        (
+            "reporting.v1.GetAgentDayResponse",
+            json!({"handledCount": 2, "handlingMs": "7", "contacts": [handled("cmp_aurora", "3"), handled("cmp_boreal", "4")]}),
+            json!({"handledCount": 1, "handlingMs": "3", "contacts": [handled("cmp_aurora", "3")]}),
+        ),
         (
             "agent_state.v1.WatchAgentsResponse",
             json!({"agents": [{"agentId": "agt_anna", "slots": [aurora, boreal]}, bert]}),
@@ -189,7 +222,7 @@ fn answers_lose_the_agents_queues_and_contacts_of_others() {
         (
             "reporting.v1.GetAudioQualityResponse",
             json!({
-                "agents": [anna, bert, {"agentId": "agt_anna", "worstCompanyId": "cmp_boreal"}],
+                "agents": [anna, bert, cleo, {"agentId": "agt_anna", "worstCompanyId": "cmp_boreal"}],
                 "trunks": [{"trunkId": "trk_main"}],
             }),
             json!({"agents": [anna]}),
@@ -202,7 +235,7 @@ fn answers_lose_the_agents_queues_and_contacts_of_others() {
     ] {
         let descriptor = pool.get_message_by_name(&format!("trunkline.{name}")).unwrap();
         let mut answer = DynamicMessage::deserialize(descriptor, given).unwrap();
-        let (scope, agent_id) = (Arc::new(scope()), String::new());
+        let (scope, agent_id) = (Arc::new(scope()), "agt_anna".to_owned());
         AnswerFilter::Supervisor { scope, agent_id, shared_staff_group: true }.filter(&mut answer, false);
         assert_eq!(serde_json::to_value(&answer).unwrap(), expected, "{name}");
     }
