@@ -9,11 +9,14 @@
       language: de
       vat: 19 %
     queues:
-      - { id: que_$NAME, name: $NAME calls, required_skills: [skl_$DIGIT], offer_timeout: 60s, wrap_up: 10m, reoffer_after: 1s }
+      - { id: que_$NAME, name: $NAME calls, required_skills: [skl_$DIGIT], offer_timeout: 60s, wrap_up: 1h, recording: always, reoffer_after: 1s }
       - { id: que_$NAME-chat, name: $NAME chats, channel: chat, required_skills: [skl_$DIGIT], offer_timeout: 60s, wrap_up: 1s, reoffer_after: 1s }
     flows: [{ id: flw_$NAME, greeting_prompt: hello, music: macroform-cold_day, queue: que_$NAME }]
     numbers: [{ number: "+49302312540$DIGIT", flow: flw_$NAME }]
-    inboxes: [{ id: inb_$NAME, name: $NAME, queue: que_$NAME-chat, api: {} }]
+    inboxes:
+      - { id: inb_$NAME, name: $NAME, queue: que_$NAME-chat, api: {} }
+      - { id: inb_$NAME-bot, name: $NAME, queue: que_$NAME-chat, api: {}, bot: { name: Ada, url: "http://$BOT/bot", silence: 10m } }
+      - { id: inb_$NAME-site, name: $NAME, queue: que_$NAME-chat, web_chat: { origins: ["https://shop.example"] } }
     canned_replies: [{ id: rpl_$NAME, title: $NAME, shortcut: hi, text: $NAME }]
     scripts: [{ id: scr_$NAME, title: $NAME, text: $SCRIPT }]
     campaigns: [{ id: cpg_$NAME, queue: que_$NAME, purpose: survey, mode: preview, caller_id: "+49302312540$DIGIT" }]

@@ -1,6 +1,7 @@
 //! A cluster in which Alpha and Beta each have an object of every kind, and a shared agent talks to a customer of Beta.
 
 use std::collections::BTreeMap;
+use std::net::{TcpListener, UdpSocket};
 use std::path::Path;
 
 use jiff::ToSpan as _;
@@ -22,8 +23,11 @@ pub fn today() -> jiff::civil::Date {
     jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date()
 }
 
-/// Applies the document twice, so that a change of each company's script waits for its approval.
-pub fn configure(cluster: &Cluster, dir: &Path) {
+/// Applies the document twice, so that a change of each company's script waits for its approval. Returns the sockets of the carrier
+/// and the bot, which never answer.
+pub fn configure(cluster: &Cluster, dir: &Path) -> (UdpSocket, TcpListener) {
+    let (carrier, bot) = (UdpSocket::bind("127.0.0.1:0").unwrap(), TcpListener::bind("127.0.0.1:0").unwrap());
+    let bot_address = bot.local_addr().unwrap().to_string();
     let (first, last) = ((today() - 1.days()).to_string(), (today() + 7.days()).to_string());
     for script in ["Morning", "Evening"] {
         let company = |name: &str, digit: &str| {
@@ -33,16 +37,19 @@ pub fn configure(cluster: &Cluster, dir: &Path) {
                 ("$SCRIPT", script),
                 ("$TODAY", &first),
                 ("$LATER", &last),
+                ("$BOT", &bot_address),
             ];
             values
                 .iter()
                 .fold(include_str!("company.yaml").to_owned(), |it, (key, value)| it.replace(key, value))
         };
         let operator = include_str!("operator.yaml")
+            .replace("$TRUNK", &carrier.local_addr().unwrap().to_string())
             .replace("$HASH", &samples::person("any", Role::Reader).password_hash);
         cluster.apply_text(dir, &[operator, company("alpha", "1"), company("beta", "3")].concat());
     }
     until("the agents", || hold(cluster.agents()?.len() == 3, "not all"));
+    (carrier, bot)
 }
 
 /// The first text under a key, at any depth.
@@ -66,7 +73,7 @@ pub fn conversation(cluster: &Cluster, agent_id: &str) -> Value {
     })
 }
 
-/// Makes a company's objects. Its own agent ends one chat, and stays in another. What cannot be made is added to `findings`.
+/// Makes a company's objects. Its own agent ends one chat, and stays in another; a bot has a third. What cannot be made is added to `findings`.
 pub fn objects(cluster: &Cluster, name: &str, digit: u8, findings: &mut Vec<String>) -> Objects {
     let (company, agent_id) = (format!("/v1/companies/cmp_{name}"), format!("agt_{digit}"));
     let mut objects = Objects::new();
@@ -103,7 +110,18 @@ pub fn objects(cluster: &Cluster, name: &str, digit: u8, findings: &mut Vec<Stri
     until("the chat at reporting", || cluster.get(&format!("{company}/contacts/{live}")));
     objects.insert("offer", vec![text(&conversation(cluster, &agent_id), "offer_id").to_owned()]);
     objects.insert("contact", vec![live, ended.clone()]);
-    objects.insert("thread", vec![thread_id.clone()]);
+    let message = json!({"externalId": "bot", "address": format!("bot@{name}.example"), "text": name});
+    let posted = until("the bot's inbox", || {
+        cluster.post(&format!("{company}/inboxes/inb_{name}-bot/messages"), &message)
+    });
+    let bot_thread_id = text(&posted, "thread_id").to_owned();
+    // A bot that has answered keeps its thread.
+    let reply = json!({"externalId": "reply", "text": name});
+    until("the bot's reply", || cluster.post(&format!("{company}/threads/{bot_thread_id}:reply"), &reply));
+    until("the bot's chat at reporting", || {
+        cluster.get(&format!("{company}/contacts/{}", text(&posted, "contact_id")))
+    });
+    objects.insert("thread", vec![bot_thread_id, thread_id.clone()]);
 
     let month = today().first_of_month().yesterday().unwrap().strftime("%Y-%m").to_string();
     let mut make = |noun: &'static str, key: &str, path: &str, body: Option<Value>| {
@@ -126,7 +144,7 @@ pub fn objects(cluster: &Cluster, name: &str, digit: u8, findings: &mut Vec<Stri
         "upload",
         "uploadId",
         &format!("{campaign}/uploads"),
-        Some(json!({"byteCount": "1", "content": "AA=="})),
+        Some(json!({"byteCount": "21", "content": "cGhvbmUKKzQ5MTcxMzkyMDAwOTcK"})),
     );
     make("customer", "customerId", &format!("threads/{thread_id}"), None);
     make("proposal", "proposalId", "proposals", None);

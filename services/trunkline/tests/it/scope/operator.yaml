@@ -5,7 +5,8 @@ operator:
   id: opr_test
   name: Test Operator
   time_zone: UTC
-  trunks: [{ id: trk_carrier, address: "127.0.0.1:9" }]
+  trunks: [{ id: trk_carrier, address: "$TRUNK" }]
+  agents_may_call: ["+49"]
   rule_sets: [{ id: rul_any }]
   staff_groups:
     - { id: stg_alpha, name: alpha, queues: [que_alpha, que_alpha-chat] }
@@ -22,7 +23,7 @@ skills: [{ id: skl_1, name: First }, { id: skl_3, name: Third }]
 teams: [{ id: tem_1, name: First }, { id: tem_3, name: Third }]
 
 agents:
-  - { id: agt_1, name: One, team: tem_1, skills: [skl_1], sip_user: "2001", sip_password: test-2001, channels: [{ channel: chat }] }
+  - { id: agt_1, name: One, team: tem_1, skills: [skl_1], sip_user: "2001", sip_password: test-2001, channels: [{ channel: chat }, { channel: voice }] }
   - { id: agt_2, name: Two, team: tem_1, skills: [skl_1, skl_3], sip_user: "2002", sip_password: test-2002 }
   - { id: agt_3, name: Three, team: tem_3, skills: [skl_3], sip_user: "2003", sip_password: test-2003, channels: [{ channel: chat }] }
 
@@ -34,6 +35,7 @@ api_keys:
 people:
   - { login: supervisor, name: Sven, role: supervisor, companies: [cmp_alpha], password: "$HASH" }
   - { login: team-lead, name: Tina, role: supervisor, teams: [tem_1], companies: [cmp_alpha], password: "$HASH" }
+  - { login: other-lead, name: Olaf, role: supervisor, teams: [tem_3], companies: [cmp_alpha], password: "$HASH" }
   - { login: evaluator, name: Vera, role: evaluator, companies: [cmp_alpha], password: "$HASH" }
   - { login: manager, name: Ines, role: manager, companies: [cmp_alpha], password: "$HASH" }
   - { login: reader, name: Rita, role: reader, companies: [cmp_alpha], password: "$HASH" }

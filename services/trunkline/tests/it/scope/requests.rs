@@ -1,18 +1,22 @@
-//! The routes of the schemas, requests for them with chosen ids, and a client that sends these over REST.
+//! The routes of the schemas, and valid requests for them with chosen ids.
 
 use std::collections::BTreeMap;
-use std::io::{Read, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::sync::LazyLock;
 
-use prost_reflect::{DescriptorPool, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor};
+use prost::Message as _;
+use prost_reflect::{
+    DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor,
+};
 use serde_json::{Map, Value, json};
 use trunkline_directory_rules::Permission;
 
 use super::fixture::today;
-use crate::support::{DEADLINE, hold, until, within};
 
 /// The text of every request, by which a change that took effect is found.
 pub const WRITTEN: &str = "trespass";
+
+/// By RPC, the fields that a valid request needs beside the samples. `null` leaves a sample out, and `{}` fills a message with samples.
+static BODIES: LazyLock<Value> = LazyLock::new(|| serde_json::from_str(include_str!("bodies.json")).unwrap());
 
 /// The ids of a request, by the dotted paths of their fields.
 pub type Ids = BTreeMap<String, String>;
@@ -73,6 +77,7 @@ fn sample(field: &FieldDescriptor, method: &str) -> Option<Value> {
         ("first_date" | "last_date", Kind::String) => json!(today().tomorrow().unwrap().to_string()),
         ("factor_basis_points", _) => json!(11_000),
         ("form_version" | "last_seen_number" | "by_ms", _) => json!(1),
+        ("dated_at_ms", _) => json!(now_ms - 3_600_000),
         ("from_ms", _) => json!((now_ms / 3_600_000 + 24) * 3_600_000),
         ("to_ms" | "due_at_ms", _) => json!((now_ms / 3_600_000 + 25) * 3_600_000),
         (_, Kind::Enum(values)) => json!(values.get_value(1)?.name()),
@@ -81,16 +86,27 @@ fn sample(field: &FieldDescriptor, method: &str) -> Option<Value> {
 }
 
 /// A message with the ids whose paths begin with `prefix`.
-fn filled(message: &MessageDescriptor, prefix: &str, ids: &Ids, method: &str) -> Map<String, Value> {
+fn filled(
+    message: &MessageDescriptor,
+    prefix: &str,
+    ids: &Ids,
+    given: &Value,
+    method: &str,
+) -> Map<String, Value> {
     let mut object = Map::new();
     for field in message.fields() {
         let path = format!("{prefix}{}", field.name());
         let inner_prefix = format!("{path}.");
+        let given = given.get(field.name());
         let value = match (ids.get(&path), field.kind()) {
             (Some(id), _) => Some(json!(id)),
-            (None, Kind::Message(inner)) if ids.keys().any(|it| it.starts_with(&inner_prefix)) => {
-                Some(Value::Object(filled(&inner, &inner_prefix, ids, method)))
+            (None, Kind::Message(inner))
+                if given.is_some_and(Value::is_object)
+                    || ids.keys().any(|it| it.starts_with(&inner_prefix)) =>
+            {
+                Some(Value::Object(filled(&inner, &inner_prefix, ids, given.unwrap_or(&Value::Null), method)))
             }
+            (None, _) if given.is_some() => given.filter(|it| !it.is_null()).cloned(),
             (None, _) if prefix == "filter." || field.containing_oneof().is_some() => None,
             // A request names its target or its lead in one way.
             (None, _)
@@ -101,9 +117,8 @@ fn filled(message: &MessageDescriptor, prefix: &str, ids: &Ids, method: &str) ->
             }
             (None, _) => sample(&field, method),
         };
-        object.extend(
-            value.map(|it| (field.name().to_owned(), if field.is_list() { json!([it]) } else { it })),
-        );
+        let listed = |it: Value| if field.is_list() && !it.is_array() { json!([it]) } else { it };
+        object.extend(value.map(|it| (field.name().to_owned(), listed(it))));
     }
     object
 }
@@ -113,11 +128,21 @@ impl Route {
         self.template.contains(&format!("{{{field}}}"))
     }
 
-    /// The target and the body of a request.
-    fn request(&self, ids: &Ids) -> (String, String) {
+    fn fields(&self, ids: &Ids) -> Map<String, Value> {
+        filled(&self.rpc.input(), "", ids, &BODIES[self.rpc.name()], &self.method)
+    }
+
+    /// The path and the encoded message of a request over gRPC.
+    pub fn grpc_request(&self, ids: &Ids) -> (String, Vec<u8>) {
+        let message = DynamicMessage::deserialize(self.rpc.input(), Value::Object(self.fields(ids)));
+        let message = message.unwrap_or_else(|error| panic!("{}: {error}", self.rpc.name()));
+        (format!("/{}/{}", self.rpc.parent_service().full_name(), self.rpc.name()), message.encode_to_vec())
+    }
+
+    /// The target and the body of a request over REST.
+    pub fn rest_request(&self, ids: &Ids) -> (String, String) {
         let plain = |value: &Value| value.get(0).unwrap_or(value).as_str().unwrap_or_default().to_owned();
-        let (mut target, mut fields) =
-            (self.template.clone(), filled(&self.rpc.input(), "", ids, &self.method));
+        let (mut target, mut fields) = (self.template.clone(), self.fields(ids));
         fields.retain(|name, value| {
             target = target.replace(&format!("{{{name}}}"), &plain(value));
             !self.in_path(name)
@@ -128,76 +153,5 @@ impl Route {
             return (format!("{target}?{}", query.finish()), String::new());
         }
         (target, Value::Object(fields).to_string())
-    }
-}
-
-pub struct Answer {
-    pub status: u16,
-    head: String,
-    /// Of a stream, its first event.
-    pub body: String,
-}
-
-impl Answer {
-    /// The status, and the reason of a refusal.
-    pub fn outcome(&self) -> String {
-        let problem: Value = serde_json::from_str(&self.body).unwrap_or_default();
-        let reason = problem["reason"].as_str().filter(|_| self.status != 200);
-        format!("{} {}", self.status, reason.unwrap_or_default())
-    }
-}
-
-pub struct Client {
-    gateway: SocketAddr,
-    /// The header with its key or cookie.
-    credential: String,
-}
-
-impl Client {
-    pub fn with_key(gateway: SocketAddr, key: &str) -> Self {
-        Self { gateway, credential: format!("authorization: Bearer {key}\r\n") }
-    }
-
-    pub fn signed_in(gateway: SocketAddr, login: &str) -> Self {
-        let body = json!({"login": login, "password": "correct horse"}).to_string();
-        until("the gateway to know the person", || {
-            let answer = Self { gateway, credential: String::new() }.send("POST", "/session", &body)?;
-            let set =
-                answer.head.lines().find_map(|it| it.strip_prefix("set-cookie: ")).ok_or(answer.body)?;
-            Ok(Self { gateway, credential: format!("cookie: {}\r\n", set.split(';').next().unwrap()) })
-        })
-    }
-
-    /// Asks again while a service is too busy to answer. Status zero stands for no answer.
-    pub fn ask(&self, route: &Route, ids: &Ids) -> Answer {
-        let (target, body) = route.request(ids);
-        let answer = within(DEADLINE, || {
-            let answer = self.send(&route.method, &target, &body)?;
-            hold(![503, 504].contains(&answer.status), &answer.body).map(|()| answer)
-        });
-        answer.unwrap_or_else(|body| Answer { status: 0, head: String::new(), body })
-    }
-
-    /// HTTP/1.0, so that the body has no chunks.
-    fn send(&self, method: &str, target: &str, body: &str) -> Result<Answer, String> {
-        let failed = |error: std::io::Error| format!("{method} {target}: {error}");
-        let mut socket = TcpStream::connect(self.gateway).map_err(failed)?;
-        socket.set_read_timeout(Some(DEADLINE)).map_err(failed)?;
-        let head =
-            format!("{}host: x\r\nx-trunkline-portal: 1\r\ncontent-type: application/json", self.credential);
-        let request =
-            format!("{method} {target} HTTP/1.0\r\n{head}\r\ncontent-length: {}\r\n\r\n{body}", body.len());
-        socket.write_all(request.as_bytes()).map_err(failed)?;
-        let (mut bytes, mut buffer) = (Vec::new(), [0; 16_384]);
-        loop {
-            let count = socket.read(&mut buffer).map_err(failed)?;
-            bytes.extend_from_slice(&buffer[..count]);
-            let text = String::from_utf8_lossy(&bytes);
-            let (head, body) = text.split_once("\r\n\r\n").unwrap_or_default();
-            if count == 0 || (head.contains("text/event-stream") && body.contains("\n\n")) {
-                let status = head.split(' ').nth(1).and_then(|it| it.parse().ok()).ok_or("no answer")?;
-                return Ok(Answer { status, head: head.to_owned(), body: body.to_owned() });
-            }
-        }
     }
 }
