@@ -12,4 +12,5 @@ pub mod facts;
 pub mod kernel;
 #[cfg(any(test, feature = "samples"))]
 pub mod samples;
+pub mod stores;
 pub mod vocabulary;

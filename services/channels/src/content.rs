@@ -1,11 +1,6 @@
 //! The personal part of threads, as encrypted objects in a folder or bucket.
 //!
-//! | object | holds | key |
-//! |---|---|---|
-//! | `threads/<company>/<xx>/<thread>/<message>`, with `-<n>` or `-raw` | a message or a case, a file, a raw e-mail | the thread's |
-//! | `addresses/<company>/<xx>/<digest>` | the random id of the customer with that address | none |
-//! | `customers/<company>/<xx>/<customer>` | the customer's address | the customer's |
-//! | `inboxes/<company>/<inbox>/<name>` | what an inbox's task keeps | the inbox's |
+//! [`MessagePath`] lists the objects and their keys.
 
 use std::collections::{BTreeSet, HashMap};
 use std::hash::{BuildHasher, Hash, RandomState};
@@ -16,6 +11,7 @@ use parking_lot::Mutex;
 use prost::Message as _;
 use trunkline_channels_api::v1::MessageContent;
 use trunkline_model::facts::Inbox;
+use trunkline_model::stores::{ADDRESSES, CUSTOMERS, INBOXES, MessagePath, THREADS, message_of, sharded};
 use trunkline_model::vocabulary::{CompanyId, CustomerId, InboxId, MessageId, ThreadId};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_host::key_store::{DataKey, DigestKey, KeyStore, KeyStoreError};
@@ -100,11 +96,6 @@ pub(crate) struct ContentStore {
     locks: Vec<tokio::sync::Mutex<()>>,
     hasher: RandomState,
     erasures_read: tokio::sync::OnceCell<()>,
-}
-
-/// A path with a folder for the end of the name, so that no folder has millions of entries.
-fn sharded(kind: &str, company_id: &CompanyId, name: &str) -> String {
-    format!("{kind}/{company_id}/{}/{name}", &name[name.len().saturating_sub(2)..])
 }
 
 impl ContentStore {
@@ -204,8 +195,8 @@ impl ContentStore {
         plain: &[u8],
     ) -> Result<(), ContentError> {
         let place = self.place()?;
-        let key = self.create_key(company_id, "threads", thread_id.as_str()).await?;
-        let path = format!("{}/{name}", sharded("threads", company_id, thread_id.as_str()));
+        let key = self.create_key(company_id, THREADS, thread_id.as_str()).await?;
+        let path = thread_path(company_id, thread_id, name);
         place.put_new(&path, key.seal(&path, plain).into()).await?;
         Ok(())
     }
@@ -217,8 +208,8 @@ impl ContentStore {
         thread_id: &ThreadId,
         name: &str,
     ) -> Result<Option<Vec<u8>>, ContentError> {
-        let path = format!("{}/{name}", sharded("threads", company_id, thread_id.as_str()));
-        self.open(company_id, "threads", thread_id.as_str(), &path).await
+        let path = thread_path(company_id, thread_id, name);
+        self.open(company_id, THREADS, thread_id.as_str(), &path).await
     }
 
     pub async fn put_message(
@@ -272,8 +263,8 @@ impl ContentStore {
 
     /// Destroys a thread's key, and then deletes its objects.
     pub async fn purge(&self, company_id: &CompanyId, thread_id: &ThreadId) -> Result<(), ContentError> {
-        self.destroy_key(company_id, "threads", thread_id.as_str()).await?;
-        let (place, folder) = (self.place()?, sharded("threads", company_id, thread_id.as_str()));
+        self.destroy_key(company_id, THREADS, thread_id.as_str()).await?;
+        let (place, folder) = (self.place()?, sharded(THREADS, company_id, thread_id.as_str()));
         for name in place.list(&folder).await? {
             place.remove(&format!("{folder}/{name}")).await?;
             self.messages.remove(&name);
@@ -288,9 +279,9 @@ impl ContentStore {
         thread_id: &ThreadId,
         message_ids: &BTreeSet<String>,
     ) -> Result<(), ContentError> {
-        let (place, folder) = (self.place()?, sharded("threads", company_id, thread_id.as_str()));
+        let (place, folder) = (self.place()?, sharded(THREADS, company_id, thread_id.as_str()));
         for name in place.list(&folder).await? {
-            if message_ids.contains(name.split(['-', '.']).next().unwrap_or_default()) {
+            if message_ids.contains(message_of(&name)) {
                 place.remove(&format!("{folder}/{name}")).await?;
                 self.messages.remove(&name);
             }
@@ -306,8 +297,8 @@ impl ContentStore {
         name: &str,
         plain: &[u8],
     ) -> Result<(), ContentError> {
-        let Some(key) = self.key(company_id, "threads", thread_id.as_str()).await? else { return Ok(()) };
-        let path = format!("{}/{name}", sharded("threads", company_id, thread_id.as_str()));
+        let Some(key) = self.key(company_id, THREADS, thread_id.as_str()).await? else { return Ok(()) };
+        let path = thread_path(company_id, thread_id, name);
         let _writing = self.lock(&path).lock().await;
         self.place()?.replace(&path, key.seal(&path, plain).into()).await?;
         self.messages.remove(&name.to_owned());
@@ -316,15 +307,15 @@ impl ContentStore {
 
     /// The threads of a company that have a key or an object.
     pub async fn stored_threads(&self, company_id: &CompanyId) -> Result<BTreeSet<ThreadId>, ContentError> {
-        let keys = self.key_store.key_ids(company_id, "threads").await?;
-        let objects = self.place()?.walk(&format!("threads/{company_id}")).await?;
+        let keys = self.key_store.key_ids(company_id, THREADS).await?;
+        let objects = self.place()?.walk(&format!("{THREADS}/{company_id}")).await?;
         let names = objects.keys().filter_map(|path| path.split('/').nth(1));
         Ok(names.chain(keys.iter().map(String::as_str)).filter_map(|it| it.parse().ok()).collect())
     }
 
     /// Deletes the ways from addresses to erased customers that a restore has brought back without the customers' keys.
     pub async fn delete_erased_addresses(&self, company_id: &CompanyId) -> Result<(), ContentError> {
-        let (keys, folder) = (self.erasures().await?, format!("addresses/{company_id}"));
+        let (keys, folder) = (self.erasures().await?, format!("{ADDRESSES}/{company_id}"));
         if !keys.erasures().iter().any(|it| it.company_id == company_id.as_str()) {
             return Ok(());
         }
@@ -346,9 +337,17 @@ impl ContentStore {
         Ok(&self.key_store)
     }
 
+    /// The keyed digest of an address. No erasure or rotation changes its key.
+    pub async fn address_digest(
+        &self,
+        company_id: &CompanyId,
+        address: &str,
+    ) -> Result<String, ContentError> {
+        Ok(hex::encode(self.key_store.digest_key(company_id).await?.digest("address", address.as_bytes())))
+    }
+
     async fn address_path(&self, company_id: &CompanyId, address: &str) -> Result<String, ContentError> {
-        let digest = self.key_store.digest_key(company_id).await?.digest("address", address.as_bytes());
-        Ok(sharded("addresses", company_id, &hex::encode(digest)))
+        Ok(sharded(ADDRESSES, company_id, &self.address_digest(company_id, address).await?))
     }
 
     /// The customer with an address; `None` if the address is not known, or its customer is erased.
@@ -357,7 +356,16 @@ impl ContentStore {
         company_id: &CompanyId,
         address: &str,
     ) -> Result<Option<CustomerId>, ContentError> {
-        let (path, keys) = (self.address_path(company_id, address).await?, self.erasures().await?);
+        self.find_by_digest(company_id, &self.address_digest(company_id, address).await?).await
+    }
+
+    /// As [`ContentStore::find_customer`], for the digest of an address.
+    pub async fn find_by_digest(
+        &self,
+        company_id: &CompanyId,
+        digest: &str,
+    ) -> Result<Option<CustomerId>, ContentError> {
+        let (path, keys) = (sharded(ADDRESSES, company_id, digest), self.erasures().await?);
         let stored = self.stored_customer(path).await?;
         Ok(stored.filter(|it| !keys.is_customer_erased(company_id.as_str(), it.as_str())))
     }
@@ -397,9 +405,9 @@ impl ContentStore {
                 new
             }
         };
-        let record = sharded("customers", company_id, customer_id.as_str());
+        let record = sharded(CUSTOMERS, company_id, customer_id.as_str());
         if self.read(&record).await?.is_none() {
-            let key = self.key_store.create_key(company_id, "customers", customer_id.as_str()).await?;
+            let key = self.key_store.create_key(company_id, CUSTOMERS, customer_id.as_str()).await?;
             self.place()?.put_new(&record, key.seal(&record, address.as_bytes()).into()).await?;
         }
         self.customers.insert(path, customer_id.clone());
@@ -412,8 +420,8 @@ impl ContentStore {
         company_id: &CompanyId,
         customer_id: &CustomerId,
     ) -> Result<Option<String>, ContentError> {
-        let record = sharded("customers", company_id, customer_id.as_str());
-        let plain = self.open(company_id, "customers", customer_id.as_str(), &record).await?;
+        let record = sharded(CUSTOMERS, company_id, customer_id.as_str());
+        let plain = self.open(company_id, CUSTOMERS, customer_id.as_str(), &record).await?;
         Ok(plain.map(|plain| String::from_utf8_lossy(&plain).into_owned()))
     }
 
@@ -424,28 +432,7 @@ impl ContentStore {
         customer_id: &CustomerId,
     ) -> Result<Option<String>, ContentError> {
         let Some(address) = self.address_of(company_id, customer_id).await? else { return Ok(None) };
-        Ok(self.address_path(company_id, &address).await?.rsplit('/').next().map(str::to_owned))
-    }
-
-    /// As [`ContentStore::customer`], for an address of which only the digest is known. The address follows with its next use.
-    pub async fn customer_by_digest(
-        &self,
-        company_id: &CompanyId,
-        digest: &str,
-    ) -> Result<CustomerId, ContentError> {
-        let digest =
-            hex::decode(digest).map_err(|_| ContentError::Damaged("the digest of an address".to_owned()))?;
-        let path = sharded("addresses", company_id, &hex::encode(digest));
-        let keys = self.erasures().await?;
-        let _creating = self.lock(&path).lock().await;
-        let stored = self.stored_customer(path.clone()).await?;
-        if let Some(known) = stored.filter(|it| !keys.is_customer_erased(company_id.as_str(), it.as_str())) {
-            return Ok(known);
-        }
-        let new = CustomerId::from_name(&self.mint.name()).expect("a generated name is an id");
-        self.place()?.replace(&path, Bytes::from(new.to_string())).await?;
-        self.customers.remove(&path);
-        Ok(new)
+        self.address_digest(company_id, &address).await.map(Some)
     }
 
     /// Deletes a customer's address, and the way from the address to the id.
@@ -461,13 +448,13 @@ impl ContentStore {
                 self.customers.remove(&path);
             }
         }
-        self.destroy_key(company_id, "customers", customer_id.as_str()).await?;
-        Ok(self.place()?.remove(&sharded("customers", company_id, customer_id.as_str())).await?)
+        self.destroy_key(company_id, CUSTOMERS, customer_id.as_str()).await?;
+        Ok(self.place()?.remove(&sharded(CUSTOMERS, company_id, customer_id.as_str())).await?)
     }
 
     /// An encrypted value that an inbox's task keeps, such as a refresh token.
     pub async fn inbox_state(&self, inbox: &Inbox, name: &str) -> Result<Option<Vec<u8>>, ContentError> {
-        self.open(&inbox.company_id, "inboxes", inbox.inbox_id.as_str(), &state_path(inbox, name)).await
+        self.open(&inbox.company_id, INBOXES, inbox.inbox_id.as_str(), &state_path(inbox, name)).await
     }
 
     /// Empty bytes delete it.
@@ -476,12 +463,17 @@ impl ContentStore {
         if plain.is_empty() {
             return Ok(place.remove(&path).await?);
         }
-        let key = self.create_key(&inbox.company_id, "inboxes", inbox.inbox_id.as_str()).await?;
+        let key = self.create_key(&inbox.company_id, INBOXES, inbox.inbox_id.as_str()).await?;
         let _writing = self.lock(&path).lock().await;
         Ok(place.replace(&path, key.seal(&path, plain).into()).await?)
     }
 }
 
 fn state_path(inbox: &Inbox, name: &str) -> String {
-    format!("inboxes/{}/{}/{name}", inbox.company_id, inbox.inbox_id)
+    MessagePath::Inbox { company: inbox.company_id.as_str(), inbox: inbox.inbox_id.as_str(), name }
+        .to_string()
+}
+
+fn thread_path(company_id: &CompanyId, thread_id: &ThreadId, object: &str) -> String {
+    MessagePath::Thread { company: company_id.as_str(), thread: thread_id.as_str(), object }.to_string()
 }

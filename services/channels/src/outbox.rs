@@ -2,8 +2,9 @@
 
 use bytes::Bytes;
 use trunkline_channels_api::v1::{FileInfo, MessageContent};
-use trunkline_channels_rules::{Rejection, ThreadRecord};
+use trunkline_channels_rules::{Rejection, ThreadRecord, address};
 use trunkline_model::facts::{DeliveryStatus, Inbox, InboxKind, MessageKind};
+use trunkline_model::stores::message_part;
 use trunkline_model::vocabulary::{MessageId, ThreadId, Timestamp};
 
 use crate::intake::reply_token;
@@ -59,7 +60,7 @@ impl Port {
         let content = self.content_of(&thread, number).await?.ok_or(Rejection::Erased)?;
         let mut files = Vec::new();
         for (place, info) in content.files.iter().enumerate() {
-            let name = format!("{}-{place}", message.message_id);
+            let name = message_part(&message.message_id, place);
             let bytes =
                 self.content().get(&thread.company_id, thread_id, &name).await?.ok_or(Rejection::Erased)?;
             files.push((info.clone(), Bytes::from(bytes)));
@@ -87,6 +88,15 @@ impl Port {
             last_incoming_at: thread.last_incoming_at,
             reply_token: reply_token(&digests, thread_id),
             case_number: Some(thread.case_number).filter(|number| *number > 0),
+        })
+    }
+
+    /// Whether the recipient of a message has opted out, also since it was queued.
+    pub async fn is_opted_out(&self, inbox: &Inbox, message: &OutgoingMessage) -> Result<bool, PortError> {
+        let mut ids = self.address_ids(inbox, &address::of_sender(inbox.kind(), &message.address)).await?;
+        self.read(|index| {
+            ids.extend(index.thread(&message.thread_id).map(|it| it.customer_id));
+            index.last_sent_stop(&inbox.inbox_id, &ids)
         })
     }
 

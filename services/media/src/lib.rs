@@ -50,6 +50,7 @@ pub use crate::node::sites::describe_node;
 pub use config::MediaConfig;
 pub use error::MediaError;
 pub use node::followed_state::{KnownAgents, KnownContacts};
+pub use recording::offline::{RecordingKeys, silence};
 pub use recording::store::RecordingsConfig;
 pub use service::{Media, run};
 pub use sip::tls::SipTlsConfig;

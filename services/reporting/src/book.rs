@@ -314,7 +314,7 @@ impl ReportState {
         let since = |days: u32| (days > 0).then(|| day_of(now) - i32::try_from(days).unwrap_or(i32::MAX));
         let kept = |company: &Company| {
             let (callers_since, contacts_since) =
-                (since(company.personal_day_count), since(company.contact_day_count));
+                (company.personal_data_kept_from(now).map(day_of), since(company.contact_day_count));
             (company.company_id.clone(), RetentionDays { callers_since, contacts_since })
         };
         self.directory

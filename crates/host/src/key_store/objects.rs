@@ -1,4 +1,4 @@
-//! The objects of the key store, and their names.
+//! The objects of the key store. [`KeyPath`] defines their names.
 //!
 //! ```text
 //! store.json                                     whose store this is
@@ -10,11 +10,12 @@
 //! ```
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use trunkline_model::stores::KeyPath;
+pub(super) use trunkline_model::stores::{ERASURES, TreeName, TreeUse};
 use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
 use super::KeyStoreError;
@@ -24,55 +25,10 @@ use super::tree::KeyTree;
 use super::versions::{CompanyKey, OpenedKeys};
 use crate::store_identity::CheckedStore;
 
-pub(super) const ERASURES: &str = "erasures";
 const CHANGED: &str = "changed";
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
 /// How often a change of a tree is tried while other processes change it.
 const CONFLICT_COUNT_MAX: usize = 20;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum TreeUse {
-    /// The digests that recognise repeat callers. The company's oldest such tree is used.
-    Callers,
-    /// The personal fields of facts that happened on one day.
-    Contacts,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct TreeName {
-    pub usage: TreeUse,
-    /// Days since the epoch, in UTC.
-    pub day: u32,
-    /// Random, so that processes generate trees without agreeing on them.
-    pub id: u32,
-}
-
-impl fmt::Display for TreeName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let usage = if self.usage == TreeUse::Callers { "callers" } else { "contacts" };
-        write!(f, "{usage}-{}-{:08x}", self.day, self.id)
-    }
-}
-
-impl TreeName {
-    /// The tree and the revision in an object's name.
-    fn parse(object: &str) -> Option<(Self, u32)> {
-        let [usage, day, id, revision]: [&str; 4] = object.split('-').collect::<Vec<_>>().try_into().ok()?;
-        let usage = match usage {
-            "callers" => TreeUse::Callers,
-            "contacts" => TreeUse::Contacts,
-            _ => return None,
-        };
-        Some((
-            Self { usage, day: day.parse().ok()?, id: u32::from_str_radix(id, 16).ok()? },
-            revision.parse().ok()?,
-        ))
-    }
-
-    fn path(self, company: &str, revision: u32) -> String {
-        format!("trees/{company}/{self}-{revision}")
-    }
-}
 
 /// Reads and writes the objects. Keeps only the company keys in memory.
 pub(super) struct KeyObjects {
@@ -161,7 +117,7 @@ impl KeyObjects {
 
     /// The newest revision of each tree of a company.
     pub async fn trees(&self, company: &str) -> Result<BTreeMap<TreeName, u32>, KeyStoreError> {
-        let names = self.list(&format!("trees/{company}")).await?;
+        let names = self.list(&KeyPath::trees_of(company)).await?;
         let ascending: BTreeSet<_> = names.iter().filter_map(|name| TreeName::parse(name)).collect();
         Ok(ascending.into_iter().collect())
     }
@@ -197,7 +153,7 @@ impl KeyObjects {
         name: TreeName,
         kept: u32,
     ) -> Result<(), KeyStoreError> {
-        let folder = format!("trees/{company}");
+        let folder = KeyPath::trees_of(company);
         let mut old: Vec<(u32, String)> = Vec::new();
         for object in in_time(&folder, self.place.list(&folder)).await? {
             let parsed = TreeName::parse(object.split('.').next().unwrap_or_default());

@@ -346,6 +346,21 @@ impl Company {
             (false, days) => days,
         }
     }
+
+    /// The start of the first day, in UTC, whose recordings are kept at `now`; `None` when all are.
+    pub fn recordings_kept_from(&self, now: Timestamp) -> Option<Timestamp> {
+        days_before(now, self.recordings_last_days()).map(|at| at.floor_to(Millis::DAY))
+    }
+
+    /// The instant before which retention ends personal data at `now`; `None` when all is kept.
+    pub fn personal_data_kept_from(&self, now: Timestamp) -> Option<Timestamp> {
+        days_before(now, self.personal_day_count).filter(|_| !self.recordings_held)
+    }
+}
+
+/// `None` for zero days, which stands for no limit.
+fn days_before(now: Timestamp, day_count: u32) -> Option<Timestamp> {
+    (day_count > 0).then(|| now - Millis(i64::from(day_count) * Millis::DAY.0))
 }
 
 impl Queue {

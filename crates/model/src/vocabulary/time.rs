@@ -26,6 +26,7 @@ impl Timestamp {
 impl Millis {
     /// No time at all.
     pub const ZERO: Millis = Millis(0);
+    pub const DAY: Millis = Millis(86_400_000);
 
     pub const fn from_secs(secs: i64) -> Self {
         Self(secs * 1000)

@@ -100,6 +100,7 @@ const EDGES: &[(&str, &[&str])] = &[
     ("kernel", &["vocabulary"]),
     ("vocabulary", &[]),
     ("csv", &[]),
+    ("stores", &["vocabulary"]),
     ("facts", &["vocabulary"]),
     ("samples", &["vocabulary", "facts"]),
     ("contact", &["kernel", "vocabulary", "facts", "samples"]),

@@ -7,6 +7,7 @@ use trunkline_channels_api::v1 as api;
 use trunkline_channels_rules::{CaseRecord, LiveContact, MessageRecord, Phase, Rejection, ThreadRecord};
 use trunkline_connectors::mail::render_html;
 use trunkline_model::facts::{Inbox, InboxTransport, MessageKind};
+use trunkline_model::stores::{RAW_PART, message_part};
 use trunkline_proto::convert::{case_status_number, delivery_status_number, message_kind_number};
 use trunkline_runtime::grpc::MESSAGE_BYTES_MAX;
 
@@ -248,11 +249,11 @@ pub(super) async fn file(
                 media_type: "message/rfc822".to_owned(),
                 byte_count: 0,
             };
-            ("raw".to_owned(), Some(info).filter(|_| content.original_stored))
+            (RAW_PART.to_owned(), Some(info).filter(|_| content.original_stored))
         }
     };
     let info = info.ok_or(Rejection::UnknownMessage)?;
-    let name = format!("{}-{suffix}", record.message_id);
+    let name = message_part(&record.message_id, suffix);
     let bytes = port
         .content()
         .get(&thread.company_id, &thread.thread_id, &name)

@@ -6,17 +6,15 @@ use bytes::Bytes;
 use tonic::{Request, Response, Status};
 use trunkline_media_api::v1 as api;
 use trunkline_media_api::v1::recording_file_service_server::RecordingFileService;
+use trunkline_model::stores::{ORIGINAL, TRANSCRIPT};
 use trunkline_model::vocabulary::ContactId;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::encryption::{decrypt, encrypt};
+use super::offline::silence;
 use super::on_disk;
 use super::service::{RecordingApi, ids, unreadable};
 use super::store::RecordingName;
-
-/// Two channels of 8 samples.
-const BYTES_PER_MS: i64 = 16;
-const ULAW_SILENCE: u8 = 0xff;
 
 #[tonic::async_trait]
 impl RecordingFileService for RecordingApi {
@@ -53,15 +51,11 @@ impl RecordingFileService for RecordingApi {
         self.finished(&name).await?;
         let mut audio = self.content(&name).await?;
         if request.original_kept {
-            let original = name.beside("original");
+            let original = name.beside(ORIGINAL);
             let sealed = self.sealed(&original, Bytes::copy_from_slice(&audio)).await?;
             self.0.place().put_new(&original.to_string(), sealed).await.map_err(failed)?;
         }
-        let len = audio.len() as i64;
-        let offset = |ms: i64| ms.saturating_mul(BYTES_PER_MS).clamp(0, len) as usize;
-        for span in request.spans {
-            audio.get_mut(offset(span.from_ms)..offset(span.to_ms)).unwrap_or_default().fill(ULAW_SILENCE);
-        }
+        silence(&mut audio, &request.spans);
         let sealed = self.sealed(&name, audio.into()).await?;
         self.0.place().replace(&name.to_string(), sealed).await.map_err(failed)?;
         self.remove_if_erased(&name, &contact_id).await?;
@@ -120,7 +114,7 @@ impl RecordingApi {
         if !self.is_erased(&name.company_id, contact_id) {
             return Ok(());
         }
-        for name in [name.clone(), name.beside("original")] {
+        for name in [name.clone(), name.beside(ORIGINAL)] {
             self.0.place().remove(&name.to_string()).await.map_err(failed)?;
         }
         Err(missing())
@@ -130,7 +124,7 @@ impl RecordingApi {
 fn ending(kind: api::RecordingFileKind) -> Result<&'static str, Status> {
     match kind {
         api::RecordingFileKind::Analysis => Ok("analysis"),
-        api::RecordingFileKind::Transcript => Ok("transcript"),
+        api::RecordingFileKind::Transcript => Ok(TRANSCRIPT),
         api::RecordingFileKind::Unspecified => {
             Err(status_of(RejectionKind::InvalidArgument, "UNKNOWN_KIND", "kind is missing"))
         }
@@ -208,7 +202,7 @@ mod tests {
                 [[7; 16], [0xff; 16], [7; 16], [0xff; 16]].concat()
             );
             assert_eq!(
-                node.content(&name.beside("original")).await.unwrap(),
+                node.content(&name.beside(ORIGINAL)).await.unwrap(),
                 [7; 64],
                 "legal hold keeps the original"
             );

@@ -7,6 +7,7 @@
 mod encryption;
 mod files;
 mod migration;
+pub(crate) mod offline;
 pub(crate) mod service;
 pub(crate) mod store;
 mod timeline;

@@ -14,6 +14,7 @@ use serde::Deserialize;
 use tokio::sync::Notify;
 use tracing::{info, warn};
 use trunkline_directory_rules::Directory;
+use trunkline_model::stores::{RecordingPath, VOICEMAIL, beside};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_runtime::config::Secret;
 use trunkline_runtime::health::Component;
@@ -34,7 +35,6 @@ const RETENTION_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
 const DELETE_BATCH_LEN: usize = 10_000;
 /// The bytes in each part of an imported recording.
 const IMPORT_PART_LEN: usize = 1 << 20;
-const DAY_MS: i64 = 86_400_000;
 /// The node's folders for recordings before their upload, and for finished ones without `place`. Releases made them under these names.
 const SPOOL_DIR: &str = "desk";
 const LOCAL_PLACE_DIR: &str = "shelf";
@@ -96,12 +96,18 @@ impl RecordingName {
     }
 
     pub fn voicemail(company_id: &CompanyId, contact_id: &ContactId) -> Self {
-        Self::with_suffix(company_id, contact_id, "voicemail")
+        Self::with_suffix(company_id, contact_id, VOICEMAIL)
     }
 
-    /// A file beside this one. Its name begins alike, so retention and erasure find it.
+    /// The name of a path of the store.
+    pub(super) fn parse(path: &str) -> Option<Self> {
+        let (company, text) = path.split_once('/')?;
+        Some(Self { company_id: CompanyId::parse(company).ok()?, text: text.to_owned() })
+    }
+
+    /// A file beside this one.
     pub fn beside(&self, ending: &str) -> Self {
-        Self { company_id: self.company_id.clone(), text: format!("{}.{ending}", self.text) }
+        Self { company_id: self.company_id.clone(), text: beside(&self.text, ending) }
     }
 
     fn with_suffix(company_id: &CompanyId, contact_id: &ContactId, suffix: impl fmt::Display) -> Self {
@@ -120,7 +126,7 @@ impl fmt::Display for RecordingName {
 /// campaigns' calls under day 0, and a file's key depends on its name, so they stay there. They sort by the time in their ids.
 fn stem(contact_id: &str) -> String {
     let at = time_of(contact_id).filter(|_| !contact_id.starts_with(CAMPAIGN_CONTACT));
-    format!("{}.{contact_id}", day(at.unwrap_or_default()))
+    RecordingPath::stem(&day(at.unwrap_or_default()), contact_id)
 }
 
 /// The date, in UTC.
@@ -309,9 +315,8 @@ impl RecordingStore {
         let erased_at = Timestamp(erasure.erased_at_ms);
         let contacts: BTreeSet<&str> = erasure.contacts.iter().map(|it| it.contact_id.as_str()).collect();
         let covers = |name: &str| {
-            let contact_id = name.split('.').nth(1).unwrap_or_default();
-            contacts.contains(contact_id)
-                || (erasure.everyone && time_of(contact_id).unwrap_or_default() <= erased_at)
+            let contact_id = RecordingPath::in_folder(company_id.as_str(), name).map_or("", |it| it.contact);
+            contacts.contains(contact_id) || erasure.covers_by_time(contact_id)
         };
         let mut count = 0;
         // The spool first, so that no file moves to the place after the place was searched.
@@ -444,9 +449,8 @@ pub(crate) async fn maintain(
 
 /// The first day whose recordings are kept, of each company that limits them. A removed company keeps its last limit.
 pub(crate) fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, Timestamp)> {
-    let limited = directory.last_companies(now).filter(|it| it.recordings_last_days() > 0);
-    let first = |days: u32| Timestamp(now.0 - i64::from(days) * DAY_MS).floor_to(Millis(DAY_MS));
-    limited.map(|it| (it.company_id.clone(), first(it.recordings_last_days()))).collect()
+    let companies = directory.last_companies(now);
+    companies.filter_map(|it| Some((it.company_id.clone(), it.recordings_kept_from(now)?))).collect()
 }
 
 /// The day after the contacts of the tests, in 2016.

@@ -36,7 +36,7 @@ async fn a_finished_recording_is_moved_once_and_found_wherever_it_is() {
     }
     drop(second);
     assert_eq!((store.upload_finished().await, store.upload_finished().await), (Ok(1), Ok(0)));
-    assert_eq!(store.delete_before(&company_id, Timestamp(JULY_31.0 - DAY_MS)).await.unwrap(), 0);
+    assert_eq!(store.delete_before(&company_id, Timestamp(JULY_31.0 - Millis::DAY.0)).await.unwrap(), 0);
     assert_eq!(store.delete_before(&company_id, JULY_31).await.unwrap(), 2);
     assert_eq!(store.get(&names[0]).await.unwrap(), None);
 }
@@ -136,6 +136,6 @@ fn the_recordings_of_a_removed_company_expire() {
         [samples::revision(1, 0), DirectoryFact::CompanyDefined(company), samples::revision(2, 1), retired];
     let mut directory = Directory::default();
     samples::record(0, 0, facts).facts.iter().for_each(|it| directory.fold(it));
-    let kept = first_kept_days(&directory, Timestamp(9 * DAY_MS));
-    assert_eq!(kept, [(samples::id("cmp_aurora"), Timestamp(7 * DAY_MS))]);
+    let kept = first_kept_days(&directory, Timestamp(9 * Millis::DAY.0));
+    assert_eq!(kept, [(samples::id("cmp_aurora"), Timestamp(7 * Millis::DAY.0))]);
 }
