@@ -106,6 +106,17 @@ pub struct Piece {
     records: std::vec::IntoIter<Stored>,
 }
 
+/// The bytes of a file's head; `None` when the file is too short for them.
+fn head_bytes(file: &[u8]) -> Option<&[u8]> {
+    let len = u32::from_le_bytes(file.get(MAGIC.len()..PREFIX_LEN)?.try_into().ok()?);
+    file.get(PREFIX_LEN..PREFIX_LEN + len as usize)
+}
+
+/// The head of a file that may be damaged, unchecked.
+pub fn head_of(file: &[u8]) -> Option<PieceHead> {
+    PieceHead::decode(head_bytes(file)?).ok()
+}
+
 impl Piece {
     /// Reads a file and checks everything in it. `first` is the position in its name, if that has one.
     pub fn read(
@@ -115,14 +126,10 @@ impl Piece {
         cell: Cell,
         first: Option<u64>,
     ) -> Result<Self, String> {
-        let damaged = || "it is damaged".to_owned();
         if !file.starts_with(MAGIC) {
             return Err("it is not a piece of an archive that this release can read".to_owned());
         }
-        let head_len =
-            file.get(MAGIC.len()..PREFIX_LEN).and_then(|len| len.try_into().ok()).map(u32::from_le_bytes);
-        let head_end = PREFIX_LEN + head_len.ok_or_else(damaged)? as usize;
-        let head_bytes = file.get(PREFIX_LEN..head_end).ok_or_else(damaged)?;
+        let head_bytes = head_bytes(file).ok_or("it is damaged")?;
         let head = PieceHead::decode(head_bytes)
             .map_err(|error| format!("its head is damaged: {}", error_chain(&error)))?;
         if head.cluster != cluster {
@@ -133,7 +140,7 @@ impl Piece {
             let PieceHead { log, cell, first_position, .. } = &head;
             return Err(format!("its content is that of {log}/{cell} from position {first_position}"));
         }
-        let compressed = file.slice(head_end..);
+        let compressed = file.slice(PREFIX_LEN + head_bytes.len()..);
         if digest(&compressed) != head.records_digest {
             return Err("its records are damaged".to_owned());
         }

@@ -58,6 +58,12 @@ impl ArchiveReader {
     }
 }
 
+/// The seller and the number in the name of a reserved invoice number.
+pub(super) fn parse_number(name: &str) -> Option<(&str, u64)> {
+    let (seller, number) = name.split_once('.')?;
+    Some((seller, number.parse().ok()?))
+}
+
 impl Archive {
     /// A reader of everything that the archive has of a partition, from a position on.
     pub async fn reader(&self, log: LogName, cell: Cell, from: Position) -> Result<ArchiveReader, LogError> {
@@ -133,22 +139,22 @@ impl Archive {
         Ok(())
     }
 
+    pub(super) fn numbers_folder(&self) -> String {
+        format!("{}/numbers", self.root())
+    }
+
     /// Notes that a seller's invoice number is about to be used. The log may lose the document; its number stays taken.
     pub async fn reserve_number(&self, seller: &str, number: u64) -> Result<(), PlaceError> {
-        let path = format!("{}/numbers/{seller}.{number:020}", self.root());
+        let path = format!("{}/{seller}.{number:020}", self.numbers_folder());
         self.place.put_new(&path, Bytes::from(number.to_string())).await.map(drop)
     }
 
     /// The highest reserved invoice number of each seller.
     pub async fn reserved_numbers(&self) -> Result<BTreeMap<String, u64>, PlaceError> {
-        let folder = format!("{}/numbers", self.root());
+        let folder = self.numbers_folder();
         let mut highest = BTreeMap::new();
         for name in patiently(|| self.place.list(&folder)).await? {
-            let Some((seller, Ok(number))) =
-                name.split_once('.').map(|(it, number)| (it, number.parse::<u64>()))
-            else {
-                continue;
-            };
+            let Some((seller, number)) = parse_number(&name) else { continue };
             let last: &mut u64 = highest.entry(seller.to_owned()).or_default();
             *last = number.max(*last);
         }
