@@ -56,16 +56,19 @@ pub(super) fn unusable(action: &str, path: &Path, error: &io::Error) -> KeyStore
     KeyStoreError::MasterKey(format!("could not {action} {}: {error}", path.display()))
 }
 
+pub(super) fn parse_key(line: &str) -> Option<DataKey> {
+    let mut key = [0; KEY_LEN];
+    hex::decode_to_slice(line.trim(), &mut key).ok().map(|()| DataKey(key))
+}
+
 /// The keys of a file, at least one. It is read at each use, so that a rotation needs no restart.
 pub(super) fn read_master_keys(path: &Path) -> Result<Vec<DataKey>, KeyStoreError> {
     let text = std::fs::read_to_string(path).map_err(|error| unusable("read", path, &error))?;
     let mut keys = Vec::new();
     for (number, line) in (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()) {
-        let mut key = [0; KEY_LEN];
-        hex::decode_to_slice(line.trim(), &mut key).map_err(|_| {
+        keys.push(parse_key(line).ok_or_else(|| {
             KeyStoreError::MasterKey(format!("line {number} of {} is not 64 hex digits", path.display()))
-        })?;
-        keys.push(DataKey(key));
+        })?);
     }
     if keys.is_empty() {
         return Err(KeyStoreError::MasterKey(format!("{} holds no key", path.display())));

@@ -3,7 +3,8 @@
 //! | file | what |
 //! |---|---|
 //! | `fields.rs` | seals and opens the personal fields of facts |
-//! | `erasure.rs` | destroys keys |
+//! | `sealed_log.rs` | checks that no append has such a field in the clear |
+//! | `erasure.rs` | destroys keys, and has each service do its part of an erasure |
 //! | `cache.rs` | the trees in a process's memory, with which calls go on during an outage |
 //! | `objects.rs` | the objects in the folder or bucket |
 //! | `versions.rs` | the company keys |
@@ -14,12 +15,14 @@
 mod cache;
 mod cipher;
 mod config;
+mod coverage;
 mod erasure;
 mod fields;
 mod master;
 mod objects;
 #[cfg(test)]
 mod rotation_tests;
+mod sealed_log;
 #[cfg(test)]
 mod tests;
 mod transit;
@@ -36,6 +39,7 @@ use bytes::Bytes;
 use parking_lot::RwLock;
 use tokio::sync::Notify;
 use tonic::Status;
+use trunkline_model::stores::{KeyPath, NO_COMPANY};
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::health::Component;
@@ -48,11 +52,10 @@ use self::erasure::ErasureIndex;
 pub use self::erasure::{ErasedContact, Erasure};
 use self::master::MasterKey;
 use self::objects::KeyObjects;
+pub use self::sealed_log::SealedLog;
 use self::versions::{CompanyKey, OpenedKeys};
 use crate::store_identity::{CheckedStore, NamedStore, StoreError};
 
-/// Stands for the company of a call to an unknown number.
-const NO_COMPANY: &str = "none";
 /// Writers hold the trees of this many days ahead, so an outage of that length changes nothing for them.
 const PREPARED_DAY_COUNT: u32 = 3;
 /// How often a process asks whether another one has changed the store.
@@ -296,7 +299,7 @@ impl KeyStore {
         assert!(plain(kind) && plain(id), "the name of a key is made of ids");
         let inner = self.inner()?;
         let company_key = inner.company(company_id.as_str()).key(&inner.objects).await?.clone();
-        Ok((format!("keys/{company_id}/{kind}.{id}"), company_key))
+        Ok((KeyPath::Named { company: company_id.as_str(), kind, id }.to_string(), company_key))
     }
 
     /// Stores a random key for one thing, such as a thread. Returns the existing key if there is one.
@@ -347,7 +350,13 @@ impl KeyStore {
     /// # Errors
     /// When the key store cannot be written, or no master key opens a company key; the latter changes nothing.
     pub async fn rewrap(&self) -> Result<usize, KeyStoreError> {
-        Box::pin(self.inner()?.objects.rewrap()).await
+        self.rewrap_from("").await
+    }
+
+    /// As [`KeyStore::rewrap`], for restored company keys, which may be under one of the master keys in the lines of `former`.
+    pub async fn rewrap_from(&self, former: &str) -> Result<usize, KeyStoreError> {
+        let former: Vec<DataKey> = former.lines().filter_map(master::parse_key).collect();
+        Box::pin(self.inner()?.objects.rewrap(&former)).await
     }
 
     /// Gives every company key a new version, so that a leaked one opens no later key. Returns the number of companies.

@@ -191,14 +191,18 @@ impl KeyObjects {
         Ok(fingerprints)
     }
 
-    /// Wraps every version under the master key that encrypts now. Returns how many were written.
-    pub async fn rewrap(&self) -> Result<usize, KeyStoreError> {
+    /// Wraps every version under the master key that encrypts now, also those that only a `former` one opens. Returns how many were
+    /// written.
+    pub async fn rewrap(&self, former: &[DataKey]) -> Result<usize, KeyStoreError> {
         let mut stale = Vec::new();
         for name in self.key_names().await? {
             let path = format!("{COMPANIES}/{name}");
             let Some(wrapped) = self.get(&path).await? else { continue };
             if !self.master.is_current(&path, &wrapped)? {
-                let key = self.master.open(&path, &wrapped).await?;
+                let key = match former.iter().find_map(|it| it.open(&path, &wrapped)?.try_into().ok()) {
+                    Some(key) => DataKey(key),
+                    None => self.master.open(&path, &wrapped).await?,
+                };
                 let wrapped = self.master.wrap(&path, &key).await?;
                 // A token may have the right to encrypt alone, and this object is the only copy.
                 self.master.open(&path, &wrapped).await?;

@@ -31,7 +31,7 @@ pub(crate) async fn run(args: RotateKeyArgs) -> Result<(), Failure> {
     if !config.transit_address.is_empty() {
         let (count, key) = (keys.rewrap().await.map_err(failed)?, &config.transit_key);
         println!(
-            "encrypted {count} company keys with the transit key {key}; its older versions and a master key file are no longer needed"
+            "encrypted {count} company keys with the transit key {key}; only earlier backups need its older versions or a master key file"
         );
     } else if config.place.is_empty() {
         // The operator distributes a cluster's file. A data directory's own is read by one machine only.
@@ -40,12 +40,18 @@ pub(crate) async fn run(args: RotateKeyArgs) -> Result<(), Failure> {
     } else {
         let (count, file) = (keys.rewrap().await.map_err(failed)?, config.master_key_file.display());
         println!(
-            "encrypted {count} company keys with the first key of {file}; its other keys are no longer needed"
+            "encrypted {count} company keys with the first key of {file}; only earlier backups need its other keys"
         );
     }
     if args.company_keys {
         let count = keys.add_key_versions().await.map_err(failed)?;
-        println!("gave {count} company keys a new version; take a backup now");
+        println!("gave {count} company keys a new version");
+    }
+    match config.transit_address.is_empty() && config.place.is_empty() {
+        true => println!("run `trunkline backup` now: until then, no backup has the new master key"),
+        false => println!(
+            "run `trunkline backup` now, and keep the former master key for backup.keep_days: a restore from an earlier generation needs it"
+        ),
     }
     Ok(())
 }
