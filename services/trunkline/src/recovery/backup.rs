@@ -4,17 +4,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::DirBuilderExt as _;
 
 use clap::{Args, Subcommand};
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::stores::ADDRESSES;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
+use trunkline_runtime_host::store_identity::StoreKind;
 use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::{Archiver, Folder, RecoveryPoint};
 
 use super::catalog::Catalog;
-use super::erasures::{ADDRESSES, Erasures};
+use super::erasures::Erasures;
 use super::generations::{Backup, Generation, MANIFEST, Manifest, VERIFIED, Verified};
 use super::identity::{Identities, refused};
 use super::inventory::{Inventory, UPLOAD_TIME_MAX};
 use super::lock::BackupLock;
+use super::restore::repair;
 use super::stores::{
     CHANGE_TOKEN, FILES, FILES_FOLDER, NO_RECORDINGS, Revisions, Store, StoreName, Stores, UNFINISHED,
 };
@@ -23,7 +26,6 @@ use super::{ClusterArgs, ClusterSettings, failed_at, journal_failed};
 use crate::history::open_to_read;
 use crate::{Failure, table};
 
-const DAY_MS: i64 = 86_400_000;
 /// How often a store is listed at most while its files change.
 const PASS_COUNT_MAX: usize = 5;
 
@@ -78,11 +80,14 @@ pub(crate) async fn run(args: BackupArgs) -> Result<(), Failure> {
     if let Some(manifest) = backup.read::<Manifest>(MANIFEST).await? {
         backup.check_cluster(&manifest.cluster, &cluster)?;
     }
+    let places = settings.places(&log, &cluster).await?;
+    places.check(StoreKind::Journal).await?;
     let lock = BackupLock::take(&backup).await?;
     let run = BackupRun { backup, settings, log, cluster, stores, given_up: args.accept_loss };
     let made = Box::pin(run.make(&lock)).await;
     lock.release().await;
-    made
+    made?;
+    Box::pin(places.mark_copy(&*run.backup.place)).await
 }
 
 async fn list(from: Option<&str>, cluster: &ClusterArgs) -> Result<(), Failure> {
@@ -179,6 +184,7 @@ impl BackupRun {
     /// Copies the logs, the invoice numbers and the journal.
     async fn copy_logs(&self) -> Result<RecoveryPoint, Failure> {
         let (copy, to, section) = (self.backup.archive(&self.cluster), &self.backup.name, &self.settings.log);
+        Box::pin(repair(&self.log, &copy, to)).await?;
         let archiver = Archiver::new(self.log.clone(), copy.clone(), Clock::system(), section.kept());
         if let Some(error) = archiver.sync().await.first() {
             let advice = "if the cluster was recovered since, begin a backup in another place";
@@ -302,15 +308,16 @@ impl BackupRun {
         Ok(())
     }
 
-    /// Deletes the expired generations, the copies that only they had, and the copies of erased files. Returns the number of copies.
-    async fn prune(
+    /// Deletes the expired generations, the copies that only they had, the copies of erased files, and those of recordings
+    /// from before their masking. Returns the number of copies.
+    pub(super) async fn prune(
         &self,
         catalog: &mut Catalog,
         older: &[Generation],
         inventory: &Inventory,
     ) -> Result<usize, Failure> {
         let run = catalog.run;
-        let first_kept = run - i64::from(self.settings.backup.keep_days) * DAY_MS;
+        let first_kept = run - i64::from(self.settings.backup.keep_days) * Millis::DAY.0;
         for generation in older.iter().filter(|it| it.run < first_kept) {
             self.backup.remove(&generation.path()).await?;
         }
@@ -329,12 +336,23 @@ impl BackupRun {
         }
         for name in StoreName::ALL {
             let newest = Revisions::of(catalog.seen(name.folder()).into_keys());
+            let seen = catalog.seen(name.folder());
+            let unmasked: BTreeSet<String> = catalog
+                .below(name.folder())
+                .filter(|(path, _)| seen.contains_key(path))
+                .flat_map(|(path, copies)| {
+                    copies.iter().filter(move |it| inventory.may_be_unmasked(name, path, it))
+                })
+                .map(|it| it.name.clone())
+                .collect();
             let pruned = catalog.prune(&self.backup, name.folder(), |path, copy| {
                 copy.last_run < first_kept
                     || newest.supersede(path)
                     || addresses.contains(&copy.name)
                     || (copy.last_run < run
-                        && (inventory.is_erased(name, path) || inventory.erasures.change(name, path)))
+                        && (unmasked.contains(&copy.name)
+                            || inventory.is_erased(name, path)
+                            || inventory.erasures.change(name, path)))
             });
             count += pruned.await?;
         }

@@ -9,6 +9,8 @@ use bytes::Bytes;
 use futures::{StreamExt as _, TryStreamExt as _};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
+use trunkline_model::stores::{MessagePath, message_of};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
@@ -57,6 +59,11 @@ fn sha256(content: &[u8]) -> String {
 }
 
 impl FileCopy {
+    /// When the last run that saw it in its store began; `None` if no run has listed it.
+    pub(super) fn seen_at(&self) -> Option<Timestamp> {
+        (!self.sha256.is_empty()).then_some(Timestamp(self.last_run))
+    }
+
     /// The content, checked against its digest.
     pub(super) async fn read(&self, backup: &Backup) -> Result<Bytes, Failure> {
         let name = format!("{}/{}", backup.name, self.name);
@@ -119,7 +126,15 @@ impl Catalog {
     }
 
     pub(super) fn is_given_up(&self, store: StoreName, file: &str) -> bool {
-        self.accepted_losses.get(&store.to_string()).is_some_and(|all| all.contains(file))
+        let Some(all) = self.accepted_losses.get(&store.to_string()) else { return false };
+        // Earlier releases listed only the message, and not its attachments.
+        let message = match MessagePath::parse(file) {
+            Some(MessagePath::Thread { company, thread, object }) => {
+                Some(MessagePath::Thread { company, thread, object: message_of(object) }.to_string())
+            }
+            _ => None,
+        };
+        all.contains(file) || message.is_some_and(|it| all.contains(&it))
     }
 
     /// The files of a store's folder, by their paths in the store.

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 use trunkline_runtime::config::Secret;
-use trunkline_runtime_log::archive::{Archive, ArchiveStore, Journal};
-use trunkline_runtime_log::settings::{BucketKey, LogSettings, place};
+use trunkline_runtime_log::archive::ArchiveStore;
+use trunkline_runtime_log::settings::{BucketKey, place};
 
 /// Section `backup`.
 #[derive(Debug, Clone, Deserialize)]
@@ -53,12 +53,5 @@ impl BackupConfig {
             secret_access_key: &self.s3_secret_access_key,
         };
         place(&self.place, key).map_err(|reason| format!("place: {reason}"))
-    }
-
-    /// The journal of `cluster`: with the backups, otherwise in the archive, otherwise none.
-    pub(crate) fn journal(&self, log: &LogSettings, cluster: &str) -> Result<Journal, String> {
-        let archive =
-            self.place()?.map(|place| Archive::new(place, cluster)).or_else(|| log.archive(cluster));
-        Ok(archive.map(|it| it.journal()).unwrap_or_default())
     }
 }

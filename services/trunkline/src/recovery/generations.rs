@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use trunkline_runtime_log::archive::{Archive, ArchiveStore, PlaceError, RecoveryPoint};
+use trunkline_runtime_log::archive::{Archive, ArchiveStore, PlaceError, RecoveryPoint, checksum};
 use trunkline_runtime_log::settings::{LogSettings, place};
 
 use super::config::BackupConfig;
@@ -109,9 +109,17 @@ impl Backup {
     /// A file of JSON; `None` when there is none.
     pub(super) async fn read<T: DeserializeOwned>(&self, path: &str) -> Result<Option<T>, Failure> {
         match self.place.get(path).await {
-            Ok(file) => serde_json::from_slice(&file)
-                .map(Some)
-                .map_err(|error| Failure::world(format!("{}/{path} is damaged: {error}", self.name))),
+            Ok(file) => {
+                let json = checksum::strip(file).map_err(|error| error.to_string());
+                let value =
+                    json.and_then(|it| serde_json::from_slice(&it).map_err(|error| error.to_string()));
+                value.map(Some).map_err(|reason| {
+                    Failure::world(format!(
+                        "{}/{path} is damaged: {reason}; while the cluster is whole, delete it and run `trunkline backup`",
+                        self.name
+                    ))
+                })
+            }
             Err(PlaceError::Missing) => Ok(None),
             Err(error) => Err(failed_at(&self.name)(error)),
         }
@@ -119,7 +127,7 @@ impl Backup {
 
     pub(super) async fn write(&self, path: &str, value: &impl Serialize) -> Result<(), Failure> {
         let file = serde_json::to_vec(value).map_err(|error| Failure::world(error.to_string()))?;
-        self.place.replace(path, file.into()).await.map_err(failed_at(&self.name))
+        self.place.replace(path, checksum::add(file)).await.map_err(failed_at(&self.name))
     }
 
     pub(super) async fn remove(&self, path: &str) -> Result<(), Failure> {

@@ -77,6 +77,14 @@ impl Identities {
         }
     }
 
+    /// Checks the marker that makes a backup a copy of the archive or of the journal, if it has one.
+    pub(super) async fn check_copy(&self, backup: &Backup, kind: StoreKind) -> Result<(), StoreError> {
+        if Marker::read(&*backup.place, &self.cluster, kind).await?.is_some() {
+            store_identity::check(&*backup.place, &self.cluster, kind, self.named.get(kind)).await?;
+        }
+        Ok(())
+    }
+
     /// Refuses to add files to another store than the log's, and keys to the successor of their store, whose company keys differ.
     pub(super) async fn check_target(
         &self,

@@ -3,8 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_directory_rules::Directory;
+use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::facts::{ContactFact, DirectoryFact, Recorded, ThreadFact};
 use trunkline_model::kernel::Projection as _;
+use trunkline_model::stores::{
+    KeyPath, MessagePath, NO_COMPANY, RAW_PART, RecordingPath, THREADS, TreeUse, VOICEMAIL, message_part,
+};
 use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Millis, RecordingEnd, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::clock::Clock;
@@ -12,12 +16,14 @@ use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::{ReadFrom, SharedLog};
 
+use super::catalog::FileCopy;
 use super::erasures::Erasures;
 use super::failed;
 use super::stores::StoreName;
 use crate::Failure;
 
-const DAY: Millis = Millis(86_400_000);
+/// By how much the clock of a backup's machine may be ahead of a service's.
+const CLOCK_SKEW_MAX: Millis = Millis::from_secs(300);
 /// A finished recording may wait this long on its media node.
 pub(super) const UPLOAD_TIME_MAX: Millis = Millis::from_secs(3_600);
 
@@ -33,41 +39,49 @@ pub(super) async fn each_fact<F: WireFact>(
     Ok(())
 }
 
-/// The company and the thread of a message's path or of a thread key's.
-pub(super) fn thread_of(store: StoreName, path: &str) -> Option<(&str, &str)> {
-    match (store, path.split('/').collect::<Vec<_>>().as_slice()) {
-        (StoreName::Keys, ["keys", company, name]) => Some((*company, name.strip_prefix("threads.")?)),
-        (StoreName::Messages, ["threads", company, _, thread, _]) => Some((*company, *thread)),
+/// The thread of a message's path or of a thread key's.
+fn thread_of(store: StoreName, path: &str) -> Option<&str> {
+    match (store, KeyPath::parse(path), MessagePath::parse(path)) {
+        (StoreName::Keys, Some(KeyPath::Named { kind: THREADS, id, .. }), _) => Some(id),
+        (StoreName::Messages, _, Some(MessagePath::Thread { thread, .. })) => Some(thread),
         _ => None,
     }
-}
-
-/// The path of a key tree without its revision, and the revision.
-pub(super) fn tree_of(path: &str) -> Option<(&str, &str)> {
-    path.rsplit_once('-').filter(|_| path.starts_with("trees/"))
 }
 
 /// A path with `*` for what facts do not say: the revision of a key tree, and the day of a recording.
 pub(super) fn pattern(store: StoreName, path: &str) -> String {
     let general = match store {
-        StoreName::Keys => tree_of(path).map(|(tree, _)| format!("{tree}-*")),
+        StoreName::Keys => match KeyPath::parse(path) {
+            Some(KeyPath::Tree { company, name, .. }) => {
+                Some(KeyPath::Tree { company, name, revision: None }.to_string())
+            }
+            _ => None,
+        },
         StoreName::Messages => None,
-        StoreName::Recordings => path
-            .split_once('/')
-            .and_then(|(company, name)| Some(format!("{company}/*.{}", name.split_once('.')?.1))),
+        StoreName::Recordings => {
+            RecordingPath::parse(path).map(|it| RecordingPath { day: "*", ..it }.to_string())
+        }
     };
     general.unwrap_or_else(|| path.to_owned())
 }
 
+fn recording_pattern(company_id: &CompanyId, contact_id: &ContactId, suffix: &str) -> String {
+    RecordingPath { company: company_id.as_str(), day: "*", contact: contact_id.as_str(), suffix }.to_string()
+}
+
 #[derive(Default)]
 pub(super) struct Inventory {
-    /// The company of each thread that is not erased, and the names of its messages and cases.
+    /// The company of each thread that is not erased, and the names of its messages, attachments and cases.
     threads: BTreeMap<String, (CompanyId, Vec<String>)>,
     erased_threads: BTreeSet<String>,
     /// The [`pattern`] of each finished recording, and when it ended.
     recordings: Vec<(String, Timestamp)>,
-    /// By store and company: the latest time up to which retention has ever applied.
-    expired_until: BTreeMap<(StoreName, String), Timestamp>,
+    /// When the card numbers of a recording were masked, by its [`pattern`].
+    masked_at: BTreeMap<String, Timestamp>,
+    /// By store and company: the latest time before which retention has ever applied.
+    kept_from: BTreeMap<(StoreName, String), Timestamp>,
+    /// The companies under legal hold.
+    held: BTreeSet<String>,
     pub erasures: Erasures,
 }
 
@@ -91,15 +105,16 @@ impl Inventory {
                     ..
                 } => recorded
                     .remove(&contact_id)
-                    .map(|company| format!("{company}/*.{contact_id}.{recording}")),
+                    .map(|company| recording_pattern(&company, &contact_id, &recording.to_string())),
                 ContactFact::VoicemailLeft { contact_id, company_id, byte_count: 1.., .. } => {
-                    Some(format!("{company_id}/*.{contact_id}.voicemail"))
+                    Some(recording_pattern(&company_id, &contact_id, VOICEMAIL))
                 }
                 _ => None,
             };
             inventory.recordings.extend(name.map(|name| (name, it.meta.occurred_at)));
         };
         each_fact(log, fold).await?;
+        each_fact::<QualityFact>(log, |it| inventory.fold_quality(it.fact, it.meta.occurred_at)).await?;
 
         let (mut directory, mut noted_at) = (Directory::default(), None);
         let mut reader =
@@ -111,16 +126,34 @@ impl Inventory {
             delivered.outcome.facts.iter().for_each(|fact| directory.fold(fact));
         });
         fold.await.map_err(failed)?;
-        inventory.note_retention(&directory, &mut noted_at, Clock::system().now());
+        let now = Clock::system().now();
+        inventory.note_retention(&directory, &mut noted_at, now);
+        let held = directory.last_companies(now).filter(|it| it.recordings_held);
+        inventory.held = held.map(|it| it.company_id.to_string()).collect();
         Ok(inventory)
     }
 
-    pub(super) fn fold_thread(&mut self, fact: ThreadFact) {
+    pub(super) fn fold_quality(&mut self, fact: QualityFact, at: Timestamp) {
+        if let QualityFact::TranscriptStored {
+            company_id, contact_id, recording, masked_count: 1.., ..
+        } = fact
+        {
+            self.masked_at.insert(recording_pattern(&company_id, &contact_id, &recording.to_string()), at);
+        }
+    }
+
+    fn fold_thread(&mut self, fact: ThreadFact) {
         match fact {
-            ThreadFact::MessageAdded { thread_id, company_id, message_id: name, .. }
-            | ThreadFact::CaseChanged { thread_id, company_id, content_id: name, .. } => {
-                let thread = self.threads.entry(thread_id.to_string());
-                thread.or_insert_with(|| (company_id, Vec::new())).1.push(name.to_string());
+            ThreadFact::MessageAdded { thread_id, company_id, message_id, file_count, .. } => {
+                let (_, objects) =
+                    self.threads.entry(thread_id.to_string()).or_insert((company_id, Vec::new()));
+                objects.push(message_id.to_string());
+                objects.extend((0..file_count).map(|place| message_part(&message_id, place)));
+            }
+            ThreadFact::CaseChanged { thread_id, company_id, content_id, .. } => {
+                let (_, objects) =
+                    self.threads.entry(thread_id.to_string()).or_insert((company_id, Vec::new()));
+                objects.push(content_id.to_string());
             }
             ThreadFact::ThreadErased { thread_id, .. } => {
                 self.threads.remove(thread_id.as_str());
@@ -134,16 +167,17 @@ impl Inventory {
     fn note_retention(&mut self, directory: &Directory, noted_at: &mut Option<Timestamp>, until: Timestamp) {
         let mut at = noted_at.replace(until).unwrap_or(until);
         loop {
-            at = (at + DAY).min(until);
+            at = (at + Millis::DAY).min(until);
+            // A day ahead: the settings may have lasted that much longer, and the services' clocks differ from this one.
+            let ahead = at + Millis::DAY;
             for company in directory.last_companies(at) {
-                let periods = [
-                    (StoreName::Keys, company.personal_day_count),
-                    (StoreName::Recordings, company.recordings_last_days()),
-                ];
-                for (store, day_count) in periods.into_iter().filter(|(_, day_count)| *day_count > 0) {
-                    let latest =
-                        self.expired_until.entry((store, company.company_id.to_string())).or_default();
-                    *latest = (at - Millis(i64::from(day_count) * DAY.0)).max(*latest);
+                for (store, first) in [
+                    (StoreName::Keys, company.personal_data_kept_from(ahead)),
+                    (StoreName::Recordings, company.recordings_kept_from(ahead)),
+                ] {
+                    let Some(first) = first else { continue };
+                    let latest = self.kept_from.entry((store, company.company_id.to_string())).or_default();
+                    *latest = first.max(*latest);
                 }
             }
             if at == until {
@@ -152,30 +186,43 @@ impl Inventory {
         }
     }
 
+    /// Whether a copy may be of a recording from before its card numbers were masked.
+    pub(super) fn may_be_unmasked(&self, store: StoreName, path: &str, copy: &FileCopy) -> bool {
+        store == StoreName::Recordings
+            && self
+                .masked_at
+                .get(&pattern(store, path))
+                .is_some_and(|masked_at| copy.seen_at().is_none_or(|at| at <= *masked_at + CLOCK_SKEW_MAX))
+    }
+
+    /// Whether the company of a recording is under legal hold.
+    pub(super) fn is_held(&self, recording: &str) -> bool {
+        RecordingPath::parse(recording).is_some_and(|it| self.held.contains(it.company))
+    }
+
     /// Whether a recorded erasure covers a file, or a [`pattern`].
     pub(super) fn is_erased(&self, store: StoreName, path: &str) -> bool {
-        thread_of(store, path).is_some_and(|(_, thread)| self.erased_threads.contains(thread))
+        thread_of(store, path).is_some_and(|thread| self.erased_threads.contains(thread))
             || self.erasures.cover(store, path)
     }
 
     /// Whether a file, or a [`pattern`], may be gone.
     pub(super) fn explains(&self, store: StoreName, path: &str) -> bool {
-        self.is_erased(store, path) || self.is_expired(store, path).unwrap_or(false)
+        self.is_erased(store, path) || self.is_expired(store, path)
     }
 
-    fn is_expired(&self, store: StoreName, path: &str) -> Option<bool> {
-        let (company, at) = match (store, path.split('/').collect::<Vec<_>>().as_slice()) {
-            // Calls to unknown numbers have no company, and always expire.
-            (StoreName::Keys, ["trees", "none", _]) => return Some(true),
-            (StoreName::Keys, ["trees", company, name]) => {
-                (*company, Timestamp(i64::from(name.split('-').nth(1)?.parse::<u32>().ok()?) * DAY.0))
+    fn is_expired(&self, store: StoreName, path: &str) -> bool {
+        let kept_from = |company: &str| self.kept_from.get(&(store, company.to_owned())).copied();
+        match (store, KeyPath::parse(path), RecordingPath::parse(path)) {
+            // The keys of calls to unknown numbers always expire.
+            (StoreName::Keys, Some(KeyPath::Tree { company, name, .. }), _) => {
+                company == NO_COMPANY || kept_from(company).is_some_and(|first| name.ends_by(first))
             }
-            (StoreName::Recordings, [company, name]) => {
-                (*company, time_of(name.split('.').nth(1)?).unwrap_or_default())
+            (StoreName::Recordings, _, Some(file)) => {
+                kept_from(file.company).is_some_and(|first| time_of(file.contact).unwrap_or_default() < first)
             }
-            _ => return None,
-        };
-        Some(at <= *self.expired_until.get(&(store, company.to_owned()))?)
+            _ => false,
+        }
     }
 
     /// The [`pattern`]s that a store with the files `present` lacks without explanation. `earlier` are the files of the last
@@ -192,20 +239,27 @@ impl Inventory {
         let mut expected = Vec::new();
         match store {
             StoreName::Keys => {
-                expected.extend(
-                    self.threads.iter().map(|(id, (company, _))| format!("keys/{company}/threads.{id}")),
-                );
+                expected.extend(self.threads.iter().map(|(id, (company, _))| {
+                    KeyPath::Named { company: company.as_str(), kind: THREADS, id }.to_string()
+                }));
                 // Not the trees of callers' digests: they open nothing, and a repeated erasure deletes them.
-                let needed = |it: &String| {
-                    it.starts_with("erasures/") || (it.starts_with("trees/") && it.contains("/contacts-"))
+                let needed = |it: &String| match KeyPath::parse(it) {
+                    Some(KeyPath::Tree { name, .. }) => name.usage == TreeUse::Contacts,
+                    other => matches!(other, Some(KeyPath::Erasure { .. })),
                 };
                 expected.extend(earlier.into_iter().filter(needed));
             }
             StoreName::Messages => {
-                for (id, (company, names)) in &self.threads {
-                    let shard = &id[id.len().saturating_sub(2)..];
-                    expected
-                        .extend(names.iter().map(|name| format!("threads/{company}/{shard}/{id}/{name}")));
+                for (thread, (company, objects)) in &self.threads {
+                    let path = |object: &str| {
+                        MessagePath::Thread { company: company.as_str(), thread, object }.to_string()
+                    };
+                    for object in objects {
+                        expected.push(path(object));
+                        // No fact says whether a message has a raw e-mail.
+                        let raw = path(&message_part(object, RAW_PART));
+                        expected.extend(earlier.contains(&raw).then_some(raw));
+                    }
                 }
             }
             StoreName::Recordings => {

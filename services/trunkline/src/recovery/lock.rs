@@ -40,6 +40,11 @@ async fn numbers(backup: &Backup) -> Result<Vec<u64>, Failure> {
 impl BackupLock {
     /// Waits until the holder has ended.
     pub(super) async fn take(backup: &Backup) -> Result<Self, Failure> {
+        Self::take_over(backup, STALE_AFTER).await
+    }
+
+    /// A holder that renews nothing for `stale_after` has ended.
+    pub(super) async fn take_over(backup: &Backup, stale_after: Duration) -> Result<Self, Failure> {
         let (began, mut seen) = (Instant::now(), None::<(u64, Bytes, Instant)>);
         loop {
             let older = numbers(backup).await?;
@@ -49,7 +54,7 @@ impl BackupLock {
                 content => content.map_err(failed_at(&backup.name))?,
             };
             let unchanged_since = seen.as_ref().filter(|it| it.0 == last && it.1 == content).map(|it| it.2);
-            if content == RELEASED || unchanged_since.is_some_and(|at| at.elapsed() >= STALE_AFTER) {
+            if content == RELEASED || unchanged_since.is_some_and(|at| at.elapsed() >= stale_after) {
                 let number = last + 1;
                 let created = backup.place.put_new(&path(number), Bytes::from_static(b"0")).await;
                 if created.map_err(failed_at(&backup.name))?

@@ -23,6 +23,7 @@ mod identity;
 mod inventory;
 mod lock;
 mod losses;
+mod masking;
 mod numbers;
 pub(crate) mod recover;
 mod restore;
@@ -38,11 +39,12 @@ use clap::Args;
 use trunkline_runtime::config::{ConfigError, Settings};
 use trunkline_runtime_log::archive::{Archive, Journal, JournalError, PlaceError};
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings, settings};
-use trunkline_runtime_log::{EmbeddedLog, KafkaLog, LogError};
+use trunkline_runtime_log::{EmbeddedLog, KafkaLog, LogError, SharedLog};
 
 use self::config::BackupConfig;
 use crate::Failure;
 use crate::endpoints::DATA_DIR;
+use crate::stores::places::ArchivePlaces;
 
 /// The settings of the cluster.
 #[derive(Args)]
@@ -87,6 +89,11 @@ impl ClusterSettings {
             }
         };
         Ok(cluster.map_err(Failure::world)?.unwrap_or_default())
+    }
+
+    async fn places(&self, whole: &SharedLog, cluster: &str) -> Result<ArchivePlaces, Failure> {
+        let journal = self.backup.place().map_err(Failure::usage)?;
+        Box::pin(ArchivePlaces::read(&self.log, journal, whole, cluster)).await
     }
 
     /// The journal that the cluster writes, and then the archive's, which it wrote before `backup.place` was set.

@@ -15,6 +15,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime_host::store_identity::StoreKind;
 use trunkline_runtime_log::archive::{Archive, JournalKind, RecoveryPoint, record_count};
 use trunkline_runtime_log::history::{Recovery, lane_end, recoveries};
 use trunkline_runtime_log::settings::{LOG_DIR, LogKind, LogSettings};
@@ -24,7 +25,9 @@ use super::generations::{Backup, MANIFEST, Manifest};
 use super::identity::own_marker;
 use super::losses::{Interrupted, paused_line};
 use super::numbers::{self, UsedNumbers};
-use super::restore::{Appender, Difference, differences, last_records, partitions, restore, shortfall};
+use super::restore::{
+    Appender, Difference, differences, first_damage, last_records, partitions, restore, shortfall,
+};
 use super::store_restore::RestoreTarget;
 use super::stores::{StoreName, Stores};
 use super::{ClusterArgs, ClusterSettings, failed, failed_at, journal_failed};
@@ -133,6 +136,15 @@ pub(crate) async fn run(args: RecoverArgs) -> Result<(), Failure> {
     let log = open(&mut settings.log, &args, cell_count).await?;
     let plain = log.shared();
     let recovered = async {
+        if let Some(backup) = &backup
+            && let Some(damage) = first_damage(&plain, &sources[0].archive).await.map_err(failed)?
+        {
+            return Err(Failure::world(format!(
+                "in {}, {damage}; replace it from another copy of the backup, or move it and the later pieces of its folder out of \
+                 the backup and run this command again, which takes their records from log.archive or says what is missing",
+                backup.name
+            )));
+        }
         if args.from.is_none() && backup.is_some() && !needs_backup(&plain, &sources).await? {
             backup = None;
             sources.remove(0);
@@ -307,6 +319,10 @@ async fn recover(
     {
         own_marker(store, target.cluster).await?;
     }
+    if backup.is_none() {
+        let whole = section.whole(log.clone(), &section.cluster);
+        target.settings.places(&whole, target.cluster).await?.check(StoreKind::Archive).await?;
+    }
     // An earlier run that the voters have not taken up may have found the loss, and left no other trace of it.
     let earlier = recoveries(&section.whole(log.clone(), &section.cluster)).await.map_err(failed)?.pop();
     let lost_earlier = earlier.is_some_and(|it| {
@@ -370,9 +386,11 @@ async fn recover(
         }
     }
     let whole = section.whole(log.clone(), &section.cluster);
+    let places = target.settings.places(&whole, target.cluster).await?;
     if let Some(backup) = backup {
         recovery.report.extend(Box::pin(target.restore_all(backup, &whole)).await?);
     } else if recovery.records_lost {
+        places.check(StoreKind::Journal).await?;
         let count = target.stores.apply(&target.erasures(None).await?, false).await?;
         recovery.report.push(format!("repeated: {count} erasures"));
     }
@@ -388,6 +406,9 @@ async fn recover(
     if recovery.records_lost {
         recovery.report.push(merge_journals(target, sources, until).await?);
         recovery.report.push(paused_line(&whole).await?);
+    }
+    if backup.is_some() {
+        recovery.report.extend(Box::pin(places.mark_restored(&whole)).await?);
     }
     recovery.skipped_numbers = used.missing_in(&whole).await.map_err(failed)?;
     for (seller, (first, last)) in &recovery.skipped_numbers {

@@ -86,6 +86,35 @@ pub(super) async fn shortfall(
     Ok(None)
 }
 
+/// The first damaged file of a backup's logs that a restore into `log` would read.
+pub(super) async fn first_damage(log: &SharedLog, backup: &Archive) -> Result<Option<LogError>, LogError> {
+    for (name, cell) in partitions(log) {
+        // The log's last record is compared with the backup's.
+        let from = Position(record_count(log, name, cell).await?.saturating_sub(1));
+        if let Some(damage) = backup.first_damage(name, cell, from).await? {
+            return Ok(Some(damage));
+        }
+    }
+    Ok(None)
+}
+
+/// Writes the damaged pieces of the backup in the place `to` again from the whole `log`.
+pub(super) async fn repair(log: &SharedLog, backup: &Archive, to: &str) -> Result<(), Failure> {
+    for (name, cell) in partitions(log) {
+        let Some(damage) = backup.first_damage(name, cell, Position(0)).await.map_err(failed)? else {
+            continue;
+        };
+        backup.repair(log, name, cell).await.map_err(|error| {
+            Failure::world(format!(
+                "in {to}, {damage}, and it could not be repaired: {error}; replace the file from another copy of the backup, or \
+                 keep this backup and begin one in another place"
+            ))
+        })?;
+        println!("repaired: {damage}");
+    }
+    Ok(())
+}
+
 /// Appends records that must land at consecutive positions.
 pub(super) struct Appender<'a> {
     log: &'a SharedLog,

@@ -17,6 +17,7 @@ use super::erasures::Erasures;
 use super::generations::Backup;
 use super::identity::{Identities, own_marker};
 use super::inventory::{Inventory, UPLOAD_TIME_MAX, pattern};
+use super::masking::{Filled, fill_masked};
 use super::stores::{FILES, NO_RECORDINGS, StoreName, Stores, UNFINISHED, restorable};
 use crate::Failure;
 use crate::history::open_to_read;
@@ -73,8 +74,16 @@ impl RestoreTarget<'_> {
                 lines.push(format!("kept: the store of {name}, which is not empty"));
             } else if !copies.is_empty() {
                 store.write(UNFINISHED, b"trunkline recover\n".to_vec()).await?;
-                store.fill(backup, &copies, &inventory.erasures).await?;
+                let filled = Box::pin(fill_masked(self.stores, store, (backup, &copies), &inventory)).await?;
                 lines.push(format!("restored: {} files of {name}", copies.len()));
+                lines.extend(filled.remarks);
+                if name == StoreName::Keys
+                    && let Err(failure) = self.stores.rewrap_restored(backup, &catalog, generation.run).await
+                {
+                    // The erasures need the keys, and their failure ends the command before its report.
+                    eprintln!("trunkline: {}", failure.message);
+                    lines.push(format!("missing: {}", failure.message));
+                }
             }
             if name == StoreName::Keys {
                 let count = self.stores.apply(&inventory.erasures, !kept && !copies.is_empty()).await?;
@@ -112,6 +121,7 @@ impl RestoreTarget<'_> {
         if catalog.select(name.folder(), base).is_empty() {
             return Err(Failure::usage(format!("{} holds no {name}", backup.name)));
         }
+        self.settings.places(&log, self.cluster).await?.check_journal().await?;
         let copies = restorable(&catalog, name, base, &inventory);
         let identities = Identities::read(&log, self.cluster).await?;
         identities.check_target(store, backup, &copies).await?;
@@ -123,7 +133,8 @@ impl RestoreTarget<'_> {
             return Ok(());
         }
         self.stores.restore_files(name.key_file().as_slice(), backup, &catalog, base).await?;
-        let mut added = store.fill(backup, &copies, &inventory.erasures).await?;
+        let Filled { mut added, remarks } =
+            Box::pin(fill_masked(self.stores, store, (backup, &copies), &inventory)).await?;
 
         // An erasure may have passed meanwhile.
         let inventory = self.inventory(backup, &log).await?;
@@ -133,7 +144,9 @@ impl RestoreTarget<'_> {
         }
         added.retain(|path| kept.contains_key(path.as_str()));
         println!("restored: {} files of {name}", added.len());
+        remarks.iter().for_each(|line| println!("{line}"));
         if name == StoreName::Keys {
+            self.stores.rewrap_restored(backup, &catalog, base).await?;
             println!("repeated: {} erasures", self.stores.apply(&inventory.erasures, true).await?);
             if self.settings.journals(self.cluster)?.is_empty() {
                 println!("no journal: repeat the erasures that `trunkline audit` lists since the backup");

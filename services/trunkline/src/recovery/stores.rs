@@ -10,19 +10,21 @@ use clap::ValueEnum;
 use futures::{StreamExt as _, TryStreamExt as _};
 use serde::Deserialize;
 use trunkline_channels::ChannelsConfig;
-use trunkline_media::RecordingsConfig;
+use trunkline_media::{RecordingKeys, RecordingsConfig};
+use trunkline_model::stores::{ERASURES, KeyPath, TreeName};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::config::Settings;
 use trunkline_runtime::files::write_atomically;
-use trunkline_runtime_host::key_store::{KeyStore, KeyStoreConfig};
+use trunkline_runtime_host::key_store::{KeyStore, KeyStoreConfig, KeyStoreError};
 use trunkline_runtime_host::store_identity::MARKER;
 use trunkline_runtime_log::archive::{ArchiveStore, Folder};
 use trunkline_runtime_log::settings::LogKind;
 
 use super::catalog::{COPY_COUNT, Catalog, FileCopy};
-use super::erasures::{Erasures, RECORDS};
+use super::erasures::Erasures;
 use super::generations::Backup;
-use super::inventory::{Inventory, pattern, tree_of};
+use super::inventory::{Inventory, pattern};
 use super::{failed_at, usage};
 use crate::Failure;
 
@@ -163,21 +165,22 @@ pub(super) fn restorable<'a>(
 }
 
 /// The newest revision of each key tree. Only an erasure or retention makes a new one, and the older ones hold the destroyed keys.
-pub(super) struct Revisions(BTreeMap<String, u32>);
+pub(super) struct Revisions(BTreeMap<(String, TreeName), u32>);
 
 impl Revisions {
     pub(super) fn of<'a>(paths: impl Iterator<Item = &'a str>) -> Self {
-        let ascending: BTreeSet<(&str, u32)> = paths.filter_map(Self::parse).collect();
-        Self(ascending.into_iter().map(|(tree, revision)| (tree.to_owned(), revision)).collect())
+        let ascending: BTreeSet<_> = paths.filter_map(Self::parse).collect();
+        Self(ascending.into_iter().collect())
     }
 
     pub(super) fn supersede(&self, path: &str) -> bool {
         Self::parse(path)
-            .is_some_and(|(tree, revision)| self.0.get(tree).is_some_and(|newest| revision < *newest))
+            .is_some_and(|(tree, revision)| self.0.get(&tree).is_some_and(|newest| revision < *newest))
     }
 
-    fn parse(path: &str) -> Option<(&str, u32)> {
-        tree_of(path).and_then(|(tree, revision)| Some((tree, revision.parse().ok()?)))
+    fn parse(path: &str) -> Option<((String, TreeName), u32)> {
+        let KeyPath::Tree { company, name, revision } = KeyPath::parse(path)? else { return None };
+        Some(((company.to_owned(), name), revision?))
     }
 }
 
@@ -191,6 +194,8 @@ struct MediaSection {
 pub(super) struct Stores {
     stores: Vec<Store>,
     key_store: KeyStoreConfig,
+    /// `media.recordings.key_file`; empty without one.
+    recordings_key_file: PathBuf,
     /// The data directory, with the embedded log.
     pub data: Option<PathBuf>,
 }
@@ -218,10 +223,10 @@ impl Stores {
                 }),
             });
         }
-        Ok(Self { stores, key_store, data })
+        Ok(Self { stores, key_store, recordings_key_file: media.recordings.key_file, data })
     }
 
-    /// The stores of an all-in-one process in `dir`, with the master key that the settings name.
+    /// The stores of an all-in-one process in `dir`, with the keys that the settings name.
     pub(super) fn scratch(settings: &mut Settings, dir: &Path) -> Result<Self, Failure> {
         let mut stores = Self::of(&mut Settings::new(), LogKind::Embedded, dir)?;
         stores.key_store = match settings.section("key_store", |_: &KeyStoreConfig| Ok(())) {
@@ -229,6 +234,8 @@ impl Stores {
             // The secret of the cluster's bucket need not be on this machine.
             Err(_) => settings.section_of_others("key_store").map_err(usage)?,
         };
+        let media: MediaSection = settings.section_of_others("media").map_err(usage)?;
+        stores.recordings_key_file = media.recordings.key_file;
         if !stores.key_store.place.is_empty() {
             stores.key_store.place = format!("file://{}/keys/store", dir.display());
         }
@@ -250,10 +257,51 @@ impl Stores {
         if keys.is_configured() { Ok(keys) } else { Err("the settings name no master key".to_owned()) }
     }
 
+    /// The keys of the recordings, or why they are not at hand.
+    pub(super) fn recording_keys(&self) -> Result<RecordingKeys, String> {
+        match (self.recordings_key_file.as_os_str().is_empty(), &self.data) {
+            (false, _) => RecordingKeys::read(&self.recordings_key_file),
+            (true, Some(data)) if data.join(RECORDINGS_KEY).exists() => {
+                RecordingKeys::read(&data.join(RECORDINGS_KEY))
+            }
+            (true, _) => Err("the settings name no media.recordings.key_file".to_owned()),
+        }
+    }
+
+    /// Puts restored company keys under the present master key, which may be newer than the run `base`. Does nothing without a
+    /// master key.
+    pub(super) async fn rewrap_restored(
+        &self,
+        backup: &Backup,
+        catalog: &Catalog,
+        base: i64,
+    ) -> Result<(), Failure> {
+        let Ok(keys) = self.open_keys() else { return Ok(()) };
+        // A damaged copy matters only if a company key needs it.
+        let former = master_keys(backup, catalog, base).await.unwrap_or_default();
+        match Box::pin(keys.rewrap_from(&former)).await {
+            Ok(_) => Ok(()),
+            Err(error @ KeyStoreError::Unreadable(_)) => {
+                let when = if base == 0 { "the backup".to_owned() } else { Timestamp(base).to_string() };
+                let remedy = match self.key_store.transit_address.is_empty() {
+                    true => "add it to the master key file as its last line",
+                    false => {
+                        "lower the transit key's min_decryption_version, or name that key in key_store.master_key_file"
+                    }
+                };
+                Err(Failure::world(format!(
+                    "{error}; it needs the master key that was in use at {when}: {remedy}, and run `trunkline recover --only keys`, \
+                     which encrypts it with the present one"
+                )))
+            }
+            Err(error) => Err(Failure::world(error.to_string())),
+        }
+    }
+
     /// Adds the erasure records of the key store.
     pub(super) async fn read_erasures(&self, erasures: &mut Erasures) -> Result<(), Failure> {
         match self.get(StoreName::Keys).filter(|it| !it.is_absent()) {
-            Some(keys) => erasures.read_folder(&*keys.place, RECORDS).await,
+            Some(keys) => erasures.read_folder(&*keys.place, ERASURES).await,
             None => Ok(()),
         }
     }
@@ -267,7 +315,8 @@ impl Stores {
         let due: Vec<_> = erasures
             .iter()
             .filter(|it| {
-                has_keys && (restored || !files.contains_key(&format!("{RECORDS}/{}", it.erasure_id)))
+                has_keys
+                    && (restored || !files.contains_key(&KeyPath::Erasure { id: &it.erasure_id }.to_string()))
             })
             .collect();
         if !due.is_empty() {
@@ -300,20 +349,10 @@ impl Stores {
         for (name, copy) in
             copies.into_iter().filter(|(name, _)| names.contains(name) && !data.join(name).exists())
         {
-            let mut content = copy.read(backup).await?.to_vec();
-            if name == MASTER_KEY {
-                // After a rotation during that run or since, the company keys are under more than one master key.
-                let mut lines: Vec<String> = Vec::new();
-                for version in catalog.since(&format!("{FILES_FOLDER}/{name}"), base) {
-                    for line in String::from_utf8_lossy(&version.read(backup).await?).lines() {
-                        let line = format!("{line}\n");
-                        if !lines.contains(&line) {
-                            lines.push(line);
-                        }
-                    }
-                }
-                content = lines.concat().into_bytes();
-            }
+            let content = match name {
+                MASTER_KEY => master_keys(backup, catalog, base).await?.into_bytes(),
+                _ => copy.read(backup).await?.to_vec(),
+            };
             let path = data.join(name);
             std::fs::create_dir_all(path.parent().unwrap_or(&path))?;
             write_atomically(&path, content)?;
@@ -321,4 +360,19 @@ impl Stores {
         }
         Ok(())
     }
+}
+
+/// The lines of an all-in-one process's master key file in the run `base` and later, newest first. After a rotation during that run or
+/// since, the company keys are under more than one.
+async fn master_keys(backup: &Backup, catalog: &Catalog, base: i64) -> Result<String, Failure> {
+    let mut lines: Vec<String> = Vec::new();
+    for version in catalog.since(&format!("{FILES_FOLDER}/{MASTER_KEY}"), base) {
+        for line in String::from_utf8_lossy(&version.read(backup).await?).lines() {
+            let line = format!("{line}\n");
+            if !lines.contains(&line) {
+                lines.push(line);
+            }
+        }
+    }
+    Ok(lines.concat())
 }

@@ -9,10 +9,13 @@ use std::sync::Arc;
 use clap::Args;
 use futures::{StreamExt as _, TryStreamExt as _};
 use trunkline_invariants::{INVARIANTS, RecoveryCut};
+use trunkline_media::RecordingKeys;
+use trunkline_model::stores::{KeyPath, MessagePath, RecordingPath, THREADS};
 use trunkline_model::vocabulary::{CompanyId, ThreadId, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
-use trunkline_runtime_host::key_store::{KeyStore, KeyStoreError};
+use trunkline_runtime_host::key_store::{Erasure, KeyStore, KeyStoreError};
+use trunkline_runtime_host::store_identity::{MARKER, StoreKind};
 use trunkline_runtime_log::archive::{JournalKind, RecoveryPoint};
 use trunkline_runtime_log::history::recoveries;
 use trunkline_runtime_log::settings::LogSettings;
@@ -22,13 +25,16 @@ use super::catalog::{COPY_COUNT, Catalog, FileCopy};
 use super::erasures::Erasures;
 use super::generations::{Backup, Generation, VERIFIED, Verified};
 use super::identity::Identities;
-use super::inventory::{Inventory, UPLOAD_TIME_MAX, thread_of};
+use super::inventory::{Inventory, UPLOAD_TIME_MAX};
 use super::lock::BackupLock;
-use super::restore::{differences, partitions, restore, shortfall};
+use super::restore::{differences, first_damage, partitions, restore, shortfall};
 use super::stores::{FILES, NO_RECORDINGS, StoreName, Stores, restorable};
 use super::{ClusterArgs, failed, failed_at, journal_failed};
 use crate::logs::OpenLog;
 use crate::{Failure, history};
+
+/// The remedy for what the cluster can supply again.
+const BACK_UP_AGAIN: &str = "while the cluster is whole, run `trunkline backup`";
 
 #[derive(Args)]
 pub(super) struct BackupVerifyArgs {
@@ -88,7 +94,7 @@ pub(super) async fn run(args: BackupVerifyArgs) -> Result<(), Failure> {
 }
 
 /// Restores the logs, which must reach both the generation's recovery point and their own.
-async fn restore_logs(
+pub(super) async fn restore_logs(
     backup: &Backup,
     cluster: &str,
     of_generation: &RecoveryPoint,
@@ -96,41 +102,79 @@ async fn restore_logs(
     dir: &Path,
 ) -> Result<OpenLog, Failure> {
     let archive = backup.archive(cluster);
-    let newest = archive.recovery_point().await.map_err(failed_at(&backup.name))?.unwrap_or_default();
+    let newest = archive.recovery_point().await.map_err(|error| {
+        Failure::world(format!("the recovery point of {}: {error}; {BACK_UP_AGAIN}", backup.name))
+    })?;
+    let newest = newest.unwrap_or_default();
     let mut options = section.embedded(dir, cluster.to_owned());
     options.cells = newest.cell_count.max(of_generation.cell_count).max(1);
     let (log, _) = EmbeddedLog::open(options).map_err(|error| Failure::world(error_chain(&error)))?;
     let log = OpenLog::Embedded(Arc::new(log));
     let (shared, mut count) = (log.shared(), 0);
+    if let Some(damage) = first_damage(&shared, &archive).await.map_err(failed)? {
+        return Err(Failure::world(format!(
+            "in {}, {damage}; {BACK_UP_AGAIN}, which repairs it",
+            backup.name
+        )));
+    }
     for difference in differences(&shared, &archive).await.map_err(failed)? {
         restore(&shared, &archive, &difference).await?;
         count += difference.archive_count;
     }
     for point in [of_generation, &newest] {
         if let Some(found) = shortfall(&shared, &[], point).await.map_err(failed)? {
-            return Err(Failure::world(format!("{} is incomplete: it has {found}", backup.name)));
+            return Err(Failure::world(format!(
+                "{} is incomplete: it has {found}; {BACK_UP_AGAIN}",
+                backup.name
+            )));
         }
     }
     println!("restored: {count} records, up to {}", Timestamp(newest.at_ms));
     Ok(log)
 }
 
-/// Restores the key store, and reads every other file. Messages are decrypted if the master key is at hand.
-async fn check_files(
+/// Reads every entry of the journal, and the invoice numbers.
+async fn check_journal(backup: &Backup, cluster: &str) -> Result<(), Failure> {
+    let archive = backup.archive(cluster);
+    let (journal, mut count) = (archive.journal(), 0);
+    for kind in JournalKind::ALL {
+        for name in journal.names(kind).await.map_err(journal_failed)? {
+            let read = match kind {
+                JournalKind::Erasure => journal.read::<Erasure>(kind, &name).await.map(drop),
+                JournalKind::Suppression => journal.read::<serde_json::Value>(kind, &name).await.map(drop),
+            };
+            read.map_err(|error| Failure::world(format!("in {}, {error}", backup.name)))?;
+            count += 1;
+        }
+    }
+    if let Some(path) = archive.damaged_number().await.map_err(failed_at(&backup.name))? {
+        return Err(Failure::world(format!(
+            "{}/{path} is damaged; it must hold the invoice number in its name, without the leading zeros",
+            backup.name
+        )));
+    }
+    println!("read: {count} entries of the journal");
+    Ok(())
+}
+
+/// Restores the key store, and reads every other file. Messages and recordings are decrypted if their keys are at hand.
+pub(super) async fn check_files(
     backup: &Backup,
     cluster: &str,
     generation: &Generation,
     stores: &Stores,
     log: &SharedLog,
 ) -> Result<(), Failure> {
-    let (journal, base) = (backup.archive(cluster).journal(), generation.run);
-    for name in journal.names(JournalKind::Suppression).await.map_err(journal_failed)? {
-        journal.read::<serde_json::Value>(JournalKind::Suppression, &name).await.map_err(journal_failed)?;
-    }
-    let mut erasures = Erasures::default();
+    check_journal(backup, cluster).await?;
+    let (mut erasures, base) = (Erasures::default(), generation.run);
     erasures.read_backup(backup, cluster).await?;
     let inventory = Box::pin(Inventory::read(log, erasures)).await?;
     let (catalog, identities) = (Catalog::load(backup, base).await?, Identities::read(log, cluster).await?);
+    for kind in [StoreKind::Archive, StoreKind::Journal] {
+        identities.check_copy(backup, kind).await.map_err(|error| {
+            Failure::world(format!("{}; {BACK_UP_AGAIN}", in_backup(backup, &error.to_string()).message))
+        })?;
+    }
     stores.restore_files(&FILES, backup, &catalog, base).await?;
 
     let mut keys = None;
@@ -156,25 +200,30 @@ async fn check_files(
         match stores.get(name).filter(|_| name == StoreName::Keys && !copies.is_empty()) {
             Some(store) => {
                 store.fill(backup, &copies, &inventory.erasures).await?;
+                if let Some(marker) = copies.get(MARKER) {
+                    marker.read(backup).await?;
+                }
                 identities.mark(store, backup, &copies).await?;
-                let in_backup = |reason: String| {
-                    Failure::world(format!(
-                        "in {}, {}",
-                        backup.name,
-                        reason.split(';').next().unwrap_or_default()
-                    ))
-                };
-                identities.check(store).await.map_err(|it| in_backup(it.message))?;
+                identities.check(store).await.map_err(|it| in_backup(backup, &it.message))?;
                 keys = open_trees(stores, &copies).await?;
                 if let Some(keys) = &keys {
                     keys.check_fingerprints(identities.named(store))
                         .await
-                        .map_err(|it| in_backup(it.to_string()))?;
+                        .map_err(|it| in_backup(backup, &it.to_string()))?;
                 }
+            }
+            None if name == StoreName::Recordings => {
+                let keys = stores.recording_keys();
+                if let (Err(reason), false) = (&keys, copies.is_empty()) {
+                    println!("not checked: whether the recordings open, because {reason}");
+                }
+                let checks = futures::stream::iter(&copies)
+                    .map(|(path, copy)| check_recording(backup, path, copy, keys.as_ref().ok()));
+                checks.buffer_unordered(COPY_COUNT).try_collect::<()>().await?;
             }
             None => {
                 let checks = futures::stream::iter(&copies)
-                    .map(|(path, copy)| check_file(backup, name, path, copy, keys.as_ref()));
+                    .map(|(path, copy)| check_message(backup, path, copy, keys.as_ref()));
                 checks.buffer_unordered(COPY_COUNT).try_collect::<()>().await?;
             }
         }
@@ -183,8 +232,15 @@ async fn check_files(
     Ok(())
 }
 
+/// The finding of a store's refusal. Its remedy is for the cluster's own store.
+fn in_backup(backup: &Backup, refusal: &str) -> Failure {
+    Failure::world(format!("in {}, {}", backup.name, refusal.split(';').next().unwrap_or_default()))
+}
+
 fn unreadable(error: KeyStoreError) -> Failure {
-    Failure::world(format!("the keys of the backup do not open: {error}"))
+    Failure::world(format!(
+        "the keys of the backup do not open: {error}; after a rotation of the master key, run `trunkline backup`"
+    ))
 }
 
 /// Opens every key tree. `None` when the master key is not at hand.
@@ -199,7 +255,10 @@ async fn open_trees(
             return Ok(None);
         }
     };
-    let companies = copies.keys().filter_map(|path| path.strip_prefix("trees/")?.split('/').next());
+    let companies = copies.keys().filter_map(|path| match KeyPath::parse(path)? {
+        KeyPath::Tree { company, .. } => Some(company),
+        _ => None,
+    });
     for company in companies.collect::<BTreeSet<_>>() {
         if let Ok(company_id) = CompanyId::parse(company) {
             Box::pin(keys.load(&company_id, Timestamp(0)..=Timestamp(i64::MAX))).await.map_err(unreadable)?;
@@ -208,20 +267,40 @@ async fn open_trees(
     Ok(Some(keys))
 }
 
-async fn check_file(
+async fn check_recording(
     backup: &Backup,
-    store: StoreName,
+    path: &str,
+    copy: &FileCopy,
+    keys: Option<&RecordingKeys>,
+) -> Result<(), Failure> {
+    let content = copy.read(backup).await?;
+    // A node that was killed may have left an empty file.
+    let encrypted = RecordingPath::parse(path).is_some() && !content.is_empty();
+    if encrypted && keys.is_some_and(|keys| keys.open(path, &content).is_err()) {
+        return Err(Failure::world(format!(
+            "the recording {path} of the backup does not open; give this command a media.recordings.key_file with every key that was \
+             in use, or replace the damaged file in its store"
+        )));
+    }
+    Ok(())
+}
+
+async fn check_message(
+    backup: &Backup,
     path: &str,
     copy: &FileCopy,
     keys: Option<&KeyStore>,
 ) -> Result<(), Failure> {
     let content = copy.read(backup).await?;
-    let (Some(keys), Some((company, thread))) = (keys, thread_of(store, path)) else { return Ok(()) };
+    let (Some(keys), Some(MessagePath::Thread { company, thread, .. })) = (keys, MessagePath::parse(path))
+    else {
+        return Ok(());
+    };
     let (Ok(company_id), true) = (CompanyId::parse(company), ThreadId::parse(thread).is_ok()) else {
         return Ok(());
     };
     // Without a key, no log names the thread.
-    match Box::pin(keys.key(&company_id, "threads", thread)).await.map_err(unreadable)? {
+    match Box::pin(keys.key(&company_id, THREADS, thread)).await.map_err(unreadable)? {
         Some(key) if key.open(path, &content).is_none() => {
             Err(Failure::world(format!("{path} of the backup does not open with its thread's key")))
         }

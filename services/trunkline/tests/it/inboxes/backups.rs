@@ -1,8 +1,11 @@
 //! `trunkline backup` and `trunkline recover` beside a running process.
 
+use std::path::Path;
+
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use crate::peer::Peer;
 use crate::support::cluster::{Cluster, list, text, told, trunkline};
 use crate::support::{hold, until};
 
@@ -32,12 +35,18 @@ fn a_lost_store_fails_the_backup_and_comes_back_and_a_restore_repeats_an_erasure
     let cluster = Cluster::start(&data, &["--set", &setting]);
     cluster.apply_text(dir.path(), DOCUMENT);
     let [ann, bob] = ["ann", "bob"].map(|name| {
-        let message = json!({ "externalId": name, "address": name, "text": name });
+        let message = json!({ "externalId": name, "address": name, "text": name, "files": [{ "fileName": "a.txt", "content": "aGk=" }] });
         let posted =
             until("the inbox", || cluster.post("/v1/companies/cmp_alpha/inboxes/inb_app/messages", &message));
         text(&posted, "thread_id").to_owned()
     });
     succeed(&["backup"]);
+
+    let folder = data.join(format!("channels/objects/threads/cmp_alpha/{}/{bob}", &bob[bob.len() - 2..]));
+    let mut objects = std::fs::read_dir(folder).unwrap().map(|it| it.unwrap().path());
+    std::fs::remove_file(objects.find(|it| it.to_string_lossy().ends_with("-0")).unwrap()).unwrap();
+    let (code, _, stderr) = run(&["backup"]);
+    assert!(code == Some(1) && stderr.contains("lacks 1 files"), "an attachment is lost: {stderr}");
 
     std::fs::remove_dir_all(data.join("channels/objects/threads")).unwrap();
     let (code, _, stderr) = run(&["backup"]);
@@ -69,4 +78,78 @@ fn a_lost_store_fails_the_backup_and_comes_back_and_a_restore_repeats_an_erasure
         let thread = cluster.get(&format!("/v1/companies/cmp_alpha/threads/{bob}"))?;
         hold(list(&thread, "messages").iter().any(|it| text(&it["content"], "text") == "bob"), &thread)
     });
+}
+
+const FEES: &str = "operator:
+  id: opr_test
+  name: Test
+  time_zone: UTC
+  sellers:
+    - id: sel_main
+      name: Service GmbH
+      address: { street: Deichweg 1, postcode: 25761, city: Büsum, country: DE }
+      vat_id: DE123456788
+      account: { number: DE89 3704 0044 0532 0130 00 }
+      number_prefix: RS-
+companies:
+  - id: cmp_fees
+    name: Fees
+    service_level_threshold: 20s
+    invoicing:
+      seller: sel_main
+      name: Fees AG
+      address: { street: Markt 2, postcode: 25746, city: Heide, country: DE }
+      language: en
+      vat: 19 %
+    contracts: [{ id: ctr_fees, version: 1, effective_from: 2026-01-01, fees: [{ name: line, price: 10.00 EUR }] }]
+";
+
+/// Backs up between the invoices of two months, loses everything else, and restores. `settings` say how `place` is reached.
+fn restore_between_two_invoices(dir: &Path, place: &str, settings: &[&str]) {
+    let data = dir.join("data");
+    let data_flag = data.display().to_string();
+    let run = |args: &[&str]| {
+        let (code, stdout, stderr) = told(&trunkline(&[args, &["--data", &data_flag]].concat()));
+        if code == Some(0) { Ok(stdout) } else { Err(format!("{args:?}: {stdout}{stderr}")) }
+    };
+    let issue = |month: &str| until("an invoice", || run(&["invoice", "issue", "cmp_fees", month]));
+    let january = || until("the invoice", || run(&["invoice", "cmp_fees", "2026-01"]));
+    let cluster = Cluster::start(&data, &[]);
+    cluster.apply_text(dir, FEES);
+    assert!(issue("2026-01").contains("RS-000001"));
+    let issued = january();
+    run(&[&["backup", "--to", place], settings].concat()).unwrap();
+    assert!(issue("2026-02").contains("RS-000002"));
+    cluster.kill();
+    std::fs::remove_dir_all(&data).unwrap();
+
+    let report = run(&[&["backup", "verify", "--from", place], settings].concat()).unwrap();
+    assert!(report.contains("can be restored") && !report.contains("not checked"), "{report}");
+    let report =
+        run(&[&["recover", "--from", place, "--last-invoice", "sel_main=2"], settings].concat()).unwrap();
+    assert!(report.contains("lost: the invoice number 2 of seller sel_main"), "{report}");
+    let cluster = Cluster::start(&data, &[]);
+    assert_eq!(january(), issued);
+    assert!(issue("2026-02").contains("RS-000003"));
+    cluster.stop_and_verify();
+}
+
+#[test]
+fn a_restore_keeps_the_issued_month_and_gives_the_lost_one_a_new_number() {
+    let dir = TempDir::new().unwrap();
+    restore_between_two_invoices(dir.path(), &dir.path().join("backup").display().to_string(), &[]);
+}
+
+#[test]
+#[ignore = "needs TRUNKLINE_PEERS"]
+fn a_backup_in_a_bucket_is_verified_and_restored() {
+    let dir = TempDir::new().unwrap();
+    let storage = Peer::start("storage", dir.path());
+    let endpoint = format!("log.s3_endpoint=http://127.0.0.1:{}", storage.port);
+    let settings = [endpoint.as_str(), "log.s3_access_key_id=key", "log.s3_secret_access_key=secret"];
+    restore_between_two_invoices(
+        dir.path(),
+        "s3://lake/backups",
+        settings.map(|it| ["--set", it]).as_flattened(),
+    );
 }
