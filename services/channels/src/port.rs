@@ -22,6 +22,9 @@ pub(crate) enum PortError {
     /// It may or may not have had its effect, and can be repeated. A provider must not get an acknowledgement.
     #[error("{0}")]
     Unavailable(String),
+    /// As [`PortError::Unavailable`], because of the store of messages or the key store.
+    #[error(transparent)]
+    Content(#[from] ContentError),
     /// As [`PortError::Unavailable`], because of the cell's owner.
     #[error(transparent)]
     Host(#[from] RequestError),
@@ -29,27 +32,27 @@ pub(crate) enum PortError {
     Rejected(#[from] Rejection),
 }
 
-impl From<ContentError> for PortError {
-    fn from(error: ContentError) -> Self {
-        Self::Unavailable(error.to_string())
-    }
-}
-
 impl From<PortError> for Status {
     fn from(error: PortError) -> Self {
-        match error {
-            PortError::Rejected(rejection) => refused(rejection),
-            PortError::Host(error) => error.into(),
-            PortError::Unavailable(reason) => {
-                // Paths and settings are the operator's business.
-                tracing::warn!(reason, "a request about a thread failed");
-                status_of(
-                    RejectionKind::Unavailable,
-                    "THREADS_UNAVAILABLE",
-                    "threads cannot be read or stored now",
-                )
+        let reason = error.to_string();
+        let cause = match error {
+            PortError::Rejected(rejection) => return refused(rejection),
+            PortError::Host(error) => return error.into(),
+            PortError::Content(ContentError::NoPlace) => ": no store of messages is configured",
+            PortError::Content(ContentError::Place(_)) => {
+                ": the store of messages does not answer, or is refused"
             }
-        }
+            PortError::Content(ContentError::Keys(_)) => ": the key store cannot be used",
+            PortError::Content(ContentError::Damaged(_)) => ": a stored message is damaged",
+            PortError::Unavailable(_) => "",
+        };
+        // Paths and settings are the operator's business.
+        tracing::warn!(reason, "a request about a thread failed");
+        status_of(
+            RejectionKind::Unavailable,
+            "THREADS_UNAVAILABLE",
+            format!("threads cannot be read or stored now{cause}"),
+        )
     }
 }
 

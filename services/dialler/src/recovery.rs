@@ -149,6 +149,8 @@ async fn release_notices(
         Ok(answer) => Ok((answer.oldest_held_at_ms > 0).then_some(Timestamp(answer.oldest_held_at_ms))),
         // Neither a removed inbox nor an earlier release holds anything back.
         Err(status) if matches!(status.code(), Code::NotFound | Code::Unimplemented) => Ok(None),
+        // It names channels as the service that is away.
+        Err(status) if status.code() == Code::Unavailable => Err(status),
         Err(status) => Err(Status::unavailable(format!(
             "could not release the notices that a recovery has held back: {}",
             status.message()

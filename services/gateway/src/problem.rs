@@ -6,6 +6,16 @@ use http::{HeaderValue, StatusCode};
 use serde_json::json;
 use tonic::{Code, Status};
 use trunkline_runtime::grpc;
+use trunkline_runtime_host::owners::{away_service, not_installed};
+
+/// The reasons of UNAVAILABLE whose messages are written for clients. Other messages may name paths and addresses.
+const TOLD_REASONS: [&str; 5] = [
+    "JOURNAL_UNAVAILABLE",
+    "KEY_STORE_UNAVAILABLE",
+    "THREADS_UNAVAILABLE",
+    "RECORDING_UNREADABLE",
+    "DISK_FULL",
+];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Problem {
@@ -76,6 +86,7 @@ impl Problem {
     /// A service's status. Codes map as in google/rpc/code.proto, except that PERMISSION_DENIED is 404, because a key
     /// must not learn what it may not see, and CANCELLED is 504, because only a deadline cancels here.
     pub(crate) fn of(service: &str, status: &Status) -> Self {
+        let service = away_service(status).unwrap_or(service);
         let reason = |fallback: &str| grpc::reason_of(status).unwrap_or(fallback).to_owned();
         let told = |http, fallback| Self::new(http, &reason(fallback), status.message());
         match status.code() {
@@ -93,7 +104,14 @@ impl Problem {
                 Self::new(StatusCode::GATEWAY_TIMEOUT, "DEADLINE_EXCEEDED", detail)
             }
             Code::Unavailable => {
-                let detail = format!("{service} does not answer now");
+                let detail = match grpc::reason_of(status) {
+                    Some(reason) if TOLD_REASONS.contains(&reason) => status.message().to_owned(),
+                    Some("ARCHIVE_AWAY") => {
+                        "no document is issued while its number cannot be noted in the archive".to_owned()
+                    }
+                    _ if not_installed(status) => format!("{service} is not installed, or has never run"),
+                    _ => format!("{service} does not answer now"),
+                };
                 Self::new(StatusCode::SERVICE_UNAVAILABLE, &reason("UNAVAILABLE"), detail)
             }
             // A status that a service sent has no source. This one is from a connection that broke during the request.
@@ -157,5 +175,21 @@ mod tests {
         let reset = std::io::Error::from(std::io::ErrorKind::ConnectionReset);
         assert_eq!(http(Status::from_error(Box::new(reset))), StatusCode::SERVICE_UNAVAILABLE);
         assert_eq!(http(Status::internal("a bug")), StatusCode::INTERNAL_SERVER_ERROR);
+    }
+
+    #[test]
+    fn a_client_learns_the_cause_of_an_outage_and_no_path() {
+        let detail = |status: &Status| Problem::of("reporting", status).detail;
+        let refusal =
+            |reason, message: &str| grpc::status_of(grpc::RejectionKind::Unavailable, reason, message);
+        assert_eq!(detail(&refusal("JOURNAL_UNAVAILABLE", "the journal is away")), "the journal is away");
+        assert!(detail(&refusal("ARCHIVE_AWAY", "no folder /srv/a")).ends_with("noted in the archive"));
+        assert_eq!(detail(&refusal("STORE_UNREADABLE", "no file /srv/a")), "reporting does not answer now");
+
+        let mut passed_on = Status::unavailable("no address");
+        passed_on.metadata_mut().insert("trunkline-away", "dialler".parse().unwrap());
+        assert_eq!(detail(&passed_on), "dialler does not answer now");
+        passed_on.metadata_mut().insert("trunkline-not-installed", "1".parse().unwrap());
+        assert!(detail(&passed_on).starts_with("dialler is not installed"));
     }
 }

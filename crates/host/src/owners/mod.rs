@@ -38,6 +38,10 @@ use crate::platform::Platform;
 const CELL_KEY: &str = "trunkline-cell";
 /// The metadata key with which a service tells how many cells it has.
 const CELL_COUNT_KEY: &str = "trunkline-cell-count";
+/// The metadata key that names the service which gave no answer. It stays on a status that another service passes on.
+const AWAY_KEY: &str = "trunkline-away";
+/// The metadata key that marks that service as one that has never run.
+const NOT_INSTALLED_KEY: &str = "trunkline-not-installed";
 /// The reason of a process that does not own the cell.
 pub const NOT_OWNED: &str = "NOT_OWNED";
 /// The reason of an owner when the request concerns another cell.
@@ -85,6 +89,16 @@ pub fn with_cell_count<T>(answer: Result<T, Status>, cell_count: u32) -> Result<
     };
     metadata.insert(CELL_COUNT_KEY, MetadataValue::from(cell_count));
     answer
+}
+
+/// The service that gave no answer. It need not be the one that was asked, which may have asked another.
+pub fn away_service(status: &Status) -> Option<&str> {
+    status.metadata().get(AWAY_KEY)?.to_str().ok()
+}
+
+/// Whether the [`away_service`] has never run in this cluster.
+pub fn not_installed(status: &Status) -> bool {
+    status.metadata().contains_key(NOT_INSTALLED_KEY)
 }
 
 fn number(metadata: &MetadataMap, key: &str) -> Option<u32> {
@@ -232,7 +246,7 @@ impl Owners {
                 _ => self.expects_owner().await,
             };
             if !coming || Instant::now() >= wait_until {
-                return Err(self.unavailable(cell, refused));
+                return Err(self.unavailable(cell, refused).await);
             }
             tokio::time::sleep(PAUSE).await;
         }
@@ -274,7 +288,7 @@ impl Owners {
                     away = Some(status);
                 }
                 Some(answer) => return answer,
-                None => return Err(away.or(missing).unwrap_or_else(|| self.unavailable(None, None))),
+                None => return Err(self.unavailable(None, away.or(missing)).await),
             }
         }
     }
@@ -301,7 +315,7 @@ impl Owners {
                 answer => return answer,
             }
         }
-        Err(missing.unwrap_or_else(|| self.unavailable(None, away)))
+        Err(self.unavailable(None, missing.or(away)).await)
     }
 
     /// Asks every process at once, and returns the answers of those that are available. A process that has two addresses answers
@@ -332,7 +346,7 @@ impl Owners {
                 }
             }
         }
-        if answers.is_empty() { Err(self.unavailable(None, refused)) } else { Ok(answers) }
+        if answers.is_empty() { Err(self.unavailable(None, refused).await) } else { Ok(answers) }
     }
 
     /// A connection to every address that is configured or in a lease, for requests about one process.
@@ -368,8 +382,13 @@ impl Owners {
             }
             presence.log.clone().filter(|_| recent)
         };
-        let (Some(log), Some(name)) = (log, log_of(self.0.service)) else { return false };
-        matches!(tokio::time::timeout(READ_TIME_MAX, ever_owned(&log, name, Cell(0))).await, Ok(Ok(true)))
+        self.has_run(log).await == Some(true)
+    }
+
+    /// Whether `log` shows that the service has ever run; `None` when it cannot tell.
+    async fn has_run(&self, log: Option<SharedLog>) -> Option<bool> {
+        let (log, name) = (log?, log_of(self.0.service)?);
+        tokio::time::timeout(READ_TIME_MAX, ever_owned(&log, name, Cell(0))).await.ok()?.ok()
     }
 
     async fn ask_at<A, F>(
@@ -400,7 +419,7 @@ impl Owners {
             Err(Code::DeadlineExceeded | Code::Cancelled) => (known.last, known.doubted) = (None, true),
             Err(_) => {}
         }
-        answer.map(Response::into_inner)
+        answer.map(Response::into_inner).map_err(|status| self.name_service(status))
     }
 
     /// Every known address once, the most promising first.
@@ -453,17 +472,37 @@ impl Owners {
     }
 
     /// What the client is told when no process could answer.
-    fn unavailable(&self, cell: Option<Cell>, refused: Option<Status>) -> Status {
-        let service = self.0.service.name();
-        match refused {
+    async fn unavailable(&self, cell: Option<Cell>, refused: Option<Status>) -> Status {
+        let (service, log) = (self.0.service.name(), self.0.presence.lock().log.clone());
+        let status = match refused {
             Some(status) if reason_of(&status) == Some(NOT_OWNED) => {
                 let what = cell.map_or_else(|| "the cell".to_owned(), |cell| format!("cell {cell}"));
                 let message = format!("no process of {service} serves {what} at the moment");
                 status_of(RejectionKind::Unavailable, "CELL_UNAVAILABLE", message)
             }
             Some(status) => status,
-            None => Status::unavailable(format!("no address of {service} is known; it may not be running")),
+            None => match Box::pin(self.has_run(log)).await {
+                Some(false) => {
+                    let mut status =
+                        Status::unavailable(format!("{service} is not installed, or has never run"));
+                    status.metadata_mut().insert(NOT_INSTALLED_KEY, MetadataValue::from_static("1"));
+                    status
+                }
+                _ => Status::unavailable(format!("no address of {service} is known; it may not be running")),
+            },
+        };
+        self.name_service(status)
+    }
+
+    /// Sets the [`away_service`], unless this service has named one that it asked.
+    fn name_service(&self, mut status: Status) -> Status {
+        if matches!(status.code(), Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled)
+            && away_service(&status).is_none()
+            && let Ok(name) = MetadataValue::try_from(self.0.service.name())
+        {
+            status.metadata_mut().insert(AWAY_KEY, name);
         }
+        status
     }
 }
 

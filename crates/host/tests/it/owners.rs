@@ -85,7 +85,8 @@ async fn a_request_waits_for_a_service_that_ran_before_and_not_for_one_that_neve
     let log: SharedLog = Arc::new(EmbeddedLog::open(EmbeddedOptions::new(dir.path(), "test", 1)).unwrap().0);
     let before = owners(&fake).with_log(&log);
     let refusal = granted_late(&fake, Box::pin(before.ask(None, TIME_MAX, answer))).await.unwrap_err();
-    assert_eq!(refusal.message(), "no address of quality is known; it may not be running");
+    assert_eq!(trunkline_runtime_host::owners::away_service(&refusal), Some("quality"));
+    assert!(trunkline_runtime_host::owners::not_installed(&refusal), "{refusal}");
 
     FactWriter::<QualityFact>::open(&log, Cell(0), "quality/0", Epoch(1)).await.unwrap();
     let after = owners(&fake).with_log(&log);

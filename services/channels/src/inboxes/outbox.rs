@@ -6,6 +6,7 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tokio::time::Instant;
+use trunkline_channels_rules::OPTED_OUT_REASON;
 use trunkline_connectors::{FailureKind, ProviderError};
 use trunkline_model::facts::{DeliveryStatus, InboxKind};
 use trunkline_model::vocabulary::{Millis, ThreadId};
@@ -139,6 +140,9 @@ async fn send<T: Transport>(
     if reply.status == DeliveryStatus::Sending && !progress.begun && !T::IDEMPOTENT {
         return outcome(DeliveryStatus::Unconfirmed, "no_answer");
     }
+    if Box::pin(task.port.is_opted_out(&task.inbox, &reply)).await.map_err(not_stored)? {
+        return outcome(DeliveryStatus::Failed, OPTED_OUT_REASON);
+    }
     let window_ms = task.inbox.capabilities().window_ms;
     if window_ms > Millis::ZERO
         && reply.content.template.is_none()
@@ -178,6 +182,6 @@ async fn record(
     report: StatusReport,
 ) -> Result<(), ProviderError> {
     let attempt = || task.port.report(thread_id, *number, report.clone());
-    let again = |error: &PortError| matches!(error, PortError::Unavailable(_) | PortError::Host(_));
+    let again = |error: &PortError| !matches!(error, PortError::Rejected(_));
     Backoff::fixed(TICK).retry(attempt, again).await.map(drop).map_err(not_stored)
 }
