@@ -154,7 +154,7 @@ parts! {
         url: Option<Text> = NOTHING, "URL";
         /// The longest reply, in characters.
         text_length_max: Option<DocumentSchema> = "4000", "count";
-        /// Whether replies may have files.
+        /// Whether customers' messages and replies may have files.
         files: bool = "false", "`true` or `false`";
         /// Replies are allowed for this long after the customer's last message; 0s for always.
         window: Option<Text> = "0s", "span";

@@ -260,7 +260,7 @@ pub struct ApiInbox {
     pub url: String,
     /// The longest reply, in characters.
     pub text_length_max: u32,
-    /// Whether replies may have files.
+    /// Whether customers' messages and replies may have files.
     pub files: bool,
     /// Replies are allowed for this long after the customer's last message; zero for always.
     pub window_ms: Millis,
