@@ -1,5 +1,6 @@
 //! The command line of Trunkline.
 
+mod accept_loss;
 mod billing;
 mod campaigns;
 mod config;
@@ -86,8 +87,8 @@ enum Command {
     Backup(recovery::backup::BackupArgs),
     /// Bring a cluster back from what is left of its voters, log, archive and backup, and say what was lost; or restore one store.
     Recover(recovery::recover::RecoverArgs),
-    /// Go on without the key store, the messages or the recordings, when no copy of them is left.
-    AcceptLoss(stores::accept_loss::AcceptLossArgs),
+    /// Go on without the key store, the messages, the recordings, the archive or the journal, when no copy of it is left.
+    AcceptLoss(accept_loss::AcceptLossArgs),
     /// Copy the logs into an embedded log that can be read anywhere.
     Export(inspect::export::ExportArgs),
     /// Import another ACD's call history into the logs of a data directory, for a company of their own.
@@ -201,7 +202,7 @@ fn main() -> ExitCode {
             Command::Snapshot(args) => server::snapshots::run(args).await,
             Command::Backup(args) => Box::pin(recovery::backup::run(args)).await,
             Command::Recover(args) => Box::pin(recovery::recover::run(args)).await,
-            Command::AcceptLoss(args) => Box::pin(stores::accept_loss::run(args)).await,
+            Command::AcceptLoss(args) => Box::pin(accept_loss::run(args)).await,
             Command::Export(args) => inspect::export::run(args).await,
             Command::Verify(args) => Box::pin(inspect::verify::run(args)).await,
             Command::Rebuild(args) => stores::rebuild::run(args).await,

@@ -5,11 +5,11 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use tokio::sync::{OnceCell, watch};
-use trunkline_model::vocabulary::{Cell, LogName, Position, SEALED_PREFIX};
+use trunkline_model::vocabulary::{Cell, LogName, Position, SEALED_PREFIX, Timestamp};
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime_log::{LogError, Pace, ReadFrom, SharedLog};
 
-use super::NamedStores;
+use super::{Marker, NamedStores, StoreKind};
 
 /// How long anything waits for the log. Its beginning may be in an archive that is away.
 const READ_TIME_MAX: Duration = Duration::from_secs(5);
@@ -30,6 +30,8 @@ pub(super) struct Follower {
     pub log: SharedLog,
     pub cluster: String,
     progress: watch::Sender<Progress>,
+    /// When the loss of a key store was last accepted, as far as the log and the markers that were read tell.
+    pub keys_lost_at: watch::Sender<Option<Timestamp>>,
     /// Where the contacts log ended before this process sealed anything.
     contacts_ends: OnceLock<Vec<(Cell, Position)>>,
     had_sealed_data: OnceCell<bool>,
@@ -38,7 +40,18 @@ pub(super) struct Follower {
 impl Follower {
     pub fn new(log: SharedLog, cluster: &str) -> Self {
         let (cluster, progress) = (cluster.to_owned(), watch::Sender::new(Progress::Reading));
-        Self { log, cluster, progress, contacts_ends: OnceLock::new(), had_sealed_data: OnceCell::new() }
+        let (keys_lost_at, contacts_ends, had_sealed_data) = Default::default();
+        Self { log, cluster, progress, keys_lost_at, contacts_ends, had_sealed_data }
+    }
+
+    /// Keeps [`Follower::keys_lost_at`], for a marker that the log names or accepts.
+    pub fn note(&self, marker: &Marker) {
+        let lost_at = marker.loss_accepted_at().filter(|_| marker.kind == StoreKind::Keys);
+        self.keys_lost_at.send_if_modified(|known| {
+            let later = lost_at > *known;
+            *known = lost_at.max(*known);
+            later
+        });
     }
 
     /// `None` until the log was read to its end once.
@@ -72,7 +85,7 @@ impl Follower {
 
     async fn follow(&self) -> Result<Infallible, LogError> {
         let (mut named, mut stream) = NamedStores::read_on(&self.log, &self.cluster).await?;
-        if named.get(super::StoreKind::Keys).is_none() && self.contacts_ends.get().is_none() {
+        if named.get(StoreKind::Keys).is_none() && self.contacts_ends.get().is_none() {
             let mut ends = Vec::new();
             for cell in (0..self.log.cell_count()).map(Cell) {
                 ends.extend(self.log.end(LogName::Contacts, cell).await?.map(|end| (cell, end)));
@@ -81,6 +94,9 @@ impl Follower {
         }
         stream.pace(Pace::Background);
         loop {
+            if let Some(keys) = named.get(StoreKind::Keys) {
+                self.note(&keys.marker);
+            }
             self.progress.send_replace(Progress::Read(Arc::new(named.clone())));
             while !named.fold(&self.cluster, &stream.next().await?.record) {}
         }

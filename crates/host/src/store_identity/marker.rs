@@ -2,11 +2,13 @@
 
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
+use trunkline_model::vocabulary::{Cell, LogName, Timestamp};
+use trunkline_runtime_log::SharedLog;
 use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
 use super::{COMPANIES, NamedStore, StoreError, StoreKind};
 
-/// The path of the marker in a store.
+/// The name of the marker's file.
 pub const MARKER: &str = "store.json";
 
 /// The content of [`MARKER`], in JSON. Add fields only with a default.
@@ -14,7 +16,8 @@ pub const MARKER: &str = "store.json";
 pub struct Marker {
     pub cluster: String,
     pub kind: StoreKind,
-    /// Random. A copy of the store has the same id, so a store moves by being copied.
+    /// Random. A copy of the store has the same id, so a store moves by being copied. A successor's begins with `<Unix ms>-`:
+    /// earlier releases pass the id on, and would drop a field.
     pub store_id: String,
     /// The id of the store whose loss an operator accepted; empty for the first store.
     #[serde(default)]
@@ -27,6 +30,23 @@ impl Marker {
         let mut id = [0; 16];
         getrandom::fill(&mut id).expect("the operating system has a source of randomness");
         Self { cluster: cluster.to_owned(), kind, store_id: hex::encode(id), replaces: String::new() }
+    }
+
+    /// The marker with which an operator accepts the loss of the store that the log names.
+    pub fn successor(
+        cluster: &str,
+        kind: StoreKind,
+        lost: Option<&NamedStore>,
+        accepted_at: Timestamp,
+    ) -> Self {
+        let new = Self::new(cluster, kind);
+        let replaces = lost.map(|it| it.marker.store_id.clone()).unwrap_or_default();
+        Self { store_id: format!("{}-{}", accepted_at.0, new.store_id), replaces, ..new }
+    }
+
+    /// When the loss of the store before this one was accepted.
+    pub(super) fn loss_accepted_at(&self) -> Option<Timestamp> {
+        self.store_id.split_once('-')?.0.parse().ok().map(Timestamp)
     }
 
     pub fn to_bytes(&self) -> Bytes {
@@ -42,7 +62,7 @@ impl Marker {
         cluster: &str,
         kind: StoreKind,
     ) -> Result<Option<Self>, StoreError> {
-        let file = match place.get(MARKER).await {
+        let file = match place.get(&kind.marker_path(cluster)).await {
             Err(PlaceError::Missing) => return Ok(None),
             file => file.map_err(|error| kind.away(error))?,
         };
@@ -87,4 +107,19 @@ pub async fn check(
         named.check_present(&place.list(COMPANIES).await.map_err(|error| kind.away(error))?)?;
     }
     Ok(found)
+}
+
+/// Refuses an archive that has no piece of a log whose beginning is deleted. `whole` is the log with that archive. A log that this
+/// process may not read is left to the other processes.
+pub async fn check_pieces(whole: &SharedLog) -> Result<(), StoreError> {
+    for name in LogName::ALL {
+        for cell in (0..whole.cell_count()).map(Cell) {
+            if let Ok(Some(first)) = whole.cut(name, cell).await {
+                return Err(StoreError::Refused(format!(
+                    "the archive is empty, and the log {name}/{cell} begins at position {first}; mount it, or copy the cluster's folder of a backup there, or restore the cluster with `trunkline recover --from BACKUP`"
+                )));
+            }
+        }
+    }
+    Ok(())
 }

@@ -1,7 +1,7 @@
-//! Ties the key store, the messages and the recordings to the cluster's log, so that an empty or foreign place is never taken for
-//! one of them (ADR 0062).
+//! Ties the key store, the messages, the recordings, the archive and the journal to the cluster's log, so that an empty or foreign
+//! place is never taken for one of them (ADR 0062).
 //!
-//! Each store has a [`Marker`] in the object [`MARKER`]. The directory log names the same marker, and the fingerprint of each key.
+//! Each store has a [`Marker`] at [`StoreKind::marker_path`]. The directory log names the same marker, and the fingerprint of each key.
 //!
 //! | file | what |
 //! |---|---|
@@ -26,10 +26,11 @@ mod records;
 mod tests;
 
 use serde::{Deserialize, Serialize};
+use trunkline_runtime_log::archive::cluster_folder;
 
-pub use self::marker::{MARKER, Marker, check};
+pub use self::marker::{MARKER, Marker, check, check_pieces};
 pub use self::place::CheckedStore;
-pub use self::process::{Recorder, StoreHealth, Stores};
+pub use self::process::{Recorder, Stores};
 pub use self::records::{NamedStore, NamedStores, StoreRecord};
 
 /// The folder of the company keys in the key store.
@@ -42,10 +43,14 @@ pub enum StoreKind {
     Messages,
     /// The place that media nodes share. The folder of a single node has no marker.
     Recordings,
+    /// `log.archive`, with the invoice numbers. Without `backup.place` it also has the journal.
+    Archive,
+    /// The journal in `backup.place`.
+    Journal,
 }
 
 impl StoreKind {
-    pub const ALL: [Self; 3] = [Self::Keys, Self::Messages, Self::Recordings];
+    pub const ALL: [Self; 5] = [Self::Keys, Self::Messages, Self::Recordings, Self::Archive, Self::Journal];
 
     /// Its name in commands and metrics.
     pub fn name(self) -> &'static str {
@@ -53,6 +58,8 @@ impl StoreKind {
             Self::Keys => "keys",
             Self::Messages => "messages",
             Self::Recordings => "recordings",
+            Self::Archive => "archive",
+            Self::Journal => "journal",
         }
     }
 
@@ -60,19 +67,37 @@ impl StoreKind {
         Self::ALL.into_iter().find(|it| it.name() == name)
     }
 
+    /// The path of the marker in the store's place. Clusters may share the place of archive and journal, and the two may share one.
+    pub fn marker_path(self, cluster: &str) -> String {
+        match self {
+            Self::Keys | Self::Messages | Self::Recordings => MARKER.to_owned(),
+            Self::Archive => format!("{}/{MARKER}", cluster_folder(cluster)),
+            Self::Journal => format!("{}/journal/{MARKER}", cluster_folder(cluster)),
+        }
+    }
+
     fn title(self) -> &'static str {
         match self {
             Self::Keys => "the key store",
             Self::Messages => "the store of messages",
             Self::Recordings => "the store of recordings",
+            Self::Archive => "the archive",
+            Self::Journal => "the journal in `backup.place`",
         }
     }
 
     /// The refusal of a store that has lost something, with the commands that help.
     pub(crate) fn incomplete(self, finding: &str) -> StoreError {
         let (title, name) = (self.title(), self.name());
+        let remedy = match self {
+            Self::Keys | Self::Messages | Self::Recordings => {
+                format!("run `trunkline recover --only {name} --from BACKUP`")
+            }
+            Self::Archive => "copy the cluster's folder of a backup there".to_owned(),
+            Self::Journal => "fill it with `trunkline backup --to PLACE` under the former setting".to_owned(),
+        };
         StoreError::Refused(format!(
-            "{title} {finding}; mount it, or run `trunkline recover --only {name} --from BACKUP`, or, if no copy is left, `trunkline accept-loss {name}`"
+            "{title} {finding}; mount it, or {remedy}, or, if no copy is left, `trunkline accept-loss {name}`"
         ))
     }
 

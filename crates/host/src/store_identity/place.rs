@@ -7,11 +7,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
+use trunkline_runtime_log::archive::{Archive, ArchiveStore, PlaceError};
 
 use super::follower::Follower;
 use super::marker::compare;
-use super::{COMPANIES, MARKER, Marker, NamedStore, StoreError, StoreKind};
+use super::{COMPANIES, Marker, NamedStore, StoreError, StoreKind, check_pieces};
 
 /// A place whose marker is read before each write, and after each answer that something is missing. A share that is not mounted
 /// therefore fails like one that is away, and is used again as soon as it is back.
@@ -66,6 +66,7 @@ impl CheckedStore {
                 "the key file of the {name} has none of the keys that the log names; add the cluster's key to it and restart, or, if no copy of that is left, run `trunkline accept-loss {name}`"
             )));
         }
+        self.log.note(&marker);
         // The services of this process hold keys of the lost store, and would go on encrypting with them.
         if self.kind == StoreKind::Keys && seen.is_some_and(|it| it != marker) {
             return Err(StoreError::Refused("the key store was replaced; restart this process".to_owned()));
@@ -77,6 +78,10 @@ impl CheckedStore {
     /// Marks the store of a new cluster, or of an earlier release.
     async fn adopt(&self) -> Result<Marker, StoreError> {
         let (kind, cluster) = (self.kind, self.log.cluster.as_str());
+        if kind == StoreKind::Archive {
+            // First, because an empty archive may be why the log cannot be read.
+            self.check_unnamed_archive().await?;
+        }
         let stores = self
             .log
             .caught_up()
@@ -89,7 +94,8 @@ impl CheckedStore {
             && self.place.list(COMPANIES).await.map_err(|error| kind.away(error))?.is_empty()
             && self.log.had_sealed_data().await.map_err(|reason| kind.away(reason))?;
         if named.is_none() && !lost_keys {
-            let put = self.place.put_new(MARKER, Marker::new(cluster, kind).to_bytes()).await;
+            let put =
+                self.place.put_new(&kind.marker_path(cluster), Marker::new(cluster, kind).to_bytes()).await;
             put.map_err(|error| kind.away(error))?;
         }
         // Another process may have been faster.
@@ -100,6 +106,15 @@ impl CheckedStore {
         found.ok_or_else(|| kind.incomplete("is empty, and the log has encrypted data"))
     }
 
+    /// Judges an archive without its marker. One with a recovery point has had every log.
+    async fn check_unnamed_archive(&self) -> Result<(), StoreError> {
+        let point = Archive::new(self.place.clone(), &self.log.cluster).recovery_point().await;
+        match point.map_err(|error| self.kind.away(error))? {
+            Some(_) => Ok(()),
+            None => Box::pin(check_pieces(&self.log.log)).await,
+        }
+    }
+
     /// The store with the keys that the log names of it; `None` until the log is read.
     pub(crate) fn named(&self) -> Option<NamedStore> {
         let (stores, marker) = (self.log.named()?, self.seen.lock().clone()?);
@@ -108,8 +123,16 @@ impl CheckedStore {
     }
 
     async fn usable(&self) -> Result<(), PlaceError> {
-        let verified = self.verify().await;
-        verified.map(drop).map_err(|error| PlaceError::Failed { action: "use", reason: error.to_string() })
+        self.verify().await.map(drop).map_err(unusable)
+    }
+
+    /// After an answer that lacks something. Reading an archive needs no marker while none is known, so that a start waits neither
+    /// for the directory log, whose beginning may be in the archive, nor for a process that may write there.
+    async fn complete(&self) -> Result<(), PlaceError> {
+        let unnamed = self.kind == StoreKind::Archive
+            && self.seen.lock().is_none()
+            && self.log.named().is_none_or(|it| it.get(self.kind).is_none());
+        if unnamed { self.check_unnamed_archive().await.map_err(unusable) } else { self.usable().await }
     }
 
     /// Before a read: what a refused store answers does not count, even if the store is back by the check after it.
@@ -118,12 +141,16 @@ impl CheckedStore {
     }
 }
 
+fn unusable(error: StoreError) -> PlaceError {
+    PlaceError::Failed { action: "use", reason: error.to_string() }
+}
+
 #[tonic::async_trait]
 impl ArchiveStore for CheckedStore {
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
         self.usable_again().await?;
         let names = self.place.list(folder).await?;
-        self.usable().await.map(|()| names)
+        self.complete().await.map(|()| names)
     }
 
     async fn list_range(
@@ -134,20 +161,20 @@ impl ArchiveStore for CheckedStore {
     ) -> Result<Vec<String>, PlaceError> {
         self.usable_again().await?;
         let names = self.place.list_range(folder, range, count_max).await?;
-        self.usable().await.map(|()| names)
+        self.complete().await.map(|()| names)
     }
 
     async fn walk(&self, folder: &str) -> Result<BTreeMap<String, String>, PlaceError> {
         self.usable_again().await?;
         let files = self.place.walk(folder).await?;
-        self.usable().await.map(|()| files)
+        self.complete().await.map(|()| files)
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {
         self.usable_again().await?;
         let found = self.place.get(path).await;
         if found == Err(PlaceError::Missing) {
-            self.usable().await?;
+            self.complete().await?;
         }
         found
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use tokio::runtime::Handle;
-use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
 use trunkline_runtime::health::{Component, Health};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Gauge, Telemetry, names};
@@ -36,8 +36,8 @@ pub(crate) type Check =
     Box<dyn Fn() -> BoxFuture<'static, Result<BTreeMap<String, String>, StoreError>> + Send + Sync>;
 
 /// Reports the state of one store: in the metrics, in the process log when it changes, and in a component.
-pub struct StoreHealth {
-    component: Option<Component>,
+struct StoreHealth {
+    component: Component,
     refused: Gauge,
     away: Gauge,
     last: Result<(), StoreError>,
@@ -46,14 +46,14 @@ pub struct StoreHealth {
 }
 
 impl StoreHealth {
-    pub fn new(store: &str, component: Option<Component>, telemetry: &Telemetry) -> Self {
+    fn new(store: &str, component: Component, telemetry: &Telemetry) -> Self {
         let gauge = |name| telemetry.gauge(name, &[("store", store)]);
         let (refused, away) = (gauge(names::STORE_REFUSED), gauge(names::STORE_AWAY));
-        component.iter().for_each(Component::ready);
+        component.ready();
         Self { component, refused, away, last: Ok(()), required: false }
     }
 
-    pub fn report(&mut self, state: Result<(), StoreError>) {
+    fn report(&mut self, state: Result<(), StoreError>) {
         let refused = matches!(state, Err(StoreError::Refused(_)));
         self.refused.set(refused.into());
         self.away.set((state.is_err() && !refused).into());
@@ -65,13 +65,10 @@ impl StoreHealth {
             _ => {}
         }
         self.required &= state.is_err();
-        match (&self.component, &state) {
-            (None, _) => {}
-            (Some(component), Ok(())) => component.ready(),
-            (Some(component), Err(error)) if refused && self.required => {
-                component.not_ready(error.to_string())
-            }
-            (Some(component), Err(error)) => component.ready_with(error.to_string()),
+        match &state {
+            Ok(()) => self.component.ready(),
+            Err(error) if refused && self.required => self.component.not_ready(error.to_string()),
+            Err(error) => self.component.ready_with(error.to_string()),
         }
         self.last = state;
     }
@@ -92,7 +89,8 @@ struct Shared {
 }
 
 impl Stores {
-    /// Makes no request until a store is opened. Its tasks run in the present runtime until `shutdown` begins.
+    /// Makes no request until a store is opened. Its tasks run in the present runtime until `shutdown` begins. `log` includes its
+    /// archive, unchecked: the check needs the log.
     pub fn new(
         log: SharedLog,
         cluster: &str,
@@ -106,7 +104,7 @@ impl Stores {
         Self(Some(Arc::new(Shared { log, following, recorder, health, telemetry, shutdown, runtime })))
     }
 
-    /// The store of messages or of recordings in `place`. While it is refused every request to it fails, and the process stays ready.
+    /// A store in `place`, other than the key store. While it is refused every request to it fails, and the process stays ready.
     /// `fingerprints` are those of the keys that the settings hold for it; the log must name one of them.
     pub fn open(
         &self,
@@ -124,6 +122,18 @@ impl Stores {
         });
         shared.spawn(shared.clone().watch(store.clone(), check, shared.health_of(kind)));
         store
+    }
+
+    /// When an operator last accepted the loss of the key store. The digests from before then match nothing.
+    pub fn keys_lost_at(&self) -> Option<Timestamp> {
+        *self.0.as_ref()?.log.keys_lost_at.borrow()
+    }
+
+    /// Waits until [`Stores::keys_lost_at`] is later than `known`. Cancel-safe.
+    pub(crate) async fn keys_lost_after(&self, known: Option<Timestamp>) {
+        let Some(shared) = &self.0 else { return std::future::pending().await };
+        // The sender lives in `self`.
+        let _ = shared.log.keys_lost_at.subscribe().wait_for(|at| *at > known).await;
     }
 
     /// The place of the key store, once the log is read or a start cannot wait for that.
@@ -203,8 +213,10 @@ impl Shared {
             StoreKind::Keys => "stores/keys",
             StoreKind::Messages => "stores/messages",
             StoreKind::Recordings => "stores/recordings",
+            StoreKind::Archive => "stores/archive",
+            StoreKind::Journal => "stores/journal",
         });
-        StoreHealth::new(kind.name(), Some(component), &self.telemetry)
+        StoreHealth::new(kind.name(), component, &self.telemetry)
     }
 
     /// Never returns.

@@ -4,13 +4,13 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use trunkline_model::samples::id;
-use trunkline_model::vocabulary::{CompanyId, ContactId, Epoch, LogName, Timestamp};
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactId, Epoch, LogName, Position, Timestamp};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
-use trunkline_runtime_log::archive::{ArchiveStore, Folder, PlaceError};
+use trunkline_runtime_log::archive::{Archive, ArchiveStore, Folder, JournalKind, PlaceError, RecoveryPoint};
 use trunkline_runtime_log::history::fence;
-use trunkline_runtime_log::{Record, SharedLog};
+use trunkline_runtime_log::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream, SharedLog};
 
 use super::*;
 use crate::cell_host::testing::MemoryLog;
@@ -68,12 +68,16 @@ impl World {
 
     /// The stores of another process.
     fn process(&self, health: &Health) -> Stores {
+        self.process_over(self.shared_log(), health)
+    }
+
+    fn process_over(&self, whole: SharedLog, health: &Health) -> Stores {
         let log = self.shared_log();
         let recorder: Recorder = Box::new(move |record| {
             let log = log.clone();
             Box::pin(async move { record.append(&log).await.map_err(|error| error.to_string()) })
         });
-        Stores::new(self.shared_log(), CLUSTER, recorder, health.clone(), Telemetry::off(), Shutdown::new())
+        Stores::new(whole, CLUSTER, recorder, health.clone(), Telemetry::off(), Shutdown::new())
     }
 
     fn config(&self) -> KeyStoreConfig {
@@ -243,6 +247,99 @@ async fn nothing_is_written_to_a_refused_store_or_taken_for_deleted_until_its_lo
     let lost =
         check(&Folder::new(world.path("share")), CLUSTER, kind, world.named(kind).await.as_ref()).await;
     assert!(matches!(lost, Err(StoreError::Refused(_))), "{lost:?}");
+}
+
+#[tokio::test]
+async fn archive_and_journal_share_a_place_and_take_nothing_while_it_is_not_mounted() {
+    let (world, entry, kinds) =
+        (World::new(), JournalKind::Suppression, [StoreKind::Archive, StoreKind::Journal]);
+    let start = |health: &Health| {
+        let stores = world.process(health);
+        kinds.map(|kind| Archive::new(stores.open(kind, world.place(), Vec::new()), CLUSTER))
+    };
+    Archive::new(world.place(), CLUSTER).journal().write(entry, "earlier", &0).await.unwrap();
+    let running = start(&Health::new());
+    for kind in kinds {
+        until("the record", async || world.named(kind).await.is_some()).await;
+    }
+
+    world.unmount();
+    let health = Health::new();
+    for [archive, backup] in [running.clone(), start(&health)] {
+        let refusal = archive.reserve_number("sel_a", 1).await.unwrap_err().to_string();
+        assert!(refusal.contains("accept-loss archive"), "{refusal}");
+        let refusal = backup.journal().write(entry, "lost", &1).await.unwrap_err().to_string();
+        assert!(refusal.contains("accept-loss journal"), "{refusal}");
+        assert!(archive.recovery_point().await.is_err() && backup.journal().names(entry).await.is_err());
+    }
+    let refused = || health.remarks().iter().filter(|(_, it)| it.contains("is empty")).count();
+    until("both remarks", async || refused() == 2).await;
+    assert!(health.ready());
+
+    world.mount();
+    let [archive, backup] = running;
+    archive.reserve_number("sel_a", 1).await.unwrap();
+    assert!(backup.journal().names(entry).await.unwrap().iter().eq(["earlier"]));
+}
+
+/// A log whose beginning is deleted, with an archive that has no pieces.
+struct CutLog(MemoryLog);
+
+#[tonic::async_trait]
+impl EventLog for CutLog {
+    fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError> {
+        self.0.append(log, cell, record)
+    }
+
+    async fn read(
+        &self,
+        log: LogName,
+        cell: Cell,
+        from: ReadFrom,
+    ) -> Result<Box<dyn RecordStream>, LogError> {
+        self.0.read(log, cell, from).await
+    }
+
+    async fn end(&self, log: LogName, cell: Cell) -> Result<Option<Position>, LogError> {
+        self.0.end(log, cell).await
+    }
+
+    async fn cut(&self, _: LogName, _: Cell) -> Result<Option<Position>, LogError> {
+        Ok(Some(Position(7)))
+    }
+
+    fn cell_count(&self) -> u32 {
+        1
+    }
+}
+
+#[tokio::test]
+async fn an_unmarked_archive_is_refused_when_it_lacks_what_the_log_deleted_and_is_read_before_the_log() {
+    let world = World::new();
+    let stores = world.process_over(Arc::new(CutLog(world.log.clone())), &Health::new());
+    let place = stores.open(StoreKind::Archive, world.place(), Vec::new());
+    for result in [place.list("a").await.map(drop), place.put_new("a", Bytes::new()).await.map(drop)] {
+        assert!(result.unwrap_err().to_string().contains("begins at position 7"));
+    }
+    assert!(world.place().walk("").await.unwrap().is_empty());
+
+    Archive::new(world.place(), CLUSTER).set_recovery_point(&RecoveryPoint::default()).await.unwrap();
+    let stores = world.process_over(Arc::new(CutLog(world.log.clone())), &Health::new());
+    assert_eq!(stores.open(StoreKind::Archive, world.place(), Vec::new()).list("a").await, Ok(Vec::new()));
+}
+
+#[tokio::test]
+async fn a_process_learns_from_the_log_when_the_loss_of_the_keys_was_accepted() {
+    let (world, kind) = (World::new(), StoreKind::Keys);
+    let stores = world.process(&Health::new());
+    stores.open(StoreKind::Messages, world.place(), Vec::new());
+    let first = StoreRecord { marker: Marker::new(CLUSTER, kind), keys: Default::default() };
+    let marker = Marker::successor(CLUSTER, kind, Some(&first), NOW);
+    assert_eq!(first.marker.loss_accepted_at(), None);
+    for record in [first.clone(), StoreRecord { marker, ..first }] {
+        record.append(&world.shared_log()).await.unwrap();
+    }
+    until("the loss", async || stores.keys_lost_at() == Some(NOW)).await;
 }
 
 #[tokio::test]

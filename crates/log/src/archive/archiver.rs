@@ -88,7 +88,10 @@ impl Archiver {
         loop {
             let began = Instant::now();
             let errors = if began < next_round { self.sync().await } else { self.round().await };
-            if began >= next_round && errors.is_empty() {
+            if !errors.is_empty() {
+                // A round reads the archive again: the place that comes back may be a new one.
+                next_round = began;
+            } else if began >= next_round {
                 next_round = began + pause;
             }
             say(&errors);

@@ -6,10 +6,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use bytes::Bytes;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::{Archive, PlaceError};
+use super::{Archive, PlaceError, checksum};
 
 /// A person waits for the answer, so a place that is away is reported soon.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
@@ -39,6 +40,8 @@ impl JournalKind {
 pub struct JournalError {
     pub path: String,
     pub reason: String,
+    /// The place answered, and the entry is not what was written. Asking again does not help.
+    pub damaged: bool,
 }
 
 /// The journal of a cluster. Cheap to clone. The default is no journal: it accepts every entry and keeps none.
@@ -72,10 +75,22 @@ impl Journal {
         entry: &(impl Serialize + Sync),
     ) -> Result<(), JournalError> {
         assert!(is_name(name), "the name of an entry is made of ids");
+        let json = serde_json::to_vec(entry).map_err(|error| failed(name, &error))?;
+        self.put(kind, name, checksum::add(json)).await
+    }
+
+    async fn put(&self, kind: JournalKind, name: &str, json: Bytes) -> Result<(), JournalError> {
         let Some(archive) = &self.0 else { return Ok(()) };
         let path = format!("{}/{name}", archive.journal_folder(kind));
-        let json = serde_json::to_vec(entry).map_err(|error| failed(&path, &error))?;
-        in_time(&path, archive.place.put_new(&path, json.into())).await.map(drop)
+        in_time(&path, archive.place.put_new(&path, json)).await.map(drop)
+    }
+
+    /// The path of an entry, and its unchecked content.
+    async fn get(&self, kind: JournalKind, name: &str) -> Result<(String, Bytes), JournalError> {
+        let archive = self.0.as_ref().ok_or_else(|| failed(name, &PlaceError::Missing))?;
+        let path = format!("{}/{name}", archive.journal_folder(kind));
+        let json = in_time(&path, archive.place.get(&path)).await?;
+        Ok((path, json))
     }
 
     pub async fn names(&self, kind: JournalKind) -> Result<BTreeSet<String>, JournalError> {
@@ -89,19 +104,32 @@ impl Journal {
 
     /// The entry of one of the [`Journal::names`].
     pub async fn read<T: DeserializeOwned>(&self, kind: JournalKind, name: &str) -> Result<T, JournalError> {
-        let archive = self.0.as_ref().ok_or_else(|| failed(name, &PlaceError::Missing))?;
-        let path = format!("{}/{name}", archive.journal_folder(kind));
-        let json = in_time(&path, archive.place.get(&path)).await?;
-        serde_json::from_slice(&json).map_err(|error| failed(&path, &error))
+        let (path, file) = self.get(kind, name).await?;
+        let entry = checksum::of_entry(name, file).ok().and_then(|json| serde_json::from_slice(&json).ok());
+        entry.ok_or_else(|| JournalError {
+            path,
+            reason: "it is damaged; copy it from another backup, or give it up with `trunkline accept-loss journal`"
+                .to_owned(),
+            damaged: true,
+        })
     }
 
-    /// Writes the entries that `other` lacks. Returns their number.
+    /// Moves an entry to the folder `damaged`, where nothing reads it.
+    pub async fn set_aside(&self, kind: JournalKind, name: &str) -> Result<(), JournalError> {
+        let Some(archive) = &self.0 else { return Ok(()) };
+        let (path, json) = self.get(kind, name).await?;
+        let aside = format!("{}/journal/damaged/{name}", archive.root());
+        in_time(&aside, archive.place.put_new(&aside, json)).await?;
+        in_time(&path, archive.place.remove(&path)).await
+    }
+
+    /// Copies the entries that `other` lacks, byte for byte: a damaged one must not be lost unnoticed. Returns their number.
     pub async fn copy_to(&self, other: &Self) -> Result<usize, JournalError> {
         let mut count = 0;
         for kind in JournalKind::ALL.into_iter().filter(|_| other.is_configured()) {
             let (own, others) = (self.names(kind).await?, other.names(kind).await?);
             for name in own.difference(&others) {
-                other.write(kind, name, &self.read::<serde_json::Value>(kind, name).await?).await?;
+                other.put(kind, name, self.get(kind, name).await?.1).await?;
                 count += 1;
             }
         }
@@ -114,7 +142,7 @@ fn is_name(name: &str) -> bool {
 }
 
 fn failed(path: &str, reason: &impl ToString) -> JournalError {
-    JournalError { path: path.to_owned(), reason: reason.to_string() }
+    JournalError { path: path.to_owned(), reason: reason.to_string(), damaged: false }
 }
 
 async fn in_time<T>(
@@ -148,5 +176,21 @@ mod tests {
         assert_eq!(second.names(JournalKind::Erasure).await, Ok(BTreeSet::new()));
         assert!(journal("not-mounted", "a").write(kind, "one", &1).await.is_err());
         assert!(journal("not-mounted", "a").names(kind).await.is_err());
+    }
+
+    #[tokio::test]
+    async fn a_damaged_entry_is_copied_as_such_and_can_be_set_aside() {
+        let dir = tempfile::tempdir().unwrap();
+        let [first, second] =
+            ["a", "b"].map(|it| Archive::new(Arc::new(Folder::new(dir.path())), it).journal());
+        let (kind, name) = (JournalKind::Suppression, "one".to_owned());
+        first.write(kind, &name, &serde_json::json!({ "number": "x" })).await.unwrap();
+        let path = dir.path().join("a/journal/suppressions/one");
+        std::fs::write(&path, std::fs::read_to_string(&path).unwrap().replace('x', "y")).unwrap();
+        assert_eq!(first.copy_to(&second).await, Ok(1));
+        assert!(second.read::<serde_json::Value>(kind, &name).await.unwrap_err().damaged);
+        second.set_aside(kind, &name).await.unwrap();
+        assert_eq!(second.names(kind).await, Ok(BTreeSet::new()));
+        assert!(dir.path().join("b/journal/damaged").join(&name).exists());
     }
 }

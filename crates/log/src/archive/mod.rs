@@ -6,6 +6,7 @@
 //! <place>/<cluster>/recent/point.json            the recovery point
 //! <place>/<cluster>/numbers/<seller>.<number>    invoice numbers that were handed out
 //! <place>/<cluster>/journal/<kind>/<name>        the journal: erasures and opt-outs
+//! <place>/<cluster>/store.json                   the marker that the log names (ADR 0062)
 //! ```
 //! [`Archiver`] copies records into pieces, and lets the log delete them later. [`WholeLog`] reads archive and log as one.
 //! Beside the pieces are the [`Snapshots`], in `<place>/<cluster>/snapshots`.
@@ -13,15 +14,17 @@
 //! Each piece names the digest of the piece before it, so that a missing, damaged or replaced one is found.
 //!
 //! A piece is never replaced: its name is derived from where the previous piece ends, and the store creates each name only once.
-//! Two concurrent archivers therefore cannot fork the history.
+//! Two concurrent archivers therefore cannot fork the history. Only [`Archive::repair`] writes the same records again.
 
 mod archiver;
 mod bucket;
+pub mod checksum;
 mod folder;
 mod journal;
 mod mirror;
 mod piece;
 mod recovery_point;
+mod repair;
 mod restore;
 mod snapshots;
 mod whole;
@@ -89,7 +92,7 @@ pub trait ArchiveStore: Send + Sync + 'static {
     /// When the write fails. The file may still exist, if only the response was lost.
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError>;
 
-    /// Writes a file atomically, replacing one of that name. For data that can be made again, never for a piece.
+    /// Writes a file atomically, replacing one of that name. For data that can be made again.
     async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError>;
 
     /// Deletes a file. Does nothing when there is none. A piece is deleted only when a recovery has moved it.
@@ -127,10 +130,12 @@ impl Archive {
         Snapshots(self.clone())
     }
 
-    /// The folder of the cluster. Any text may name a cluster; the files themselves have it in full.
+    pub fn place(&self) -> Arc<dyn ArchiveStore> {
+        self.place.clone()
+    }
+
     fn root(&self) -> String {
-        let plain = |c: char| if c.is_ascii_alphanumeric() || c == '-' { c } else { '_' };
-        self.cluster.chars().map(plain).collect()
+        cluster_folder(&self.cluster)
     }
 
     fn folder(&self, log: LogName, cell: Cell) -> String {
@@ -173,6 +178,11 @@ impl Archive {
         let piece = read.await.unwrap_or_else(|error| Err(error.to_string()));
         piece.map_err(|reason| LogError::Archive { log, cell, piece: path, reason })
     }
+}
+
+/// The folder of a cluster in an archive's place. Any text may name a cluster; the files themselves have it in full.
+pub fn cluster_folder(cluster: &str) -> String {
+    cluster.chars().map(|c| if c.is_ascii_alphanumeric() || c == '-' { c } else { '_' }).collect()
 }
 
 fn archive_error(log: LogName, cell: Cell, piece: String, error: &PlaceError) -> LogError {

@@ -20,10 +20,10 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
 use trunkline_runtime::tls::expiry;
-use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_host::key_store::{KeyStore, SealedLog};
 use trunkline_runtime_host::platform::{self, Endpoints, Platform};
 use trunkline_runtime_host::store_identity::{StoreKind, Stores};
-use trunkline_runtime_log::archive::{Archiver, Mirror};
+use trunkline_runtime_log::archive::{Archive, Archiver, Mirror};
 use trunkline_runtime_log::settings::LogKind;
 use trunkline_runtime_log::{MeteredLog, SharedLog, WholeLog};
 
@@ -150,18 +150,6 @@ pub(crate) async fn run(
         () = ops_stage.begun() => return failed.take().map_or(Ok(()), Err),
         log = Box::pin(opened) => log?,
     };
-    let whole: SharedLog = match config.log.archive(&cluster) {
-        Some(archive) => {
-            let copies = Mirror::new(archive, data.join(mirror::DIR));
-            let (plain, kept) = (log.shared(), config.log.kept());
-            ops_stage.spawn(
-                "mirror",
-                mirror::run(copies.clone(), plain, services.to_vec(), kept, ops_stage.clone()),
-            );
-            Arc::new(WholeLog::new(log.shared(), copies.archive()))
-        }
-        None => log.shared(),
-    };
     let goes_on = services.iter().all(|service| service.goes_on_without_log());
     ops_stage.spawn("log", log.clone().watch(log_health, goes_on));
 
@@ -170,8 +158,26 @@ pub(crate) async fn run(
         ..endpoints(&config.endpoints, &grpc)
     };
     let recorder = stores::recorder(&endpoints, &mint);
+    let copies_of = |archive: &Archive| Mirror::new(archive.clone(), data.join(mirror::DIR));
+    let whole_with = |copies: Option<Mirror>| -> SharedLog {
+        match copies {
+            Some(copies) => Arc::new(WholeLog::new(log.shared(), copies.archive())),
+            None => log.shared(),
+        }
+    };
+    let unchecked = config.log.archive(&cluster);
+    let followed = whole_with(unchecked.as_ref().map(copies_of));
     let own_stores =
-        Stores::new(whole.clone(), &cluster, recorder, health.clone(), telemetry.clone(), ops_stage.clone());
+        Stores::new(followed, &cluster, recorder, health.clone(), telemetry.clone(), ops_stage.clone());
+    let own_archive = unchecked.map(|it| stores::archive(&own_stores, &it, &cluster));
+    let journal = stores::journal(&own_stores, (&config.backup, own_archive.as_ref()), &cluster, services);
+    // Above the check, so that the copies also answer for an empty mount point.
+    let copies = own_archive.as_ref().map(copies_of);
+    let whole = whole_with(copies.clone());
+    if let Some(copies) = copies {
+        let (plain, kept) = (log.shared(), config.log.kept());
+        ops_stage.spawn("mirror", mirror::run(copies, plain, services.to_vec(), kept, ops_stage.clone()));
+    }
     let opened = async {
         if !services.iter().any(|service| service.uses_keys()) {
             return Ok(KeyStore::default());
@@ -198,10 +204,15 @@ pub(crate) async fn run(
         });
     }
 
+    let whole: SharedLog = if cfg!(debug_assertions) && keys.is_configured() {
+        Arc::new(SealedLog { log: whole, fields: platform::stored_fields(trunkline_schemas::DESCRIPTOR) })
+    } else {
+        whole
+    };
     let platform = Platform {
         keys,
         stores: own_stores,
-        journal: config.backup.journal(&config.log, &cluster).map_err(Failure::usage)?,
+        journal: journal.map_err(Failure::usage)?,
         schemas: trunkline_schemas::DESCRIPTOR,
         log: Arc::new(MeteredLog::new(whole, &telemetry)),
         clock,
@@ -231,12 +242,9 @@ pub(crate) async fn run(
             stage.spawn("backup metrics", age::export(backup, telemetry.clone(), clock, stage.clone()));
         }
         if *service == Service::Directory
-            && let Some(archive) = config.log.archive(&cluster)
+            && let Some(archive) = own_archive.clone()
         {
             let (log, kept) = (log.shared(), config.log.kept());
-            let whole = config.log.whole(log.clone(), &cluster);
-            let watched = stores::watch_archive(archive.clone(), whole, telemetry.clone(), stage.clone());
-            stage.spawn("archive metrics", watched);
             let archiver = Archiver::new(log, archive, platform.clock.clone(), kept);
             stage.spawn(
                 "archive",

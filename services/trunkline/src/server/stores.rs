@@ -1,24 +1,22 @@
-//! Connects the checks of the stores to directory, and reports the state of the archive.
+//! Connects the checks of the stores to directory, and opens the archive and the journal.
 
 use std::time::Duration;
 
 use tonic::Request;
 use trunkline_directory_api::v1::store_identity_service_client::StoreIdentityServiceClient;
 use trunkline_directory_api::v1::{KeyFingerprint, RecordStoreRequest};
-use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::id_generator::IdGenerator;
-use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime::tls::Identity;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owners::{self, Owners};
 use trunkline_runtime_host::platform::Endpoints;
-use trunkline_runtime_host::store_identity::{Recorder, StoreError, StoreHealth, StoreRecord};
-use trunkline_runtime_log::SharedLog;
-use trunkline_runtime_log::archive::Archive;
+use trunkline_runtime_host::store_identity::{Recorder, StoreKind, StoreRecord, Stores};
+use trunkline_runtime_log::archive::{Archive, Journal};
+
+use crate::recovery::config::BackupConfig;
+use crate::settings::Service;
 
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
-const ARCHIVE_CHECK_INTERVAL: Duration = Duration::from_secs(15);
 
 /// Asks directory, the only service that may write its log.
 pub(crate) fn recorder(endpoints: &Endpoints, mint: &IdGenerator) -> Recorder {
@@ -45,38 +43,24 @@ async fn send(directory: Owners, StoreRecord { marker, keys }: StoreRecord) -> R
     Box::pin(sent).await.map(drop).map_err(|status| status.message().to_owned())
 }
 
-/// Keeps the archive's metrics until shutdown begins. The archive needs no marker: each of its pieces names the cluster, and the
-/// archiver compares them with the log. `whole` is the log with this archive.
-pub(crate) async fn watch_archive(
-    archive: Archive,
-    whole: SharedLog,
-    telemetry: Telemetry,
-    shutdown: Shutdown,
-) {
-    let mut health = StoreHealth::new("archive", None, &telemetry);
-    let checks = async {
-        loop {
-            let checked = tokio::time::timeout(REQUEST_TIME_MAX, check_archive(&archive, &whole)).await;
-            health.report(checked.unwrap_or_else(|_| Err(StoreError::Away("no answer in time".to_owned()))));
-            tokio::time::sleep(ARCHIVE_CHECK_INTERVAL).await;
-        }
-    };
-    tokio::select! {
-        () = shutdown.begun() => {}
-        () = checks => {}
-    }
+/// The archive, checked against the log.
+pub(crate) fn archive(stores: &Stores, unchecked: &Archive, cluster: &str) -> Archive {
+    Archive::new(stores.open(StoreKind::Archive, unchecked.place(), Vec::new()), cluster)
 }
 
-async fn check_archive(archive: &Archive, whole: &SharedLog) -> Result<(), StoreError> {
-    if archive.recovery_point().await.map_err(|error| StoreError::Away(error.to_string()))?.is_some() {
-        return Ok(());
+/// The journal: in `backup.place`, otherwise in the checked `archive`, otherwise none. A process whose services do not use it has
+/// none: it need not have the share, and must not mark the mount point.
+pub(crate) fn journal(
+    stores: &Stores,
+    (backup, archive): (&BackupConfig, Option<&Archive>),
+    cluster: &str,
+    services: &[Service],
+) -> Result<Journal, String> {
+    if !services.iter().any(|it| matches!(it, Service::Channels | Service::Dialler | Service::Reporting)) {
+        return Ok(Journal::default());
     }
-    for name in LogName::ALL {
-        if let Ok(Some(first)) = whole.cut(name, Cell(0)).await {
-            return Err(StoreError::Refused(format!(
-                "the archive is empty, and the log {name} begins at position {first}; mount it, or run `trunkline recover --from BACKUP`"
-            )));
-        }
-    }
-    Ok(())
+    Ok(match backup.place()? {
+        Some(place) => Archive::new(stores.open(StoreKind::Journal, place, Vec::new()), cluster).journal(),
+        None => archive.map(Archive::journal).unwrap_or_default(),
+    })
 }

@@ -1,4 +1,4 @@
-//! A process whose key store or store of messages is lost.
+//! A process whose key store, messages, archive or journal are lost.
 
 use std::path::Path;
 
@@ -9,7 +9,7 @@ use trunkline_runtime_log::EmbeddedLog;
 use trunkline_runtime_log::settings::{LOG_DIR, log_settings};
 
 use super::Centre;
-use crate::support::cluster::{Starting, list, text, told, trunkline};
+use crate::support::cluster::{Cluster, Starting, list, text, told, trunkline};
 use crate::support::{hold, now, until};
 
 fn post(centre: &Centre, id: &str) -> Result<Value, String> {
@@ -75,4 +75,67 @@ fn a_lost_store_is_refused_until_it_is_back_or_its_loss_is_accepted() {
     assert_eq!(run(&["accept-loss", "messages", "--yes"]).0, Some(0));
     let second = until("the new store", || post(&centre, "second"));
     assert_eq!(until("its message", || first_text(&centre, &second)), "second");
+}
+
+const DOCUMENT: &str = "operator: { id: opr_test, name: Test, time_zone: UTC }
+companies: [{ id: cmp_alpha, name: Alpha, service_level_threshold: 20s }]
+api_keys: [{ name: operator, key_sha256: 0ff86987c8ca08303de41f67acd9dda633b6ac174e05534d0d365f8299ae30fc }]
+";
+
+#[test]
+fn an_empty_mount_point_becomes_the_journal_only_by_a_restore_or_an_accepted_loss() {
+    let dir = tempfile::TempDir::new().unwrap();
+    let [data, place, archive, copy] = ["data", "backup", "archive", "copy"].map(|it| dir.path().join(it));
+    let unmount = |path: &Path, aside: &str| {
+        std::fs::rename(path, dir.path().join(aside)).unwrap();
+        std::fs::create_dir(path).unwrap();
+    };
+    [&place, &archive].into_iter().for_each(|it| std::fs::create_dir(it).unwrap());
+    let [data_flag, copy_flag] = [&data, &copy].map(|it| it.display().to_string());
+    let settings = [
+        format!("backup.place=file://{}", place.display()),
+        format!("log.archive=file://{}", archive.display()),
+    ];
+    let flags = ["--set", settings[0].as_str(), "--set", settings[1].as_str()];
+    let run = |args: &[&str], code: i32| {
+        let (ended, stdout, stderr) = told(&trunkline(&[args, &["--data", &data_flag], &flags].concat()));
+        assert_eq!(ended, Some(code), "{args:?}: {stdout}{stderr}");
+        stdout + &stderr
+    };
+    let suppress = |cluster: &Cluster, number: &str| {
+        cluster.post("/v1/companies/cmp_alpha/do-not-call", &json!({ "numbers": [number] }))
+    };
+    let cluster = Cluster::start(&data, &flags);
+    cluster.apply_text(dir.path(), DOCUMENT);
+    until("the first entry", || suppress(&cluster, "+4930555001"));
+    until("the records of both places", || {
+        let named = named(&data)?;
+        hold(named.get(StoreKind::Archive).and(named.get(StoreKind::Journal)).is_some(), named)
+    });
+    run(&["backup", "--to", &copy_flag], 0);
+
+    unmount(&place, "share");
+    until("the cause", || {
+        let answer = suppress(&cluster, "+4930555002");
+        hold(
+            answer.as_ref().is_err_and(|it| it.contains("the journal does not answer, or is refused")),
+            answer,
+        )
+    });
+    assert!(run(&["backup"], 1).contains("`trunkline accept-loss journal`"));
+    assert_eq!(std::fs::read_dir(&place).unwrap().count(), 0);
+    run(&["accept-loss", "journal", "--yes"], 0);
+    until("the new journal", || suppress(&cluster, "+4930555002"));
+
+    cluster.kill();
+    for (path, aside) in [(&data, "lost-data"), (&place, "lost-backup"), (&archive, "lost-archive")] {
+        unmount(path, aside);
+    }
+    let report = run(&["recover", "--from", &copy_flag, "--no-later-invoices"], 0);
+    assert!(report.contains("new: log.archive") && report.contains("new: backup.place"), "{report}");
+    let cluster = Cluster::start(&data, &flags);
+    until("the restored journal", || suppress(&cluster, "+4930555003"));
+    for store in ["archive", "journal"] {
+        assert!(run(&["accept-loss", store], 64).contains("is in order"));
+    }
 }
