@@ -1,5 +1,7 @@
 //! What outlives a restore: the opt-outs in the journal, and the hold on notices that may have been sent in the lost time.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 use tonic::Status;
 use trunkline_channels_rules::{Index, OptOut};
@@ -7,6 +9,7 @@ use trunkline_model::facts::InboxKind;
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime_host::cell_host::request::id;
 use trunkline_runtime_host::cell_host::{Command, RequestError};
+use trunkline_runtime_log::archive::JournalKind;
 
 use crate::context::Context;
 use crate::port::Port;
@@ -26,7 +29,8 @@ struct JournaledOptOut {
     company_id: String,
     inbox_id: String,
     customer_id: String,
-    /// A customer's id is random, and may be lost with the message store. `None` if the address is not stored.
+    /// A customer's id is random, and may be lost with the message store. `None` if the address is not stored, or the id
+    /// is that of an address.
     address_digest: Option<String>,
     recorded_at_ms: i64,
 }
@@ -68,31 +72,40 @@ pub(crate) async fn apply_journal(port: Port) {
 }
 
 async fn apply_entry(port: Port, entry: JournalEntry) -> Result<(), Status> {
-    let owner = port.without_journal_wait();
     for it in entry.opt_outs {
-        let mut opt_out = OptOut {
+        let opt_out = OptOut {
             company_id: id(&it.company_id)?,
             inbox_id: id(&it.inbox_id)?,
             customer_id: id(&it.customer_id)?,
             recorded_at: Timestamp(it.recorded_at_ms),
         };
-        // Before anything is stored: the address of an erased customer must not come back.
-        if !port.read(|index| index.lacks_opt_out(&opt_out))? {
-            continue;
-        }
-        let _customers = port.customers().read().await;
-        if let Some(digest) = &it.address_digest {
-            opt_out.customer_id = port.content().customer_by_digest(&opt_out.company_id, digest).await?;
-        }
-        owner.run(move |it| it.restore_opt_out(opt_out)).await?;
+        Box::pin(port.complete_opt_out(opt_out, it.address_digest.as_deref())).await?;
     }
     Ok(())
 }
 
-/// The commands that hold back the notices from before a recovery. They run before any inbox sends.
-pub(crate) fn hold_notices(port: &Port) -> Result<Vec<Command<Context>>, RequestError> {
-    let Some(recovery) = port.lossy_recovery() else { return Ok(Vec::new()) };
-    let notices = port.rows(|rows| Index(rows).notices_queued_before(Timestamp(recovery.at_ms)))?;
+/// The digests of the addresses in the journal, by customer. Damaged entries are left out.
+pub(crate) async fn address_digests(port: &Port) -> Result<BTreeMap<String, String>, Status> {
+    let (journal, mut digests) = (&port.platform().journal, BTreeMap::new());
+    let names = journal.names(JournalKind::Suppression).await;
+    let mut names = names.map_err(|error| Status::unavailable(error.to_string()))?;
+    let prefix = format!("channels-{}-", port.cell());
+    names.retain(|it| it.starts_with(&prefix));
+    for name in names {
+        match journal.read::<JournalEntry>(JournalKind::Suppression, &name).await {
+            Ok(entry) => digests.extend(
+                entry.opt_outs.into_iter().filter_map(|it| Some((it.customer_id, it.address_digest?))),
+            ),
+            Err(error) if error.damaged => {}
+            Err(error) => return Err(Status::unavailable(error.to_string())),
+        }
+    }
+    Ok(digests)
+}
+
+/// The commands that hold back the notices from before a loss.
+pub(crate) fn hold_notices(port: &Port, lost_at: Timestamp) -> Result<Vec<Command<Context>>, RequestError> {
+    let notices = port.rows(|rows| Index(rows).notices_queued_before(lost_at))?;
     let commands = notices.chunks(NOTICE_COUNT_MAX).map(|part| {
         let part = part.to_vec();
         Command::<Context>::new(move |it| {

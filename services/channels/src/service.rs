@@ -19,7 +19,7 @@ use trunkline_runtime_log::Pace;
 use crate::context::Context;
 use crate::port::Port;
 use crate::watchers::Topic;
-use crate::{erasure, recovery, reservations};
+use crate::{erasure, opt_outs, recovery, reservations};
 
 /// How long a takeover waits for the key store to open the references of live contacts.
 const REFERENCES_TIME_MAX: Duration = Duration::from_secs(3);
@@ -190,8 +190,11 @@ impl CellService for Context {
         }
         let count = |thread_id| Command::<Self>::new(move |it| it.count_messages(&thread_id));
         commands.extend(uncounted.into_iter().map(count));
-        commands.extend(recovery::hold_notices(port)?);
         Ok(commands)
+    }
+
+    fn pause(port: &Port, lost_at: Timestamp) -> Result<Vec<Command<Self>>, RequestError> {
+        recovery::hold_notices(port, lost_at)
     }
 
     fn spawn_workers(port: &Port, workers: &mut JoinSet<()>) {
@@ -200,6 +203,7 @@ impl CellService for Context {
         workers.spawn(Box::pin(erasure::maintain(port.clone())));
         workers.spawn(Box::pin(recovery::keep_journal(port.clone())));
         workers.spawn(Box::pin(recovery::apply_journal(port.clone())));
+        workers.spawn(Box::pin(opt_outs::migrate(port.clone())));
         workers.spawn(sweep(port.clone()));
         if let Some(webhooks) = port.context().webhooks.clone() {
             let (cell, tenure) = (port.cell(), port.grant().tenure.clone());

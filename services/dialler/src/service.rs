@@ -86,9 +86,8 @@ impl CellService for Context {
         effects::carry_out(port, effect);
     }
 
-    async fn resume(port: &Port) -> Result<Vec<Command<Self>>, RequestError> {
-        let pause = |at_ms| Command::<Self>::new(move |it| it.pause_for_recovery(Timestamp(at_ms)));
-        Ok(port.lossy_recovery().map(|it| pause(it.at_ms)).into_iter().collect())
+    fn pause(_: &Port, lost_at: Timestamp) -> Result<Vec<Command<Self>>, RequestError> {
+        Ok(vec![Command::<Self>::new(move |it| it.pause_for_recovery(lost_at))])
     }
 
     fn spawn_workers(port: &Port, workers: &mut JoinSet<()>) {

@@ -3,6 +3,7 @@
 //! A suppression takes effect with its fact. The service's fold also notes it in a row, which stays until a worker has written it to
 //! the journal. So the owner never waits for the journal, and a crash loses no entry. Only the client waits.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use serde::Serialize;
@@ -10,7 +11,8 @@ use serde::de::DeserializeOwned;
 use sha2::{Digest as _, Sha256};
 use tokio::sync::watch;
 use tokio::time::timeout;
-use tonic::Status;
+use tonic::{Code, Status};
+use trunkline_runtime::health::Component;
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_log::archive::{JournalError, JournalKind};
 
@@ -27,7 +29,17 @@ pub(super) struct JournalProgress {
     /// How many clients have asked for a round of writing.
     asked_count: watch::Sender<u64>,
     rounds: watch::Sender<Rounds>,
-    applied: watch::Sender<bool>,
+    applied: watch::Sender<Applied>,
+}
+
+/// Whether the rows have the suppressions that a recovery lost.
+#[derive(Default, Clone, PartialEq, Eq)]
+enum Applied {
+    #[default]
+    NotYet,
+    /// All but those of damaged entries, of which this is the first.
+    AllBut(String),
+    All,
 }
 
 /// How many clients had asked when the last round began, and when the last successful one did.
@@ -37,22 +49,39 @@ struct Rounds {
     written_count: u64,
 }
 
-/// Reports a run of failures once, and keeps the metric up until it ends.
+/// Logs a run of failures once, and keeps the metric and the remark up until it ends.
 #[derive(Default)]
-struct Outage(Option<CellGauge>);
+struct Outage(Option<(CellGauge, Component)>);
 
 impl Outage {
     fn note<S: CellService>(&mut self, port: &CellPort<S>, action: &str, result: &Result<(), Status>) {
-        match result {
-            Ok(()) => self.0 = None,
-            Err(_) if self.0.is_some() => {}
-            Err(status) => {
-                let (service, cell, reason) = (S::SPEC.name, port.cell(), status.message());
-                tracing::warn!(service, %cell, reason, "could not {action} the journal of suppressions");
-                let telemetry = &port.context().platform.telemetry;
-                self.0.insert(CellGauge(telemetry.gauge(names::STORE_AWAY, &[("store", "journal")]))).set(1);
-            }
+        let Err(status) = result else { return self.end() };
+        let (service, cell, reason) = (S::SPEC.name, port.cell(), status.message());
+        let (gauge, component) = self.0.get_or_insert_with(|| {
+            tracing::warn!(service, %cell, reason, "could not {action} the journal of suppressions");
+            let (platform, worker) = (&port.context().platform, format!("{service}/{cell}/{action}"));
+            // The check of the place has the series without a worker.
+            let labels = [("store", "journal"), ("worker", worker.as_str())];
+            (
+                CellGauge(platform.telemetry.gauge(names::STORE_AWAY, &labels)),
+                platform.health.component("journal"),
+            )
+        });
+        // Each time, because the workers of a process share the component.
+        component.ready_with(format!("cell {cell} of {service} cannot {action} the journal: {reason}"));
+        gauge.set(1);
+    }
+
+    fn end(&mut self) {
+        if let Some((_, component)) = self.0.take() {
+            component.ready();
         }
+    }
+}
+
+impl Drop for Outage {
+    fn drop(&mut self) {
+        self.end();
     }
 }
 
@@ -116,6 +145,9 @@ impl<S: CellService> CellPort<S> {
 
     /// The worker that passes each entry of this cell to `apply`, until all have succeeded. It has nothing to do without a recovery
     /// that lost records, or if the log proves that an earlier owner was `done`.
+    ///
+    /// A damaged entry may name any person of the cell. So the others are applied, and the cell waits until an operator has repaired
+    /// it or set it aside.
     pub async fn apply_journal<E, F>(&self, done: bool, apply: impl Fn(E) -> F)
     where
         E: DeserializeOwned,
@@ -123,16 +155,31 @@ impl<S: CellService> CellPort<S> {
     {
         let (journal, prefix) = (&self.context().platform.journal, self.entry_prefix());
         let (mut outage, mut done) = (Outage::default(), done || self.lossy_recovery().is_none());
+        let (progress, mut applied) = (&self.journal_progress().applied, BTreeSet::new());
         while !done {
             let result: Result<(), Status> = async {
-                for name in journal.names(JournalKind::Suppression).await.map_err(unavailable)? {
-                    if name.starts_with(&prefix) {
-                        let entry =
-                            journal.read(JournalKind::Suppression, &name).await.map_err(unavailable)?;
-                        apply(entry).await?;
+                let mut names = journal.names(JournalKind::Suppression).await.map_err(unavailable)?;
+                names.retain(|name| name.starts_with(&prefix) && !applied.contains(name));
+                let mut damaged = None;
+                for name in names {
+                    let result = match journal.read(JournalKind::Suppression, &name).await {
+                        Ok(entry) => apply(entry).await,
+                        Err(error) if error.damaged => Err(Status::invalid_argument(error.to_string())),
+                        Err(error) => Err(unavailable(error)),
+                    };
+                    match result {
+                        Err(status) if status.code() == Code::InvalidArgument => {
+                            damaged = damaged.or(Some(name))
+                        }
+                        Err(status) => return Err(status),
+                        Ok(()) => {
+                            applied.insert(name);
+                        }
                     }
                 }
-                Ok(())
+                let Some(name) = damaged else { return Ok(()) };
+                progress.send_replace(Applied::AllBut(name.clone()));
+                Err(RequestError::JournalDamaged(name).into())
             }
             .await;
             outage.note(self, "apply", &result);
@@ -141,23 +188,31 @@ impl<S: CellService> CellPort<S> {
                 tokio::time::sleep(ROUND_EVERY).await;
             }
         }
-        self.journal_progress().applied.send_replace(true);
+        progress.send_replace(Applied::All);
     }
 
     /// Whether the rows have every suppression that a recovery lost.
     pub fn is_journal_applied(&self) -> bool {
-        self.lossy_recovery().is_none() || *self.journal_progress().applied.borrow()
+        self.lossy_recovery().is_none() || *self.journal_progress().applied.borrow() == Applied::All
     }
 
     /// Waits for [`CellPort::is_journal_applied`].
     ///
     /// # Errors
-    /// When that takes longer than a request may.
+    /// When that takes longer than a request may, or an entry is damaged.
     pub async fn journal_applied(&self) -> Result<(), RequestError> {
         let mut applied = self.journal_progress().applied.subscribe();
-        let done =
-            self.is_journal_applied() || timeout(WAIT_TIME_MAX, applied.wait_for(|it| *it)).await.is_ok();
-        if done { Ok(()) } else { Err(RequestError::JournalNotApplied) }
+        if self.is_journal_applied()
+            || timeout(WAIT_TIME_MAX, applied.wait_for(|it| *it == Applied::All)).await.is_ok()
+        {
+            return Ok(());
+        }
+        let state = applied.borrow().clone();
+        match state {
+            Applied::All => Ok(()),
+            Applied::AllBut(name) => Err(RequestError::JournalDamaged(name)),
+            Applied::NotYet => Err(RequestError::JournalNotApplied),
+        }
     }
 
     fn entry_prefix(&self) -> String {

@@ -101,6 +101,12 @@ pub trait CellService: Deref<Target = ServiceContext> + Send + Sync + Sized + 's
         std::future::ready(Ok(Vec::new()))
     }
 
+    /// The commands that keep the service from reaching people until a manager confirms. At `lost_at`, a recovery lost records or an
+    /// operator accepted the loss of the key store. Every later owner runs them again, before any worker starts.
+    fn pause(_: &Self::Port, _lost_at: Timestamp) -> Result<Vec<Command<Self>>, RequestError> {
+        Ok(Vec::new())
+    }
+
     /// Starts the tasks that run as long as the tenure. A panic in one ends the tenure.
     fn spawn_workers(_: &Self::Port, _: &mut JoinSet<()>) {}
 

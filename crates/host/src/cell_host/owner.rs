@@ -29,6 +29,8 @@ struct Owner<S: CellService> {
     queue: VecDeque<Command<S>>,
     /// The time of the last command. A clock that is set back must not make a duration negative.
     now: Timestamp,
+    /// The last accepted loss of the key store that the service has paused for.
+    keys_lost_at: Option<Timestamp>,
 }
 
 /// Owns a cell until the future is dropped or a log fails.
@@ -43,10 +45,14 @@ pub(super) async fn own<S: CellService>(
     let (commands, waiting) = mpsc::channel(S::SPEC.waiting_count_max);
     let (context, store) = (Arc::clone(&service), follower.store.clone());
     let (lossy_recovery, journal) = (follower.lossy_recovery().await?, JournalProgress::default());
+    let keys_lost_at = service.platform.stores.keys_lost_at();
+    let lost_at = lossy_recovery.as_ref().map(|it| Timestamp(it.at_ms)).max(keys_lost_at);
     let tenure = PortTenure { context, cell, grant, store, commands, lossy_recovery, journal };
     let (state, port) = S::begin(CellPort::new(tenure));
     let (queue, now) = (S::resume(&port).await?.into(), service.platform.clock.now());
-    let mut owner = Owner { service, cell, epoch, port: port.clone(), state, follower, lane, queue, now };
+    let mut owner =
+        Owner { service, cell, epoch, port: port.clone(), state, follower, lane, queue, now, keys_lost_at };
+    owner.pause(lost_at)?;
     owner.decide_queue().await?;
     // The workers end when the set is dropped.
     let mut workers = JoinSet::new();
@@ -70,13 +76,25 @@ async fn first_panic(workers: &mut JoinSet<()>) -> CellError {
 }
 
 impl<S: CellService> Owner<S> {
+    fn pause(&mut self, lost_at: Option<Timestamp>) -> Result<(), RequestError> {
+        if let Some(lost_at) = lost_at {
+            self.queue.extend(S::pause(&self.port, lost_at)?);
+        }
+        Ok(())
+    }
+
     async fn serve(&mut self, mut waiting: mpsc::Receiver<Command<S>>) -> Result<Infallible, CellError> {
         let (clock, mut commands) = (self.service.platform.clock.clone(), Vec::new());
+        let stores = self.service.platform.stores.clone();
         loop {
             self.follower.pace(S::pace(&self.state));
             let timeout = S::next_timeout(&self.state);
             tokio::select! {
                 biased;
+                () = stores.keys_lost_after(self.keys_lost_at) => {
+                    self.keys_lost_at = stores.keys_lost_at();
+                    self.pause(self.keys_lost_at)?;
+                }
                 1.. = waiting.recv_many(&mut commands, S::SPEC.batch_len_max) => {}
                 arrived = self.follower.arrived() => arrived?,
                 () = clock.sleep_until(timeout) => {}

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tokio::sync::{mpsc, oneshot};
 use tonic::{Request, Status};
 use trunkline_model::kernel::rows::Rows;
-use trunkline_model::vocabulary::Cell;
+use trunkline_model::vocabulary::{Cell, Timestamp};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry::{self, Gauge};
@@ -31,11 +31,16 @@ pub enum RequestError {
     #[error(transparent)]
     TooLarge(LogError),
     #[error(
-        "the suppression is in effect, but a restore would undo it: the journal does not answer; repeat the request"
+        "the suppression is in effect, but a restore would undo it: the journal does not answer, or is refused; repeat the request"
     )]
     NotJournaled,
     #[error("the opt-outs that a recovery lost are not read from the journal yet; try again when it answers")]
     JournalNotApplied,
+    /// With the entry's name.
+    #[error(
+        "the opt-outs in the journal's entry {0} cannot be read; an operator must copy the entry from another backup, or give it up with `trunkline accept-loss journal`"
+    )]
+    JournalDamaged(String),
 }
 
 impl From<RequestError> for Status {
@@ -45,7 +50,9 @@ impl From<RequestError> for Status {
             RequestError::Unreadable(reason) => {
                 status_of(RejectionKind::Unavailable, reason, error.to_string())
             }
-            RequestError::NotJournaled | RequestError::JournalNotApplied => {
+            RequestError::NotJournaled
+            | RequestError::JournalNotApplied
+            | RequestError::JournalDamaged(_) => {
                 status_of(RejectionKind::Unavailable, "JOURNAL_UNAVAILABLE", error.to_string())
             }
             RequestError::TooLarge(_) => {
@@ -151,6 +158,12 @@ impl<S: CellService> CellPort<S> {
     /// The latest recovery that lost records.
     pub fn lossy_recovery(&self) -> Option<&Recovery> {
         self.tenure.lossy_recovery.as_ref()
+    }
+
+    /// When the loss of the key store was accepted, unless a recovery has lost records since. It is then the cause of the last pause.
+    pub fn keys_lost_at(&self) -> Option<Timestamp> {
+        let lost_at = self.context().platform.stores.keys_lost_at();
+        lost_at.filter(|at| self.lossy_recovery().is_none_or(|it| it.at_ms < at.0))
     }
 
     pub(super) fn journal_progress(&self) -> &JournalProgress {

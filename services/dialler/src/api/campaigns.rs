@@ -32,7 +32,8 @@ fn view(
     let (it, now) = (port.status(&campaign.campaign_id), port.context().platform.clock.now());
     // The switch is newer than the last tick.
     let switch = port.read(|index| index.switch(&campaign.campaign_id, now))?;
-    let recovery = port.lossy_recovery().filter(|_| switch.alarm == RECOVERY_ALARM);
+    let lost_since = port.keys_lost_at().or(port.lossy_recovery().map(|it| Timestamp(it.known_until_ms)));
+    let lost_since = lost_since.filter(|_| switch.alarm == RECOVERY_ALARM);
     let (constraint, detail) = match it.constraint {
         _ if !switch.alarm.is_empty() => (Constraint::Alarm, switch.alarm),
         _ if !switch.running => (Constraint::Paused, String::new()),
@@ -58,7 +59,7 @@ fn view(
         opens_at_ms: ms(it.opens_at),
         closes_at_ms: ms(it.closes_at),
         counted_at_ms: it.counted_at.0,
-        lost_since_ms: recovery.map_or(0, |it| it.known_until_ms),
+        lost_since_ms: ms(lost_since),
     });
     Ok(view)
 }

@@ -98,7 +98,10 @@ pub(super) async fn explain(
             let mut judged = judge(index, subject, lead, status);
             let paused =
                 judged.answer == "not_now" && index.switch(&lead.campaign_id, at).alarm == RECOVERY_ALARM;
-            if let Some(recovery) = port.lossy_recovery().filter(|it| paused && it.at_ms <= at.0) {
+            if let Some(lost_at) = port.keys_lost_at().filter(|it| paused && *it <= at) {
+                judged.summary =
+                    format!("{}; the opt-outs until {lost_at} were lost with their keys", judged.summary);
+            } else if let Some(recovery) = port.lossy_recovery().filter(|it| paused && it.at_ms <= at.0) {
                 let lost_since = Timestamp(recovery.known_until_ms);
                 judged.summary =
                     format!("{}; a recovery lost the records since {lost_since}", judged.summary);

@@ -108,3 +108,42 @@ async fn after_a_restore_a_campaign_starts_only_by_request_and_with_the_lost_sup
     let api = DiallerApi::new(cluster.start(Context::new).await);
     assert_eq!(status(&api).await, (true, 0));
 }
+
+#[tokio::test]
+async fn a_damaged_entry_keeps_campaigns_from_starting_until_it_is_set_aside() {
+    let mut cluster = cluster_with_a_campaign();
+    cluster.mount_journal(true);
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    let backup = cluster.backup();
+    until(async || suppress(&api).await.ok()).await;
+    // It comes before the intact entries.
+    let (journal, kind, name) = (cluster.platform.journal.clone(), JournalKind::Suppression, "dialler-0-0");
+    journal.write(kind, name, &"no entry").await.unwrap();
+    cluster.recover(backup, true).await;
+
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    let advised = |it: &Status| it.message().contains(name) && it.message().contains("accept-loss journal");
+    until(async || Some(start(&api).await.unwrap_err()).filter(advised)).await;
+    assert_eq!((status(&api).await.0, suppressed_count(&api)), (false, 250));
+    let (port, _) = api.company("cmp_aurora").unwrap();
+    let health = &port.context().platform.health;
+    until(async || health.remarks().into_iter().find(|(_, it)| it.contains(name))).await;
+
+    journal.set_aside(kind, name).await.unwrap();
+    until(async || start(&api).await.ok()).await;
+}
+
+#[tokio::test]
+async fn the_accepted_loss_of_the_keys_pauses_a_campaign_once() {
+    let mut cluster = cluster_with_a_campaign();
+    cluster.check_stores();
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    start(&api).await.unwrap();
+    let lost_at = cluster.accept_key_loss().await;
+    until(async || (status(&api).await == (false, lost_at.0)).then_some(())).await;
+
+    cluster.step();
+    start(&api).await.unwrap();
+    let api = DiallerApi::new(cluster.start(Context::new).await);
+    assert_eq!(status(&api).await, (true, 0));
+}

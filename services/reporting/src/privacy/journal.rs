@@ -18,8 +18,8 @@ const REQUEST_TIME_MAX: Millis = Millis::from_secs(60);
 pub(super) async fn write(journal: &Journal, erasure: &Erasure) -> Result<(), Status> {
     journal.write(JournalKind::Erasure, &erasure.erasure_id, erasure).await.map_err(|error| {
         tracing::warn!(%error, "refused an erasure");
-        let message = "the person is not erased: the journal does not answer, so a restore would undo the erasure; \
-                       check `backup.place` or `log.archive`, and repeat the request";
+        let message = "the person is not erased: the journal does not answer or is refused, so a restore would undo the \
+                       erasure; see `/readyz` of reporting, and repeat the request";
         status_of(RejectionKind::Unavailable, "JOURNAL_UNAVAILABLE", message)
     })
 }
@@ -57,14 +57,22 @@ async fn reconcile(
             journal.write(JournalKind::Erasure, &erasure.erasure_id, &*erasure).await?;
         }
     }
+    let mut damaged = None;
     for name in names {
-        let erasure: Erasure = journal.read(JournalKind::Erasure, &name).await?;
+        let erasure: Erasure = match journal.read(JournalKind::Erasure, &name).await {
+            Err(error) if error.damaged => {
+                // It must not hold up the later ones.
+                damaged.get_or_insert(error);
+                continue;
+            }
+            read => read?,
+        };
         if erasure.erased_at_ms <= until.0 {
             keys.apply(&erasure).await?;
             tracing::info!(erasure_id = name, "completed an erasure from the journal");
         }
     }
-    Ok(())
+    damaged.map_or(Ok(()), |error| Err(error.into()))
 }
 
 #[cfg(test)]
@@ -95,5 +103,10 @@ mod tests {
         assert_eq!(journal.names(JournalKind::Erasure).await.unwrap().len(), 3);
         let refused = write(&journal_in("not-mounted"), &under_way).await.unwrap_err();
         assert_eq!(refused.code(), tonic::Code::Unavailable);
+
+        journal.write(JournalKind::Erasure, "ers_0", &"no erasure").await.unwrap();
+        let damaged = Box::pin(reconcile(&journal, &keys, Timestamp(3))).await.unwrap_err().to_string();
+        assert!(damaged.contains("ers_0") && damaged.contains("accept-loss journal"), "{damaged}");
+        assert_eq!(keys.erasures().len(), 3);
     }
 }

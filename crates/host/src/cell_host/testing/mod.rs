@@ -16,8 +16,9 @@ use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime_log::Record;
-use trunkline_runtime_log::archive::{Archive, Folder};
+use trunkline_runtime_log::archive::{Archive, ArchiveStore as _, Folder};
 use trunkline_runtime_log::history::{Recovery, fence};
 
 pub use self::log::MemoryLog;
@@ -26,6 +27,7 @@ use crate::key_store::KeyStore;
 use crate::lease::{ExpiryPolicy, Tenure};
 use crate::owner::Grant;
 use crate::platform::Platform;
+use crate::store_identity::{MARKER, Marker, Recorder, StoreKind, Stores};
 
 /// The time at which the clock stands: 15 January 2027, 08:00 UTC.
 pub const NOW: Timestamp = Timestamp(1_800_000_000_000);
@@ -82,6 +84,23 @@ impl TestCluster {
         } else {
             std::fs::create_dir_all(to).unwrap();
         }
+    }
+
+    /// Lets later processes learn of [`TestCluster::accept_key_loss`].
+    pub fn check_stores(&mut self) {
+        let recorder: Recorder = Box::new(|_| Box::pin(async { Ok(()) }));
+        let log = self.platform.log.clone();
+        self.platform.stores =
+            Stores::new(log, "test", recorder, Health::new(), Telemetry::off(), Shutdown::new());
+    }
+
+    /// Shows the process the marker of `trunkline accept-loss keys`. The keys themselves stay. Returns the marker's time.
+    pub async fn accept_key_loss(&self) -> Timestamp {
+        let (place, at) = (Arc::new(Folder::new(self.dir.path())), self.step());
+        place.replace(MARKER, Marker::successor("test", StoreKind::Keys, None, at).to_bytes()).await.unwrap();
+        self.step();
+        self.platform.stores.open(StoreKind::Keys, place, Vec::new()).list("none").await.unwrap();
+        at
     }
 
     /// Moves the clock by a millisecond.
