@@ -8,7 +8,7 @@
 //! | the encrypted objects | `content.rs` |
 //! | a tenure's handle for requests and inboxes; messages in and out | `port.rs`; `intake.rs`, `outbox.rs` |
 //! | reservations at agent-state; wake-ups of streams; erasure and retention | `reservations.rs`; `watchers.rs`; `erasure.rs` |
-//! | opt-outs in the journal, and notices after a recovery | `recovery.rs` |
+//! | opt-outs by address; in the journal, and notices after a recovery | `opt_outs.rs`; `recovery.rs` |
 //! | the recipients of e-mails, for erasure; the threads that a recovery lost | `recipients.rs`; `lost_threads.rs` |
 //! | gRPC; the tasks of mailboxes and messengers | `api/`; `inboxes/` |
 
@@ -20,6 +20,7 @@ mod erasure;
 mod inboxes;
 mod intake;
 mod lost_threads;
+mod opt_outs;
 mod outbox;
 mod port;
 mod recipients;

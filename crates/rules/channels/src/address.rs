@@ -1,7 +1,7 @@
 //! Customers' addresses. Two addresses are one customer only when a channel supplied equal ones.
 
 use trunkline_model::facts::InboxKind;
-use trunkline_model::vocabulary::PhoneNumber;
+use trunkline_model::vocabulary::{CustomerId, PhoneNumber};
 
 use crate::hex_digest;
 
@@ -31,6 +31,35 @@ pub fn universal(address: &str) -> Option<String> {
 /// The address by which a sender is known, as `ada@example.com`, `+4930123` or `telegram:42`.
 pub fn of_sender(kind: InboxKind, address: &str) -> String {
     universal(address).unwrap_or_else(|| format!("{}:{}", kind.as_str(), address.trim()))
+}
+
+/// An address, followed by the forms without `+` in which an SMS centre may name the same sender. They follow from the number's own
+/// country, because an inbox may have a short code or a name, and so no country.
+pub fn forms(kind: InboxKind, address: &str) -> Vec<String> {
+    let mut forms = vec![address.to_owned()];
+    let Some(number) = PhoneNumber::parse(address).ok().filter(|_| kind == InboxKind::Sms) else {
+        return forms;
+    };
+    let digits = &number.reveal()[1..];
+    let mut written = vec![digits.to_owned(), format!("00{digits}")];
+    let code = phonelib::extract_country(number.reveal()).map(|it| it.prefix.to_string());
+    if let Some(national) = code.as_deref().and_then(|code| digits.strip_prefix(code)) {
+        let trunk_prefix = match code.as_deref() {
+            Some("7" | "375") => "8",
+            Some("36") => "06",
+            _ => "0",
+        };
+        written.extend([national.to_owned(), format!("{trunk_prefix}{national}")]);
+    }
+    forms.extend(written.iter().map(|it| of_sender(kind, it)));
+    forms
+}
+
+/// The id under which the address with this keyed digest opts out. It is a stored format, and no thread has it as its customer.
+/// `None` unless the digest is hexadecimal.
+pub fn opt_out_id(digest: &str) -> Option<CustomerId> {
+    let start = digest.get(..32).filter(|_| digest.bytes().all(|it| it.is_ascii_hexdigit()))?;
+    CustomerId::from_name(&format!("address-{start}")).ok()
 }
 
 /// The address of a signed-in visitor. It is never universal: the subject is the site's id, whatever it looks like.

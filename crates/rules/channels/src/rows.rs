@@ -72,6 +72,9 @@ pub(crate) mod key {
         reservation(offer_id: &OfferId) "reservation/{}";
     }
 
+    /// The last thread whose opt-out is known to be recorded under its address.
+    pub(crate) const OPT_OUTS_CHECKED: &str = "optouts-checked";
+
     pub(crate) fn waiting(queue_id: &QueueId, enqueued_at: Timestamp, contact_id: &ContactId) -> String {
         format!("waiting/{queue_id}/{:020}/{contact_id}", enqueued_at.0)
     }

@@ -42,6 +42,8 @@ pub struct Incoming {
     pub receipt: Option<NewMessage>,
     /// STOP or START.
     pub opt_out: Option<bool>,
+    /// The ids under which the forms of the sender's address opt out, its own first.
+    pub address_ids: Vec<CustomerId>,
     /// The provider's cursor after it.
     pub position: Option<String>,
 }
@@ -173,20 +175,13 @@ impl Decision<'_> {
         thread_id: &ThreadId,
         incoming: Incoming,
     ) -> Result<Added, Rejection> {
-        let Incoming { message, kind, sent_at, receipt, opt_out, position } = incoming;
+        let Incoming { message, kind, sent_at, receipt, opt_out, address_ids, position } = incoming;
         if let Some(added) = self.index().added_before(&message.dedup_digest) {
             self.advance_inbox(inbox, position);
             return Ok(added);
         }
         let thread = self.writable(thread_id)?;
-        if let Some(opted_out) = opt_out {
-            self.record_thread(ThreadFact::OptOutChanged {
-                customer_id: thread.customer_id.clone(),
-                company_id: thread.company_id.clone(),
-                inbox_id: thread.inbox_id.clone(),
-                opted_out,
-            });
-        }
+        self.update_opt_out(&thread, opt_out, &address_ids);
         let receipt_due =
             kind == MessageKind::Customer && self.index().wants_receipt(inbox, &thread, self.now);
         // A provider's clock that is ahead must not lengthen the window.

@@ -3,12 +3,10 @@
 use trunkline_model::facts::{DeliveryStatus, ThreadFact};
 use trunkline_model::vocabulary::{InboxId, ThreadId, Timestamp};
 
-use super::Decision;
+use super::{Decision, OPTED_OUT_REASON};
 use crate::index::Index;
 use crate::recovery::{HELD_REASON, OptOut};
 use crate::rows::{Order, below, key, read};
-
-const OPTED_OUT_REASON: &str = "opted_out";
 
 impl Index<'_> {
     /// Opt-outs that the journal does not have yet, with the keys of their rows.

@@ -219,7 +219,15 @@ impl World {
 
     fn incoming(&mut self, dedup: &str, kind: MessageKind) -> Incoming {
         let (message, receipt) = (self.message(dedup), Some(self.message("")));
-        Incoming { message, kind, sent_at: None, receipt, opt_out: None, position: None }
+        Incoming {
+            message,
+            kind,
+            sent_at: None,
+            receipt,
+            opt_out: None,
+            address_ids: Vec::new(),
+            position: None,
+        }
     }
 
     /// Takes a message in, as the service does.

@@ -101,3 +101,19 @@ fn a_case_is_due_after_working_time() {
     assert_eq!(due_at(None, friday_at_16, Millis(2 * HOUR)), Some(Timestamp(DAY + 18 * HOUR)));
     assert_eq!(due_at(None, friday_at_16, Millis(121 * DAY)), None);
 }
+
+#[test]
+fn the_number_of_an_sms_has_the_forms_of_its_own_country() {
+    use trunkline_model::facts::InboxKind::{Sms, WhatsApp};
+    for (number, written) in [
+        ("+491713920001", ["01713920001", "1713920001", "00491713920001"]),
+        ("+79161234567", ["89161234567", "9161234567", "79161234567"]),
+        ("+12025550123", ["2025550123", "12025550123", "0012025550123"]),
+    ] {
+        let forms = crate::address::forms(Sms, number);
+        assert_eq!(forms[0], number);
+        assert!(written.iter().all(|it| forms.contains(&format!("sms:{it}"))), "{forms:?}");
+        assert_eq!(crate::address::forms(WhatsApp, number), [number]);
+    }
+    assert_eq!(crate::address::forms(Sms, "sms:01713920001"), ["sms:01713920001"]);
+}
