@@ -119,11 +119,14 @@ impl Piece {
         segments.into_iter().enumerate().map(line).collect()
     }
 
-    /// `None` for a word whose time cannot be right: it is empty, or outside its segment or all speech.
+    /// `None` for a word whose time cannot be right: it runs backwards, or is outside its segment or all speech.
     fn word_time(&self, words: &[Span], index: usize, segment: Span) -> Option<WordTime> {
         let widened = |it: Span| Span::new(it.from_ms - TIME_ERROR_MS, it.to_ms + TIME_ERROR_MS);
-        let own = *words.get(index).filter(|it| it.overlap(widened(segment)).is_some())?;
-        let span = self.in_recording(own).into_iter().max_by_key(|it| it.length_ms())?;
+        let own = *words.get(index)?;
+        // whisper.cpp gives some words no length. Such a word is somewhere between its neighbours, like any other.
+        let probe = Span::new(own.from_ms, own.to_ms + i64::from(own.length_ms() == 0));
+        probe.overlap(widened(segment))?;
+        let span = self.in_recording(probe).into_iter().max_by_key(|it| it.length_ms())?;
         let from_ms = words[..index].iter().rfind(|it| **it != own).map_or(0, |it| it.to_ms);
         let to_ms = words[index..].iter().find(|it| **it != own).map_or(self.length_ms(), |it| it.from_ms);
         let reach = Span::new(from_ms.min(widened(own).from_ms), to_ms.max(widened(own).to_ms));
@@ -177,7 +180,10 @@ fn whole_words(mut segments: Vec<Segment>) -> Vec<Segment> {
             let continued = !next.text.starts_with(' ');
             if continued {
                 kept.text.push_str(&next.text);
-                kept.span.to_ms = next.span.to_ms;
+                // The time of a comma is often the start of the next word.
+                if next.text.contains(char::is_alphanumeric) {
+                    kept.span.to_ms = next.span.to_ms;
+                }
             }
             continued
         });
