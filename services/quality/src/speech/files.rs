@@ -8,6 +8,7 @@ use tonic::{Code, Status};
 use trunkline_media_api::v1::recording_file_service_client::RecordingFileServiceClient;
 use trunkline_media_api::v1::recording_service_client::RecordingServiceClient;
 use trunkline_media_api::v1::{self as api, RecordingFileKind};
+use trunkline_quality_api::v1::{SpeechAnalysis, Transcript};
 use trunkline_quality_rules::speech::RecordingKey;
 use trunkline_runtime::grpc::REQUEST_TIME_MAX;
 use trunkline_runtime::tls::Identity;
@@ -60,22 +61,29 @@ impl RecordingFiles {
         key: &RecordingKey,
         kind: RecordingFileKind,
     ) -> Result<Option<T>, Status> {
-        let request = api::GetRecordingFileRequest {
-            company_id: key.company_id.to_string(),
-            contact_id: key.contact_id.to_string(),
-            recording: key.recording,
-            kind: kind.into(),
-        };
         let answer = self.0.ask_until_found(REQUEST_TIME_MAX, |channel, _| async {
-            RecordingFileServiceClient::new(channel).get_recording_file(request.clone()).await
+            RecordingFileServiceClient::new(channel).get_recording_file(file_request(key, kind)).await
         });
-        match answer.await {
-            Ok(file) => {
-                T::decode(file.content).map(Some).map_err(|error| Status::data_loss(error.to_string()))
-            }
-            Err(status) if status.code() == Code::NotFound => Ok(None),
-            Err(status) => Err(status),
-        }
+        found(answer.await)?.map(decode).transpose()
+    }
+
+    /// The analysis of a recording, and its transcript if there is one. Both come from one node, so that a node that is away is
+    /// not taken for a missing transcript: that is NOT_FOUND.
+    pub async fn analysis_and_transcript(
+        &self,
+        key: &RecordingKey,
+    ) -> Result<(SpeechAnalysis, Option<Transcript>), Status> {
+        let answer = self.0.ask_until_found(REQUEST_TIME_MAX, |channel, _| async {
+            let mut node = RecordingFileServiceClient::new(channel);
+            let analysis = node.get_recording_file(file_request(key, RecordingFileKind::Analysis)).await?;
+            let transcript = node.get_recording_file(file_request(key, RecordingFileKind::Transcript)).await;
+            Ok(tonic::Response::new((
+                analysis.into_inner(),
+                found(transcript)?.map(tonic::Response::into_inner),
+            )))
+        });
+        let (analysis, transcript) = answer.await?;
+        Ok((decode(analysis)?, transcript.map(decode).transpose()?))
     }
 
     pub async fn store(
@@ -115,4 +123,24 @@ impl RecordingFiles {
         });
         answer.await.map(drop)
     }
+}
+
+fn file_request(key: &RecordingKey, kind: RecordingFileKind) -> api::GetRecordingFileRequest {
+    api::GetRecordingFileRequest {
+        company_id: key.company_id.to_string(),
+        contact_id: key.contact_id.to_string(),
+        recording: key.recording,
+        kind: kind.into(),
+    }
+}
+
+fn found<T>(answer: Result<T, Status>) -> Result<Option<T>, Status> {
+    match answer {
+        Err(status) if status.code() == Code::NotFound => Ok(None),
+        answer => answer.map(Some),
+    }
+}
+
+fn decode<T: Message + Default>(file: api::GetRecordingFileResponse) -> Result<T, Status> {
+    T::decode(file.content).map_err(|error| Status::data_loss(error.to_string()))
 }

@@ -24,29 +24,29 @@ pub(super) fn consent(context: &Context, key: &RecordingKey) -> Option<SpeechSet
         .filter(|it| it.transcribed)
 }
 
-/// Each step can be repeated: the stored transcript says what to silence, and what to record.
+/// Makes a transcript, and stores it before [`finish`], so that a failure there does not lose what is to be silenced.
 pub(super) async fn transcribe(
     port: &Port,
     recogniser: &Recogniser,
     key: &RecordingKey,
+    analysis: SpeechAnalysis,
 ) -> Result<(), Status> {
-    let (context, kind) = (port.context(), RecordingFileKind::Transcript);
-    let files = &context.speech.files;
-    let transcript = match files.get::<Transcript>(key, kind).await? {
-        Some(stored) => stored,
-        None => {
-            let transcript = Box::pin(listen(port, recogniser, key)).await?;
-            files.store(key, kind, transcript.encode_to_vec()).await?;
-            transcript
-        }
-    };
+    let transcript = Box::pin(listen(port, recogniser, key, analysis)).await?;
+    let files = &port.context().speech.files;
+    files.store(key, RecordingFileKind::Transcript, transcript.encode_to_vec()).await?;
+    Box::pin(finish(port, key, transcript)).await
+}
+
+/// Silences the audio that a stored transcript names, and records the transcript. It can be repeated.
+pub(super) async fn finish(port: &Port, key: &RecordingKey, transcript: Transcript) -> Result<(), Status> {
+    let context = port.context();
     let Transcript { model, masked, phrases, .. } = transcript;
     let masked_count = masked.len() as u32;
     if masked_count > 0 {
         let held = context.with_directory(|directory, now| {
             directory.last_company(&key.company_id, now).is_some_and(|it| it.recordings_held)
         });
-        files.redact(key, masked, held).await?;
+        context.speech.files.redact(key, masked, held).await?;
     }
     let phrases = read_phrase_results(phrases).map_err(|error| Status::data_loss(error.to_string()))?;
     let RecordingKey { company_id, contact_id, recording } = key.clone();
@@ -70,7 +70,12 @@ pub(super) async fn transcribe(
     .await
 }
 
-async fn listen(port: &Port, recogniser: &Recogniser, key: &RecordingKey) -> Result<Transcript, Status> {
+async fn listen(
+    port: &Port,
+    recogniser: &Recogniser,
+    key: &RecordingKey,
+    analysis: SpeechAnalysis,
+) -> Result<Transcript, Status> {
     let context = port.context();
     let (config, files) = (&context.config.speech, &context.speech.files);
     let allowed = || {
@@ -78,8 +83,6 @@ async fn listen(port: &Port, recogniser: &Recogniser, key: &RecordingKey) -> Res
         settings.ok_or_else(|| Status::aborted("the recording is erased, or consent is withdrawn"))
     };
     recogniser.ready().await?;
-    let analysis = files.get::<SpeechAnalysis>(key, RecordingFileKind::Analysis).await?;
-    let analysis = analysis.ok_or_else(|| Status::not_found("no media node has the recording"))?;
     let (conversation, file) = (Conversation::read(port, key).await?, files.audio(key).await?);
     let audio = Audio::from_wav(&file).ok_or_else(not_audio)?;
     let spans =

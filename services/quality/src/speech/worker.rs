@@ -120,16 +120,24 @@ async fn process(
     since: Timestamp,
 ) -> Result<(), Status> {
     let context = port.context();
+    let expired = since + TRANSCRIPTION_WAIT_MAX < context.platform.clock.now();
     let reason = match stage {
         _ if is_deleted(context, key) => "recording_missing",
         SpeechStage::Analysis => return analysis::analyse(port, key).await,
-        _ if transcription::consent(context, key).is_none() => "consent_withdrawn",
-        _ if since + TRANSCRIPTION_WAIT_MAX < context.platform.clock.now() => "expired",
-        SpeechStage::Transcription => {
-            let recogniser =
-                recogniser.ok_or_else(|| Status::unavailable("quality.speech.url is not set"))?;
-            return transcription::transcribe(port, recogniser, key).await;
-        }
+        SpeechStage::Transcription => match Box::pin(context.speech.files.analysis_and_transcript(key)).await
+        {
+            // Card numbers that were found are silenced in any case. That needs neither consent nor a server.
+            Ok((_, Some(stored))) => return Box::pin(transcription::finish(port, key, stored)).await,
+            // The node that is away may have a transcript.
+            Err(status) if !expired || status.code() != Code::NotFound => return Err(status),
+            _ if transcription::consent(context, key).is_none() => "consent_withdrawn",
+            Ok((analysis, None)) if !expired => {
+                let recogniser =
+                    recogniser.ok_or_else(|| Status::unavailable("quality.speech.url is not set"))?;
+                return transcription::transcribe(port, recogniser, key, analysis).await;
+            }
+            _ => "expired",
+        },
     };
     let RecordingKey { company_id, contact_id, recording } = key.clone();
     let failed =

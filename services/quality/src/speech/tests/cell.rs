@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
 use futures::stream::BoxStream;
@@ -35,6 +36,7 @@ pub struct MediaNode {
     /// The contact of each file that was asked for.
     pub asked: Arc<Mutex<Vec<String>>>,
     pub redactions: Arc<Mutex<Vec<media::RedactRecordingRequest>>>,
+    pub refuses_redactions: Arc<AtomicBool>,
 }
 
 type FileName = (String, String, i32);
@@ -88,6 +90,9 @@ impl RecordingFileService for MediaNode {
         &self,
         request: Request<media::RedactRecordingRequest>,
     ) -> Result<Response<media::RedactRecordingResponse>, Status> {
+        if self.refuses_redactions.load(Ordering::Acquire) {
+            return Err(Status::internal("the disk is full"));
+        }
         self.redactions.lock().push(request.into_inner());
         Ok(Response::new(media::RedactRecordingResponse {}))
     }
@@ -116,6 +121,11 @@ impl World {
     pub async fn start(&mut self, speech: SpeechConfig) -> SpeechApi {
         let config = QualityConfig { speech, ..QualityConfig::default() };
         SpeechApi(self.cluster.start(|platform| Context::new(config, platform)).await)
+    }
+
+    /// Changes a company in the second revision of the configuration.
+    pub fn redefine(&mut self, company: Company) {
+        self.cluster.append(1, [samples::revision(2, 1), DirectoryFact::CompanyDefined(company)]);
     }
 
     /// A recorded call. `during` are its other facts, each with its time in the recording; `last` hangs up.

@@ -1,15 +1,18 @@
-//! Servers with a rate limit, and with fewer formats.
+//! Servers with a rate limit or with fewer formats, and failures between a transcript and its masking.
 
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use http::HeaderMap;
 use serde_json::json;
+use trunkline_media_api::v1::RecordingFileKind;
+use trunkline_model::samples;
 use trunkline_quality_api::v1::{MaskingState, TranscriptState};
 use trunkline_runtime_host::cell_host::testing::until;
 
 use super::super::server::{ServerError, SpeechServer, retry_after};
 use super::cell::{World, call};
-use super::{aurora, says, server, tones};
+use super::{SpeechConfig, aurora, says, server, tones};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn finished_pieces_of_speech_outlast_a_rate_limit_and_a_failure() {
@@ -34,6 +37,35 @@ async fn speech_that_waits_for_a_rate_limit_is_marked_as_unmasked() {
     let process = world.start(config).await;
     until(async || requests.lock().first().cloned()).await;
     assert_eq!(process.speech(&call, TranscriptState::Waiting).await.masking(), MaskingState::Pending);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_card_found_in_speech_is_silenced_after_a_restart_without_consent_server_and_media_node() {
+    let (mut world, heard, unheard) = (World::new(vec![aurora()]), call(1), call(2));
+    let (media, audio) = (world.media.clone(), tones(2, &[(0, 1)], &[]));
+    media.refuses_redactions.store(true, Ordering::Release);
+    world.record(&heard, &audio, Vec::new(), &heard);
+    let (config, _) = server(vec![says("4111 1111 1111 1111"), (500, String::new())]).await;
+    let process = world.start(config).await;
+    let (contact_id, kind) = (heard.contact_id.to_string(), i32::from(RecordingFileKind::Transcript));
+    let stored = ("cmp_aurora".to_owned(), contact_id.clone(), kind);
+    until(async || media.files.lock().get(&stored).cloned()).await;
+    world.record(&unheard, &audio, Vec::new(), &unheard);
+    process.report((2, 0)).await;
+
+    // The node that has the files is away, and another one answers.
+    let files = std::mem::take(&mut *media.files.lock());
+    world.redefine(samples::company("aurora"));
+    let process = world.start(SpeechConfig::default()).await;
+    media.asked.lock().clear();
+    until(async || (media.asked.lock().iter().filter(|it| **it == contact_id).count() > 1).then_some(()))
+        .await;
+    *media.files.lock() = files;
+    assert_eq!(process.speech(&heard, TranscriptState::Waiting).await.masking(), MaskingState::Pending);
+    media.refuses_redactions.store(false, Ordering::Release);
+    assert_eq!(process.speech(&heard, TranscriptState::Ready).await.masking(), MaskingState::Done);
+    assert_eq!(media.redactions.lock()[0].contact_id, contact_id);
+    assert_eq!(process.speech(&unheard, TranscriptState::None).await.masking(), MaskingState::None);
 }
 
 #[tokio::test]
