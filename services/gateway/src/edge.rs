@@ -9,6 +9,8 @@ use tower_http::compression::CompressionLayer;
 use tower_http::compression::predicate::{Predicate, SizeAbove};
 use tower_http::cors::CorsLayer;
 
+use crate::api::recording_masking::MASKING;
+
 /// Smaller responses, in bytes, fit one packet uncompressed.
 const PACKED_FROM: u16 = 1_024;
 /// How long a browser caches a CORS preflight.
@@ -37,7 +39,10 @@ pub(crate) fn around(router: Router, origins: Vec<HeaderValue>) -> Router {
                 .collect::<Vec<_>>(),
         )
         .expose_headers(
-            [ETAG, RETRY_AFTER].into_iter().chain(TOLD.map(HeaderName::from_static)).collect::<Vec<_>>(),
+            [ETAG, RETRY_AFTER, MASKING]
+                .into_iter()
+                .chain(TOLD.map(HeaderName::from_static))
+                .collect::<Vec<_>>(),
         )
         .max_age(ALLOWED_FOR);
     router.layer(cors)

@@ -14,7 +14,7 @@ use trunkline_runtime::telemetry::{Span, TRACEPARENT, Traceparent};
 use trunkline_runtime_host::keys::Caller;
 
 use crate::Gateway;
-use crate::api::{etag, events, files, passthrough, transcode};
+use crate::api::{etag, events, files, passthrough, recording_masking, transcode};
 use crate::auth::principal::changes;
 use crate::auth::roles::{Access, access};
 use crate::json_body::{fresh_json, receive_up_to};
@@ -89,12 +89,16 @@ async fn rest(gateway: &Arc<Gateway>, request: Request<Body>, span: &Span) -> Re
     let service = route.service.name();
     if route.streams() {
         events::resume(&mut message, &head.headers)?;
+        let masking =
+            Box::pin(recording_masking::header(gateway, &visitor, route, &message, &span.traceparent()))
+                .await;
         let opened = gateway.open(&visitor, route, &mut message, &span.traceparent()).await;
         let messages = opened.map_err(|status| Problem::of(service, &status))?;
         let Some(content) = &route.content else {
             return Ok(events::response(gateway, route, visitor, messages));
         };
-        let file = files::response(gateway, route, content, messages).await?;
+        let mut file = files::response(gateway, route, content, messages).await?;
+        file.headers_mut().extend(masking.map(|it| (recording_masking::MASKING, it)));
         gateway.audit.call(&visitor.actor, route, &message, None);
         return Ok(file);
     }

@@ -26,13 +26,17 @@ const SCRIPT = `    speech:
               - { name: city, label: City }
 `;
 
-/** The cluster has a speech-to-text server that always hears the same. */
-const test = base.extend({
+/** The cluster has a speech-to-text server that always hears the same, and is at its rate limit until `speech` says otherwise. */
+const test = base.extend<{ speech: { limited: boolean } }>({
   // oxlint-disable-next-line no-empty-pattern -- Playwright reads a fixture's needs from this pattern
-  settings: async ({}, provide) => {
+  speech: async ({}, provide) => provide({ limited: true }),
+  settings: async ({ speech }, provide) => {
     const text = 'SIM cards for Lisbon, on 4111 1111 1111 1111';
     const server = createServer((request, response) =>
-      request.resume().on('end', () => response.end(JSON.stringify({ text }))),
+      request.resume().on('end', () => {
+        if (speech.limited) response.writeHead(429, { 'retry-after': '1' });
+        response.end(JSON.stringify({ text }));
+      }),
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const { port } = server.address() as AddressInfo;
@@ -46,6 +50,7 @@ test('an order outlasts a reload, and the client finds it by the words of the ca
   carrier,
   phones,
   signIn,
+  speech,
 }) => {
   await cluster.apply(documentOf('scene', carrier.address).replace('    scripts:\n', SCRIPT));
   await phones.seat(VERA);
@@ -80,6 +85,12 @@ test('an order outlasts a reload, and the client finds it by the words of the ca
   await caller.speak(600);
   await caller.hangUp();
 
+  const client = await signIn('manager', `/${HELIO}/calls/${contact_id}`);
+  const warning = client.getByText('This recording is not masked yet');
+  await client.getByRole('button', { name: 'Listen', exact: true }).click();
+  await expect(warning).toBeVisible();
+  speech.limited = false;
+
   await until('the transcript is in the index', async () => {
     const found = await cluster.post('/v1/companies/{company_id}/transcripts:search', {
       company_id: HELIO,
@@ -87,7 +98,7 @@ test('an order outlasts a reload, and the client finds it by the words of the ca
     });
     return found.hits.length > 0;
   });
-  const client = await signIn('manager', `/${HELIO}/calls/speech`);
+  await client.goto(new URL('speech', client.url()).href);
   await client.getByRole('searchbox').fill('lisbon');
   await client.keyboard.press('Enter');
   await expect(client.locator('mark').first()).toHaveText('Lisbon');
@@ -97,6 +108,9 @@ test('an order outlasts a reload, and the client finds it by the words of the ca
   await expect(client.getByRole('definition').filter({ hasText: 'Lisbon' })).toBeVisible();
   await client.getByRole('button', { name: 'Show transcript' }).click();
   await expect(client.getByText('SIM cards for Lisbon, on ****').first()).toBeVisible();
+  await client.getByRole('button', { name: 'Listen', exact: true }).click();
+  await expect(client.locator('audio')).toBeAttached();
+  await expect(warning).toBeHidden();
   await expect(client.getByText(/did not say: Greeting/)).toBeVisible();
   await expectAccessible(client);
 });

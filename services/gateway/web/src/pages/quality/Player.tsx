@@ -67,14 +67,14 @@ function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
   const read = useQuery({
     queryKey: ['recording', company, contact, recording],
     queryFn: async () => {
-      const file = await recordingOf(company, contact, recording);
-      return { file, waveform: waveformOf(await file.arrayBuffer(), BAR_COUNT) };
+      const { file, unmasked } = await recordingOf(company, contact, recording);
+      return { file, unmasked, waveform: waveformOf(await file.arrayBuffer(), BAR_COUNT) };
     },
     // Each request is an entry of the audit log.
     staleTime: Infinity,
     gcTime: 0,
   });
-  const { file, waveform } = read.data ?? {};
+  const { file, waveform, unmasked } = read.data ?? {};
   useEffect(() => {
     if (!file || !audio.current) return undefined;
     const address = URL.createObjectURL(file);
@@ -217,6 +217,7 @@ function OpenedPlayer(props: Props & { facts: Fact[] }): ReactNode {
           </>
         )}
       </div>
+      {unmasked && <p className="missed">{t('speech.unmasked')}</p>}
       {file && (
         <Transcript
           companyId={company}

@@ -12,7 +12,6 @@ import { Failed } from '../../parts/Why';
 import { marksOf, waveformOf, type Mark, type Waveform } from './waveform';
 
 const Transcript = lazy(() => import('../speech/Transcript').then((it) => ({ default: it.Transcript })));
-const MaskingWarning = lazy(() => import('../speech/Transcript').then((it) => ({ default: it.MaskingWarning })));
 
 const BAR_COUNT = 160;
 const HEIGHT = 56;
@@ -35,11 +34,15 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
   const t = useText();
   const read = useMutation({
     mutationFn: async () => {
-      const file = await recordingOf(company, contact, number);
-      return { waveform: waveformOf(await file.arrayBuffer(), BAR_COUNT), address: URL.createObjectURL(file) };
+      const { file, unmasked } = await recordingOf(company, contact, number);
+      return {
+        waveform: waveformOf(await file.arrayBuffer(), BAR_COUNT),
+        address: URL.createObjectURL(file),
+        unmasked,
+      };
     },
   });
-  const { address, waveform } = read.data ?? {};
+  const { address, waveform, unmasked } = read.data ?? {};
   useEffect(() => {
     if (!address) return undefined;
     return () => URL.revokeObjectURL(address);
@@ -88,8 +91,8 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
         </button>
       ))}
       <Failed of={read} />
+      {unmasked && <p className="missed">{t('speech.unmasked')}</p>}
       <Suspense>
-        {address && !reading && <MaskingWarning companyId={company} contactId={contact} recording={number} />}
         {reading && (
           <Transcript
             companyId={company}

@@ -50,7 +50,6 @@ export function Transcript({ companyId, contactId, recording = 1, positionMs = -
           />
         )}
       </div>
-      {read.data?.masking === 'MASKING_STATE_PENDING' && <p className="missed">{t('speech.unmasked')}</p>}
       {!absent(read.error) && <Late of={read} />}
       {analysis?.parts.map((it) => (
         <p key={it.agentId} className="quiet">
@@ -94,13 +93,6 @@ export function Transcript({ companyId, contactId, recording = 1, positionMs = -
       )}
     </section>
   );
-}
-
-/** The warning alone, for a recording that plays without its transcript. */
-export function MaskingWarning({ companyId, contactId, recording }: Props): ReactNode {
-  const t = useText();
-  const { data } = useSpeech(companyId, contactId, recording);
-  return data?.masking === 'MASKING_STATE_PENDING' && <p className="missed">{t('speech.unmasked')}</p>;
 }
 
 interface SaidProps {
