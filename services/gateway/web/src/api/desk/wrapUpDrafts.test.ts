@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
 import { Problem } from '../problem';
+import { NUMBER_PAUSE_MS } from './longNumber';
 import { RETRY_MS, WrapUpDrafts } from './wrapUpDrafts';
 
 const OWNER = { agentId: 'agt_a', offerId: 'ofr_1', contactId: 'ctc_1', companyId: 'cmp_a' };
@@ -54,6 +55,24 @@ test('text that is typed during a save is neither erased nor left unsaved', asyn
   await settle();
   expect(state.draft.note).toBe('Wants a seat');
   expect(drafts.view(OWNER.offerId).unsaved).toBe(false);
+});
+
+test('a number that may be part of a card is saved only after a pause', async () => {
+  const { state, tab } = world();
+  const drafts = tab();
+  const saved = [];
+  for (const note of ['Call +49 30 1234 5678', 'Card 4111 1111', 'Card 4111 1111 1111']) {
+    drafts.edit(OWNER, { note });
+    await settle();
+    drafts.retry(OWNER.agentId);
+    await settle();
+    saved.push(state.draft.note);
+  }
+  expect(saved).toEqual(['Call +49 30 1234 5678', 'Card 4111 1111', 'Card 4111 1111']);
+  await vi.advanceTimersByTimeAsync(NUMBER_PAUSE_MS);
+  drafts.retry(OWNER.agentId);
+  await settle();
+  expect(state.draft.note).toBe('Card 4111 1111 1111');
 });
 
 test('an edit that failed is shown, and is saved after a reload', async () => {

@@ -6,6 +6,7 @@
  */
 
 import { absent, Problem } from '../problem';
+import { endsInLongNumber, NUMBER_PAUSE_MS } from './longNumber';
 
 export interface Draft {
   wrapUpCode: string;
@@ -99,7 +100,8 @@ export class WrapUpDrafts {
     this.scheduled.add(offerId);
     const send = () => {
       this.scheduled.delete(offerId);
-      void this.sync(owner);
+      // `retry` saves the others.
+      if (!endsInLongNumber(this.editOf(offerId)?.changes.note)) void this.sync(owner);
     };
     setTimeout(send, 'note' in changes ? SAVE_EVERY_MS : 0);
   }
@@ -119,7 +121,8 @@ export class WrapUpDrafts {
 
   retry(agentId: string): void {
     for (const edit of this.unsaved(agentId)) {
-      const due = !edit.tooLate && Date.now() - edit.editedAt >= RETRY_MS;
+      const pauseMs = endsInLongNumber(edit.changes.note) ? NUMBER_PAUSE_MS : RETRY_MS;
+      const due = !edit.tooLate && Date.now() - edit.editedAt >= pauseMs;
       if (due && !this.busy(edit.offerId)) void this.sync(edit);
     }
   }

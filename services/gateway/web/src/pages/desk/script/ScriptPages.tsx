@@ -5,6 +5,7 @@ import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'rea
 
 import { api, body } from '../../../api/client';
 import type { AtDesk } from '../../../api/desk/desk';
+import { endsInLongNumber, NUMBER_PAUSE_MS } from '../../../api/desk/longNumber';
 import { passing } from '../../../api/problem';
 import type { components } from '../../../api/schema';
 import { useText } from '../../../i18n/text';
@@ -94,7 +95,7 @@ export function ScriptPages({ agentId, contactId, script, saved, values, disable
     if (leaving) return;
     const of = { ...shown, answers: new Map(shown.answers).set(field, value) };
     takeUnsaved();
-    unsaved.current = { of, timer: window.setTimeout(saveDraft, DRAFT_MS) };
+    unsaved.current = { of, timer: window.setTimeout(saveDraft, endsInLongNumber(value) ? NUMBER_PAUSE_MS : DRAFT_MS) };
     setOwn(of);
     setProblems(new Map([...problems].filter(([it]) => it !== field)));
   };
