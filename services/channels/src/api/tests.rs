@@ -1,8 +1,12 @@
 //! Channels on the host.
 
+use futures::StreamExt as _;
 use tonic::Request;
 use trunkline_channels_api::v1::thread_service_server::ThreadService as _;
-use trunkline_channels_api::v1::{GetThreadRequest, PostMessageRequest, PostMessageResponse, ThreadState};
+use trunkline_channels_api::v1::{
+    FileUpload, GetThreadFileRequest, GetThreadRequest, MessageContent, PostMessageRequest,
+    PostMessageResponse, ThreadState,
+};
 use trunkline_model::facts::{ApiInbox, DirectoryFact, Inbox, InboxTransport, Queue};
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::{Channel, QueuePlan};
@@ -27,8 +31,10 @@ async fn a_posted_message_is_masked_waits_for_an_agent_and_counts_once_also_on_a
     let service = |platform: &_| Context::new(ChannelsConfig::default(), place.clone(), platform).unwrap();
     let [company_id, inbox_id, external_id, address, text] =
         ["cmp_aurora", "inb_api", "1", "user-42", "Card 4111 1111 1111 1111"].map(String::from);
+    let file = |content: &'static str| FileUpload { file_name: "order".to_owned(), content: content.into() };
+    let files = vec![file("Zoë;4111111111111111\n"), file("%PDF-1.4 4111111111111111")];
     let message =
-        PostMessageRequest { company_id, inbox_id, external_id, address, text, ..Default::default() };
+        PostMessageRequest { company_id, inbox_id, external_id, address, text, files, ..Default::default() };
     let api = ChannelsApi(cluster.start(service).await);
     let posted = api.post_message(Request::new(message.clone())).await.unwrap().into_inner();
     assert_eq!((posted.number, posted.duplicate), (1, false));
@@ -36,6 +42,12 @@ async fn a_posted_message_is_masked_waits_for_an_agent_and_counts_once_also_on_a
     let api = ChannelsApi(cluster.start(service).await);
     let again = api.post_message(Request::new(message.clone())).await.unwrap().into_inner();
     assert_eq!(again, PostMessageResponse { duplicate: true, ..posted });
+    for (file_index, stored) in [(0, "Zoë;************1111\n"), (1, "%PDF-1.4 4111111111111111")] {
+        let (company_id, thread_id) = (message.company_id.clone(), again.thread_id.clone());
+        let request = GetThreadFileRequest { company_id, thread_id, number: 1, file_index };
+        let parts = api.get_thread_file(Request::new(request)).await.unwrap().into_inner();
+        assert_eq!(parts.map(|it| it.unwrap().content.to_vec()).concat().await, stored.as_bytes());
+    }
     let request =
         GetThreadRequest { company_id: message.company_id, thread_id: again.thread_id, after_number: 0 };
     let read = api.get_thread(Request::new(request)).await.unwrap().into_inner();
@@ -76,6 +88,7 @@ async fn a_stop_is_acknowledged_by_the_journal_and_outlives_the_loss_of_log_and_
     cluster.recover(backup, true).await;
     let port = cluster.start(empty).await.ports().remove(0);
     until(async || port.is_journal_applied().then_some(())).await;
-    let customer_id = port.content().customer(&inbox.company_id, sender).await.unwrap();
-    assert!(port.read(|index| index.opted_out(&inbox.inbox_id, &customer_id)).unwrap());
+    let notice = MessageContent { sender_address: sender.to_owned(), ..Default::default() };
+    let refused = Box::pin(port.send_notice(&inbox, "1", notice)).await.unwrap_err();
+    assert!(refused.to_string().contains("opted out"), "{refused}");
 }
