@@ -111,10 +111,13 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
     let status = |key: &str, path: &str| ask(cluster.http(), "GET", path, key, None).unwrap().0;
     assert_eq!(status(ALPHA_KEY, &evaluation), 404, "it is not released");
     let answers = json!([{"key": "greeted", "pointCount": 1}, {"key": "tone", "pointCount": 1}]);
-    let scored = json!({"author": "sven", "released": true, "assessment": {"answers": answers, "feedback": "marker-feedback"}});
+    let scored = json!({"author": "sven", "released": true, "assessment": {"answers": answers, "feedback": "marker-feedback 4111111111111111"}});
     cluster.post(&format!("{assignment}:submit"), &scored).unwrap();
     cluster
-        .post(&format!("{assignment}:coach"), &json!({"author": "sven", "comment": "marker-note"}))
+        .post(
+            &format!("{assignment}:coach"),
+            &json!({"author": "sven", "comment": "marker-note 4111111111111111"}),
+        )
         .unwrap();
     let (_, seen) = ask(cluster.http(), "GET", &evaluation, ALPHA_KEY, None).unwrap();
     assert!(
@@ -130,7 +133,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
         ],
         [404; 2]
     );
-    let appeal = json!({"keys": ["tone"], "comment": "marker-appeal"});
+    let appeal = json!({"keys": ["tone"], "comment": "marker-appeal 4111111111111111"});
     let of_beta = |rest: &str| format!("/v1/companies/cmp_beta/contacts/{contact_id}/{rest}");
     for (path, body) in [
         (of_beta("assignments"), json!({})),
@@ -164,7 +167,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
     };
     // The score is 30 points below the target, and then 5.
     comes_to(150, 700);
-    let decision = json!({"author": "vera", "answers": [{"key": "tone", "pointCount": 2}], "comment": "marker-decision"});
+    let decision = json!({"author": "vera", "answers": [{"key": "tone", "pointCount": 2}], "comment": "marker-decision 4111111111111111"});
     cluster.post(&format!("{assignment}:decide"), &decision).unwrap();
     comes_to(225, 950);
     let paid = |month: &str| {
@@ -180,6 +183,7 @@ fn a_scored_call_reaches_terms_invoice_and_margin_and_its_comments_are_erased_wi
     let person = json!({"address": CALLER});
     let exported = cluster.post(&format!("{ALPHA}/personal-data:export"), &person).unwrap();
     assert_eq!(exported.to_string().matches("marker-").count(), 4, "{exported}");
+    assert_eq!(exported.to_string().matches(" ************1111").count(), 4, "{exported}");
     cluster.post(&format!("{ALPHA}/personal-data:erase"), &person).unwrap();
     let erased = cluster.get(&assignment).unwrap();
     assert!(

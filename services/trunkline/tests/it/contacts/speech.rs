@@ -1,7 +1,7 @@
 //! A recorded call with an order form: its answers and its transcript, from the call to the erasure.
 
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::TcpListener;
+use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 
 use serde_json::{Value, json};
@@ -15,6 +15,8 @@ use crate::support::{hold, now, until};
 use crate::ua::Ua;
 
 const CALLER: &str = "+4917177700123";
+const CARD: &str = "4111 1111 1111 1111";
+const MASKED_CARD: &str = "**** **** **** 1111";
 const COMPANY: &str = "    name: Alpha GmbH
     speech: { transcribe: true }
     scripts:
@@ -25,7 +27,7 @@ const COMPANY: &str = "    name: Alpha GmbH
             fields: [{ name: seats, kind: integer, required: true, at_most: 9 }]
             branches: [{ field: seats, is: [0], to: end }]
             next: address
-          - { name: address, fields: [{ name: city, required: true }] }
+          - { name: address, fields: [{ name: city, required: true }, { name: remark }] }
 ";
 
 /// A speech-to-text server that hears a card number in everything. Returns its address.
@@ -49,6 +51,15 @@ fn speech_server() -> String {
         }
     });
     url
+}
+
+/// The status line and the headers of the gateway's answer to a GET.
+fn head_of(cluster: &Cluster, path: &str) -> Vec<String> {
+    let mut stream = TcpStream::connect(cluster.http()).unwrap();
+    let request =
+        format!("GET {path} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {OPERATOR_KEY}\r\n\r\n");
+    stream.write_all(request.as_bytes()).unwrap();
+    BufReader::new(stream).lines().map_while(Result::ok).take_while(|it| !it.is_empty()).collect()
 }
 
 /// The names of the files below a folder whose name or content has a text.
@@ -103,24 +114,32 @@ fn answers_to_a_script_and_a_masked_transcript_outlast_a_transfer_and_go_with_an
     assert_eq!(save("agt_1", "seats", &[("seats", "02")]).unwrap()["saved"]["page"], "address");
     assert!(save("agt_2", "seats", &[("seats", "3")]).unwrap_err().contains("NOT_AT_DESK"));
 
+    let (company, query) = ("/v1/companies/cmp_alpha", json!({"query": "marzipan"}));
+    let (call, search) = (format!("{company}/contacts/{contact}"), format!("{company}/transcripts:search"));
+    let marked = |state: &str| {
+        let head = head_of(&cluster, &format!("{call}/recording"));
+        hold(head.contains(&format!("x-trunkline-masking: {state}")), head)
+    };
+    until("the mark of a recording that goes on", || marked("pending"));
+    cluster.post("/v1/agents/agt_1:noteContact", &json!({"note": format!("note {CARD}")})).unwrap();
     let _second = at_work(&cluster, dir.path(), "agt_2", &[Answer::Talk]);
-    cluster
-        .post(&format!("/v1/contacts/{contact}:transfer"), &json!({"agentId": "agt_1", "toAgentId": "agt_2"}))
-        .unwrap();
+    let transfer = json!({"agentId": "agt_1", "toAgentId": "agt_2", "note": format!("transfer {CARD}")});
+    cluster.post(&format!("/v1/contacts/{contact}:transfer"), &transfer).unwrap();
     comes_to("agt_2", "talking");
+    cluster.post("/v1/agents/agt_2:saveWrapUpDraft", &json!({"note": CARD})).unwrap();
+    assert_eq!(cluster.get("/v1/agents/agt_2/wrapUpDraft").unwrap()["note"], MASKED_CARD);
     let desk = until("the colleague's desk", || cluster.get(&format!("/v1/agents/agt_2/contacts/{contact}")));
     assert_eq!(desk["contact"]["scriptAnswers"][0]["answers"], json!([{"field": "seats", "value": "2"}]));
     runtime.block_on(caller.bye(&invite, &ok));
     comes_to("agt_2", "wrap_up");
-    let completed =
-        until("the wrap-up", || save("agt_2", "address", &[("seats", "2"), ("city", "Quedlinburg")]));
+    let remark = format!("answer {CARD}");
+    let answers = [("seats", "2"), ("city", "Quedlinburg"), ("remark", remark.as_str())];
+    let completed = until("the wrap-up", || save("agt_2", "address", &answers));
     assert_eq!(completed["saved"]["completed"], true);
     for agent in ["agt_1", "agt_2"] {
         cluster.post(&format!("/v1/agents/{agent}:signOut"), &json!({})).unwrap();
     }
 
-    let (company, query) = ("/v1/companies/cmp_alpha", json!({"query": "marzipan"}));
-    let (call, search) = (format!("{company}/contacts/{contact}"), format!("{company}/transcripts:search"));
     let hits = || cluster.post(&search, &query).map(|it| list(&it, "hits").to_vec());
     let found = until("the transcript in the index", || {
         hits()?.into_iter().find(|it| it["recording"] == 1).ok_or_else(String::new)
@@ -132,6 +151,7 @@ fn answers_to_a_script_and_a_masked_transcript_outlast_a_transfer_and_go_with_an
     let download = |path: &str| now(async || rest.ask("GET", path, None).await).unwrap();
     let (status, audio) = download(&format!("{call}/recording"));
     assert!(status == 200 && audio.matches(' ').count() < 100, "the caller's code 0x20 is silenced");
+    until("the mark of a masked recording", || marked("done"));
     let status = |key, method, path: &str, body| ask(cluster.http(), method, path, key, body).unwrap().0;
     assert_eq!(
         [status(ALPHA_KEY, "GET", &transcript, None), status(BETA_KEY, "GET", &transcript, None)],
@@ -147,6 +167,15 @@ fn answers_to_a_script_and_a_masked_transcript_outlast_a_transfer_and_go_with_an
     until("the last answer", || {
         cluster.get(&call).and_then(|it| hold(it["contact"]["scriptAnswers"][0]["completed"] == true, it))
     });
+    let stored = until("all that was typed", || {
+        let stored = cluster
+            .post(&format!("{company}/personal-data:export"), &json!({"address": CALLER}))?
+            .to_string();
+        let all =
+            ["note", "transfer", "answer"].iter().all(|it| stored.contains(&format!("{it} {MASKED_CARD}")));
+        hold(all, &stored).map(|()| stored)
+    });
+    assert!(!stored.contains("4111 1111"), "{stored}");
     let order = json!({"what": "answers", "period": format!("{}..{}", day(-1), day(1)), "format": "csv"});
     cluster.post(&format!("{company}/exports"), &order).unwrap();
     until("the export", || {

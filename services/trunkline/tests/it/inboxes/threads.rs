@@ -68,7 +68,10 @@ fn a_chat_is_answered_noted_transferred_followed_as_a_case_and_erased() {
     assert!(stale.contains("409") && stale.contains("NEWER_MESSAGE"), "{stale}");
     assert_eq!(reply("2").unwrap(), reply("2").unwrap(), "a repeated command sends nothing");
     cluster
-        .post(&format!("{desk}:addNote"), &json!({ "commandId": "note-1", "text": "third time" }))
+        .post(
+            &format!("{desk}:addNote"),
+            &json!({ "commandId": "note-1", "text": "third time 4111111111111111" }),
+        )
         .unwrap();
     let case = json!({ "status": "CASE_STATUS_OPEN", "title": "Lamp", "publicText": "On its way" });
     let case = cluster.post(&format!("{desk}/case"), &case).unwrap();
@@ -77,13 +80,14 @@ fn a_chat_is_answered_noted_transferred_followed_as_a_case_and_erased() {
     assert_eq!((status, text(&page, "text")), (200, "On its way"));
     assert!(!page.to_string().contains("Lamp"), "{page}");
 
-    let transfer = json!({ "agentId": "agt_1", "toQueueId": "que_experts", "note": "needs an expert" });
+    let transfer =
+        json!({ "agentId": "agt_1", "toQueueId": "que_experts", "note": "needs an expert, CVV 737" });
     cluster.post(&format!("/v1/contacts/{contact_id}:transfer"), &transfer).unwrap();
     assert_eq!(text(&centre.take(&thread)["thread"], "contact_id"), contact_id);
     let public = ["my lamp is broken", "the red one", "We replace it"];
     assert_eq!(texts(&centre.thread(thread_id).unwrap()), public);
     let at_desk = cluster.get(&format!("{desk}/thread")).unwrap();
-    assert_eq!(texts(&at_desk)[public.len()..], ["third time", "needs an expert"]);
+    assert_eq!(texts(&at_desk)[public.len()..], ["third time ************1111", "needs an expert, CVV ***"]);
     cluster.post(&format!("/v1/contacts/{contact_id}:complete"), &json!({ "agentId": "agt_1" })).unwrap();
     let late = json!({ "commandId": "reply-2", "lastSeenNumber": "5", "text": "One more thing" });
     assert!(cluster.post(&format!("{desk}:reply"), &late).is_err(), "the contact has ended");
