@@ -117,6 +117,7 @@ async fn fence(
 ) -> Result<RecoveredState, SpoolError> {
     let lives = |contact_id: &ContactId| go_on && node.contact(contact_id).is_some();
     let log = &node.platform.log;
+    let renewed_at = node.neighbours.lock().own_renewal(&node.platform.node_id, lease.previous_renewed_at);
     let (mut lost_count, mut left, mut calls) = (0, RecoveredState::default(), BTreeSet::new());
     for cell in (0..log.cell_count()).map(Cell) {
         let (writer, fence) = SpooledWriter::open(log, &node.spool, cell, lane, lease.epoch).await?;
@@ -139,7 +140,7 @@ async fn fence(
         left.moved.extend(elsewhere.chain(written).filter(|contact_id| !live.has(contact_id)));
         for (contact_id, contact) in live.take().filter(|(contact_id, _)| !lives(contact_id)) {
             let contact = sealed::open(node, &contact_id, contact).await;
-            let at = contact.lost_at(lease.previous_renewed_at);
+            let at = contact.lost_at(renewed_at);
             if let Some(facts) = handed_to_channels(node, &contact_id, &contact, at) {
                 writer.append(&Outcome { epoch: lease.epoch, consumed: Vec::new(), facts }).await?;
                 continue;

@@ -39,10 +39,13 @@ pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId
     let Some(writer) = node.admitting_writer() else { return };
     let lane = format!("media/{from}");
     let Some(lease) = ask_for(node, &lane).await else { return };
-    let alive_at = node.neighbours.lock().last_alive_at(from, lease.previous_renewed_at);
     let lanes = standby.fence(&lane, lease.epoch).await;
+    let contacts: Vec<_> = lanes.into_iter().flat_map(|mut live| live.take().collect::<Vec<_>>()).collect();
+    // Where its last renewal is not known, the node lived at least until its newest fact.
+    let renewed_at = node.neighbours.lock().last_alive_at(from, lease.previous_renewed_at);
+    let alive_at = renewed_at.or_else(|| contacts.iter().map(|(_, it)| it.last_at).max());
     let (mut under_way, mut taken) = (Vec::new(), BTreeSet::new());
-    for (contact_id, live) in lanes.into_iter().flat_map(|mut live| live.take().collect::<Vec<_>>()) {
+    for (contact_id, live) in contacts {
         let live = sealed::open(node, &contact_id, live).await;
         let lost = Lost { contact_id: &contact_id, live: &live, from, at: live.lost_at(alive_at) };
         if live.leaves_voicemail() && !absence.disk_lost() {

@@ -101,7 +101,7 @@ fn fold_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
     let mut neighbours = node.neighbours.lock();
     let mut gone = Vec::new();
     for fact in &outcome.facts {
-        gone.extend(neighbours.fold(&fact.fact));
+        gone.extend(neighbours.fold(fact.meta.occurred_at, &fact.fact));
         phones.fold(fact);
         node.home_devices.lock().fold(&node.platform.node_id, fact);
         node.browsers.fold(&fact.fact, node.now());

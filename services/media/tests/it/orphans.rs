@@ -77,6 +77,28 @@ async fn nodes_that_start_after_the_lapse_end_each_contact_once_at_the_last_rene
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_outage_is_no_talk_when_the_first_node_to_take_over_dies_too() {
+    let world = World::new().await;
+    let lost = call_at("nod_lost", "talking");
+    leave(&world, "nod_lost", vec![lost.arrived(), lost.requested(), lost.connected()]).await;
+    world.lapse(&lost.node_id).await;
+    let (resource, epoch, taken_at) = ("media/nod_lost".to_owned(), Epoch(2), LAST_FACT_AT + 3_600_000);
+    let granted = AgentFact::LeaseGranted {
+        resource: resource.clone(),
+        holder: id("nod_first"),
+        epoch,
+        expires_at: Timestamp(taken_at + 3_000),
+        address: String::new(),
+    };
+    world.agent_state.tell_at(taken_at, granted).await;
+    let lapsed = AgentFact::LeaseLapsed { resource, holder: id("nod_first"), epoch };
+    world.agent_state.tell_at(taken_at + 4_000, lapsed).await;
+    world.agent_state.renewed_at_ms.store(taken_at + 1_000, Ordering::Release);
+    let _next = world.start(impatient(&world)).await;
+    assert_eq!(world.ended(1).await.last().unwrap().meta.occurred_at, Timestamp(LAST_FACT_AT));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_node_at_the_address_of_a_lost_one_is_not_taken_for_it() {
     let world = World::new().await;
     let lost = call_at("nod_lost", "voicemail");

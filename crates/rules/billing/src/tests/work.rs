@@ -1,9 +1,10 @@
 //! Which facts are work for a contact, and how long the work took.
 
-use crate::tests::call;
+use crate::tests::{DAY, call, charge, contract, directory};
 use crate::*;
 use trunkline_model::facts::{Activity, AgentFact, ReleaseOutcome, UsageUnit};
 use trunkline_model::samples::{FactRecorder, id, signed_out};
+use trunkline_model::vocabulary::ContactEndCause;
 
 #[test]
 fn work_is_talk_hold_and_wrap_up_and_never_ringing() {
@@ -123,4 +124,23 @@ fn calls_of_one_record_are_over_when_they_were_released() {
     assert_eq!(work.iter().map(|it| it.ended_at.0).collect::<Vec<_>>(), [65, 165]);
     let talks = work.iter().flat_map(|it| &it.activities).filter(|it| it.activity == Activity::Talk);
     assert_eq!(talks.map(|it| it.at_once).collect::<Vec<_>>(), [1, 1]);
+}
+
+/// A media node may write the end of a lost call from its spool after another node has ended that call too.
+#[test]
+fn a_call_that_ends_twice_is_charged_once() {
+    let terms = directory([(0, contract(UsageUnit::TalkTime, "0.60", 60, (1_000, 1_000), "0"))]);
+    let (call, mut pen, mut talks) = (call(1), FactRecorder::default(), Talks::default());
+    let mut facts = [call.arrived(), call.connected()].map(|it| pen.write(DAY, it)).to_vec();
+    let end =
+        [call.disconnected(), call.ended(ContactEndCause::MediaLost)].map(|it| pen.write(DAY + 7_000, it));
+    facts.extend(end.clone());
+    let mut work: Vec<Work> = facts.iter().flat_map(|it| talks.fold(it)).collect();
+    let once = charge(&terms, work.clone());
+    assert!(once.contains(&work[0].item_id));
+    for mut again in end {
+        again.meta.occurred_at.0 += 3_600_000;
+        work.extend(talks.fold(&again));
+    }
+    assert_eq!(charge(&terms, work), once);
 }

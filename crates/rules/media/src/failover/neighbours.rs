@@ -1,6 +1,7 @@
 //! The leases of the media nodes, by which each node learns that another one is gone.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{NodeId, Timestamp};
@@ -23,12 +24,17 @@ struct Neighbour {
     stopped: bool,
     /// The node's last renewal, once a take-over has learnt it.
     alive_at: Option<Timestamp>,
+    /// The latest period in which only other nodes got its lease: from their first grant until its own next one.
+    taken: Option<Range<Timestamp>>,
 }
+
+/// The end of a period that goes on.
+const OPEN: Timestamp = Timestamp(i64::MAX);
 
 impl Neighbours {
     /// Applies a fact of the agents log. Returns a node whose lease has just expired: another node may take its calls over. A
     /// node that stops gracefully releases its lease, and has no calls left.
-    pub fn fold(&mut self, fact: &AgentFact) -> Option<NodeId> {
+    pub fn fold(&mut self, at: Timestamp, fact: &AgentFact) -> Option<NodeId> {
         match fact {
             AgentFact::LeaseGranted { resource, holder, address, .. } => {
                 let node_id = node_of(resource)?;
@@ -38,6 +44,11 @@ impl Neighbours {
                 if own {
                     neighbour.address.clone_from(address);
                     (neighbour.stopped, neighbour.alive_at) = (false, None);
+                }
+                match neighbour.taken.as_mut().filter(|it| it.end == OPEN) {
+                    Some(taken) if own => taken.end = at,
+                    None if !own => neighbour.taken = Some(at..OPEN),
+                    _ => {}
                 }
                 None
             }
@@ -91,9 +102,16 @@ impl Neighbours {
         if self.0.get(node_id).is_some_and(|it| it.stopped) { LeaseEnd::Released } else { LeaseEnd::Lapsed }
     }
 
-    /// When a lost node last renewed its lease. `renewed_at` is what agent-state says at a take-over. Only the first answer
-    /// counts: a later one is about the take-over before.
+    /// `renewed_at`, unless a node that was taking this one over made that renewal. Agent-state does not say whose it was.
+    pub fn own_renewal(&self, node_id: &NodeId, renewed_at: Option<Timestamp>) -> Option<Timestamp> {
+        let taken = self.0.get(node_id).and_then(|it| it.taken.as_ref());
+        renewed_at.filter(|at| !taken.is_some_and(|it| it.contains(at)))
+    }
+
+    /// When a lost node last renewed its lease, if that is known. `renewed_at` is what agent-state says at a take-over. Only the
+    /// answer to the first take-over counts: a later one is about the take-over before.
     pub fn last_alive_at(&mut self, node_id: &NodeId, renewed_at: Option<Timestamp>) -> Option<Timestamp> {
+        let renewed_at = self.own_renewal(node_id, renewed_at);
         let neighbour = self.0.entry(node_id.clone()).or_default();
         neighbour.alive_at = neighbour.alive_at.or(renewed_at);
         neighbour.alive_at
@@ -116,6 +134,8 @@ mod tests {
     use trunkline_model::samples::{id, leased};
     use trunkline_model::vocabulary::Epoch;
 
+    const AT: Timestamp = Timestamp(1);
+
     fn lapsed(resource: &str, holder: &str) -> AgentFact {
         AgentFact::LeaseLapsed { resource: resource.to_owned(), holder: id(holder), epoch: Epoch(1) }
     }
@@ -131,24 +151,43 @@ mod tests {
         let mut neighbours = Neighbours::default();
         assert_eq!((neighbours.leased(&a), neighbours.lease_end(&a)), (false, LeaseEnd::Lapsed));
         assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(5))), Some(Timestamp(5)));
-        neighbours.fold(&released("nod_b"));
+        neighbours.fold(AT, &released("nod_b"));
         assert_eq!(neighbours.lease_end(&a), LeaseEnd::Lapsed);
         assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(3_600_000))), Some(Timestamp(5)));
-        neighbours.fold(&leased(&a, 2, "a:1"));
+        neighbours.fold(AT, &leased(&a, 2, "a:1"));
         assert!(neighbours.leased(&a));
-        neighbours.fold(&released("nod_a"));
+        neighbours.fold(AT, &released("nod_a"));
         assert_eq!(neighbours.lease_end(&a), LeaseEnd::Released);
         assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(9))), Some(Timestamp(9)));
+    }
+
+    #[test]
+    fn the_renewal_of_a_node_that_died_during_a_takeover_is_not_that_of_the_lost_node() {
+        let a: NodeId = id("nod_a");
+        let mut neighbours = Neighbours::default();
+        for (at, holder) in [(0, "nod_a"), (100, "nod_b"), (200, "nod_c"), (300, "nod_a")] {
+            let (resource, address) = ("media/nod_a".to_owned(), String::new());
+            let (holder, epoch, expires_at) = (id(holder), Epoch(1), Timestamp(at + 50));
+            neighbours.fold(
+                Timestamp(at),
+                &AgentFact::LeaseGranted { resource, holder, epoch, expires_at, address },
+            );
+            if at == 200 {
+                assert_eq!(neighbours.last_alive_at(&a, Some(Timestamp(130))), None);
+            }
+        }
+        let own = [99, 100, 299, 300].map(|at| neighbours.own_renewal(&a, Some(Timestamp(at))).is_some());
+        assert_eq!(own, [true, false, false, true]);
     }
 
     #[test]
     fn a_node_is_gone_when_its_lease_ran_out_and_not_when_it_was_given_back() {
         let (a, b): (NodeId, NodeId) = (id("nod_a"), id("nod_b"));
         let mut neighbours = Neighbours::default();
-        assert_eq!(neighbours.fold(&leased(&a, 1, "a:1")), None);
+        assert_eq!(neighbours.fold(AT, &leased(&a, 1, "a:1")), None);
         assert_eq!((neighbours.address(&a), neighbours.unheld(&a)), (Some("a:1"), false));
-        assert_eq!(neighbours.fold(&lapsed("routing/0", "nod_a")), None);
-        assert_eq!(neighbours.fold(&lapsed("media/nod_a", "nod_a")), Some(a.clone()));
+        assert_eq!(neighbours.fold(AT, &lapsed("routing/0", "nod_a")), None);
+        assert_eq!(neighbours.fold(AT, &lapsed("media/nod_a", "nod_a")), Some(a.clone()));
         assert!(neighbours.unheld(&a));
         // Another node takes its calls over, and dies as well.
         let taken = AgentFact::LeaseGranted {
@@ -158,13 +197,13 @@ mod tests {
             expires_at: trunkline_model::vocabulary::Timestamp(9),
             address: String::new(),
         };
-        assert_eq!(neighbours.fold(&taken), None);
+        assert_eq!(neighbours.fold(AT, &taken), None);
         assert_eq!(neighbours.absent().collect::<Vec<_>>(), [&a]);
         assert_eq!((neighbours.address(&a), neighbours.unheld(&a)), (Some("a:1"), false));
-        assert_eq!(neighbours.fold(&lapsed("media/nod_a", "nod_b")), Some(a.clone()));
+        assert_eq!(neighbours.fold(AT, &lapsed("media/nod_a", "nod_b")), Some(a.clone()));
         let released =
             AgentFact::LeaseReleased { resource: "media/nod_b".to_owned(), holder: b, epoch: Epoch(3) };
-        assert_eq!(neighbours.fold(&released), None);
+        assert_eq!(neighbours.fold(AT, &released), None);
         neighbours.know(a.clone(), "other:1".to_owned());
         assert_eq!(neighbours.address(&a), Some("a:1"), "the log knows better");
     }
