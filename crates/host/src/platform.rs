@@ -2,8 +2,11 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
+use prost_reflect::DescriptorPool;
 use trunkline_model::vocabulary::{IdError, NodeId};
+use trunkline_proto::stored_fields::StoredFields;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime::health::Health;
@@ -98,6 +101,18 @@ impl Platform {
     pub fn for_service(&self, name: &'static str) -> Self {
         Self { telemetry: self.telemetry.for_service(name), ..self.clone() }
     }
+}
+
+/// [`Platform::schemas`], decoded at their first use: most processes never need them.
+pub(crate) fn descriptors(schemas: &[u8]) -> &'static DescriptorPool {
+    static POOL: OnceLock<DescriptorPool> = OnceLock::new();
+    POOL.get_or_init(|| DescriptorPool::decode(schemas).expect("the build has written the descriptors"))
+}
+
+/// The declarations of personal data, for [`Platform::schemas`].
+pub fn stored_fields(schemas: &[u8]) -> &'static StoredFields {
+    static FIELDS: OnceLock<StoredFields> = OnceLock::new();
+    FIELDS.get_or_init(|| StoredFields::new(descriptors(schemas).clone()))
 }
 
 /// Why the node has no identity.

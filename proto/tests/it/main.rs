@@ -1,7 +1,6 @@
 //! All integration tests of this crate, in one program.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
-mod declarations;
 mod samples;
 
 mod decode;

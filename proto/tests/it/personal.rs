@@ -6,12 +6,9 @@ use prost_reflect::{DescriptorPool, FieldDescriptor, Kind};
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{SEALED_PREFIX, is_sealed};
 use trunkline_proto::convert::WireFact;
+use trunkline_proto::stored_fields::{OBJECT, RECORD, StoredFields, declarations, name_of};
 
-use crate::declarations::{declared, name_of, texts};
 use crate::samples;
-
-const RECORD: &str = "trunkline.envelope.v1.Outcome";
-const OBJECT: &str = "trunkline.channels.v1.MessageContent";
 
 fn pool() -> DescriptorPool {
     DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap()
@@ -61,12 +58,12 @@ fn findings(declared: &BTreeMap<String, &str>) -> Vec<String> {
 
 #[test]
 fn every_stored_text_is_declared_personal_or_not() {
-    assert_eq!(findings(&declared()), [] as [String; 0]);
+    assert_eq!(findings(&declarations()), [] as [String; 0]);
 }
 
 #[test]
 fn a_missing_or_false_declaration_is_found() {
-    let mut planted = declared();
+    let mut planted = declarations();
     planted.remove("contacts.About.link");
     planted.extend(
         [("agents.ContactNoted.note", "plain"), ("contacts.About.subject", "object")]
@@ -82,17 +79,17 @@ fn a_missing_or_false_declaration_is_found() {
     );
 }
 
-/// Sealing, opening and export all go through `map_personal`. The program's tests check the fields of the other logs.
+/// Sealing and opening go through `map_personal`. The program's debug build checks each append to every log.
 #[test]
 fn the_fields_of_a_contact_that_are_sealed_are_those_that_are_declared_so() {
-    let (pool, declared, mut sealed_count) = (pool(), declared(), 0);
+    let (fields, mut sealed_count) = (StoredFields::new(pool()), 0);
     for mut sample in samples::contacts() {
         sample.1.map_personal(&mut |_, _| format!("{SEALED_PREFIX}value"));
-        for (name, text) in texts(&pool, &ContactFact::encode_outcome(&samples::outcome(&sample))) {
+        for it in fields.of_facts(&ContactFact::encode_outcome(&samples::outcome(&sample))).concat() {
             // It is sealed only if it contains the caller's number.
-            if name != "contacts.ContactArrived.sip_call_id" {
-                assert_eq!(is_sealed(&text), declared.get(&name) == Some(&"sealed"), "{name}");
-                sealed_count += usize::from(is_sealed(&text));
+            if it.field != "contacts.ContactArrived.sip_call_id" {
+                assert_eq!(is_sealed(&it.text), it.class == "sealed", "{}", it.field);
+                sealed_count += usize::from(is_sealed(&it.text));
             }
         }
     }

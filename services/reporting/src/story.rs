@@ -2,13 +2,13 @@
 
 use futures::future::try_join_all;
 use trunkline_model::facts::{AgentFact, AnyFact, ContactFact, LogFact, Recorded};
-use trunkline_model::vocabulary::{ContactId, LogName, Position, is_sealed};
+use trunkline_model::vocabulary::{ContactId, LogName, Position};
 use trunkline_proto::convert::decode_any;
 use trunkline_proto::prose::prose;
-use trunkline_reporting_api::v1::{FactLine, MeasuredLeg, Note, PersonalValue};
+use trunkline_reporting_api::v1::{FactLine, MeasuredLeg, Note};
 use trunkline_runtime::error_chain;
-use trunkline_runtime_host::key_store::{KeyStore, KeyStoreError};
-use trunkline_runtime_log::{LogError, ReadFrom, RecordStream, SharedLog};
+use trunkline_runtime_host::key_store::KeyStore;
+use trunkline_runtime_log::{LogError, ReadFrom, Record, RecordStream, SharedLog};
 
 use crate::call_state::CallState;
 use crate::fact_lines::{arrange, name_parties};
@@ -35,12 +35,6 @@ pub struct ContactStory {
     pub legs: Vec<MeasuredLeg>,
     /// By IVR step: the digits that the caller entered last, or else the step's outcome.
     pub steps: std::collections::BTreeMap<String, String>,
-    /// The personal values in its facts of the contacts log.
-    pub values: Vec<PersonalValue>,
-    /// How many call recordings were begun.
-    pub recording_count: u32,
-    /// Why personal values are missing that are not erased.
-    pub unopened: Option<KeyStoreError>,
 }
 
 /// Reads the facts of a contact in the records `chapters`. Without `keys`, as for an erased contact, they have no personal values.
@@ -50,22 +44,15 @@ pub async fn tell(
     contact_id: &ContactId,
     chapters: impl IntoIterator<Item = (RecordRef, Option<Position>)>,
 ) -> Result<ContactStory, LogError> {
-    let chapters: Vec<_> = chapters.into_iter().take(CHAPTER_COUNT_MAX).collect();
-    // Opening a partition of a remote log takes longer than reading from it, so all are opened concurrently.
-    let partitions =
-        chapters.chunk_by(|((name, cell, _), _), ((next, other, _), _)| (name, cell) == (next, other));
-    let records = try_join_all(partitions.map(|it| read(log, it))).await?;
     let mut told = ContactStory::default();
-    let events: Vec<_> = records.into_iter().flatten().collect();
-    for (chapter, mut event) in events {
-        if contact_of(&event.fact) == Some(contact_id) {
+    for StoryRecord { chapter, facts, .. } in records(log, chapters).await? {
+        for mut event in facts.into_iter().filter(|it| contact_of(&it.fact) == Some(contact_id)) {
             let opened = match keys {
-                Some(keys) => keys.open_any(&mut event.fact).await.map_err(Some),
-                None => Err(None),
+                Some(keys) => keys.open_any(&mut event.fact).await.is_ok(),
+                None => false,
             };
-            if let Err(error) = opened {
+            if !opened {
                 remove_personal(&mut event.fact);
-                told.unopened = error;
             }
             told.lines.push(line(chapter, &event));
             told.learn(&event);
@@ -108,18 +95,6 @@ impl ContactStory {
                 if let ContactFact::FlowStepTaken { step, outcome, digits, .. } = fact {
                     self.steps.insert(step.clone(), if digits.is_empty() { outcome } else { digits }.clone());
                 }
-                self.recording_count += u32::from(matches!(fact, ContactFact::RecordingStarted { .. }));
-                let occurred_at_ms = event.meta.occurred_at.0;
-                fact.clone().map_personal(&mut |kind, value| {
-                    if !is_sealed(value) {
-                        self.values.push(PersonalValue {
-                            occurred_at_ms,
-                            kind: kind.to_owned(),
-                            value: value.to_owned(),
-                        });
-                    }
-                    String::new()
-                });
             }
             AnyFact::Agents(AgentFact::ContactNoted { agent_id, note, .. }) if !note.is_empty() => {
                 self.notes.push(Note {
@@ -136,12 +111,32 @@ impl ContactStory {
     }
 }
 
+/// A record that has facts of a contact, and maybe of others.
+pub(crate) struct StoryRecord {
+    chapter: RecordRef,
+    pub record: Record,
+    /// The record's facts, in its order.
+    pub facts: Vec<Recorded<AnyFact>>,
+}
+
+/// Reads the records `chapters`.
+pub(crate) async fn records(
+    log: &SharedLog,
+    chapters: impl IntoIterator<Item = (RecordRef, Option<Position>)>,
+) -> Result<Vec<StoryRecord>, LogError> {
+    let chapters: Vec<_> = chapters.into_iter().take(CHAPTER_COUNT_MAX).collect();
+    // Opening a partition of a remote log takes longer than reading from it, so all are opened concurrently.
+    let partitions =
+        chapters.chunk_by(|((name, cell, _), _), ((next, other, _), _)| (name, cell) == (next, other));
+    Ok(try_join_all(partitions.map(|it| read(log, it))).await?.into_iter().flatten().collect())
+}
+
 /// Reads records of one partition, given in order, each with the preceding non-void record.
 async fn read(
     log: &SharedLog,
     chapters: &[(RecordRef, Option<Position>)],
-) -> Result<Vec<(RecordRef, Recorded<AnyFact>)>, LogError> {
-    let mut events = Vec::new();
+) -> Result<Vec<StoryRecord>, LogError> {
+    let mut found = Vec::new();
     let mut reading: Option<(Box<dyn RecordStream>, Position)> = None;
     for &(chapter @ (name, cell, position), before) in chapters {
         let (mut stream, _) = match reading.take() {
@@ -164,13 +159,13 @@ async fn read(
             let reason = error_chain(&error);
             LogError::Undecodable { log: name, cell, position, reason }
         })?;
-        events.extend(outcome.facts.into_iter().map(|it| (chapter, it)));
+        found.push(StoryRecord { chapter, record: stored.record, facts: outcome.facts });
         reading = Some((stream, position));
     }
-    Ok(events)
+    Ok(found)
 }
 
-fn contact_of(fact: &AnyFact) -> Option<&ContactId> {
+pub(crate) fn contact_of(fact: &AnyFact) -> Option<&ContactId> {
     match fact {
         AnyFact::Directory(it) => it.contact(),
         AnyFact::Contacts(it) => it.contact(),

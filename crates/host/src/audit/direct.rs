@@ -1,7 +1,7 @@
 //! Audits changes that bypass the gateway, such as those from the command line.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use axum::body::Body;
 use axum::extract::{Request, State};
@@ -9,7 +9,7 @@ use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
-use prost_reflect::{DescriptorPool, DynamicMessage, MessageDescriptor};
+use prost_reflect::{DynamicMessage, MessageDescriptor};
 use tonic::Status;
 use tonic::metadata::MetadataMap;
 use tonic::service::Routes;
@@ -20,13 +20,10 @@ use trunkline_runtime::shutdown::Shutdown;
 
 use super::{AUDITED, AUTHOR, AuditTrail, describe_call};
 use crate::guard::audited_changes;
-use crate::platform::Platform;
+use crate::platform::{Platform, descriptors};
 
 /// A gRPC frame begins with a compression flag and a 32-bit length.
 const FRAME_HEADER_LEN: usize = 5;
-
-/// Decoded at the first audited call: most processes never see one.
-static SCHEMAS: OnceLock<DescriptorPool> = OnceLock::new();
 
 struct DirectAudit {
     trail: AuditTrail,
@@ -92,9 +89,7 @@ impl DirectAudit {
 /// The entry of a call, whose actor is the request's author, or else `user`.
 fn describe(schemas: &[u8], path: &str, user: &str, request: &Bytes, response: &Bytes) -> Option<AuditEntry> {
     let (service, method) = path.strip_prefix('/')?.split_once('/')?;
-    let decode = || DescriptorPool::decode(schemas).expect("the build has written the descriptors");
-    let rpc =
-        SCHEMAS.get_or_init(decode).get_service_by_name(service)?.methods().find(|it| it.name() == method)?;
+    let rpc = descriptors(schemas).get_service_by_name(service)?.methods().find(|it| it.name() == method)?;
     let request = first_message(rpc.input(), request)?;
     let entry = describe_call(&request, first_message(rpc.output(), response).as_ref())?;
     let author = request.get_field_by_name("author");

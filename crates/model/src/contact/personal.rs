@@ -1,4 +1,5 @@
-//! The personal fields of a contact's facts: the one list that sealing, opening, export and erasure share.
+//! The personal fields of a contact's facts: the one list that sealing and opening share. A test compares it with
+//! `stored-fields.txt`.
 //!
 //! Each `map_personal` passes every non-empty personal value to a function, with the name of its kind, and stores the result. An
 //! empty result means that the value is erased.

@@ -198,6 +198,11 @@ impl Index<'_> {
         read(self.0, &key::number(digest)).unwrap_or_default()
     }
 
+    /// A number's consents, in the order in which they were recorded.
+    pub fn consents(self, digest: &str) -> Vec<crate::Consent> {
+        self.number(digest).consents
+    }
+
     /// A number's entry in its company's do-not-call list.
     pub fn suppression(self, company_id: &CompanyId, digest: &str) -> Option<Suppression> {
         read(self.0, &key::suppression(company_id, digest))

@@ -38,8 +38,8 @@ pub use index::Index;
 pub use journal::{SuppressionCause, SuppressionChange};
 pub use other_calls::{OtherCall, fold_other_calls};
 pub use records::{
-    AttemptRecord, CampaignSwitch, LeadClass, LeadRecord, LeadState, LeadTally, ListRecord, Place, RowRecord,
-    Settlement, Suppression,
+    AttemptRecord, CampaignSwitch, Consent, LeadClass, LeadRecord, LeadState, LeadTally, ListRecord, Place,
+    RowRecord, Settlement, Suppression,
 };
 pub use rejection::Rejection;
 pub use values::LeadValues;

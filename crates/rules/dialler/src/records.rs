@@ -301,8 +301,9 @@ pub(crate) struct NumberRecord {
     pub consents: Vec<Consent>,
 }
 
+/// A consent that was given or withdrawn.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Consent {
+pub struct Consent {
     pub recorded_at: Timestamp,
     pub given_at: Timestamp,
     pub granted: bool,

@@ -3,8 +3,10 @@
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use prost::Message as _;
 use serde_json::{Map, Value, json};
 use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1 as api;
@@ -12,54 +14,49 @@ use trunkline_channels_api::v1::customer_data_service_server::CustomerDataServic
 use trunkline_channels_rules::{PartyRole, Rejection};
 use trunkline_model::facts::InboxKind;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
+use trunkline_proto::stored_fields::StoredFields;
 use trunkline_runtime_host::key_store::Erasure;
+use trunkline_runtime_host::platform::stored_fields;
 
 use super::person::{self, Person, PersonalMessage, PersonalThread};
 use super::{ChannelsApi, id, invalid, views};
 use crate::erasure;
 use crate::port::{Port, PortError};
 
-fn export_message(message: &PersonalMessage) -> Value {
-    // No `..`: a new field does not compile until it is exported or left out here.
-    let api::MessageContent {
-        text,
-        subject,
-        sender_name,
-        sender_address,
-        aliases,
-        claimed_email,
-        files,
-        external_id,
-        attributes,
-        template,
-        cc,
-        verified: _,
-        original_stored: _,
-        html: _,
-    } = &message.content;
+/// `fields` has the values of every field that is declared personal, by its declared name. Only the text is not repeated there.
+fn export_message(stored: &StoredFields, PersonalMessage { record, content, .. }: &PersonalMessage) -> Value {
+    let mut fields: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for it in stored.of_message(&content.encode_to_vec()) {
+        if it.class == "object" && it.field != "channels.MessageContent.text" {
+            fields.entry(it.field).or_default().push(it.text);
+        }
+    }
     let file = |it: &api::FileInfo| json!({"name": it.file_name, "mediaType": it.media_type, "byteCount": it.byte_count});
     let attributes: Map<String, Value> =
-        attributes.iter().map(|it| (it.key.clone(), Value::String(it.value.clone()))).collect();
+        content.attributes.iter().map(|it| (it.key.clone(), Value::String(it.value.clone()))).collect();
     json!({
-        "number": message.record.number,
-        "kind": message.record.kind.as_str(),
-        "at": message.record.added_at.to_string(),
-        "senderName": sender_name,
-        "senderAddress": sender_address,
-        "aliases": aliases,
-        "claimedEmail": claimed_email,
-        "subject": subject,
-        "text": text,
+        "number": record.number,
+        "kind": record.kind.as_str(),
+        "at": record.added_at.to_string(),
+        "senderName": content.sender_name,
+        "senderAddress": content.sender_address,
+        "aliases": content.aliases,
+        "claimedEmail": content.claimed_email,
+        "subject": content.subject,
+        "text": content.text,
         "attributes": attributes,
-        "files": files.iter().map(file).collect::<Vec<_>>(),
-        "externalId": external_id,
-        "cc": cc,
-        "templateParameters": template.iter().flat_map(|it| &it.parameters).collect::<Vec<_>>(),
+        "files": content.files.iter().map(file).collect::<Vec<_>>(),
+        "externalId": content.external_id,
+        "cc": content.cc,
+        "templateParameters": content.template.iter().flat_map(|it| &it.parameters).collect::<Vec<_>>(),
+        "fields": fields,
     })
 }
 
 async fn export(port: &Port, thread: &PersonalThread) -> Result<Value, PortError> {
-    let messages: Vec<Value> = thread.messages.iter().filter(|it| it.exported).map(export_message).collect();
+    let stored = stored_fields(port.platform().schemas);
+    let messages: Vec<Value> =
+        thread.messages.iter().filter(|it| it.exported).map(|it| export_message(stored, it)).collect();
     let (mut next, mut cases) =
         (port.read(|index| index.case_of(&thread.record))?.filter(|_| thread.own), Vec::new());
     while let Some(record) = next {

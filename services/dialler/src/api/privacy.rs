@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 use tonic::{Request, Response, Status};
 use trunkline_dialler_api::v1 as api;
 use trunkline_dialler_api::v1::lead_data_service_server::LeadDataService;
-use trunkline_dialler_rules::{LeadKeys as _, LeadRecord, Suppression, suppression_key_id};
+use trunkline_dialler_rules::{Consent, LeadKeys as _, LeadRecord, Suppression, suppression_key_id};
 use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
 
 use super::DiallerApi;
@@ -13,18 +13,20 @@ use super::leads::address;
 use crate::erasures::withdraw_lists;
 use crate::port::Port;
 
-/// The leads and the do-not-call entry of a number, an e-mail address or a client's key.
+/// The leads, the consents and the do-not-call entry of a number, an e-mail address or a client's key.
 async fn find(
     port: &Port,
     company_id: &CompanyId,
     typed: &str,
-) -> Result<(Vec<LeadRecord>, Option<Suppression>), Status> {
+) -> Result<(Vec<LeadRecord>, Vec<Consent>, Option<Suppression>), Status> {
     if !port.context().platform.keys.is_configured() {
-        return Ok((Vec::new(), None));
+        return Ok((Vec::new(), Vec::new(), None));
     }
     let sign = address("address", typed).unwrap_or_else(|_| format!("key:{}", typed.trim()));
     let digest = port.keys(company_id).await?.digest(&sign);
-    port.read(|index| (index.personal_leads(&digest), index.suppression(company_id, &digest)))
+    port.read(|index| {
+        (index.personal_leads(&digest), index.consents(&digest), index.suppression(company_id, &digest))
+    })
 }
 
 fn sealed(lead_id: &LeadId, first_at: Timestamp, last_at: Timestamp) -> api::SealedLeadData {
@@ -43,7 +45,7 @@ impl LeadDataService for DiallerApi {
     ) -> Result<Response<api::ExportLeadsResponse>, Status> {
         let it = request.into_inner();
         let (port, company_id) = self.company(&it.company_id)?;
-        let ((leads, suppression), now) =
+        let ((leads, consents, suppression), now) =
             (find(&port, &company_id, &it.address).await?, self.context.platform.clock.now());
         let (mut answer, mut exported) = (api::ExportLeadsResponse::default(), Vec::new());
         for lead in &leads {
@@ -58,19 +60,25 @@ impl LeadDataService for DiallerApi {
                 "campaignId": view.campaign_id,
                 "numbers": view.numbers,
                 "cells": cells,
+                "regions": view.regions,
+                "timeZones": view.time_zones,
                 "attempts": attempts.collect::<Vec<_>>(),
             }));
             answer.sealed.push(sealed(&lead.lead_id, lead.added_at, lead.merged_at));
         }
-        // An entry whose number is erased already is nothing to erase.
-        if let Some(it) = suppression
-            && !port.open(&it.sealed_number).await?.is_empty()
-        {
-            answer.sealed.push(sealed(
-                &suppression_key_id(&it.number_digest),
-                it.suppressed_at,
-                it.suppressed_at,
-            ));
+        let mut do_not_call = Value::Null;
+        if let Some(it) = suppression {
+            let (number, at) = (port.open(&it.sealed_number).await?, it.suppressed_at);
+            // An entry whose number is erased already is nothing to erase.
+            if !number.is_empty() {
+                answer.sealed.push(sealed(&suppression_key_id(&it.number_digest), at, at));
+            }
+            do_not_call = json!({"number": number, "at": at.to_string(), "source": it.source.as_str()});
+        }
+        if !consents.is_empty() || !do_not_call.is_null() {
+            let consent = |it: &Consent| json!({"givenAt": it.given_at.to_string(), "granted": it.granted, "proof": it.proof});
+            let consents: Vec<Value> = consents.iter().map(consent).collect();
+            answer.number_json = json!({"consents": consents, "doNotCall": do_not_call}).to_string();
         }
         answer.lead_count = u32::try_from(leads.len()).unwrap_or(u32::MAX);
         answer.json = Value::Array(exported).to_string();
@@ -86,7 +94,7 @@ impl LeadDataService for DiallerApi {
         if it.everyone {
             withdraw_lists(&port, company_id, Timestamp(i64::MAX)).await?;
         } else {
-            let (leads, _) = find(&port, &company_id, &it.address).await?;
+            let (leads, ..) = find(&port, &company_id, &it.address).await?;
             port.run(move |it| leads.iter().for_each(|lead| it.erase_lead(&lead.lead_id))).await?;
         }
         Ok(Response::new(api::EraseLeadsResponse {}))

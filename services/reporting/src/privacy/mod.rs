@@ -8,6 +8,7 @@ mod journal;
 mod leads;
 mod threads;
 mod upkeep;
+mod values;
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -15,7 +16,7 @@ use std::sync::Arc;
 use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, ExportCustomerResponse};
 use trunkline_dialler_api::v1::ExportLeadsResponse;
-use trunkline_model::facts::Company;
+use trunkline_model::facts::{AnyFact, Company, ContactFact};
 use trunkline_model::vocabulary::{ContactId, PhoneNumber};
 use trunkline_quality_api::v1::ExportCommentsRequest;
 use trunkline_reporting_api::v1 as api;
@@ -24,7 +25,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
 use trunkline_runtime_host::key_store::{ErasedContact, Erasure};
-use trunkline_runtime_host::platform::Platform;
+use trunkline_runtime_host::platform::{Platform, stored_fields};
 use trunkline_runtime_log::archive::Journal;
 
 use self::address::Address;
@@ -48,6 +49,7 @@ pub(crate) struct PrivacyApi {
     leads: LeadClient,
     journal: Journal,
     mint: IdGenerator,
+    schemas: &'static [u8],
 }
 
 struct Person {
@@ -106,6 +108,7 @@ impl PrivacyApi {
             leads: LeadClient::new(platform),
             journal: platform.journal.clone(),
             mint: platform.mint.clone(),
+            schemas: platform.schemas,
         }
     }
 
@@ -157,13 +160,16 @@ impl PrivacyApi {
         let wanted = contact_id.clone();
         let folder = self.reports.blocking(move |it| it.folder(&wanted)).await?.into_inner();
         let voicemail_left = folder.record.is_some_and(|it| it.voicemail.is_some());
-        let told = story::tell(&self.reports.log, Some(&self.reports.keys), &contact_id, folder.story).await;
-        let told =
-            told.map_err(|error| status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string()))?;
-        if let Some(error) = told.unopened {
-            return Err(error.into());
-        }
-        let (values, recording_count) = (told.values, told.recording_count);
+        let records = story::records(&self.reports.log, folder.story).await;
+        let records = records
+            .map_err(|error| status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string()))?;
+        let values =
+            values::of_contact(stored_fields(self.schemas), &self.reports.keys, &contact_id, &records)
+                .await?;
+        let recordings = records.iter().flat_map(|it| &it.facts).filter(|it| {
+            matches!(&it.fact, AnyFact::Contacts(fact @ ContactFact::RecordingStarted { .. }) if *fact.contact_id() == contact_id)
+        });
+        let recording_count = recordings.count() as u32;
         Ok(api::ExportedContact { contact: Some(contact), values, recording_count, voicemail_left })
     }
 
@@ -313,6 +319,7 @@ impl PrivacyService for PrivacyApi {
                 .unwrap_or_default(),
             threads_json: if first == 0 && thread_count(&threads) > 0 { threads.json } else { String::new() },
             leads_json: if first == 0 && leads.lead_count > 0 { leads.json } else { String::new() },
+            number_json: if first == 0 { leads.number_json } else { String::new() },
             contacts: Vec::new(),
         };
         contacts.truncate(first + EXPORT_PAGE_LEN);

@@ -67,8 +67,12 @@ impl QualityClient {
             async move { EvaluationServiceClient::new(channel).export_comments(request).await }
         };
         let comments = Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await?.comments;
-        let value =
-            |value| PersonalValue { occurred_at_ms: at_ms, kind: "evaluation_comment".to_owned(), value };
+        let value = |value| PersonalValue {
+            occurred_at_ms: at_ms,
+            kind: "evaluation_comment".to_owned(),
+            value,
+            field: String::new(),
+        };
         Ok(comments.into_iter().map(value).collect())
     }
 }

@@ -173,20 +173,25 @@ async fn export(
         all.contacts.extend(page.contacts);
         all.threads_json.push_str(&page.threads_json);
         all.leads_json.push_str(&page.leads_json);
+        all.number_json.push_str(&page.number_json);
         if page.next_page_token.is_empty() {
             break;
         }
         request.page_token = page.next_page_token;
     }
-    let array = |what: &str, text: &str| match text {
-        "" => Ok(json!([])),
+    let parsed = |what: &str, text: &str, empty: Value| match text {
+        "" => Ok(empty),
         text => serde_json::from_str::<Value>(text)
             .map_err(|error| Failure::world(format!("could not read the {what}: {error}"))),
     };
-    let (threads, leads) = (array("threads", &all.threads_json)?, array("leads", &all.leads_json)?);
+    let threads = parsed("threads", &all.threads_json, json!([]))?;
+    let leads = parsed("leads", &all.leads_json, json!([]))?;
+    let number = parsed("consents", &all.number_json, Value::Null)?;
     let contacts =
         to_json("ExportPersonalDataResponse", &all).get("contacts").cloned().unwrap_or_else(|| json!([]));
-    let document = json!({"companyId": company_id, "address": address, "contacts": contacts, "threads": threads, "leads": leads});
+    let document = json!({
+        "companyId": company_id, "address": address, "contacts": contacts, "threads": threads, "leads": leads, "number": number,
+    });
     // Durable before an erasure follows, and for the user's eyes only.
     let created = OpenOptions::new().write(true).create_new(true).mode(0o600).open(file);
     let written = created.and_then(|mut it| writeln!(it, "{document:#}").and_then(|()| it.sync_all()));

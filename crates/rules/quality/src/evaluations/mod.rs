@@ -24,6 +24,7 @@ pub use self::score::{Score, asked, checked};
 use crate::contacts::DAY;
 use crate::decision::digest;
 use crate::restate::restate;
+use crate::trials::defect_comments;
 use crate::{Decision, Rejection, contact};
 
 /// How long after the release an agent can appeal.
@@ -118,7 +119,7 @@ pub fn of_contact(rows: &dyn Rows, contact_id: &ContactId) -> Vec<Evaluation> {
         .collect()
 }
 
-/// The sealed texts of a contact's evaluations and calibrations.
+/// The sealed texts of a contact's evaluations, calibrations and defects.
 pub fn comments(rows: &dyn Rows, company_id: &CompanyId, contact_id: &ContactId) -> Vec<String> {
     let (mut evaluations, mut calibrations) =
         (of_contact(rows, contact_id), calibrations::latest(rows, company_id, None, usize::MAX));
@@ -128,7 +129,8 @@ pub fn comments(rows: &dyn Rows, company_id: &CompanyId, contact_id: &ContactId)
         .iter_mut()
         .filter(|it| it.contact_id == *contact_id)
         .flat_map(|it| it.entries.values_mut());
-    of_evaluations.chain(entries.flat_map(Assessment::comments_mut)).map(std::mem::take).collect()
+    let comments = of_evaluations.chain(entries.flat_map(Assessment::comments_mut)).map(std::mem::take);
+    comments.chain(defect_comments(rows, company_id, contact_id)).collect()
 }
 
 /// Whether a part of the contact is assigned or scored.

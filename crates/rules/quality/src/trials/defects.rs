@@ -3,7 +3,7 @@
 use trunkline_model::facts::Recorded;
 use trunkline_model::facts::quality::{DefectExample, DefectSeverity, DefectStatus, QualityFact};
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut, below, read, write};
-use trunkline_model::vocabulary::{CompanyId, DefectId, Timestamp, TrialId};
+use trunkline_model::vocabulary::{CompanyId, ContactId, DefectId, Timestamp, TrialId};
 
 use super::{TrialRejection, check_manager, date, present};
 use crate::decision::Decision;
@@ -55,6 +55,23 @@ fn key(company_id: &CompanyId, defect_id: &DefectId) -> String {
 
 pub fn defect(rows: &dyn Rows, company_id: &CompanyId, defect_id: &DefectId) -> Option<Defect> {
     read(rows, &key(company_id, defect_id))
+}
+
+/// The texts of a company's defects that are sealed under a contact's key. A change is under that of the first example.
+pub(crate) fn defect_comments(
+    rows: &dyn Rows,
+    company_id: &CompanyId,
+    contact_id: &ContactId,
+) -> Vec<String> {
+    let mut comments = Vec::new();
+    for it in below::<Defect>(rows, &format!("defect/{company_id}/"), Order::Ascending, usize::MAX) {
+        if it.examples.first().is_some_and(|it| it.contact_id == *contact_id) {
+            comments.extend(it.entries.into_iter().map(|it| it.comment));
+        }
+        comments
+            .extend(it.examples.into_iter().filter(|it| it.contact_id == *contact_id).map(|it| it.comment));
+    }
+    comments
 }
 
 /// A `running` trial inherits the defects that earlier ones left unclosed: another id must not clear them.

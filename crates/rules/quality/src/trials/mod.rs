@@ -14,6 +14,7 @@ use trunkline_model::facts::{Recorded, Role, Trial};
 use trunkline_model::kernel::rows::{Rows, RowsMut, read, write};
 use trunkline_model::vocabulary::{CompanyId, Term, Timestamp, TrialId};
 
+pub(crate) use self::defects::defect_comments;
 pub use self::defects::{Defect, DefectChange, DefectEntry, NewDefect, change_defect, defect, raise_defect};
 use crate::decision::Decision;
 

@@ -11893,6 +11893,8 @@ export interface components {
             contacts: components["schemas"]["trunkline.reporting.v1.ExportedContact"][];
             /** @description On the first page: the leads with their rows and attempts, as a JSON array; empty when there are none. */
             leadsJson: string;
+            /** @description On the first page: the number's consents and its do-not-call entry, as a JSON object; empty when it has neither. */
+            numberJson: string;
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
             /** @description On the first page: the threads with their messages, as a JSON array; empty when there are none. */

@@ -32,8 +32,9 @@ export async function exportPerson(companyId: string, address: string): Promise<
     const rest = page.nextPageToken ? (await from(page.nextPageToken)).contacts : [];
     return { ...page, contacts: [...page.contacts, ...rest] };
   };
-  const { contacts, threadsJson, leadsJson } = await from('');
+  const { contacts, threadsJson, leadsJson, numberJson } = await from('');
   const threads: unknown = JSON.parse(threadsJson || '[]');
   const leads: unknown = JSON.parse(leadsJson || '[]');
-  return JSON.stringify({ companyId, address, contacts, threads, leads }, null, 2);
+  const number: unknown = JSON.parse(numberJson || 'null');
+  return JSON.stringify({ companyId, address, contacts, threads, leads, number }, null, 2);
 }
