@@ -1,8 +1,6 @@
 //! All integration tests of this crate, in one program.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
-#[path = "../../../../proto/tests/it/declarations.rs"]
-mod declarations;
 #[path = "../../../../crates/exports/tests/it/peer.rs"]
 mod peer;
 #[allow(dead_code, reason = "media's own tests use the rest")]

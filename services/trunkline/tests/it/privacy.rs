@@ -1,18 +1,19 @@
 //! A person is erased, and the totals stay. The markers are the caller's number, the digits that the caller enters, and notes.
 
 mod fields;
+mod markers;
+mod planting;
 
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use trunkline_model::facts::{AgentFact, AnyFact};
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_proto::convert::decode_any;
 use trunkline_runtime_host::key_store::KeyStore;
-use trunkline_runtime_log::ReadFrom;
+use trunkline_runtime_host::platform::stored_fields;
 use trunkline_runtime_log::settings::log_settings;
+use trunkline_runtime_log::{ReadFrom, Record};
 
 use crate::rtp::Rtp;
 use crate::support::cluster::{Cluster, ask, facts, field, int, list, text, told, trunkline, verify};
@@ -98,7 +99,7 @@ fn markers_in(text: &str) -> Vec<&'static str> {
 }
 
 /// The files below a folder that have a marker in the clear. Snapshots are unpacked.
-fn files_with_markers(dir: &Path) -> Vec<PathBuf> {
+fn files_with(dir: &Path, markers_in: fn(&str) -> Vec<&'static str>) -> Vec<PathBuf> {
     let has_marker = |path: &PathBuf| {
         let mut bytes = std::fs::read(path).unwrap_or_default();
         if bytes.starts_with(b"TRKSNP01") {
@@ -111,35 +112,39 @@ fn files_with_markers(dir: &Path) -> Vec<PathBuf> {
     files(dir).into_iter().filter(has_marker).collect()
 }
 
-/// The records of all logs and their archive, and every personal value in them that the key store still opens. A search of the
-/// files would miss them, because segments and archive pieces are not plain text.
-fn readable(data: &Path) -> String {
+/// The records of all logs and their archive, without the fence records.
+fn records(data: &Path) -> Vec<Record> {
     now(async || {
-        let keys = KeyStore::local(data).unwrap();
         let log = log_settings(data, None, &[]).unwrap().open_to_read(data).await.unwrap();
-        let mut values = String::new();
+        let mut all = Vec::new();
         for name in LogName::ALL {
             let Some(end) = log.end(name, Cell(0)).await.unwrap() else { continue };
             let mut records = log.read(name, Cell(0), ReadFrom::Start).await.unwrap();
             loop {
                 let stored = records.next().await.unwrap();
-                values.push_str(&String::from_utf8_lossy(&stored.record.payload));
-                let payload = Some(&stored.record.payload).filter(|it| !it.is_empty());
-                for mut recorded in payload.map(|it| decode_any(name, it).unwrap().facts).unwrap_or_default()
-                {
-                    keys.open_any(&mut recorded.fact).await.unwrap();
-                    match &mut recorded.fact {
-                        AnyFact::Agents(AgentFact::ContactNoted { note, .. }) => values.push_str(note),
-                        AnyFact::Contacts(fact) => fact.map_personal(&mut |_, value| {
-                            values.push_str(value);
-                            String::new()
-                        }),
-                        _ => {}
-                    }
+                if !stored.record.payload.is_empty() {
+                    all.push(stored.record);
                 }
                 if stored.position >= end {
                     break;
                 }
+            }
+        }
+        all
+    })
+}
+
+/// Those records, and every personal value in them that the key store still opens. A search of the files would miss them, because
+/// segments and archive pieces are not plain text.
+fn readable(data: &Path) -> String {
+    let (fields, records) = (stored_fields(trunkline_schemas::DESCRIPTOR), records(data));
+    now(async || {
+        let (keys, mut values) = (KeyStore::local(data).unwrap(), String::new());
+        for record in &records {
+            values.push_str(&String::from_utf8_lossy(&record.payload));
+            for it in fields.of_facts(&record.payload).concat() {
+                values.push_str(&keys.open(&it.text).await.unwrap());
+                values.push(' ');
             }
         }
         values
@@ -318,7 +323,7 @@ fn an_erased_person_is_in_no_log_store_or_trace_and_reports_and_invoices_keep_th
     let values = readable(&data);
     assert!(markers_in(&values).is_empty() && values.contains(BEN), "{:?}", markers_in(&values));
     // The data directory, the archive, and what the processes logged.
-    assert_eq!(files_with_markers(&home), [] as [PathBuf; 0]);
+    assert_eq!(files_with(&home, markers_in), [] as [PathBuf; 0]);
     let spans = format!("{:?}", collector.spans());
     assert!(spans.contains(&anna) && markers_in(&spans).is_empty());
 
@@ -393,7 +398,7 @@ fn a_persons_threads_are_exported_and_erased_with_their_contacts() {
     };
     assert!(!thread(&anna).contains("marker-note") && !thread(&anna).contains("anna@"), "{}", thread(&anna));
     assert!(thread(&ben).contains("ben@example.org"), "{}", thread(&ben));
-    assert_eq!(files_with_markers(&cluster.data), [] as [PathBuf; 0]);
+    assert_eq!(files_with(&cluster.data, markers_in), [] as [PathBuf; 0]);
     let values = readable(&cluster.data);
     assert!(markers_in(&values).is_empty() && !values.contains("anna@"));
     cluster.stop();

@@ -6,7 +6,7 @@ mod messengers;
 mod notices;
 #[path = "../../../../../crates/connectors/tests/peers/mod.rs"]
 mod peers;
-mod provider;
+pub(crate) mod provider;
 mod stores;
 mod threads;
 

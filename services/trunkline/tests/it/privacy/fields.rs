@@ -1,146 +1,123 @@
-//! A marker is planted in each field that `stored-fields.txt` declares personal, and sought after the erasure.
+//! A marker in each field that `stored-fields.txt` declares personal is exported, and is nowhere after the erasure.
 
 use std::collections::BTreeSet;
 
-use prost_reflect::DescriptorPool;
+use trunkline_proto::stored_fields::declarations;
 
+use super::markers::{MARKERS, marked_fields};
+use super::planting::{PROOF, Planted, company, plant};
 use super::*;
-use crate::declarations::{declared, texts};
-use crate::support::operator::ALPHA;
 
-const EMAIL: &str = "marker-note@example.org";
+const NO_FIELD: [&str; 0] = [];
 
-/// The personal fields that get no marker here, and why.
-const NOT_PLANTED: &[(&str, &str)] = &[
-    ("contacts.SipDialog.call_id contacts.SipDialog.local contacts.SipDialog.peer", "sealed within `remote`"),
-    ("contacts.SipDialog.remote_target contacts.SipDialog.route_set", "sealed within `remote`"),
-    (
-        "contacts.ContactArrived.forwarded_by contacts.FlowStepTaken.outcome",
-        "needs a diversion, or a CRM lookup",
-    ),
-    ("contacts.ContactTransferred.to_number contacts.OutsideCalled.number", "needs a carrier that answers"),
-    ("agents.ScriptAnswered.answers", "needs a script; agent-state seals it as it does a note"),
-    ("quality.AppealDecided.comment quality.AppealRaised.comment", "needs an evaluation that is appealed"),
-    ("quality.Assessment.feedback quality.EvaluationMark.comment", "needs an evaluation"),
-    ("quality.CoachingNoteAdded.comment", "needs an evaluation"),
-    ("quality.DefectChanged.comment quality.DefectExample.comment", "needs a defect"),
-    (
-        "channels.Attribute.value channels.MessageContent.cc",
-        "needs a mail server; channels' own tests erase recipients",
-    ),
-    (
-        "channels.MessageContent.aliases channels.Template.parameters",
-        "needs WhatsApp; in the same object as the text",
-    ),
-    ("channels.MessageContent.claimed_email", "needs a web chat; in the same object as the text"),
-];
+/// Values, each with the name of its field.
+type Values = Vec<(String, String)>;
 
-/// The markers in a message, by field.
-const MESSAGE: [(&str, &str); 6] = [
-    ("channels.MessageContent.text", "marker-note-text"),
-    ("channels.MessageContent.subject", "marker-note-subject"),
-    ("channels.MessageContent.sender_name", "marker-note-name"),
-    ("channels.MessageContent.external_id", "marker-note-id"),
-    ("channels.FileInfo.file_name", "marker-note-file"),
-    ("channels.MessageContent.sender_address", ANNA),
-];
-
-fn company(path: &str) -> String {
-    format!("/v1/companies/cmp_alpha/{path}")
+/// The fields that begin with one of `prefixes`, and whose marker `values` does not have in that field.
+fn lacking(values: &Values, prefixes: &[&str]) -> Vec<&'static str> {
+    let has = |field: &str, marker: &str| {
+        // The headers of a dialog are sealed as one value.
+        let field =
+            if field.starts_with("contacts.SipDialog.") { "contacts.SipDialog.remote" } else { field };
+        values.iter().any(|(name, value)| name == field && value.contains(marker))
+    };
+    let wanted = MARKERS.iter().filter(|(field, _)| prefixes.iter().any(|it| field.starts_with(it)));
+    wanted.filter(|(field, marker)| !has(field, marker)).map(|(field, _)| *field).collect()
 }
 
-/// The values of all logs in the fields that are declared sealed. Each must be.
-fn sealed_values(data: &Path) -> Vec<(String, String)> {
-    let (pool, declared) = (DescriptorPool::decode(trunkline_schemas::DESCRIPTOR).unwrap(), declared());
-    let mut values = now(async || {
-        let log = log_settings(data, None, &[]).unwrap().open_to_read(data).await.unwrap();
-        let mut values = Vec::new();
-        for name in LogName::ALL {
-            let Some(end) = log.end(name, Cell(0)).await.unwrap() else { continue };
-            let mut records = log.read(name, Cell(0), ReadFrom::Start).await.unwrap();
-            loop {
-                let stored = records.next().await.unwrap();
-                values.extend(texts(&pool, &stored.record.payload));
-                if stored.position >= end {
-                    break;
-                }
-            }
+/// The stored values of the fields that are declared sealed, from all logs.
+fn sealed_values(data: &Path) -> Values {
+    let fields = stored_fields(trunkline_schemas::DESCRIPTOR);
+    let texts = records(data).into_iter().flat_map(|record| fields.of_facts(&record.payload).concat());
+    texts.filter(|it| it.class == "sealed").map(|it| (it.field, it.text)).collect()
+}
+
+/// What the key store of a data directory opens of them.
+fn opened(data: &Path, sealed: &Values) -> Values {
+    now(async || {
+        let (keys, mut values) = (KeyStore::local(data).unwrap(), Vec::new());
+        for (name, text) in sealed {
+            values.push((name.clone(), keys.open(text).await.unwrap()));
         }
         values
-    });
-    for (name, text) in &values {
-        assert!(markers_in(text).is_empty(), "{name} has a marker in the clear");
-    }
-    values.retain(|(name, _)| declared.get(name) == Some(&"sealed"));
-    for (name, text) in &values {
-        assert!(trunkline_model::vocabulary::is_sealed(text), "{name} is not sealed");
+    })
+}
+
+fn exports(cluster: &Cluster, planted: &Planted) -> Result<Vec<Value>, String> {
+    let export = |address| cluster.post(&company("personal-data:export"), &json!({"address": address}));
+    planted.addresses.iter().map(|(address, _)| export(address)).collect()
+}
+
+/// The values that exports have under a declared name.
+fn named_values(exports: &[Value]) -> Values {
+    let of_facts = exports.iter().flat_map(|it| list(it, "contacts")).flat_map(|it| list(it, "values"));
+    let mut values: Values =
+        of_facts.map(|it| (text(it, "field").to_owned(), text(it, "value").to_owned())).collect();
+    for export in exports {
+        let threads: Vec<Value> = serde_json::from_str(text(export, "threads_json")).unwrap_or_default();
+        for message in threads.iter().flat_map(|it| list(it, "messages")) {
+            values.push(("channels.MessageContent.text".to_owned(), text(message, "text").to_owned()));
+            values.extend(
+                message["fields"]
+                    .as_object()
+                    .unwrap()
+                    .iter()
+                    .map(|(name, it)| (name.clone(), it.to_string())),
+            );
+        }
     }
     values
 }
 
-/// The fields among `values` in which the key store of a data directory opens a marker.
-fn opening(data: &Path, values: &[(String, String)]) -> BTreeSet<String> {
-    now(async || {
-        let (keys, mut names) = (KeyStore::local(data).unwrap(), BTreeSet::new());
-        for (name, text) in values {
-            if !markers_in(&keys.open(text).await.unwrap()).is_empty() {
-                names.insert(name.clone());
-            }
-        }
-        names
-    })
-}
-
-/// Anna's data beside her call. Returns the paths that show it, and a ticket of hers that only its id names.
-fn plant(cluster: &Cluster) -> (Vec<String>, String) {
-    let post = |path: &str, body: Value| until(path, || cluster.post(&company(path), &body));
-    let [text_of, subject, name, external_id, file_name, address] = MESSAGE.map(|(_, marker)| marker);
-    let message = post(
-        "inboxes/inb_app/messages",
-        json!({"externalId": external_id, "address": address, "name": name, "subject": subject, "text": text_of,
-            "files": [{"fileName": file_name, "content": "bWFya2VyLW5vdGU="}]}),
-    );
-    let due_at_ms = jiff::Timestamp::now().as_millisecond() + DAY_MS;
-    let callback = post(
-        "callbacks",
-        json!({"queueId": "que_alpha", "number": ANNA, "dueAtMs": due_at_ms, "author": "crm"}),
-    );
-    let ticket = post(
-        "contacts",
-        json!({"queueId": "que_chat", "reference": "marker-note-1", "subject": subject,
-            "link": "https://crm.example/marker-note", "author": "crm"}),
-    );
-    let mut paths = ["contacts", "do-not-call"].map(company).to_vec();
-    paths.push(company(&format!("threads/{}", text(&message, "thread_id"))));
-    for contact_id in [&message, &callback, &ticket].map(|it| text(it, "contact_id")) {
-        post(&format!("contacts/{contact_id}:close"), json!({}));
-        paths.push(company(&format!("contacts/{contact_id}")));
+#[track_caller]
+fn assert_held(cluster: &Cluster, planted: &Planted, sealed: &Values) {
+    let in_logs = ["agents.", "campaigns.", "contacts.", "quality."];
+    assert_eq!(lacking(&opened(&cluster.data, sealed), &in_logs), NO_FIELD, "no marker is stored in these");
+    until("exports with every marker", || {
+        let exports = exports(cluster, planted)?;
+        let (unnamed, exported) = (
+            lacking(&named_values(&exports), &["agents.", "channels.", "contacts."]),
+            marked_fields(&json!(exports).to_string()),
+        );
+        let missing: Vec<_> = MARKERS.iter().filter(|(field, _)| !exported.contains(field)).collect();
+        hold(missing.is_empty() && unnamed.is_empty(), (missing, unnamed))
+    });
+    for path in &planted.paths {
+        assert_ne!(marked_fields(&cluster.get(path).unwrap().to_string()), NO_FIELD, "{path}");
     }
-    // Only its e-mail column leads to the second lead.
-    let leads = [json!({"phone": ANNA, "name": name}), json!({"phone": "+4917155500789", "email": EMAIL})];
-    post("campaigns/cpg_alpha/leads", json!({"leads": leads.map(|values| json!({"values": values}))}));
-    post("do-not-call", json!({"numbers": [ANNA]}));
-    (paths, text(&ticket, "contact_id").to_owned())
 }
 
 #[track_caller]
-fn assert_gone(cluster: &Cluster, values: &[(String, String)], paths: &[String], names: [&str; 3]) {
-    assert_eq!(opening(&cluster.data, values), BTreeSet::new());
+fn assert_gone(cluster: &Cluster, planted: &Planted, sealed: &Values) {
+    let data = &cluster.data;
+    // Channels and media delete by themselves, from the erasures' records.
+    until("the deletion of messages and recordings", || {
+        let left = (files(&data.join("channels/objects/threads")), recorded(data));
+        hold(left.0.is_empty() && left.1.is_empty(), left)
+    });
+    let stored = format!("{:?} {}", opened(data, sealed), readable(data));
+    assert_eq!((marked_fields(&stored), stored.contains(BEN)), (Vec::new(), true));
     until("answers without a marker", || {
-        for path in paths {
+        let exports = json!(exports(cluster, planted)?).to_string();
+        hold(marked_fields(&exports).is_empty() && exports.contains(PROOF), exports)?;
+        for path in &planted.paths {
             let answer = cluster.get(path)?.to_string();
-            hold(markers_in(&answer).is_empty(), answer)?;
-        }
-        for address in names {
-            let answer = cluster.post(&company("personal-data:export"), &json!({"address": address}))?;
-            let held = ["threads_json", "leads_json"].iter().any(|it| !text(&answer, it).is_empty());
-            hold(!held && list(&answer, "contacts").is_empty(), answer)?;
+            hold(marked_fields(&answer).is_empty(), answer)?;
         }
         let listed = cluster.get(&company("erasures"))?;
-        hold(list(&listed, "erasures").len() == names.len(), listed)
+        hold(list(&listed, "erasures").len() == planted.addresses.len(), listed)
     });
-    let objects = files(&cluster.data.join("channels/objects/threads"));
-    assert_eq!(objects, [] as [PathBuf; 0]);
+}
+
+#[test]
+fn each_personal_field_has_a_marker() {
+    let personal = declarations().into_iter().filter(|(_, class)| ["sealed", "object"].contains(class));
+    let marked: BTreeSet<String> = MARKERS.iter().map(|(field, _)| (*field).to_owned()).collect();
+    assert_eq!(
+        marked,
+        personal.map(|(name, _)| name).collect::<BTreeSet<_>>(),
+        "add it to markers.rs, and plant it"
+    );
 }
 
 #[test]
@@ -153,45 +130,21 @@ fn a_marker_in_each_personal_field_is_in_no_file_backup_or_answer_after_the_eras
     let settings =
         format!("[backup]\nplace = \"{place}\"\n[log]\narchive = \"file://{}\"\n", archive.display());
     std::fs::write(data.join("trunkline.toml"), settings).unwrap();
-    let cluster = Cluster::start(&data, &[]);
-    let campaign = format!(
-        "    campaigns: [{{ id: cpg_alpha, queue: que_alpha, purpose: notice, mode: agentless, flow: flw_alpha, lines: 1, \
-         caller_id: '{ALPHA}' }}]\n    inboxes:\n"
-    );
-    let document = document("{ hold: no }").replacen("    inboxes:\n", &campaign, 1).replacen(
-        "operator:\n",
-        "operator:\n  rule_sets: [{ id: rul_any }]\n",
-        1,
-    );
-    cluster.apply_text(dir.path(), &document);
-    until("the company at reporting", || cluster.get(&company("erasures")));
-    let [call, _] = two_calls(&cluster, dir.path());
-    let (mut paths, ticket) = plant(&cluster);
-    paths.push(company(&format!("contacts/{call}")));
-    let names = [ANNA, EMAIL, ticket.as_str()];
-    for (address, count) in names.into_iter().zip([3, 0, 1]) {
-        until("her ended contacts at reporting", || {
+    let (cluster, planted) = plant(&data, dir.path());
+    for (address, count) in &planted.addresses {
+        until("the ended contacts at reporting", || {
             let found = cluster.post(&company("personal-data:find"), &json!({"address": address}))?;
-            hold(int(&found, "contact_count") == count && list(&found, "open_contact_ids").is_empty(), found)
+            hold(int(&found, "contact_count") == *count && list(&found, "open_contact_ids").is_empty(), found)
         });
     }
-
-    let values = sealed_values(&data);
-    let mut planted = opening(&data, &values);
-    let exported = cluster.post(&company("personal-data:export"), &json!({"address": ANNA})).unwrap();
-    let in_export =
-        MESSAGE.into_iter().filter(|(_, marker)| text(&exported, "threads_json").contains(marker));
-    planted.extend(in_export.map(|(name, _)| name.to_owned()));
-    planted.extend(NOT_PLANTED.iter().flat_map(|(names, _)| names.split(' ')).map(str::to_owned));
-    let personal = declared().into_iter().filter(|(_, class)| ["sealed", "object"].contains(class));
-    let personal: BTreeSet<String> = personal.map(|(name, _)| name).collect();
-    assert_eq!(planted, personal, "plant a marker in each personal field, or say why not in NOT_PLANTED");
+    let sealed = sealed_values(&data);
+    assert_held(&cluster, &planted, &sealed);
 
     done(&cluster, &["backup"]);
-    for address in names {
-        done(&cluster, &["erase", "cmp_alpha", address, "--yes"]);
+    for (address, _) in &planted.addresses {
+        cluster.post(&company("personal-data:erase"), &json!({"address": address})).unwrap();
     }
-    assert_gone(&cluster, &values, &paths, names);
+    assert_gone(&cluster, &planted, &sealed);
     let restore = |name: &str| {
         let data = home.join(name);
         std::fs::create_dir_all(&data).unwrap();
@@ -200,17 +153,12 @@ fn a_marker_in_each_personal_field_is_in_no_file_backup_or_answer_after_the_eras
             told(&trunkline(&["recover", "--from", &place, "--no-later-invoices", "--data", &data_text]));
         assert_eq!(recovered.0, Some(0), "{recovered:?}");
         let restored = Cluster::start(&data, &[]);
-        // Its logs may lack the erasure, so channels deletes the objects by itself.
-        until("the deletion of her messages", || {
-            hold(files(&data.join("channels/objects/threads")).is_empty(), ())
-        });
-        assert_gone(&restored, &values, &paths, names);
-        assert!(readable(&data).contains(BEN));
+        assert_gone(&restored, &planted, &sealed);
         restored.stop();
     };
     restore("from-before");
     done(&cluster, &["backup"]);
     cluster.stop();
     restore("from-after");
-    assert_eq!(files_with_markers(&home), [] as [PathBuf; 0]);
+    assert_eq!(files_with(&home, marked_fields), [] as [PathBuf; 0]);
 }
