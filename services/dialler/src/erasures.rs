@@ -1,29 +1,15 @@
 //! Closes the leads that the key store's erasures cover: after an interrupted request, and in logs from an older backup.
 
-use std::collections::BTreeSet;
-use std::time::Duration;
-
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, LeadId, Timestamp};
 use trunkline_runtime_host::key_store::Erasure;
 
 use crate::port::Port;
 
-/// How often the known erasures are looked through, which needs no request.
-const INTERVAL: Duration = Duration::from_secs(2);
-
 /// Applies each erasure once, until the tenure ends.
 pub(crate) async fn repeat_recorded(port: Port) {
-    let mut done = BTreeSet::new();
-    loop {
-        for erasure in port.context().platform.keys.erasures() {
-            // A failure ends the tenure, or passes.
-            if !done.contains(&erasure.erasure_id) && Box::pin(finish(&port, &erasure)).await.is_ok() {
-                done.insert(erasure.erasure_id.clone());
-            }
-        }
-        tokio::time::sleep(INTERVAL).await;
-    }
+    let (port, keys) = (&port, &port.context().platform.keys);
+    keys.follow_erasures("close erased leads", |it| async move { finish(port, &it).await }).await;
 }
 
 async fn finish(port: &Port, erasure: &Erasure) -> Result<(), Status> {

@@ -4,15 +4,22 @@
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 use std::sync::Arc;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+use trunkline_model::stores::{CUSTOMERS, KeyPath, MessagePath, THREADS, message_of};
 use trunkline_model::vocabulary::{CallerDigest, CompanyId, ContactId, PhoneNumber, Timestamp};
 use trunkline_runtime::id_generator::time_of;
 
 use super::fields::{caller_leaf, contact_leaf};
 use super::objects::{ERASURES, TreeName, TreeUse};
-use super::{Inner, KeyStore, KeyStoreError, NO_COMPANY, day_of};
+use super::{Inner, KeyStore, KeyStoreError, NO_COMPANY, POLL_INTERVAL, day_of};
+
+/// The pause before a service repeats its part of an erasure.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// The record of one erasure. It holds ids and counts, and no address. Every service finishes its part from the record
 /// alone, after an interruption and after a restore.
@@ -69,8 +76,8 @@ impl Erasure {
 
     /// Whether it destroys the named key at this path of the key store. Key trees change instead: see [`KeyStore::apply`].
     pub fn destroys_key(&self, path: &str) -> bool {
-        match path.split(['/', '.']).collect::<Vec<_>>()[..] {
-            ["keys", company, "threads" | "customers", id, ..] => {
+        match KeyPath::parse(path) {
+            Some(KeyPath::Named { company, kind: THREADS | CUSTOMERS, id }) => {
                 company == self.company_id && self.covers(id)
             }
             _ => false,
@@ -79,12 +86,10 @@ impl Erasure {
 
     /// Whether it deletes the object at this path of the store of messages.
     pub fn deletes_message(&self, path: &str) -> bool {
-        match path.split('/').collect::<Vec<_>>()[..] {
-            [_, company, ..] if company != self.company_id => false,
-            ["customers", _, _, customer] => self.covers(customer),
-            ["threads", _, _, thread, object] => {
-                // A file or a raw e-mail has its message's name and a suffix.
-                let message = object.split('-').next().unwrap_or_default();
+        match MessagePath::parse(path).filter(|it| it.company() == self.company_id) {
+            Some(MessagePath::Customer { customer, .. }) => self.covers(customer),
+            Some(MessagePath::Thread { thread, object, .. }) => {
+                let message = message_of(object);
                 self.covers(thread) || self.messages.get(thread).is_some_and(|it| it.contains(message))
             }
             _ => false,
@@ -180,6 +185,45 @@ impl KeyStore {
             .collect()
     }
 
+    /// Runs a service's part of every erasure, also of those from before this call, until it has succeeded once. The newest comes
+    /// first, and one that fails holds up no other. `part` completes "could not …" in the log. Never returns.
+    pub async fn follow_erasures<E: Display, F: Future<Output = Result<(), E>>>(
+        &self,
+        part: &'static str,
+        finish: impl Fn(Arc<Erasure>) -> F,
+    ) {
+        let Some(inner) = &self.0 else { return std::future::pending().await };
+        let (mut seen, mut warned) = (BTreeSet::new(), BTreeSet::new());
+        let (mut due, mut failed, mut retry_at) = (Vec::new(), Vec::new(), Instant::now());
+        loop {
+            let known_count = inner.erasures.read().by_id.len();
+            if known_count > seen.len() {
+                due.extend(self.erasures().into_iter().filter(|it| seen.insert(it.erasure_id.clone())));
+            }
+            let Some(erasure) = due.pop() else {
+                tokio::time::sleep(POLL_INTERVAL).await;
+                if Instant::now() >= retry_at {
+                    due.extend(failed.drain(..).rev());
+                }
+                continue;
+            };
+            let finished = Box::pin(finish(Arc::clone(&erasure))).await.map_err(|error| error.to_string());
+            if let Err(error) = finished {
+                if warned.insert(erasure.erasure_id.clone()) {
+                    tracing::warn!(
+                        erasure_id = erasure.erasure_id,
+                        error,
+                        "could not {part}; it is tried again"
+                    );
+                }
+                retry_at = Instant::now() + RETRY_AFTER;
+                failed.push(erasure);
+            }
+            // Most old erasures need no request, and there may be many.
+            tokio::task::yield_now().await;
+        }
+    }
+
     /// A count that grows with each erasure of a contact that arrived on the day of `at`; zero when there is none.
     pub fn erasures_of(&self, company_id: &str, at: Timestamp) -> usize {
         let Some(inner) = &self.0 else { return 0 };
@@ -223,7 +267,7 @@ impl KeyStore {
 
     /// The ids of a company's named keys of one kind.
     pub async fn key_ids(&self, company_id: &CompanyId, kind: &str) -> Result<Vec<String>, KeyStoreError> {
-        let names = self.inner()?.objects.list(&format!("keys/{company_id}")).await?;
+        let names = self.inner()?.objects.list(&KeyPath::keys_of(company_id.as_str())).await?;
         Ok(names.iter().filter_map(|it| Some(it.strip_prefix(kind)?.strip_prefix('.')?.to_owned())).collect())
     }
 
@@ -289,10 +333,10 @@ impl KeyStore {
         let mut names: Vec<String> =
             threads.chain(erasure.customers.iter().map(|id| format!("customers.{id}"))).collect();
         if erasure.everyone {
-            names = inner.objects.list(&format!("keys/{company}")).await?;
+            names = inner.objects.list(&KeyPath::keys_of(company)).await?;
         }
         for name in names {
-            let path = format!("keys/{company}/{name}");
+            let path = format!("{}/{name}", KeyPath::keys_of(company));
             if erasure.destroys_key(&path) {
                 inner.objects.remove(&path).await?;
             }
@@ -317,9 +361,7 @@ impl KeyStore {
         let (inner, company) = (self.inner()?, company_id.map_or(NO_COMPANY, CompanyId::as_str));
         let leaves: Vec<u64> = kept.iter().map(|it| contact_leaf(it.as_str())).collect();
         let (keys, mut changed) = (inner.company(company), false);
-        for name in
-            inner.objects.trees(company).await?.into_keys().filter(|name| name.day < day_of(first_kept))
-        {
+        for name in inner.objects.trees(company).await?.into_keys().filter(|name| name.ends_by(first_kept)) {
             let leaves: &[u64] = if name.usage == TreeUse::Contacts { &leaves } else { &[] };
             let company = (company, keys.key(&inner.objects).await?);
             changed |= inner.objects.change_tree(company, name, |tree| tree.retain(leaves)).await?;
@@ -336,9 +378,7 @@ impl Inner {
         let day = |ms| day_of(Timestamp(ms));
         for name in self.objects.trees(company).await?.into_keys() {
             let TreeName { usage, day: of_tree, .. } = name;
-            if erasure.everyone
-                && (of_tree < day(erasure.erased_at_ms) || erasure.trees.contains(&name.to_string()))
-            {
+            if erasure.destroys_tree(name) {
                 self.objects.remove_revisions(company, name, u32::MAX).await?;
                 changed = true;
                 continue;

@@ -1,17 +1,14 @@
 //! A media node's part in the protection of personal data: it holds the keys of the next days, and deletes erased recordings.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tracing::{info, warn};
+use tracing::info;
 
 use super::Node;
 
-/// How often the companies and the erasures are looked at. Neither needs a request.
+/// How often the companies are looked at, which needs no request.
 const INTERVAL: Duration = Duration::from_secs(1);
-/// The pause after a failed deletion.
-const RETRY_AFTER: Duration = Duration::from_secs(30);
 /// How long a starting node waits for the keys before it takes calls without them.
 const START_TIME_MAX: Duration = Duration::from_secs(2);
 
@@ -35,32 +32,14 @@ pub(crate) async fn maintain(node: Arc<Node>) {
             tokio::time::sleep(INTERVAL).await;
         }
     };
-    let deletions = async {
-        let mut done = BTreeSet::new();
-        loop {
-            let mut pause = INTERVAL;
-            let mut pending = node.platform.keys.erasures();
-            pending.retain(|it| !done.contains(&it.erasure_id));
-            // One at a time and the newest first, so that a new erasure does not wait for the check of old ones.
-            if let Some(erasure) = pending.pop() {
-                let erasure_id = erasure.erasure_id.clone();
-                match node.recordings.delete_erased(&erasure).await {
-                    Ok(count) => {
-                        if count > 0 {
-                            info!(erasure_id, count, "deleted the recordings of an erasure");
-                        }
-                        done.insert(erasure_id);
-                        pause = Duration::ZERO;
-                    }
-                    Err(error) => {
-                        warn!(erasure_id, error, "could not delete the recordings of an erasure");
-                        pause = RETRY_AFTER;
-                    }
-                }
-            }
-            tokio::time::sleep(pause).await;
+    let recordings = &node.recordings;
+    let deletions = node.platform.keys.follow_erasures("delete erased recordings", |erasure| async move {
+        let count = recordings.delete_erased(&erasure).await?;
+        if count > 0 {
+            info!(erasure_id = erasure.erasure_id, count, "deleted the recordings of an erasure");
         }
-    };
+        Ok::<_, String>(())
+    });
     tokio::select! {
         () = keys => {}
         () = deletions => {}

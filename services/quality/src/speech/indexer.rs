@@ -21,7 +21,7 @@ use trunkline_runtime_host::key_store::Erasure;
 use trunkline_speech::search::entry;
 
 use super::worker::POLL_INTERVAL;
-use super::{DAY_MS, arrived_at, blocking, first_kept, id_ranges, is_deleted, kept_from, speakers};
+use super::{DAY_MS, arrived_at, blocking, id_ranges, is_deleted, kept_from, speakers};
 use crate::port::Port;
 use crate::service::Context;
 
@@ -29,10 +29,9 @@ use crate::service::Context;
 const BATCH_LEN: usize = 16;
 /// How long a search waits for the index before it answers `incomplete`.
 const WAIT_MAX: Duration = Duration::from_secs(1);
-const RETRY_AFTER: Duration = Duration::from_secs(5);
-const PRUNE_INTERVAL: Duration = Duration::from_secs(1);
-/// Retention is applied in one of this many rounds.
-const RETENTION_ROUND_COUNT: u64 = 60;
+/// How often retention looks whether the directory is read.
+const DIRECTORY_INTERVAL: Duration = Duration::from_secs(1);
+const RETENTION_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A day of UTC, counted from the epoch, and a company.
 type CompanyDay = (i64, CompanyId);
@@ -199,31 +198,28 @@ pub(super) async fn index_key(context: &Context, company_id: &CompanyId) -> Resu
 
 /// Applies erasures and retention to the index of the process, also while it owns no cell. Never returns.
 pub(crate) async fn prune(context: Arc<Context>) {
-    let (mut done, mut round) = (BTreeSet::new(), 0);
-    loop {
-        tokio::time::sleep(PRUNE_INTERVAL).await;
-        if !context.directory_health.is_ready() {
-            continue;
-        }
-        let mut erasures = context.platform.keys.erasures();
-        erasures.retain(|it| !done.contains(&it.erasure_id));
-        let ids: Vec<String> = erasures.iter().map(|it| it.erasure_id.clone()).collect();
-        let (context, expiring) = (Arc::clone(&context), round % RETENTION_ROUND_COUNT == 0);
-        round += 1;
-        let pruned = blocking(move || {
-            erasures.iter().try_for_each(|it| erase(&context, it))?;
-            if expiring { expire(&context).map_err(Status::from) } else { Ok(()) }
+    let erased =
+        context.platform.keys.follow_erasures("remove erased transcripts from the index", |erasure| {
+            let context = Arc::clone(&context);
+            blocking(move || erase(&context, &erasure).map_err(Status::from))
         });
-        match pruned.await {
-            Ok(()) => done.extend(ids),
-            Err(status) => {
+    tokio::join!(erased, apply_retention(&context));
+}
+
+async fn apply_retention(context: &Arc<Context>) {
+    loop {
+        let mut pause = DIRECTORY_INTERVAL;
+        if context.directory_health.is_ready() {
+            let context = Arc::clone(context);
+            if let Err(status) = blocking(move || expire(&context).map_err(Status::from)).await {
                 tracing::warn!(
                     reason = status.message(),
-                    "could not remove transcripts from the search index"
+                    "could not remove expired transcripts from the index"
                 );
-                tokio::time::sleep(RETRY_AFTER).await;
             }
+            pause = RETENTION_INTERVAL;
         }
+        tokio::time::sleep(pause).await;
     }
 }
 
@@ -243,11 +239,10 @@ fn erase(context: &Context, erasure: &Erasure) -> io::Result<()> {
 
 fn expire(context: &Context) -> io::Result<()> {
     // Releases put campaigns' calls into day 0. A search adds them to their own days.
-    let first = |days: u32, now: Timestamp| first_kept(days, now).unwrap_or(Timestamp(DAY_MS));
     let limits: Vec<_> = context.with_directory(|directory, now| {
         directory
             .last_companies(now)
-            .map(|it| (it.company_id.clone(), first(it.recordings_last_days(), now)))
+            .map(|it| (it.company_id.clone(), it.recordings_kept_from(now).unwrap_or(Timestamp(DAY_MS))))
             .collect()
     });
     limits.iter().try_for_each(|(company_id, first)| context.speech.index.remove_days(company_id, first.0))

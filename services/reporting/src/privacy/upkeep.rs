@@ -11,7 +11,7 @@ use trunkline_runtime::health::Component;
 use super::{PrivacyApi, journal};
 use crate::service::unreadable;
 
-/// How often the known erasures are looked at, which needs no request.
+/// How often it looks whether the book has caught up, and whether retention is due.
 const INTERVAL: Duration = Duration::from_secs(1);
 /// How often retention is applied, and the keys of recent erasures are checked again.
 const RETENTION_INTERVAL: Duration = Duration::from_secs(600);
@@ -34,21 +34,23 @@ impl PrivacyApi {
     pub(crate) async fn maintain(self, caught_up: Component) {
         let followed =
             journal::follow(self.journal.clone(), self.reports.keys.clone(), self.reports.clock.clone());
-        tokio::join!(Box::pin(followed), Box::pin(self.keep_up(caught_up)));
+        let (exports, ready) = (&self.exports, &caught_up);
+        let rewritten = self.reports.keys.follow_erasures("rewrite export files", |erasure| async move {
+            while !ready.is_ready() {
+                tokio::time::sleep(INTERVAL).await;
+            }
+            exports.rewrite(erasure).await.then_some(()).ok_or("a file is being written, or cannot be")
+        });
+        tokio::join!(Box::pin(followed), Box::pin(rewritten), Box::pin(self.keep_up(ready)));
     }
 
-    async fn keep_up(self, caught_up: Component) {
-        let (mut rewritten, mut completed) = (BTreeSet::new(), BTreeSet::new());
+    async fn keep_up(&self, caught_up: &Component) {
+        let mut completed = BTreeSet::new();
         let mut retained_at: Option<Instant> = None;
         loop {
             tokio::time::sleep(INTERVAL).await;
             if !caught_up.is_ready() {
                 continue;
-            }
-            for erasure in self.reports.keys.erasures() {
-                if !rewritten.contains(&erasure.erasure_id) && self.exports.rewrite(erasure.clone()).await {
-                    rewritten.insert(erasure.erasure_id.clone());
-                }
             }
             if retained_at.is_none_or(|at| at.elapsed() >= RETENTION_INTERVAL) {
                 if retained_at.replace(Instant::now()).is_none() {

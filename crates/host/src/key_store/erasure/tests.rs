@@ -49,6 +49,34 @@ fn an_erasure_covers_the_paths_that_it_names_and_one_of_everyone_those_from_befo
 }
 
 #[tokio::test]
+async fn a_follower_gets_each_erasure_newest_first_and_a_failed_one_again() {
+    let dir = tempfile::tempdir().unwrap();
+    let keys = KeyStore::local(dir.path()).unwrap();
+    let record = async |name: &str| {
+        keys.apply(&Erasure { erasure_id: name.to_owned(), ..of_anna() }).await.unwrap();
+    };
+    record("ers_1").await;
+    record("ers_2").await;
+    let (sender, mut attempts) = tokio::sync::mpsc::unbounded_channel();
+    let away = std::cell::Cell::new(true);
+    let followed = keys.follow_erasures("test", |erasure| {
+        sender.send(erasure.erasure_id.clone()).unwrap();
+        std::future::ready(if away.replace(false) { Err("away") } else { Ok(()) })
+    });
+    let checked = async {
+        for expected in ["ers_2", "ers_1", "ers_2"] {
+            assert_eq!(attempts.recv().await.unwrap(), expected);
+        }
+        record("ers_3").await;
+        assert_eq!(attempts.recv().await.unwrap(), "ers_3");
+    };
+    tokio::select! {
+        () = Box::pin(followed) => panic!("it never returns"),
+        () = Box::pin(checked) => {}
+    }
+}
+
+#[tokio::test]
 async fn a_record_alone_destroys_its_keys_in_a_store_that_lacks_it() {
     let dir = tempfile::tempdir().unwrap();
     let (keys, company_id) = (KeyStore::local(dir.path()).unwrap(), id::<CompanyId>("cmp_a"));
