@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use futures::future::try_join_all;
 use trunkline_channels_rules::{Index, ThreadRecord};
-use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, Millis, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, ThreadId, Timestamp};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::key_store::Erasure;
 
@@ -17,17 +17,16 @@ use crate::port::{Port, PortError};
 
 const BATCH_LEN: usize = 100;
 const CHECK_EVERY: Duration = Duration::from_secs(60);
-/// How often the key store's erasures are looked through.
-const REPEAT_EVERY: Duration = Duration::from_secs(2);
-const DAY_MS: i64 = 86_400_000;
 
 /// Finishes interrupted erasures, applies retention and destroys lost threads, until the future is dropped.
 pub(crate) async fn maintain(port: Port) {
+    let mut cleaned = BTreeSet::new();
     loop {
         if let Err(error) = Box::pin(apply_retention(&port)).await {
             tracing::warn!(cell = %port.cell(), %error, "could not erase threads; it is tried again");
         }
-        if let Err(error) = Box::pin(lost_threads::destroy(&port)).await {
+        let now = port.platform().clock.now();
+        if let Err(error) = Box::pin(lost_threads::destroy_due(&port, now, &mut cleaned)).await {
             tracing::warn!(cell = %port.cell(), %error, "could not destroy lost threads; it is tried again");
         }
         tokio::time::sleep(CHECK_EVERY).await;
@@ -36,21 +35,9 @@ pub(crate) async fn maintain(port: Port) {
 
 /// Applies each erasure of the key store once in a tenure, so that logs from an older backup bring no thread back.
 pub(crate) async fn repeat_recorded(port: Port) {
-    let mut done = BTreeSet::new();
-    loop {
-        let (mut pending, mut pause) = (port.platform().keys.erasures(), REPEAT_EVERY);
-        pending.retain(|it| !done.contains(&it.erasure_id));
-        // Newest first: those are the ones that a restore has undone.
-        for erasure in pending.into_iter().rev() {
-            if let Err(error) = Box::pin(finish(&port, &erasure)).await {
-                tracing::warn!(cell = %port.cell(), %error, "could not repeat an erasure; it is tried again");
-                pause = CHECK_EVERY;
-                break;
-            }
-            done.insert(erasure.erasure_id.clone());
-        }
-        tokio::time::sleep(pause).await;
-    }
+    let (port, keys) = (&port, &port.platform().keys);
+    keys.follow_erasures("erase threads", |it| async move { Box::pin(finish(port, &it)).await.map(drop) })
+        .await;
 }
 
 /// Does this cell's part of an erasure, from the record alone. Returns how many threads were not erased before.
@@ -69,6 +56,11 @@ pub(crate) async fn finish(port: &Port, erasure: &Erasure) -> Result<usize, Port
         for message_id in parsed(message_ids) {
             Box::pin(port.redact(&thread, &message_id)).await?;
         }
+    }
+    // No log says whose a lost thread is, so the erasure of any customer takes them all.
+    let after_loss = port.lossy_recovery().is_some_and(|it| it.at_ms <= erasure.erased_at_ms);
+    if after_loss && !erasure.customers.is_empty() && cell == Some(port.cell()) {
+        Box::pin(lost_threads::destroy(port, &company_id)).await?;
     }
     Ok(erased_count)
 }
@@ -119,7 +111,7 @@ async fn delete_named(port: &Port, company_id: &CompanyId, erasure: &Erasure) ->
     }
     for customer_id in &customer_ids {
         let _customers = port.customers().write().await;
-        Box::pin(content.forget_customer(company_id, customer_id)).await?;
+        Box::pin(port.forget_customer(company_id, customer_id)).await?;
     }
     Ok(())
 }
@@ -127,10 +119,8 @@ async fn delete_named(port: &Port, company_id: &CompanyId, erasure: &Erasure) ->
 async fn apply_retention(port: &Port) -> Result<(), PortError> {
     purge(port).await?;
     let due: Vec<(CompanyId, Timestamp)> = port.context().with_directory(|directory, now| {
-        let kept =
-            directory.last_companies(now).filter(|it| it.personal_day_count > 0 && !it.recordings_held);
-        kept.map(|it| (it.company_id.clone(), now - Millis(i64::from(it.personal_day_count) * DAY_MS)))
-            .collect()
+        let companies = directory.last_companies(now);
+        companies.filter_map(|it| Some((it.company_id.clone(), it.personal_data_kept_from(now)?))).collect()
     });
     for (company_id, before) in due {
         // A thread with a live contact stays, and so stays at the front of the list.
@@ -188,13 +178,17 @@ async fn purge(port: &Port) -> Result<(), PortError> {
 }
 
 /// Forgets a customer and those linked with it, unless a thread still holds data of one of them.
-async fn forget(port: &Port, company_id: &CompanyId, customer_id: &CustomerId) -> Result<(), PortError> {
+pub(crate) async fn forget(
+    port: &Port,
+    company_id: &CompanyId,
+    customer_id: &CustomerId,
+) -> Result<(), PortError> {
     let _customers = port.customers().write().await;
     let unused = port.read(|index| {
         Some(index.person(customer_id)).filter(|all| !all.iter().any(|it| index.is_in_use(it)))
     })?;
     for customer_id in unused.unwrap_or_default() {
-        Box::pin(port.content().forget_customer(company_id, &customer_id)).await?;
+        Box::pin(port.forget_customer(company_id, &customer_id)).await?;
     }
     Ok(())
 }

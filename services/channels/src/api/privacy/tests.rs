@@ -1,3 +1,5 @@
+use std::collections::BTreeSet;
+
 use trunkline_channels_rules::{Added, address};
 use trunkline_model::facts::{DirectoryFact, EmailInbox, Inbox, InboxTransport, Queue, WebChatInbox};
 use trunkline_model::samples;
@@ -7,7 +9,7 @@ use trunkline_runtime_log::archive::ArchiveStore;
 
 use super::*;
 use crate::intake::IncomingMessage;
-use crate::{ChannelsConfig, Context};
+use crate::{ChannelsConfig, Context, lost_threads};
 
 const ANN: &str = "ann@example.com";
 const BOB: &str = "bob@example.com";
@@ -179,18 +181,37 @@ async fn after_a_restore_the_record_erases_again_and_threads_that_no_log_names_a
     cluster.platform.keys.apply(&record).await.unwrap();
 
     let centre = Box::pin(Centre::start(cluster, place)).await;
-    let recovered_at = Timestamp(centre.port.lossy_recovery().unwrap().at_ms);
-    until(async || centre.port.read(|index| index.is_swept(&aurora(), recovered_at)).unwrap().then_some(()))
-        .await;
     until(async || centre.port.read(|index| index.live_of(&open.thread_id).is_none()).unwrap().then_some(()))
         .await;
     Box::pin(erasure::finish(&centre.port, &record)).await.unwrap();
     assert!(centre.mail(BOB, "", "after-backup", "").await.duplicate, "the mailbox is read again");
     let words = ["diagnosis", "still-open", "after-backup", "lost-thread", BOB];
-    assert_eq!(found(&centre.stored().await, words), [true, false, false, false, false]);
-    assert_eq!(centre.port.platform().keys.key_ids(&aurora(), "threads").await.unwrap().len(), 1);
+    let (keys, now) = (&centre.port.platform().keys, centre.port.platform().clock.now());
+    for (at, kept) in [(now, true), (now + lost_threads::GRACE_PERIOD, false)] {
+        Box::pin(lost_threads::destroy_due(&centre.port, at, &mut BTreeSet::new())).await.unwrap();
+        assert_eq!(found(&centre.stored().await, words), [true, false, false, kept, false]);
+        for kind in ["threads", "customers"] {
+            assert_eq!(keys.key_ids(&aurora(), kind).await.unwrap().len(), 1 + usize::from(kept), "{kind}");
+        }
+    }
 
     centre.mail(BOB, "", "comes-back", "").await;
     Box::pin(erasure::finish(&centre.port, &record)).await.unwrap();
     assert!(centre.export(BOB).await.contains("comes-back"));
+}
+
+#[tokio::test]
+async fn an_erasure_takes_a_lost_thread_before_the_grace_period_is_over() {
+    let centre = Box::pin(Centre::new()).await;
+    centre.mail(ANN, "", "diagnosis", "").await;
+    let backup = centre.cluster.backup();
+    centre.mail(BOB, "", "lost-thread", "").await;
+    let Centre { mut cluster, place, .. } = centre;
+    cluster.recover(backup, true).await;
+
+    let centre = Box::pin(Centre::start(cluster, place)).await;
+    let words = ["diagnosis", "lost-thread"];
+    assert_eq!(found(&centre.stored().await, words), [true, true]);
+    centre.api.erase_customer(Request::new(Centre::request(BOB))).await.unwrap();
+    assert_eq!(found(&centre.stored().await, words), [true, false]);
 }
