@@ -19,7 +19,9 @@ pub async fn lose_key_store(stage: &mut Stage) -> Result<Value, Failure> {
     stage.caller = CALLERS[0];
     let caller = stage.talk().await?;
     stage.trunkline.demand(&["backup", "--to", &place]).await?;
-    let backed_up = files(&backup)?;
+    let mut backed_up = files(&backup)?;
+    // Each run replaces the lock's file.
+    backed_up.retain(|it| !it.starts_with(backup.join("locks")));
 
     // One step, so that no process writes into a store that is half deleted.
     std::fs::rename(&keys, stage.cluster.dir.join("keys-lost"))?;
