@@ -1,8 +1,8 @@
 """A storage service with the interface of S3, for the restore drill. It keeps its objects in memory.
 
-buckets.py HOST PORT serve BUCKET...    serves these buckets until it is ended
-buckets.py HOST PORT count BUCKET       prints the number of objects in a bucket
-buckets.py HOST PORT empty BUCKET       deletes them
+buckets.py HOST PORT serve BUCKET...        serves these buckets until it is ended
+buckets.py HOST PORT count BUCKET[/FOLDER]  prints the number of objects there
+buckets.py HOST PORT empty BUCKET[/FOLDER]  deletes them
 """
 
 import logging
@@ -15,10 +15,12 @@ import boto3
 def main(host, port, verb, names):
     keys = {"aws_access_key_id": "key", "aws_secret_access_key": "secret"}
     storage = boto3.resource("s3", endpoint_url=f"http://{host}:{port}", region_name="us-east-1", **keys)
+    bucket, _, folder = names[0].partition("/")
+    objects = storage.Bucket(bucket).objects.filter(Prefix=folder)
     if verb == "count":
-        print(len(list(storage.Bucket(names[0]).objects.all())))
+        print(len(list(objects)))
     elif verb == "empty":
-        storage.Bucket(names[0]).objects.all().delete()
+        objects.delete()
     else:
         from moto.server import ThreadedMotoServer  # It takes seconds to load.
 

@@ -134,6 +134,9 @@ erased() {
         texts erika@example.com && ! grep -q 'lamp\|erika' "$desk/answer"
 }
 
+opt_out() { ask "$company/do-not-call" '{"numbers": ["+491713920011"]}' && opted_out; }
+opted_out() { ask "$company/do-not-call" && answer -ce '[.suppressions[]?.source] | select(length == 1)'; }
+
 # The pods come back at once, with empty volumes, as they would.
 lose_everything() {
     local volumes
@@ -144,6 +147,9 @@ lose_everything() {
     echo "objects left: $(buckets count stores) of the stores, $(buckets count backups) of the backups"
     [[ $(buckets count stores) == 0 ]]
 }
+
+lose_messages() { buckets empty stores/messages/ && within 60 unreadable && cat "$desk/answer"; }
+unreadable() { ! rest "$company/threads/$(<"$desk/otto@example.com")"; }
 
 gone() { [[ -z $(kube get "$@" --ignore-not-found -o name) ]]; }
 
@@ -180,10 +186,15 @@ drill() {
     show "a scheduled backup" scheduled_backup
     show "its trial restore" verify_backup
     show "an erasure after the backup" erase
+    show "a do-not-call entry after the backup" opt_out
     show "the loss of all volumes, Kafka and the bucket of the stores" lose_everything
     show "the restore, by the manual" follow '### Restore everything'
     show "the other customer's chat is readable" within 120 readable
     show "the erased person is still gone" within 120 erased
+    show "the do-not-call entry is back" within 120 opted_out
     show "the campaign is paused" within 120 paused
+    show "the loss of the messages alone" lose_messages
     show "the restore of one store, by the manual, while the services run" follow '### Restore one store'
+    show "the other customer's chat is readable again" within 120 readable
+    show "the erased person is still gone" within 120 erased
 }
