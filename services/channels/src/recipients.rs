@@ -4,6 +4,7 @@ use prost::Message as _;
 use trunkline_channels_api::v1::MessageContent;
 use trunkline_channels_rules::{ThreadRecord, address};
 use trunkline_model::facts::{Inbox, InboxTransport};
+use trunkline_model::stores::{RAW_PART, message_part};
 use trunkline_model::vocabulary::{CustomerId, MessageId};
 
 use crate::port::{Port, PortError};
@@ -65,7 +66,7 @@ impl Port {
             return Ok(());
         }
         // First, because the content tells a repeat that there is something to do.
-        let raw_name = format!("{message_id}-raw");
+        let raw_name = message_part(message_id, RAW_PART);
         if let Some(raw) = store.get(company_id, thread_id, &raw_name).await? {
             store.replace(company_id, thread_id, &raw_name, &without_recipients(&raw)).await?;
         }

@@ -24,7 +24,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use trunkline_media_api::v1::AudioSpan;
-use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage};
 use trunkline_runtime::id_generator::{contact_prefixes, time_of};
@@ -67,14 +67,8 @@ fn arrived_at(key: &RecordingKey) -> Timestamp {
     time_of(key.contact_id.as_str()).unwrap_or_default()
 }
 
-/// The start of the first day of UTC whose recordings a company keeps; `None` when it keeps all.
-fn first_kept(day_count: u32, now: Timestamp) -> Option<Timestamp> {
-    (day_count > 0).then(|| Timestamp(now.0 - i64::from(day_count) * DAY_MS).floor_to(Millis(DAY_MS)))
-}
-
 fn kept_from(context: &Context, company_id: &CompanyId) -> Option<Timestamp> {
-    context
-        .with_directory(|it, now| first_kept(it.last_company(company_id, now)?.recordings_last_days(), now))
+    context.with_directory(|it, now| it.last_company(company_id, now)?.recordings_kept_from(now))
 }
 
 /// The ids of the contacts that arrive between two Unix times: one range for each kind of id.

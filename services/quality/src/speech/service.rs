@@ -67,7 +67,8 @@ impl SpeechService for SpeechApi {
         // moved to this cell has files without facts.
         let masking = match result {
             Some(it) if it.waiting => api::MaskingState::Pending,
-            Some(it) if it.phrases.is_some() => api::MaskingState::Done,
+            // Without the transcript, a restore has brought the audio back from before its masking.
+            Some(it) if it.phrases.is_some() && transcript.is_some() => api::MaskingState::Done,
             None if transcript.is_some() => api::MaskingState::Done,
             None if expected() => api::MaskingState::Pending,
             _ => api::MaskingState::None,
