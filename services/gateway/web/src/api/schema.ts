@@ -7680,7 +7680,7 @@ export interface components {
             lineCount: string;
             /**
              * Format: int64
-             * @description With the alarm `recovery`, the Unix time after which records are lost; otherwise 0.
+             * @description With the alarm `recovery`, the Unix time after which records are lost, or at which the loss of the keys was accepted; otherwise 0.
              */
             lostSinceMs: string;
             /**
@@ -11893,10 +11893,10 @@ export interface components {
             contacts: components["schemas"]["trunkline.reporting.v1.ExportedContact"][];
             /** @description On the first page: the leads with their rows and attempts, as a JSON array; empty when there are none. */
             leadsJson: string;
-            /** @description On the first page: the number's consents and its do-not-call entry, as a JSON object; empty when it has neither. */
-            numberJson: string;
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
+            /** @description On the first page: the number's consents and its do-not-call entry, as a JSON object; empty when it has neither. */
+            numberJson: string;
             /** @description On the first page: the threads with their messages, as a JSON array; empty when there are none. */
             threadsJson: string;
         };
@@ -12711,9 +12711,11 @@ export interface components {
         };
         /** @description A personal value in a fact. */
         "trunkline.reporting.v1.PersonalValue": {
+            /** @description The stored field, such as `contacts.About.link`; empty for an `evaluation_comment`. */
+            field: string;
             /**
              * @description `caller`, `forwarded_by`, `callback_number`, `external_number`, `digits`, `ivr_result`, `reference`, `subject`, `link`,
-             *     `sip_call_id`, `sip_dialog` or `evaluation_comment`.
+             *     `sip_call_id`, `sip_dialog` or `evaluation_comment`; for any other field its name, such as `note`.
              */
             kind: string;
             /**

@@ -48,7 +48,8 @@ export function Why({ of }: { of: unknown }): ReactNode {
   const t = useText();
   if (!of) return null;
   if (!(of instanceof Problem)) return of instanceof Refusal ? of.message : t('late.silent');
-  const id = KNOWN[of.reason];
+  const id =
+    of.reason === 'UNAVAILABLE' && of.message.includes('is not installed') ? 'problem.absent' : KNOWN[of.reason];
   // `reporting does not answer now`: the service comes first.
   if (id) return t(id, { service: of.message.split(' ')[0] ?? '' });
   return <span lang="en">{of.message}</span>;

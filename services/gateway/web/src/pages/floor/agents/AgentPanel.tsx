@@ -119,7 +119,8 @@ function Day({ agentId, fromMs }: { agentId: string; fromMs: number }): ReactNod
   const parts = PARTS.map((part) => ({
     part,
     ms: lines.reduce((sum, it) => sum + (partOf(it.activity) === part ? Number(it.durationMs) : 0), 0),
-  }));
+    // The idle time of an agent who also works for other companies is withheld, not zero.
+  })).filter(({ ms }) => ms > 0);
   return (
     <div>
       <h3>{t('panel.today')}</h3>

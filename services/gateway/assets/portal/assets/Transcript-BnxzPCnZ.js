@@ -1,1 +1,0 @@
-export{t as MaskingWarning,r as Transcript}from"./Transcript-CKpTgcuI.js";

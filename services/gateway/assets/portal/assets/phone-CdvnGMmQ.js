@@ -1,1 +1,0 @@
-import"./store-B3o5-jcS.js";export{n as PhoneDock}from"./phone-DFlYBu2U.js";
