@@ -20,7 +20,7 @@ use crate::{ChannelsConfig, Context};
 async fn a_posted_message_is_masked_waits_for_an_agent_and_counts_once_also_on_an_empty_disk() {
     let (plan, transport) = (
         QueuePlan { channel: Channel::Chat, ..QueuePlan::default() },
-        InboxTransport::Api(ApiInbox::default()),
+        InboxTransport::Api(ApiInbox { files: true, ..ApiInbox::default() }),
     );
     let mut cluster = TestCluster::new([
         DirectoryFact::CompanyDefined(samples::company("aurora")),

@@ -15,7 +15,7 @@ companies:
     name: Alpha
     service_level_threshold: 20s
     queues: [{ id: que_chat, name: Chat, channel: chat, offer_timeout: 30s }]
-    inboxes: [{ id: inb_app, name: App, queue: que_chat, api: {} }]
+    inboxes: [{ id: inb_app, name: App, queue: que_chat, api: { files: true } }]
 api_keys: [{ name: operator, key_sha256: 0ff86987c8ca08303de41f67acd9dda633b6ac174e05534d0d365f8299ae30fc }]
 ";
 
