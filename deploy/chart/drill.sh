@@ -148,8 +148,12 @@ lose_everything() {
     [[ $(buckets count stores) == 0 ]]
 }
 
-lose_messages() { buckets empty stores/messages/ && within 60 unreadable && cat "$desk/answer"; }
-unreadable() { ! rest "$company/threads/$(<"$desk/otto@example.com")"; }
+# Channels has the old messages in memory, so the objects are counted, and a customer writes a new one.
+write_again() { rest "$company/inboxes/inb_drill/messages" '{"externalId": "again", "address": "otto@example.com", "text": "Any news?"}'; }
+lose_messages() {
+    buckets count stores/messages/ >"$desk/message-count" && buckets empty stores/messages/ && ! write_again && answer -e 'select(.status == 503) | .detail'
+}
+messages_back() { buckets count stores/messages/ | diff - "$desk/message-count" && within 120 write_again && texts otto@example.com; }
 
 gone() { [[ -z $(kube get "$@" --ignore-not-found -o name) ]]; }
 
@@ -195,6 +199,6 @@ drill() {
     show "the campaign is paused" within 120 paused
     show "the loss of the messages alone" lose_messages
     show "the restore of one store, by the manual, while the services run" follow '### Restore one store'
-    show "the other customer's chat is readable again" within 120 readable
+    show "the messages are back, and the customer writes again" messages_back
     show "the erased person is still gone" within 120 erased
 }
