@@ -27,7 +27,8 @@ use trunkline_agent_state_api::v1::ListLeasesRequest;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::grpc::{self, RejectionKind, reason_of, status_of};
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_log::{LogError, SharedLog};
+use trunkline_runtime_log::history::RECOVERY_LANE;
+use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
 pub use self::channel::OwnerChannel;
 use crate::agent_state_client::AgentStateClient;
@@ -42,6 +43,8 @@ const CELL_COUNT_KEY: &str = "trunkline-cell-count";
 const AWAY_KEY: &str = "trunkline-away";
 /// The metadata key that marks that service as one that has never run.
 const NOT_INSTALLED_KEY: &str = "trunkline-not-installed";
+/// A partition with this many records has more than the markers of recoveries, and is not read.
+const RECOVERY_COUNT_MAX: u64 = 64;
 /// The reason of a process that does not own the cell.
 pub const NOT_OWNED: &str = "NOT_OWNED";
 /// The reason of an owner when the request concerns another cell.
@@ -69,10 +72,24 @@ pub fn select_cell<T>(request: &mut Request<T>, cell: Cell) {
 
 /// Whether the service that writes a log has ever owned the cell. A cluster need not run every service.
 pub async fn ever_owned(log: &SharedLog, name: LogName, cell: Cell) -> Result<bool, Status> {
-    match log.end(name, cell).await {
-        Ok(end) => Ok(end.is_some()),
+    match Box::pin(has_owner_record(log, name, cell)).await {
         Err(LogError::UnknownPartition { .. }) => Ok(false),
-        Err(error) => Err(status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", error.to_string())),
+        found => found.map_err(|it| status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", it.to_string())),
+    }
+}
+
+/// Each recovery marks every partition, also those of services that never ran.
+async fn has_owner_record(log: &SharedLog, name: LogName, cell: Cell) -> Result<bool, LogError> {
+    let Some(end) = log.end(name, cell).await? else { return Ok(false) };
+    if end.0 >= RECOVERY_COUNT_MAX {
+        return Ok(true);
+    }
+    let mut stream = log.read(name, cell, ReadFrom::Start).await?;
+    loop {
+        let stored = stream.next().await?;
+        if stored.record.lane != RECOVERY_LANE || stored.position >= end {
+            return Ok(stored.record.lane != RECOVERY_LANE);
+        }
     }
 }
 

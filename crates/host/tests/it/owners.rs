@@ -7,12 +7,13 @@ use futures::future::join_all;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 use trunkline_model::facts::quality::QualityFact;
-use trunkline_model::vocabulary::{Cell, Epoch};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_runtime::grpc::channel_to;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime_host::owners::Owners;
+use trunkline_runtime_host::owners::{Owners, away_service, ever_owned, not_installed};
 use trunkline_runtime_log::facts::FactWriter;
+use trunkline_runtime_log::history::Recovery;
 use trunkline_runtime_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 
 use crate::support::Fake;
@@ -85,8 +86,8 @@ async fn a_request_waits_for_a_service_that_ran_before_and_not_for_one_that_neve
     let log: SharedLog = Arc::new(EmbeddedLog::open(EmbeddedOptions::new(dir.path(), "test", 1)).unwrap().0);
     let before = owners(&fake).with_log(&log);
     let refusal = granted_late(&fake, Box::pin(before.ask(None, TIME_MAX, answer))).await.unwrap_err();
-    assert_eq!(trunkline_runtime_host::owners::away_service(&refusal), Some("quality"));
-    assert!(trunkline_runtime_host::owners::not_installed(&refusal), "{refusal}");
+    assert_eq!(away_service(&refusal), Some("quality"));
+    assert!(not_installed(&refusal), "{refusal}");
 
     FactWriter::<QualityFact>::open(&log, Cell(0), "quality/0", Epoch(1)).await.unwrap();
     let after = owners(&fake).with_log(&log);
@@ -110,4 +111,18 @@ async fn requests_wait_at_the_beginning_of_an_outage_and_fail_at_once_later() {
         owners.ask(None, TIME_MAX, refuse).await.unwrap_err();
         assert_eq!(attempt_count.get() > 1, waits);
     }
+}
+
+#[tokio::test]
+async fn the_marker_of_a_recovery_does_not_show_that_a_service_has_run() {
+    let dir = tempfile::tempdir().unwrap();
+    let log: SharedLog = Arc::new(EmbeddedLog::open(EmbeddedOptions::new(dir.path(), "test", 1)).unwrap().0);
+    let owned_after_recovery = async |epoch| {
+        let marker = Recovery { epoch, ..Recovery::default() }.marker();
+        log.append(LogName::Quality, Cell(0), marker).unwrap().await.unwrap();
+        ever_owned(&log, LogName::Quality, Cell(0)).await.unwrap()
+    };
+    assert!(!owned_after_recovery(1).await && !owned_after_recovery(2).await);
+    FactWriter::<QualityFact>::open(&log, Cell(0), "quality/0", Epoch(3)).await.unwrap();
+    assert!(owned_after_recovery(4).await);
 }
