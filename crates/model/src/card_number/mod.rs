@@ -16,7 +16,6 @@ const CARD_LEN_MIN: usize = 14;
 const CARD_LEN_MAX: usize = 19;
 /// The longest separator of two groups, in characters. A quoted e-mail wraps with `\r\n> `.
 const SEPARATOR_LEN_MAX: usize = 6;
-const URL_SPACE: [char; 3] = ['%', '2', '0'];
 /// How far a security code may be from its card number, and from the word that names it, in characters.
 const CODE_DISTANCE_MAX: usize = 100;
 const CODE_NAME_DISTANCE_MAX: usize = 30;
@@ -66,9 +65,9 @@ const CODE_NAMES_NEAR_CARD: [&str; 9] =
 /// Replaces with `*` each digit of a card number but its last four, and each digit of its security code. All other
 /// characters keep their places. Takes time in proportion to the text.
 pub fn mask_typed_cards(text: &str) -> String {
-    let text = Digits::of(text);
+    let mut masked: Vec<char> = text.chars().collect();
+    let text = Digits::of(masked.clone());
     let cards = text.cards();
-    let mut masked = text.chars.clone();
     for card in &cards {
         let places: Vec<usize> = text.groups[card.clone()].iter().cloned().flatten().collect();
         places[..places.len() - KEPT_DIGIT_COUNT].iter().for_each(|it| masked[*it] = '*');
@@ -88,13 +87,15 @@ struct Digits {
 }
 
 impl Digits {
-    fn of(text: &str) -> Self {
-        let (chars, mut groups) = (text.chars().collect::<Vec<_>>(), Vec::<Range<usize>>::new());
-        // In a URL, `%20` is a space.
-        let escaped = |place: usize| {
-            (1..=2).any(|back| place.checked_sub(back).is_some_and(|it| chars[it..].starts_with(&URL_SPACE)))
-        };
-        for place in (0..chars.len()).filter(|it| digit(chars[*it]).is_some() && !escaped(*it)) {
+    fn of(mut chars: Vec<char>) -> Self {
+        // In a URL these stand for a space and for `+,-./`, and are neither digits nor letters.
+        for place in 0..chars.len() {
+            if matches!(chars[place..], ['%', '2', '0' | 'B'..='F' | 'b'..='f', ..]) {
+                chars[place + 1..place + 3].fill('_');
+            }
+        }
+        let mut groups = Vec::<Range<usize>>::new();
+        for place in (0..chars.len()).filter(|it| digit(chars[*it]).is_some()) {
             match groups.last_mut() {
                 Some(last) if last.end == place => last.end += 1,
                 _ => groups.push(place..place + 1),
