@@ -14,7 +14,7 @@ const OBJECTS: [&str; 10] =
 
 /// Whether a text opts out of messages (`true`) or into them again (`false`).
 pub fn opt_out(text: &str) -> Option<bool> {
-    let text = text.trim().to_lowercase();
+    let text = text.trim().chars().map(half_width).collect::<String>().to_lowercase();
     let whole = words(&text);
     if START.contains(&whole.trim()) {
         return Some(false);
@@ -24,6 +24,14 @@ pub fn opt_out(text: &str) -> Option<bool> {
         || consists_of(&whole, &STOP, &OBJECTS)
         || consists_of(&words(&text[..end]), &STOP, &OBJECTS))
     .then_some(true)
+}
+
+/// East Asian keyboards type ASCII as its full-width forms.
+fn half_width(character: char) -> char {
+    match character {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(u32::from(character) - 0xfee0).unwrap_or(character),
+        _ => character,
+    }
 }
 
 /// The words of a text, each between spaces.
@@ -43,7 +51,7 @@ mod tests {
 
     #[test]
     fn a_keyword_counts_in_any_case_and_punctuation_but_not_within_a_sentence() {
-        let stops = "STOP|quit|End.|REVOKE|opt out|Cancel|unsubscribe|Opt-out|OPTOUT|STOP ALL| \"Stop\"!!|Стоп|Stop. Thank you|\
+        let stops = "STOP|ＳＴＯＰ|quit|End.|REVOKE|opt out|Cancel|unsubscribe|Opt-out|OPTOUT|STOP ALL| \"Stop\"!!|Стоп|Stop. Thank you|\
             cancel, thanks|Please opt me out|stop texting me|STOP! I never asked for this|Thanks. Stop";
         let sentences = "cancel my order please|stop sending the wrong size|don't stop|Cancel. I chose the wrong size|cancel all|\
             Stop, that is my old address|Where is the bus stop?|stop.example is down|thank you|start the return|";
