@@ -101,7 +101,9 @@ pub(crate) async fn admit(
 
     let agent_id = text(request, "agent_id");
     let usage = contact_use(route, scope.is_own_agent(&agent_id));
-    if scope.shares(&agent_id) && leaves_company_open(route, request) {
+    // A phone gets the calls of all queues, also of those that its agent joins later.
+    if route.rpc.name() == "ConnectPhone" || (scope.shares(&agent_id) && leaves_company_open(route, request))
+    {
         return Err(outside());
     }
     for (contact_id, subject) in &contacts {
@@ -228,14 +230,13 @@ pub(super) fn resolver(route: &Route, limit: Limit, path: &str) -> Option<Resolv
     Resolver::of(IdKind::of(path.rsplit('.').next()?)?, limit, place)
 }
 
-/// Whether a request begins work for an agent, and leaves the choice of the queue or campaign to the service. A phone
-/// gets the calls of all queues.
+/// Whether a request begins work for an agent, and leaves the choice of the queue or campaign to the service.
 fn leaves_company_open(route: &Route, request: &DynamicMessage) -> bool {
     let input = route.rpc.input();
     let empty = |field: &str| input.get_field_by_name(field).is_some_and(|it| !request.has_field(&it));
     route.method != Method::GET
         && route.agent_scoped()
-        && (empty("queue_id") || empty("campaign_id") || route.rpc.name() == "ConnectPhone")
+        && (empty("queue_id") || empty("campaign_id"))
         && !request.has_field_by_name("to_agent_id")
 }
 

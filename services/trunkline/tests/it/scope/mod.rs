@@ -208,6 +208,11 @@ impl Audit {
                 self.ask(principal, route, &ids);
             }
         }
+        if route.rpc.name() == "ConnectPhone" && principal.name != "agent" {
+            for ids in self.own_subjects(route) {
+                self.expect_not_found(principal, route, &ids);
+            }
+        }
         // Without an offer, the request is about the agent's present contact, which is Beta's.
         if route.id_fields.iter().any(|it| it == "offer_id") {
             self.expect_not_found(principal, route, &with(&Ids::new(), "agent_id", SHARED_AGENT));
