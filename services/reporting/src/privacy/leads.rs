@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use serde_json::Value;
 use tonic::Status;
 use tonic::transport::Channel;
 use trunkline_dialler_api::v1::lead_data_service_client::LeadDataServiceClient;
@@ -14,6 +15,12 @@ use trunkline_runtime_host::platform::Platform;
 use trunkline_runtime_log::SharedLog;
 
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
+
+/// How many consents the export has, and whether it has a do-not-call entry.
+pub(super) fn number_records(held: &ExportLeadsResponse) -> (u32, bool) {
+    let number: Value = serde_json::from_str(&held.number_json).unwrap_or_default();
+    (number["consents"].as_array().map_or(0, Vec::len) as u32, number["doNotCall"].is_object())
+}
 
 /// The owners of the dialler's cells. A cluster without campaigns need not run any.
 #[derive(Clone)]

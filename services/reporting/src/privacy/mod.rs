@@ -29,7 +29,7 @@ use trunkline_runtime_host::platform::{Platform, stored_fields};
 use trunkline_runtime_log::archive::Journal;
 
 use self::address::Address;
-use self::leads::LeadClient;
+use self::leads::{LeadClient, number_records};
 use self::threads::ThreadClient;
 use crate::exports::ExportFiles;
 use crate::service::ReportingApi;
@@ -275,6 +275,7 @@ impl PrivacyService for PrivacyApi {
         let person = self.person(&company, &address).await?;
         let open_contact_ids = person.open_contact_ids();
         let Person { mut contacts, threads, leads } = person;
+        let (consent_count, do_not_call) = number_records(&leads);
         let found = self.reports.blocking(move |it| {
             let blocklisted = matches!(&address, Address::Number(number)
                 if it.book.lock().directory.blocked(number, Some(&company.company_id), it.clock.now()));
@@ -295,6 +296,8 @@ impl PrivacyService for PrivacyApi {
                 thread_count: thread_count(&threads),
                 blocklisted,
                 lead_count: leads.lead_count,
+                consent_count,
+                do_not_call,
             })
         });
         found.await

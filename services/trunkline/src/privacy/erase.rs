@@ -56,7 +56,15 @@ pub(crate) struct EraseArgs {
     key: KeyArgs,
 }
 
+const PLUS_HINT: &str = "enter a number in international form, starting with +";
+
 type Client = PrivacyServiceClient<InterceptedService<OwnerChannel, LoginName>>;
+
+/// A number in national form is a valid address, but finds only the calls that a trunk sent in that form.
+fn lacks_plus(address: &str) -> bool {
+    let address = address.trim();
+    !address.is_empty() && address.chars().all(|it| it.is_ascii_digit() || " -()/".contains(it))
+}
 
 fn refused(status: Status) -> Failure {
     match status.code() {
@@ -89,6 +97,7 @@ pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
         Some("-") => std::io::stdin().lines().next().transpose()?.unwrap_or_default(),
         address => address.unwrap_or_default().to_owned(),
     };
+    let national = lacks_plus(&address);
     if let Some(file) = &args.export {
         export(&mut client, (&company_id, &address), file).await?;
     }
@@ -104,7 +113,12 @@ pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
             .unwrap_or_default();
         match (args.json, erasure.contact_count, erasure.thread_count) {
             (true, ..) => println!("{}", to_json("Erasure", &erasure)),
-            (false, 0, 0) if erasure.lead_count == 0 => println!("nothing is held, so nothing was erased"),
+            (false, 0, 0) if erasure.lead_count == 0 => {
+                println!("no contact, thread or lead is held, so none was erased");
+                if national {
+                    println!("{PLUS_HINT}");
+                }
+            }
             (false, contacts, threads) => {
                 println!("erased as {}; contacts: {contacts}, threads: {threads}", erasure.erasure_id);
                 if erasure.lead_count > 0 {
@@ -121,13 +135,13 @@ pub(crate) async fn run(args: EraseArgs) -> Result<(), Failure> {
         if args.json {
             println!("{}", to_json("FindPersonalDataResponse", &found))
         } else {
-            print_found(&found)
+            print_found(&found, national)
         }
     }
     Ok(())
 }
 
-fn print_found(found: &api::FindPersonalDataResponse) {
+fn print_found(found: &api::FindPersonalDataResponse, national: bool) {
     let api::FindPersonalDataResponse { contact_count, note_count, voicemail_count, thread_count, .. } =
         found;
     println!(
@@ -135,6 +149,12 @@ fn print_found(found: &api::FindPersonalDataResponse) {
     );
     if found.lead_count > 0 {
         println!("leads: {}", found.lead_count);
+    }
+    if found.consent_count > 0 {
+        println!("consents: {}, which an erasure keeps", found.consent_count);
+    }
+    if found.do_not_call {
+        println!("the number has a do-not-call entry, which still blocks calls after an erasure");
     }
     let row = |it: &api::ContactRecord| {
         let end = if it.ended_at_ms == 0 { "open" } else { &it.cause };
@@ -154,6 +174,8 @@ fn print_found(found: &api::FindPersonalDataResponse) {
     }
     if *contact_count > 0 || *thread_count > 0 || found.lead_count > 0 {
         println!("nothing was erased; add --yes to erase this for good");
+    } else if national && found.consent_count == 0 && !found.do_not_call {
+        println!("{PLUS_HINT}");
     }
 }
 

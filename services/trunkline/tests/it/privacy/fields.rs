@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use trunkline_proto::stored_fields::declarations;
 
 use super::markers::{MARKERS, marked_fields};
-use super::planting::{PROOF, Planted, company, plant};
+use super::planting::{PROOF, Planted, SUPPRESSED, company, plant};
 use super::*;
 
 const NO_FIELD: [&str; 0] = [];
@@ -139,6 +139,8 @@ fn a_marker_in_each_personal_field_is_in_no_file_backup_or_answer_after_the_eras
     }
     let sealed = sealed_values(&data);
     assert_held(&cluster, &planted, &sealed);
+    let found = cluster.post(&company("personal-data:find"), &json!({"address": SUPPRESSED})).unwrap();
+    assert_eq!((int(&found, "consent_count"), found["doNotCall"].as_bool()), (1, Some(true)), "{found}");
 
     done(&cluster, &["backup"]);
     for (address, _) in &planted.addresses {

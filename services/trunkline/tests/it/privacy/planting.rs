@@ -20,7 +20,7 @@ use crate::ua::Ua;
 const CALLER: &str = "+4917177700101";
 const WHATSAPP: &str = "+4917177700104";
 const CALLBACK: &str = "+4917177700105";
-const SUPPRESSED: &str = "+4917177700107";
+pub(super) const SUPPRESSED: &str = "+4917177700107";
 const EMAIL: &str = "marker-email@example.org";
 /// Every secret of the WhatsApp inbox.
 const SECRET: &str = "secret";
