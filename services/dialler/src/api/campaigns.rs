@@ -32,7 +32,8 @@ fn view(
     let (it, now) = (port.status(&campaign.campaign_id), port.context().platform.clock.now());
     // The switch is newer than the last tick.
     let switch = port.read(|index| index.switch(&campaign.campaign_id, now))?;
-    let lost_since = port.keys_lost_at().or(port.lossy_recovery().map(|it| Timestamp(it.known_until_ms)));
+    let keys_lost_at = port.keys_lost_at();
+    let lost_since = keys_lost_at.or(port.lossy_recovery().map(|it| Timestamp(it.known_until_ms)));
     let lost_since = lost_since.filter(|_| switch.alarm == RECOVERY_ALARM);
     let (constraint, detail) = match it.constraint {
         _ if !switch.alarm.is_empty() => (Constraint::Alarm, switch.alarm),
@@ -60,6 +61,7 @@ fn view(
         closes_at_ms: ms(it.closes_at),
         counted_at_ms: it.counted_at.0,
         lost_since_ms: ms(lost_since),
+        keys_lost: lost_since.is_some() && keys_lost_at.is_some(),
     });
     Ok(view)
 }
