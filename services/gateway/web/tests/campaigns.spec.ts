@@ -8,6 +8,8 @@ import { HELIO, MARKUP, SUPPORT, VERA } from './support/scene';
 
 const LIST = `Kunden\r\nName;Rückruf;Tarif\r\nJürgen Beck;3023125111;${MARKUP}\r\nJ. Beck;030 23125111;Flex\r\nOhne;4,93E+11;Flex\r\n`;
 
+const STATUS = '**/campaigns/cpg_helio/status';
+
 const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
 
 test('a list is previewed and imported, its lead is called, and the portal says why not again @short', async ({
@@ -42,6 +44,29 @@ test('a list is previewed and imported, its lead is called, and the portal says 
   await page.getByRole('link', { name: 'Renewals' }).click();
   await button(page, 'Start dialling').click();
   await expect(button(page, 'Pause dialling')).toBeVisible();
+  await cluster.post('/v1/companies/{company_id}/campaigns/{campaign_id}/switch', {
+    company_id: HELIO,
+    campaign_id: 'cpg_helio',
+    running: false,
+  });
+
+  // The paused campaign's status, as a recovery leaves it.
+  await page.route(STATUS, async (route) => {
+    const json = await (await route.fetch()).json();
+    const { status } = json.campaign;
+    if (!status.running)
+      Object.assign(status, { constraint: 'alarm', detail: 'recovery', lostSinceMs: status.countedAtMs });
+    await route.fulfill({ json });
+  });
+  await expect(page.getByRole('heading', { level: 1 })).toContainText('Paused after a recovery');
+  await button(page, 'Start dialling: Renewals').click();
+  const steps = page.getByRole('dialog').getByRole('checkbox');
+  await expect(steps.and(page.locator(':invalid'))).toHaveCount(3);
+  await expectAccessible(page);
+  for (const step of await steps.all()) await step.check();
+  await submit(page, 'Start dialling');
+  await expect(button(page, 'Pause dialling')).toBeVisible();
+  await page.unrouteAll({ behavior: 'wait' });
 
   await phones.seat(VERA);
   const desk = await signIn('agent', '/desk');
@@ -61,4 +86,12 @@ test('a list is previewed and imported, its lead is called, and the portal says 
   await expect(page.getByText(/^On the do-not-call list since/)).toBeVisible();
   await expect(page.getByRole('heading', { name: /^Not called any more/ })).toBeVisible();
   await expectAccessible(page);
+
+  const number = '+493023125199';
+  await cluster.post('/v1/companies/{company_id}/do-not-call', { company_id: HELIO, numbers: [number] });
+  const officer = await signIn('administrator', `/setup/privacy?client=${HELIO}`);
+  await officer.getByLabel('Phone number, e-mail address or contact ID').fill(number);
+  await button(officer, 'Find').click();
+  await expect(officer.getByText('This number is on the do-not-call list')).toBeVisible();
+  await expect(button(officer, 'Export as JSON')).toBeVisible();
 });

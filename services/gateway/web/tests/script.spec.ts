@@ -89,6 +89,7 @@ test('an order outlasts a reload, and the client finds it by the words of the ca
   const warning = client.getByText('This recording is not masked yet');
   await client.getByRole('button', { name: 'Listen', exact: true }).click();
   await expect(warning).toBeVisible();
+  await expect(client.locator('audio[controls]')).toHaveJSProperty('autoplay', false);
   speech.limited = false;
 
   await until('the transcript is in the index', async () => {

@@ -7671,6 +7671,8 @@ export interface components {
              * @description The agents that stand by.
              */
             freeAgentCount: string;
+            /** @description With the alarm `recovery`, whether the cause is the loss of the keys instead of lost records. */
+            keysLost: boolean;
             /** @description The abandon limit: the campaign's, or a stricter one of a rule set. */
             limitBasisPoints: number;
             /**
@@ -12071,6 +12073,8 @@ export interface components {
         "trunkline.reporting.v1.FindPersonalDataResponse": {
             /** @description Whether the number is on a blocklist. That is configuration, which erasure does not change. */
             blocklisted: boolean;
+            /** @description The records of the number's consent, given or withdrawn. Erasure keeps them. */
+            consentCount: number;
             /**
              * Format: uint64
              * @description All contacts.
@@ -12078,6 +12082,8 @@ export interface components {
             contactCount: string;
             /** @description The newest 100 contacts. */
             contacts: components["schemas"]["trunkline.reporting.v1.ContactRecord"][];
+            /** @description Whether the number is on the company's do-not-call list. Erasure removes the number from the entry, which still blocks calls. */
+            doNotCall: boolean;
             /** @description The leads on the lists of campaigns. */
             leadCount: number;
             /** @description The agents' notes on all contacts. */

@@ -27,6 +27,7 @@ const KNOWN: Record<string, MessageId> = {
   NUMBER_NOT_ALLOWED: 'refusal.number',
   NOT_AVAILABLE: 'transfer.notAvailable',
   BUSY: 'transfer.busy',
+  AGENT_BUSY: 'refusal.elsewhere',
   NOT_CERTIFIED: 'certifications.refused',
   QUEUE_CLOSED: 'transfer.queueClosed',
   HELD_BY_PHONE: 'control.heldByPhone',

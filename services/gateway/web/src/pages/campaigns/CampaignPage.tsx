@@ -11,6 +11,7 @@ import { Missing } from '../../app/routes/Missing';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { Text, useFormats, useText } from '../../i18n/text';
+import { Action } from '../../parts/Action';
 import { Figures } from '../../parts/Figures';
 import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
@@ -19,16 +20,20 @@ import { useCampaignPath } from './CampaignFrame';
 import { FindNumber } from './FindNumber';
 import { Funnel } from './Funnel';
 import { Outcomes, Pacing } from './Today';
-import { useCampaignWords, wordOf } from './words';
+import { constraintOf, useCampaignWords, wordOf } from './words';
 
 /** The dialler counts due leads up to here. */
 const DUE_COUNT_MAX = 10_000;
+
+/** What a person confirms before a campaign starts again, after lost records and after lost keys. */
+const RECORD_STEPS = ['calls', 'results', 'optOuts'];
+const KEY_STEPS = ['lists'];
 
 /** One campaign: what slows it now, its abandon budget, and the way from rows to results. */
 export function CampaignPage(): ReactNode {
   const t = useText();
   const word = useCampaignWords();
-  const { time } = useFormats();
+  const { time, dayTime } = useFormats();
   const path = useCampaignPath();
   const params = { company: path.company_id, campaign: path.campaign_id };
   const [switches, configures, leads] = [useMay('dial'), useMay('configure'), useMay('leads')];
@@ -44,6 +49,11 @@ export function CampaignPage(): ReactNode {
   if (absent(read.error)) return <Missing />;
   const mode = wordOf(campaign?.mode ?? '');
   const pooled = mode === 'progressive' || mode === 'predictive';
+  const cause = status && constraintOf(status);
+  const loss =
+    status && (cause === 'recovery' || cause === 'keysLost')
+      ? t('campaign.recovery.loss', { cause, since: dayTime(status.lostSinceMs) })
+      : undefined;
   return (
     <div className="split">
       <main id="main" className="page campaign">
@@ -72,7 +82,24 @@ export function CampaignPage(): ReactNode {
                 {t('campaign.settings')}
               </Link>
             )}
-            {switches && status && (
+            {switches && loss && (
+              <Action
+                title={t('campaign.start')}
+                about={title}
+                effect={loss}
+                act={() => switchCampaign(path, true).then(() => read.refetch())}
+                signed={false}
+                main
+              >
+                {(cause === 'keysLost' ? KEY_STEPS : RECORD_STEPS).map((step) => (
+                  <label key={step} className="choice">
+                    <input type="checkbox" required />
+                    {t('campaign.recovery.step', { step })}
+                  </label>
+                ))}
+              </Action>
+            )}
+            {switches && status && !loss && (
               <button
                 type="button"
                 className={status.running ? '' : 'main'}
@@ -83,8 +110,9 @@ export function CampaignPage(): ReactNode {
             )}
           </div>
         </div>
-        <h1>{status ? word('constraint', status.constraint) : title}</h1>
-        {status && <Explanation of={status} mode={mode} />}
+        <h1>{cause ? word('constraint', cause) : title}</h1>
+        {loss && <p className="recovery-loss">{loss}</p>}
+        {status && !loss && <Explanation of={status} mode={mode} />}
         <Failed of={switching} />
         <Late of={read.error ? read : day} />
         {pooled && status && day.data && (
@@ -112,12 +140,12 @@ export function CampaignPage(): ReactNode {
 
 function Explanation({ of, mode }: { of: CampaignStatus; mode: string }): ReactNode {
   const t = useText();
-  const { shortPercent, weekday, time, dayTime } = useFormats();
+  const { shortPercent, weekday, time } = useFormats();
   const answered = Number(of.abandonedCount) + Number(of.connectedCount);
   const rate = shortPercent(Math.round((1e4 * Number(of.abandonedCount)) / Math.max(1, answered)) / 1e4);
   return (
     <p className="lead">
-      {of.constraint === 'alarm' && `${t('campaign.alarm', { alarm: of.detail, since: dayTime(of.lostSinceMs) })} `}
+      {of.constraint === 'alarm' && `${t('campaign.alarm', { alarm: of.detail })} `}
       {of.constraint !== 'alarm' && of.detail && (
         <span lang="en">{of.detail.charAt(0).toUpperCase() + of.detail.slice(1)}. </span>
       )}

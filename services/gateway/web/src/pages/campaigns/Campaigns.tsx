@@ -13,7 +13,7 @@ import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
 import { DoNotCall } from './DoNotCall';
 import { FindNumber } from './FindNumber';
-import { needsAttention, useCampaignWords, wordOf } from './words';
+import { constraintOf, needsAttention, useCampaignWords, wordOf } from './words';
 
 /** The campaigns of one client, with its do-not-call list; or those of all clients. */
 export function Campaigns(): ReactNode {
@@ -55,7 +55,7 @@ export function Campaigns(): ReactNode {
       cell: ({ status }) =>
         status && (
           <span className={needsAttention(status) ? 'outcome lost' : 'outcome'}>
-            {word('constraint', status.constraint)}
+            {word('constraint', constraintOf(status))}
           </span>
         ),
     },

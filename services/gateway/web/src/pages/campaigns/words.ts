@@ -1,5 +1,6 @@
 import { useIntl } from 'react-intl';
 
+import type { CampaignStatus } from '../../api/campaigns/campaigns';
 import type { MessageId } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 
@@ -21,3 +22,9 @@ export const wordOf = (value: string): string => value.split('_').slice(2).join(
 /** Whether something that a person should look at holds the campaign back. */
 export const needsAttention = ({ constraint }: { constraint: string }): boolean =>
   ['alarm', 'rules', 'nodes', 'failures', 'budget'].includes(constraint);
+
+/** The word for what holds a campaign back. The pause after a recovery has its own, although the dialler calls it an alarm. */
+export function constraintOf({ constraint, detail, keysLost }: CampaignStatus): string {
+  if (constraint !== 'alarm' || detail !== 'recovery') return constraint;
+  return keysLost ? 'keysLost' : 'recovery';
+}

@@ -7,7 +7,7 @@ import { desk } from '../../api/desk/desk';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';
 import { usePhone } from '../../phone';
-import { standsBy, stateOf, takesCalls } from '../staff/activity';
+import { busyElsewhere, standsBy, stateOf, takesCalls } from '../staff/activity';
 import { Directory } from './call/Directory';
 import { useDock } from './call/Dock';
 import { Control } from './Command';
@@ -21,7 +21,7 @@ export function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): 
   const { prepareCall } = usePhone();
   const dock = useDock('idle');
   const { agentId } = agent;
-  const state = agent.lost ? 'lost' : stateOf(agent);
+  const state = agent.lost ? 'lost' : busyElsewhere(agent) ? 'elsewhere' : stateOf(agent);
   const standing = state === 'available' && agent.slots.some(standsBy);
   // A cluster need not run the dialler, so its failure is not the desk's.
   const campaigns = useQuery(previewCampaignsQuery(agentId)).data?.campaigns ?? [];

@@ -6,6 +6,7 @@ import type { Slot } from '../../api/desk/desk';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';
 import {
+  busyElsewhere,
   INTERNAL_CALL,
   liveCall,
   notReadyName,
@@ -26,6 +27,7 @@ export function useStateName(): (agent: Agent) => string {
   return (agent) => {
     const state = stateOf(agent);
     if (agent.reason === INTERNAL_CALL) return t('agent.internalCall');
+    if (state !== 'unreachable' && busyElsewhere(agent)) return t('agent.elsewhere');
     if (state === 'break') return t(notReadyName(agent.reason), { reason: agent.reason });
     if (state === 'available' && agent.slots.some(standsBy)) return t('campaign.standingBy');
     if (state === 'talking' && liveCall(agent)) return t('agent.onCall');

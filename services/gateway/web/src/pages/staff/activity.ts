@@ -64,6 +64,10 @@ export function stateOf(agent: Agent): State {
   return state !== 'out' && (agent.lost || noPhone) ? 'unreachable' : state;
 }
 
+/** Whether all the agent's contacts are outside the reader's scope. The gateway then gives the activity without a slot. */
+export const busyElsewhere = (agent: Agent): boolean =>
+  agent.slots.length === 0 && !agent.contactId && !['available', 'break', 'out'].includes(OF_ACTIVITY[agent.activity]);
+
 export const slotState = (slot: Slot): State => OF_ACTIVITY[slot.activity];
 
 export const isConnected = (slot: Slot): boolean => ['talking', 'hold'].includes(slotState(slot));

@@ -69,7 +69,8 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
           src={address}
           aria-label={name}
           controls
-          autoPlay
+          // Only the download says that masking is pending, so its warning has to come before the sound.
+          autoPlay={!unmasked}
           onLoadedMetadata={() => startMs.current > 0 && seek(startMs.current)}
           onTimeUpdate={(event) => setPlayedMs(event.currentTarget.currentTime * 1000)}
         />
@@ -83,6 +84,11 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
           {t('speech.show')}
         </button>
       )}
+      {unmasked && (
+        <p role="alert" className="missed">
+          {t('speech.unmasked')}
+        </p>
+      )}
       {waveform && <Channels of={waveform} playedMs={playedMs} marks={marks} seek={seek} />}
       {marks.map(({ key, kind, fromMs, toMs }) => (
         <button key={key} type="button" className={`link small mark-${kind}`} onClick={() => seek(fromMs)}>
@@ -91,7 +97,6 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
         </button>
       ))}
       <Failed of={read} />
-      {unmasked && <p className="missed">{t('speech.unmasked')}</p>}
       <Suspense>
         {reading && (
           <Transcript

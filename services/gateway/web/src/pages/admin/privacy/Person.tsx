@@ -14,6 +14,7 @@ import { download } from '../lists/download';
 
 interface Props {
   companyId: string;
+  companyName: string;
   address: string;
   found: Found;
   /** Absent when the client's data cannot be erased. */
@@ -21,14 +22,17 @@ interface Props {
 }
 
 /** What is held about one person, with its export and its erasure. */
-export function Person({ companyId, address, found, erase }: Props): ReactNode {
+export function Person({ companyId, companyName, address, found, erase }: Props): ReactNode {
   const t = useText();
   const { number } = useFormats();
   const columns = useColumns(companyId);
   const saving = useMutation({
     mutationFn: async () => download('personal-data.json', await exportPerson(companyId, address)),
   });
-  const held = Number(found.contactCount) > 0 || found.threadCount > 0 || found.leadCount > 0;
+  const contacted = Number(found.contactCount) > 0 || found.threadCount > 0;
+  // An erasure keeps consents.
+  const erasable = contacted || found.leadCount > 0 || found.doNotCall;
+  const held = erasable || found.consentCount > 0;
   const open = found.openContactIds.length;
   return (
     <section>
@@ -42,9 +46,12 @@ export function Person({ companyId, address, found, erase }: Props): ReactNode {
             { word: t('privacy.voicemails'), figure: number(found.voicemailCount) },
             { word: t('privacy.threads'), figure: number(found.threadCount) },
             { word: t('privacy.leads'), figure: number(found.leadCount) },
+            { word: t('privacy.consents'), figure: number(found.consentCount) },
           ]}
         />
       )}
+      {contacted && <p className="quiet">{t('privacy.uncounted')}</p>}
+      {found.doNotCall && <p>{t('privacy.doNotCall')}</p>}
       {found.blocklisted && <p className="quiet">{t('privacy.blocklisted')}</p>}
       {open > 0 && <p className="late">{t('privacy.open', { count: open })}</p>}
       {held && (
@@ -52,11 +59,11 @@ export function Person({ companyId, address, found, erase }: Props): ReactNode {
           <button type="button" disabled={saving.isPending} onClick={() => saving.mutate()}>
             {t('privacy.export')}
           </button>
-          {erase && open === 0 && (
+          {erase && erasable && open === 0 && (
             <Action
               title={t('privacy.erase')}
               about={phone(address)}
-              effect={t('privacy.eraseEffect')}
+              effect={t('privacy.eraseEffect', { client: companyName })}
               act={erase}
               signed={false}
             />

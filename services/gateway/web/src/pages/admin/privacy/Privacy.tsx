@@ -108,6 +108,7 @@ function OfClient({ id, name, choice }: { id: string; name: string; choice: Reac
       {search.data && (
         <Person
           companyId={id}
+          companyName={name}
           address={search.variables}
           found={search.data}
           erase={erasable ? () => eraseData({ address: search.variables }) : undefined}

@@ -114,6 +114,7 @@ const partOf = (activity: string) => (activity === 'idle' ? 'available' : activi
 function Day({ agentId, fromMs }: { agentId: string; fromMs: number }): ReactNode {
   const t = useText();
   const read = useQuery(timesheetQuery(agentId, fromMs));
+  const { limited } = useSession();
   const lines = read.data?.lines ?? [];
   if (lines.length === 0) return <Late of={read} />;
   const parts = PARTS.map((part) => ({
@@ -124,6 +125,7 @@ function Day({ agentId, fromMs }: { agentId: string; fromMs: number }): ReactNod
   return (
     <div>
       <h3>{t('panel.today')}</h3>
+      {limited && !lines.some((it) => it.activity === 'idle') && <p className="small quiet">{t('panel.ownClients')}</p>}
       <div className="day-bar">
         {parts.map(({ part, ms }) => (
           <i key={part} className={`day-${part}`} style={{ flexGrow: ms }} />

@@ -3,8 +3,10 @@ import { useState, type ReactNode } from 'react';
 import { forceAgent, type Presence, type Why as Signature } from '../../../api/desk/commands';
 import { useNames } from '../../../api/names';
 import type { Agent } from '../../../api/operator';
+import { useSession } from '../../../app/session';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
+import { busyElsewhere } from '../../staff/activity';
 import { BreakFields, breakIn } from '../../staff/BreakFields';
 import type { Outcome } from './OutcomeNotice';
 
@@ -56,6 +58,7 @@ export function SetState({ agents, done }: { agents: Agent[]; done?: (outcome: O
   const name = useNames();
   const [presence, setPresence] = useState<Presence>('PRESENCE_WANTED_NOT_READY');
   const [only, second] = agents;
+  const effect = useSession().limited ? 'force.effectLimited' : 'force.effect';
   const act = async (why: Signature, fields: FormData) => {
     const command = { ...why, presence, ...(presence === 'PRESENCE_WANTED_NOT_READY' && breakIn(fields)) };
     const undo = (agent: Agent) => (presence === 'PRESENCE_WANTED_SIGNED_OUT' ? undefined : restoring(agent, why));
@@ -67,7 +70,7 @@ export function SetState({ agents, done }: { agents: Agent[]; done?: (outcome: O
     <Action
       title={t('force.title')}
       about={only && !second ? name(only.agentId) : t('agents.shown', { count: agents.length })}
-      effect={t('force.effect')}
+      effect={t(only && !second && busyElsewhere(only) ? 'refusal.elsewhere' : effect)}
       act={act}
     >
       <fieldset>

@@ -1,0 +1,1 @@
+import"./store-BTEfFMp5.js";export{n as PhoneDock}from"./phone-CjThnGpJ.js";

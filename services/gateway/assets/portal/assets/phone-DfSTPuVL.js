@@ -1,1 +1,0 @@
-import"./store-DpCu2s0k.js";export{n as PhoneDock}from"./phone-s5NrJb_-.js";

@@ -1,0 +1,1 @@
+export{n as signIn}from"./signIn-Do5Sd4Va.js";

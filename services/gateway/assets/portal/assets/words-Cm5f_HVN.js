@@ -1,1 +1,0 @@
-import{r as e}from"./packages-D-DZ0lvJ.js";import{vt as t}from"./parts-DZwyHkyl.js";function n(){let n=t(),{messages:r}=e();return(e,t,i=t)=>{let a=`campaign.${e}.${t}`;return a in r?n(a):i}}var r=e=>e.split(`_`).slice(2).join(`_`).toLowerCase(),i=({constraint:e})=>[`alarm`,`rules`,`nodes`,`failures`,`budget`].includes(e);export{n,r,i as t};
