@@ -71,6 +71,9 @@ impl Port {
         mut message: IncomingMessage,
     ) -> Result<Added, PortError> {
         let (company_id, content) = (&inbox.company_id, self.content());
+        if message.opt_out == Some(true) {
+            self.platform().keys.read_marker().await;
+        }
         let digests = content.digests(company_id, &inbox.inbox_id).await?;
         let dedup_digest = digests.of("incoming", &message.dedup_id);
         // Before anything is stored: a duplicate must not bring an erased customer back.

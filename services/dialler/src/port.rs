@@ -94,7 +94,14 @@ impl Port {
         self.try_run(command).await?.map_err(refused)
     }
 
+    /// A company's keys, for a request. Nothing is acknowledged under the keys of a store that was just replaced.
     pub async fn keys(&self, company_id: &CompanyId) -> Result<CompanyKeys, Status> {
+        self.context().platform.keys.read_marker().await;
+        self.cached_keys(company_id).await
+    }
+
+    /// As [`Port::keys`], without the request for the store's marker.
+    pub async fn cached_keys(&self, company_id: &CompanyId) -> Result<CompanyKeys, Status> {
         let store = self.context().platform.keys.clone();
         let digests = Box::pin(store.digest_key(company_id)).await?;
         Ok(CompanyKeys { company_id: company_id.clone(), store, digests })

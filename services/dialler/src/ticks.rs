@@ -102,7 +102,8 @@ async fn count_some(port: &Port) -> Result<usize, Status> {
         });
         let mut digest = None;
         if dials && context.platform.keys.is_configured() {
-            let (number, keys) = (port.open(call.number.reveal()).await?, port.keys(&call.company_id).await?);
+            let (number, keys) =
+                (port.open(call.number.reveal()).await?, port.cached_keys(&call.company_id).await?);
             digest = (!number.is_empty()).then(|| keys.digest(&number));
         }
         calls.push((call, digest));

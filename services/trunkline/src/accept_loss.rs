@@ -117,8 +117,12 @@ pub(crate) async fn run(args: AcceptLossArgs) -> Result<(), Failure> {
     let (kind, lost, next) = match args.store {
         LostStore::Keys => (
             StoreKind::Keys,
-            "the numbers, notes, messages and leads under the missing keys, and the do-not-call entries and opt-outs of their companies",
-            "every campaign and queued notice is paused until a manager starts the campaign again; restart every process that uses the key store, and first import the do-not-call lists and withdrawn consents again",
+            "the numbers, notes, messages and leads under the missing keys, and the do-not-call entries, consents and opt-outs of their companies; their earlier attempts no longer count for call limits",
+            "every campaign and queued notice is paused, and earlier attempts no longer count for call limits\n\
+             1. restart every process that uses the key store\n\
+             2. import the do-not-call lists and withdrawn consents again\n\
+             3. start the campaigns\n\
+             4. run `trunkline backup --accept-loss keys`; backups fail until then",
         ),
         LostStore::Messages => {
             (StoreKind::Messages, "the missing messages and files", "channels uses it from now on")

@@ -62,6 +62,8 @@ const PREPARED_DAY_COUNT: u32 = 3;
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How often it reads the store regardless, in case the other one ended before it could announce its change.
 const FULL_SYNC_INTERVAL: Duration = Duration::from_secs(300);
+/// How long an opt-out waits for the store's marker.
+const MARKER_TIME_MAX: Duration = Duration::from_secs(1);
 
 /// The day of an instant, counted from the epoch in UTC.
 fn day_of(at: Timestamp) -> u32 {
@@ -80,6 +82,9 @@ pub enum KeyStoreError {
     /// It is not the store that the log names.
     #[error("{0}")]
     Refused(String),
+    /// Its loss was accepted, and this process still holds the lost keys.
+    #[error("the key store was replaced; an operator must restart the processes that use it")]
+    Replaced,
     /// The file of master keys or the transit key cannot be used.
     #[error("{0}")]
     MasterKey(String),
@@ -92,7 +97,9 @@ impl From<KeyStoreError> for StoreError {
     fn from(error: KeyStoreError) -> Self {
         match error {
             KeyStoreError::Unavailable(_) => Self::Away(error.to_string()),
-            KeyStoreError::NotConfigured | KeyStoreError::Refused(_) => Self::Refused(error.to_string()),
+            KeyStoreError::NotConfigured | KeyStoreError::Refused(_) | KeyStoreError::Replaced => {
+                Self::Refused(error.to_string())
+            }
             KeyStoreError::MasterKey(_) | KeyStoreError::Unreadable(_) => Self::Refused(format!(
                 "{error}; give this process the cluster's master key, or run `trunkline recover --only keys --from BACKUP`"
             )),
@@ -104,6 +111,9 @@ impl From<KeyStoreError> for Status {
     fn from(error: KeyStoreError) -> Self {
         if error == KeyStoreError::NotConfigured {
             return status_of(RejectionKind::FailedPrecondition, "NO_KEY_STORE", error.to_string());
+        }
+        if error == KeyStoreError::Replaced {
+            return status_of(RejectionKind::Unavailable, "KEY_STORE_UNAVAILABLE", error.to_string());
         }
         // Paths are the operator's business: the process's health names them.
         status_of(RejectionKind::Unavailable, "KEY_STORE_UNAVAILABLE", "the key store cannot be used now")
@@ -338,10 +348,24 @@ impl KeyStore {
         self.inner()?.objects.remove(&path).await
     }
 
-    /// The company's key for digests. Only the first call for a company reads the store.
+    /// The company's key for digests. Only the first call for a company reads the store. Ask again for each request.
+    ///
+    /// # Errors
+    /// Also once the store is known to be replaced: a digest under the lost key would match nothing after the restart.
     pub async fn digest_key(&self, company_id: &CompanyId) -> Result<DigestKey, KeyStoreError> {
         let inner = self.inner()?;
+        if inner.objects.checked.as_ref().is_some_and(|it| it.is_replaced()) {
+            return Err(KeyStoreError::Replaced);
+        }
         Ok(inner.company(company_id.as_str()).key(&inner.objects).await?.digest_key())
+    }
+
+    /// Reads the store's marker, so that the next [`KeyStore::digest_key`] knows of a replacement before the periodic check does.
+    /// Call it before an opt-out. A store that is away or not mounted changes nothing.
+    pub async fn read_marker(&self) {
+        if let Some(store) = self.0.as_ref().and_then(|inner| inner.objects.checked.as_ref()) {
+            drop(tokio::time::timeout(MARKER_TIME_MAX, Box::pin(store.verify())).await);
+        }
     }
 
     /// Wraps every company key under the transit key, or else under the first key of the master key file. The other master keys

@@ -24,6 +24,8 @@ pub struct CheckedStore {
     /// The first marker that passed.
     seen: Mutex<Option<Marker>>,
     refused: AtomicBool,
+    /// Another marker than the first has passed.
+    replaced: AtomicBool,
 }
 
 impl CheckedStore {
@@ -33,7 +35,8 @@ impl CheckedStore {
         log: Arc<Follower>,
         fingerprints: Vec<String>,
     ) -> Self {
-        Self { place, kind, log, fingerprints, seen: Mutex::default(), refused: AtomicBool::default() }
+        let (seen, refused, replaced) = Default::default();
+        Self { place, kind, log, fingerprints, seen, refused, replaced }
     }
 
     /// Compares the place with the log, and marks it if the log names no store yet.
@@ -66,9 +69,11 @@ impl CheckedStore {
                 "the key file of the {name} has none of the keys that the log names; add the cluster's key to it and restart, or, if no copy of that is left, run `trunkline accept-loss {name}`"
             )));
         }
+        let replaced = seen.is_some_and(|it| it != marker);
+        self.replaced.fetch_or(replaced, Ordering::Relaxed);
         self.log.note(&marker);
         // The services of this process hold keys of the lost store, and would go on encrypting with them.
-        if self.kind == StoreKind::Keys && seen.is_some_and(|it| it != marker) {
+        if self.kind == StoreKind::Keys && replaced {
             return Err(StoreError::Refused("the key store was replaced; restart this process".to_owned()));
         }
         self.seen.lock().get_or_insert_with(|| marker.clone());
@@ -120,6 +125,14 @@ impl CheckedStore {
         let (stores, marker) = (self.log.named()?, self.seen.lock().clone()?);
         let named = stores.get(self.kind).filter(|it| it.marker == marker);
         Some(named.cloned().unwrap_or(NamedStore { marker, keys: BTreeMap::new() }))
+    }
+
+    /// Whether the place or the log has shown a successor of the store that this process first used. Makes no request.
+    pub(crate) fn is_replaced(&self) -> bool {
+        let (stores, seen) = (self.log.named(), self.seen.lock().clone());
+        let named = stores.as_ref().and_then(|it| it.get(self.kind));
+        self.replaced.load(Ordering::Relaxed)
+            || named.zip(seen).is_some_and(|(named, seen)| named.marker.replaces == seen.store_id)
     }
 
     async fn usable(&self) -> Result<(), PlaceError> {

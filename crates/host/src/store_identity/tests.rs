@@ -14,7 +14,7 @@ use trunkline_runtime_log::{AppendTicket, EventLog, LogError, ReadFrom, Record, 
 
 use super::*;
 use crate::cell_host::testing::MemoryLog;
-use crate::key_store::{KeyStore, KeyStoreConfig};
+use crate::key_store::{KeyStore, KeyStoreConfig, KeyStoreError};
 
 const CLUSTER: &str = "cls_a";
 const NOW: Timestamp = Timestamp(1_800_000_000_000);
@@ -198,6 +198,31 @@ async fn a_key_store_that_turns_empty_keeps_its_trees_in_memory_and_gets_no_key(
     world.mount();
     keys.flush().await.unwrap();
     assert_eq!(world.start().await.unwrap().open(&meanwhile).await.unwrap(), "meanwhile");
+}
+
+#[tokio::test]
+async fn a_process_makes_no_digest_between_an_accepted_loss_of_the_keys_and_its_restart() {
+    let (world, kind) = (World::new(), StoreKind::Keys);
+    let (keys, _) = world.upgraded().await;
+    let digest = async |store: &KeyStore| store.digest_key(&aurora()).await.map(|it| it.digest("lead", b"1"));
+    let before = digest(&keys).await.unwrap();
+
+    world.unmount();
+    keys.read_marker().await;
+    assert_eq!(digest(&keys).await.unwrap(), before, "the store may come back");
+
+    let marker = Marker::successor(CLUSTER, kind, world.named(kind).await.as_ref(), NOW);
+    world.place().replace(MARKER, marker.to_bytes()).await.unwrap();
+    // A saturated machine may miss the time limit of one read.
+    let refused = async || {
+        keys.read_marker().await;
+        digest(&keys).await == Err(KeyStoreError::Replaced)
+    };
+    until("the refusal", refused).await;
+
+    let restarted = world.start().await.unwrap();
+    assert_ne!(digest(&restarted).await.unwrap(), before);
+    assert_eq!(digest(&keys).await, Err(KeyStoreError::Replaced));
 }
 
 #[tokio::test]
