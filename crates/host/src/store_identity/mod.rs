@@ -94,7 +94,10 @@ impl StoreKind {
                 format!("run `trunkline recover --only {name} --from BACKUP`")
             }
             Self::Archive => "copy the cluster's folder of a backup there".to_owned(),
-            Self::Journal => "fill it with `trunkline backup --to PLACE` under the former setting".to_owned(),
+            Self::Journal => {
+                let command = "`trunkline backup --to PLACE`";
+                format!("stop dialler and channels and fill it with {command} under the former setting")
+            }
         };
         StoreError::Refused(format!(
             "{title} {finding}; mount it, or {remedy}, or, if no copy is left, `trunkline accept-loss {name}`"
