@@ -15,7 +15,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime_log::archive::{ArchiveStore, PlaceError};
 
 use super::failed_at;
-use super::generations::{Backup, StoreTotals};
+use super::generations::{Backup, MANIFEST, StoreTotals};
 use super::stores::{FILES_FOLDER, StoreName};
 use crate::Failure;
 
@@ -58,20 +58,50 @@ fn sha256(content: &[u8]) -> String {
     hex::encode(Sha256::digest(content))
 }
 
+/// The file of which a name in `versions/` is a later content.
+fn versioned_path(name: &str) -> Option<&str> {
+    Some(name.strip_prefix(VERSIONS)?.strip_prefix('/')?.rsplit_once('.')?.0)
+}
+
 impl FileCopy {
     /// When the last run that saw it in its store began; `None` if no run has listed it.
     pub(super) fn seen_at(&self) -> Option<Timestamp> {
         (!self.sha256.is_empty()).then_some(Timestamp(self.last_run))
     }
 
-    /// The content, checked against its digest.
+    /// The content, checked against its digest. A restore uses [`Self::salvage`].
     pub(super) async fn read(&self, backup: &Backup) -> Result<Bytes, Failure> {
         let name = format!("{}/{}", backup.name, self.name);
         let content = backup.place.get(&self.name).await.map_err(failed_at(&name))?;
         if self.sha256.is_empty() || self.sha256 == sha256(&content) {
             return Ok(content);
         }
-        Err(Failure::world(format!("{name} is damaged; delete it, and the next backup copies it again")))
+        Err(Failure::world(format!(
+            "{name} is damaged; while the cluster is whole, delete it, and the next backup copies it again"
+        )))
+    }
+
+    /// The content from either of its two names; `None` when it is damaged or missing under both. Other content of the file is never
+    /// taken: it may be from before an erasure or a masking. Fails when the backup is away.
+    pub(super) async fn salvage(&self, backup: &Backup) -> Result<Option<Bytes>, Failure> {
+        let other = self.sha256.get(..16).map(|digest| match versioned_path(&self.name) {
+            Some(path) => path.to_owned(),
+            None => format!("{VERSIONS}/{}.{digest}", self.name),
+        });
+        for name in [Some(self.name.clone()), other].into_iter().flatten() {
+            match backup.place.get(&name).await {
+                Ok(content) if self.sha256.is_empty() || self.sha256 == sha256(&content) => {
+                    return Ok(Some(content));
+                }
+                Ok(_) | Err(PlaceError::Missing) => {}
+                Err(error) => return Err(Failure::world(format!("{}/{name}: {error}", backup.name))),
+            }
+        }
+        // In an empty mount point every file is missing.
+        match backup.place.get(MANIFEST).await {
+            Ok(_) => Ok(None),
+            Err(error) => Err(Failure::world(format!("{} is away: {MANIFEST}: {error}", backup.name))),
+        }
     }
 
     /// Stores content under the first of its two names that is free, or that has it already.
@@ -104,8 +134,7 @@ impl Catalog {
         catalog.run = catalog.run.max(newest_run);
         let run = catalog.begin_run();
         for name in stored {
-            let versioned = name.strip_prefix(VERSIONS).and_then(|it| it.strip_prefix('/')?.rsplit_once('.'));
-            let path = versioned.map_or(name.as_str(), |(path, _)| path).to_owned();
+            let path = versioned_path(&name).unwrap_or(&name).to_owned();
             let copy = FileCopy { name, first_run: run, last_run: run, ..FileCopy::default() };
             catalog.files.entry(path).or_default().push(copy);
         }

@@ -39,8 +39,12 @@ impl Erasures {
             let path = format!("{folder}/{name}");
             if !self.names.contains(&name) {
                 let json = place.get(&path).await.map_err(failed_at(&path))?;
-                let damaged =
-                    |error| Failure::world(format!("the erasure record {path} is damaged: {error}"));
+                let damaged = |error| {
+                    Failure::world(format!(
+                        "the erasure record {path} is damaged: {error}; replace it from another copy, or move it away and repeat that \
+                         erasure from your own records"
+                    ))
+                };
                 self.add(serde_json::from_slice(&json).map_err(damaged)?);
                 self.names.insert(name);
             }
@@ -101,6 +105,16 @@ impl Erasures {
             }
             _ => false,
         }
+    }
+
+    /// Whether a file is a tree of callers' digests from before an erasure, because the `copies` beside it lack that erasure's record.
+    pub(super) fn outdate<T>(&self, path: &str, copies: &BTreeMap<&str, T>) -> bool {
+        let Some(KeyPath::Tree { company, name, .. }) = KeyPath::parse(path) else { return false };
+        name.usage == TreeUse::Callers
+            && self.of_company(company).iter().any(|it| {
+                let record = KeyPath::Erasure { id: &it.erasure_id }.to_string();
+                !it.contacts.is_empty() && !copies.contains_key(record.as_str())
+            })
     }
 
     /// Whether a file leads from an address to an erased customer. Only its content tells: a person who writes again has the same path.

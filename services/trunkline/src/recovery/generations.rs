@@ -115,7 +115,7 @@ impl Backup {
                     json.and_then(|it| serde_json::from_slice(&it).map_err(|error| error.to_string()));
                 value.map(Some).map_err(|reason| {
                     Failure::world(format!(
-                        "{}/{path} is damaged: {reason}; while the cluster is whole, delete it and run `trunkline backup`",
+                        "{}/{path} is damaged: {reason}; while the cluster is whole, delete it and run `trunkline backup`; in a restore, take it from another copy of the backup",
                         self.name
                     ))
                 })

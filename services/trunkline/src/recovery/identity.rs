@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use trunkline_runtime_host::store_identity::{
-    self, MARKER, Marker, NamedStore, NamedStores, StoreError, StoreKind,
+    self, COMPANIES, MARKER, Marker, NamedStore, NamedStores, StoreError, StoreKind,
 };
 use trunkline_runtime_log::SharedLog;
 
@@ -77,6 +77,22 @@ impl Identities {
         }
     }
 
+    /// As [`Self::check`], after a restore from `backup`: the same restore is no remedy for a company key that is still missing.
+    pub(super) async fn check_restored(&self, store: &Store, backup: &Backup) -> Result<(), Failure> {
+        let Err(refusal) = self.check(store).await else { return Ok(()) };
+        let Some(named) = self.named(store).filter(|_| store.name == StoreName::Keys) else {
+            return Err(refusal);
+        };
+        let present = store.walk().await?;
+        let lacking = named.keys.keys().find(|name| !present.contains_key(&format!("{COMPANIES}/{name}")));
+        let Some(name) = lacking else { return Err(refusal) };
+        Err(Failure::world(format!(
+            "the key store lacks the key {name}, which the log names, and {} has no sound copy of it; restore the keys from a newer \
+             backup or another copy, or, if there is none, run `trunkline accept-loss keys`",
+            backup.name
+        )))
+    }
+
     /// Checks the marker that makes a backup a copy of the archive or of the journal, if it has one.
     pub(super) async fn check_copy(&self, backup: &Backup, kind: StoreKind) -> Result<(), StoreError> {
         if Marker::read(&*backup.place, &self.cluster, kind).await?.is_some() {
@@ -108,11 +124,17 @@ impl Identities {
         else {
             return Ok(());
         };
-        if let Some(copy) = copies.get(MARKER)
-            && serde_json::from_slice::<Marker>(&copy.read(backup).await?)
-                .is_ok_and(|it| it.store_id == successor.store_id)
-        {
-            return Ok(());
+        if let Some(copy) = copies.get(MARKER) {
+            let Some(file) = copy.salvage(backup).await? else {
+                return Err(Failure::world(format!(
+                    "{}/{} is damaged or missing, so its keys may be those whose loss was accepted; take it from another copy of the \
+                     backup",
+                    backup.name, copy.name
+                )));
+            };
+            if serde_json::from_slice::<Marker>(&file).is_ok_and(|it| it.store_id == successor.store_id) {
+                return Ok(());
+            }
         }
         Err(Failure::usage(
             "the loss of the key store in this generation was accepted, and the cluster has other keys now",
@@ -127,10 +149,12 @@ impl Identities {
         copies: &BTreeMap<&str, &FileCopy>,
     ) -> Result<(), Failure> {
         let marker = match (self.named(store), copies.get(MARKER)) {
-            (Some(named), _) => named.marker.to_bytes(),
-            (None, Some(copy)) => copy.read(backup).await?,
-            (None, None) => return Ok(()),
+            (Some(named), _) => Some(named.marker.to_bytes()),
+            (None, Some(copy)) => copy.salvage(backup).await?,
+            (None, None) => None,
         };
+        // A store that the log does not name needs none.
+        let Some(marker) = marker else { return Ok(()) };
         store.write(MARKER, marker.to_vec()).await
     }
 }

@@ -13,15 +13,8 @@ use super::catalog::FileCopy;
 use super::failed_at;
 use super::generations::Backup;
 use super::inventory::Inventory;
-use super::stores::{Store, Stores};
+use super::stores::{Filled, Store, Stores};
 use crate::Failure;
-
-/// What a restore added to a store.
-pub(super) struct Filled {
-    pub added: Vec<String>,
-    /// Lines of the report.
-    pub remarks: Vec<String>,
-}
 
 /// As [`Store::fill`], but no recording is ever in the store unmasked beside its transcript.
 pub(super) async fn fill_masked(
@@ -34,8 +27,7 @@ pub(super) async fn fill_masked(
         .iter()
         .map(|(path, copy)| (*path, *copy))
         .partition(|(path, copy)| inventory.may_be_unmasked(store.name, path, copy));
-    let mut filled =
-        Filled { added: store.fill(backup, &others, &inventory.erasures).await?, remarks: Vec::new() };
+    let mut filled = Box::pin(store.fill(backup, &others, &inventory.erasures)).await?;
     if unmasked.is_empty() {
         return Ok(filled);
     }
@@ -43,7 +35,11 @@ pub(super) async fn fill_masked(
     let (keys, failed) = (stores.recording_keys(), failed_at(store.name.setting()));
     let (mut as_they_are, mut left_out) = (Vec::new(), Vec::new());
     for (path, copy) in unmasked.into_iter().filter(|(path, _)| !present.contains(*path)) {
-        let (mut file, transcript) = (copy.read(backup).await?, beside(path, TRANSCRIPT));
+        let Some(mut file) = copy.salvage(backup).await? else {
+            filled.lost.insert(path.to_owned());
+            continue;
+        };
+        let transcript = beside(path, TRANSCRIPT);
         if present.contains(&transcript) {
             let transcript = store.place.get(&transcript).await.map_err(&failed)?;
             let keys = keys.as_ref().map_err(String::clone);

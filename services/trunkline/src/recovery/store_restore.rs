@@ -1,7 +1,7 @@
 //! Restores stores from a backup: all that are empty for a whole recovery, and one for `trunkline recover --only`.
 //!
 //! Erased files are left out, the erasures are applied to the keys, and the store's marker comes last. Until then, processes refuse
-//! a store that was empty.
+//! a store that was empty. A damaged or missing copy costs only its own file, which the report names.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -17,10 +17,41 @@ use super::erasures::Erasures;
 use super::generations::Backup;
 use super::identity::{Identities, own_marker};
 use super::inventory::{Inventory, UPLOAD_TIME_MAX, pattern};
-use super::masking::{Filled, fill_masked};
-use super::stores::{FILES, NO_RECORDINGS, StoreName, Stores, UNFINISHED, restorable};
+use super::masking::fill_masked;
+use super::stores::{FILES, Filled, NO_RECORDINGS, StoreName, Stores, UNFINISHED, restorable};
 use crate::Failure;
 use crate::history::open_to_read;
+
+/// How many damaged files a line of the report names.
+const NAMED_COUNT_MAX: usize = 5;
+
+/// The line about the files of which the backup has no sound copy; `store` is `None` for those of the data directory.
+fn damage_line(backup: &Backup, store: Option<StoreName>, lost: &BTreeSet<String>) -> Option<String> {
+    if lost.is_empty() {
+        return None;
+    }
+    let named: Vec<&str> = lost.iter().take(NAMED_COUNT_MAX).map(String::as_str).collect();
+    let (owner, remedy) = match store {
+        Some(name) => (
+            name.to_string(),
+            format!(
+                "take them from another copy of the backup with `trunkline recover --only {name} --from COPY`, or give them up with \
+                 the next `trunkline backup --accept-loss {name}`"
+            ),
+        ),
+        None => (
+            "the data directory".to_owned(),
+            "put them there from another copy of the backup before the start, which otherwise makes new ones"
+                .to_owned(),
+        ),
+    };
+    Some(format!(
+        "damaged: {} files of {owner} have no sound copy in {}, such as {}; {remedy}",
+        lost.len(),
+        backup.name,
+        named.join(", ")
+    ))
+}
 
 /// The cluster that a restore writes to.
 pub(super) struct RestoreTarget<'a> {
@@ -52,8 +83,9 @@ impl RestoreTarget<'_> {
         let generation = backup.generation(None).await?;
         let (catalog, inventory) =
             (Catalog::load(backup, generation.run).await?, self.inventory(backup, log).await?);
-        self.stores.restore_files(&FILES, backup, &catalog, generation.run).await?;
+        let lost = self.stores.restore_files(&FILES, backup, &catalog, generation.run).await?;
         let (identities, mut lines) = (Identities::read(log, self.cluster).await?, Vec::new());
+        lines.extend(damage_line(backup, None, &lost));
         for name in StoreName::ALL {
             let copies = restorable(&catalog, name, generation.run, &inventory);
             let Some(store) = self.stores.get(name) else {
@@ -75,7 +107,8 @@ impl RestoreTarget<'_> {
             } else if !copies.is_empty() {
                 store.write(UNFINISHED, b"trunkline recover\n".to_vec()).await?;
                 let filled = Box::pin(fill_masked(self.stores, store, (backup, &copies), &inventory)).await?;
-                lines.push(format!("restored: {} files of {name}", copies.len()));
+                lines.push(format!("restored: {} files of {name}", filled.added.len()));
+                lines.extend(damage_line(backup, Some(name), &filled.lost));
                 lines.extend(filled.remarks);
                 if name == StoreName::Keys
                     && let Err(failure) = self.stores.rewrap_restored(backup, &catalog, generation.run).await
@@ -98,7 +131,11 @@ impl RestoreTarget<'_> {
                 identities.mark(store, backup, &copies).await?;
                 store.remove(UNFINISHED).await?;
             }
-            lines.extend(identities.check(store).await.err().map(|it| format!("refused: {}", it.message)));
+            let checked = match kept {
+                true => identities.check(store).await,
+                false => Box::pin(identities.check_restored(store, backup)).await,
+            };
+            lines.extend(checked.err().map(|it| format!("refused: {}", it.message)));
             lines.extend(self.losses(name, &inventory, &catalog, Timestamp(i64::MAX)).await?);
         }
         Ok(lines)
@@ -122,7 +159,10 @@ impl RestoreTarget<'_> {
             return Err(Failure::usage(format!("{} holds no {name}", backup.name)));
         }
         self.settings.places(&log, self.cluster).await?.check_journal().await?;
-        let copies = restorable(&catalog, name, base, &inventory);
+        let all = restorable(&catalog, name, base, &inventory);
+        let mut copies = all.clone();
+        // The store may have the record of an erasure, which then does not delete the callers' digests again.
+        copies.retain(|path, _| !inventory.erasures.outdate(path, &all));
         let identities = Identities::read(&log, self.cluster).await?;
         identities.check_target(store, backup, &copies).await?;
         if dry_run {
@@ -132,8 +172,9 @@ impl RestoreTarget<'_> {
             println!("to restore: {count} files of {name}; nothing was written");
             return Ok(());
         }
-        self.stores.restore_files(name.key_file().as_slice(), backup, &catalog, base).await?;
-        let Filled { mut added, remarks } =
+        let lost_files =
+            self.stores.restore_files(name.key_file().as_slice(), backup, &catalog, base).await?;
+        let Filled { mut added, lost, remarks } =
             Box::pin(fill_masked(self.stores, store, (backup, &copies), &inventory)).await?;
 
         // An erasure may have passed meanwhile.
@@ -144,7 +185,8 @@ impl RestoreTarget<'_> {
         }
         added.retain(|path| kept.contains_key(path.as_str()));
         println!("restored: {} files of {name}", added.len());
-        remarks.iter().for_each(|line| println!("{line}"));
+        let damage = [damage_line(backup, None, &lost_files), damage_line(backup, Some(name), &lost)];
+        damage.iter().flatten().chain(&remarks).for_each(|line| println!("{line}"));
         if name == StoreName::Keys {
             self.stores.rewrap_restored(backup, &catalog, base).await?;
             println!("repeated: {} erasures", self.stores.apply(&inventory.erasures, true).await?);
@@ -159,7 +201,7 @@ impl RestoreTarget<'_> {
         if let Some(line) = self.losses(name, &inventory, &catalog, uploaded_until).await? {
             println!("{line}");
         }
-        identities.check(store).await
+        Box::pin(identities.check_restored(store, backup)).await
     }
 
     /// The line about what the logs name and the store still lacks.

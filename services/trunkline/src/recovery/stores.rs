@@ -17,7 +17,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::config::Settings;
 use trunkline_runtime::files::write_atomically;
 use trunkline_runtime_host::key_store::{KeyStore, KeyStoreConfig, KeyStoreError};
-use trunkline_runtime_host::store_identity::MARKER;
+use trunkline_runtime_host::store_identity::{COMPANIES, MARKER};
 use trunkline_runtime_log::archive::{ArchiveStore, Folder};
 use trunkline_runtime_log::settings::LogKind;
 
@@ -83,6 +83,16 @@ impl fmt::Display for StoreName {
     }
 }
 
+/// What a restore did with a store.
+#[derive(Default)]
+pub(super) struct Filled {
+    pub added: Vec<String>,
+    /// The files of which the backup has no sound copy.
+    pub lost: BTreeSet<String>,
+    /// Lines of the report.
+    pub remarks: Vec<String>,
+}
+
 /// A folder or bucket of the cluster.
 pub(super) struct Store {
     pub name: StoreName,
@@ -121,13 +131,13 @@ impl Store {
         self.place.remove(path).await.map_err(failed_at(self.name.setting()))
     }
 
-    /// Adds the copies that the store lacks, except its marker. Overwrites nothing. Returns the paths that it added.
+    /// Adds the copies that the store lacks, except its marker and the damaged ones. Overwrites nothing.
     pub(super) async fn fill(
         &self,
         backup: &Backup,
         copies: &BTreeMap<&str, &FileCopy>,
         erasures: &Erasures,
-    ) -> Result<Vec<String>, Failure> {
+    ) -> Result<Filled, Failure> {
         if let Some(dir) = &self.local {
             std::fs::create_dir_all(dir)?;
         }
@@ -137,18 +147,55 @@ impl Store {
         let mut lacking: Vec<(String, FileCopy)> =
             copies.iter().map(|(path, copy)| ((*path).to_owned(), (*copy).clone())).collect();
         lacking.retain(|(path, _)| path != MARKER && !present.contains(&pattern(self.name, path)));
+        let mut filled = Filled::default();
+        filled.remarks.extend(Box::pin(leave_out_unreadable_keys(backup, &mut lacking)).await?);
+        // Each result is a path, and whether the backup has a sound copy.
         let add = |(path, copy): (String, FileCopy)| async move {
-            let content = copy.read(backup).await?;
+            let Some(content) = copy.salvage(backup).await? else { return Ok(Some((path, false))) };
             if erasures.cover_address(&path, &content) {
                 return Ok(None);
             }
             let put = self.place.put_new(&path, content).await;
-            Ok::<_, Failure>(put.map_err(failed_at(self.name.setting()))?.then_some(path))
+            Ok::<_, Failure>(put.map_err(failed_at(self.name.setting()))?.then_some((path, true)))
         };
-        let added: Vec<Option<String>> =
+        let results: Vec<Option<(String, bool)>> =
             futures::stream::iter(lacking).map(add).buffer_unordered(COPY_COUNT).try_collect().await?;
-        Ok(added.into_iter().flatten().collect())
+        for (path, sound) in results.into_iter().flatten() {
+            if sound {
+                filled.added.push(path);
+            } else {
+                filled.lost.insert(path);
+            }
+        }
+        Ok(filled)
     }
+}
+
+/// Takes out of `lacking` what a lost company key encrypts: after `accept-loss keys`, an object that does not open would fail its
+/// company's requests for good. Returns the line of the report.
+async fn leave_out_unreadable_keys(
+    backup: &Backup,
+    lacking: &mut Vec<(String, FileCopy)>,
+) -> Result<Option<String>, Failure> {
+    let (folder, mut lost) = (format!("{COMPANIES}/"), Vec::new());
+    for (path, copy) in lacking.iter() {
+        if let Some(name) = path.strip_prefix(folder.as_str())
+            && copy.salvage(backup).await?.is_none()
+        {
+            lost.push(name.to_owned());
+        }
+    }
+    let count = lacking.len();
+    lacking.retain(|(path, _)| match KeyPath::parse(path) {
+        Some(KeyPath::Tree { company, .. }) => !lost.iter().any(|it| it.split('.').next() == Some(company)),
+        // A rotation encrypts the trees again, and leaves the named keys under the earlier versions.
+        Some(KeyPath::Named { company, .. }) => !lost.iter().any(|it| it == company),
+        _ => true,
+    });
+    let count = count - lacking.len();
+    Ok((count > 0).then(|| {
+        format!("not restored: {count} files of keys that need the company keys {}", lost.join(", "))
+    }))
 }
 
 /// The copies of a store that a restore from the run `base` takes: none that is erased, and the newest revision of each key tree.
@@ -278,7 +325,7 @@ impl Stores {
     ) -> Result<(), Failure> {
         let Ok(keys) = self.open_keys() else { return Ok(()) };
         // A damaged copy matters only if a company key needs it.
-        let former = master_keys(backup, catalog, base).await.unwrap_or_default();
+        let former = master_keys(backup, catalog, base).await?.unwrap_or_default();
         match Box::pin(keys.rewrap_from(&former)).await {
             Ok(_) => Ok(()),
             Err(error @ KeyStoreError::Unreadable(_)) => {
@@ -311,12 +358,19 @@ impl Stores {
         let Some(store) = self.get(StoreName::Keys) else { return Ok(0) };
         let files = store.walk().await?;
         // An empty store has nothing to erase, and must stay empty until it is restored.
-        let has_keys = files.keys().any(|path| path.starts_with("companies/"));
+        let has_keys = restored || files.keys().any(|path| path.starts_with("companies/"));
+        // Changing a tree whose company key is lost would make a second key. The restore of that key repeats the erasure.
+        let lacks_key = |company: &str| {
+            let trees = format!("{}/", KeyPath::trees_of(company));
+            !files.contains_key(&format!("{COMPANIES}/{company}"))
+                && files.keys().any(|path| path.starts_with(&trees))
+        };
         let due: Vec<_> = erasures
             .iter()
             .filter(|it| {
                 has_keys
                     && (restored || !files.contains_key(&KeyPath::Erasure { id: &it.erasure_id }.to_string()))
+                    && !lacks_key(&it.company_id)
             })
             .collect();
         if !due.is_empty() {
@@ -336,43 +390,58 @@ impl Stores {
         Ok(due.len())
     }
 
-    /// Restores those of the named files of an all-in-one process that are missing.
+    /// Restores those of the named files of an all-in-one process that are missing. Returns those without a sound copy, and fails
+    /// if the master key is one: no key could be restored, and no erasure repeated.
     pub(super) async fn restore_files(
         &self,
         names: &[&str],
         backup: &Backup,
         catalog: &Catalog,
         base: i64,
-    ) -> Result<(), Failure> {
-        let Some(data) = &self.data else { return Ok(()) };
+    ) -> Result<BTreeSet<String>, Failure> {
+        let mut lost = BTreeSet::new();
+        let Some(data) = &self.data else { return Ok(lost) };
         let copies = catalog.select(FILES_FOLDER, base);
         for (name, copy) in
             copies.into_iter().filter(|(name, _)| names.contains(name) && !data.join(name).exists())
         {
             let content = match name {
-                MASTER_KEY => master_keys(backup, catalog, base).await?.into_bytes(),
-                _ => copy.read(backup).await?.to_vec(),
+                MASTER_KEY => master_keys(backup, catalog, base).await?.map(String::into_bytes),
+                _ => copy.salvage(backup).await?.map(|it| it.to_vec()),
             };
             let path = data.join(name);
+            let Some(content) = content else {
+                if name == MASTER_KEY {
+                    return Err(Failure::world(format!(
+                        "the master key in {} is damaged or missing; put {FILES_FOLDER}/{MASTER_KEY} of another copy of the backup at \
+                         {}, and run the command again",
+                        backup.name,
+                        path.display()
+                    )));
+                }
+                lost.insert(name.to_owned());
+                continue;
+            };
             std::fs::create_dir_all(path.parent().unwrap_or(&path))?;
             write_atomically(&path, content)?;
             std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o600))?;
         }
-        Ok(())
+        Ok(lost)
     }
 }
 
 /// The lines of an all-in-one process's master key file in the run `base` and later, newest first. After a rotation during that run or
-/// since, the company keys are under more than one.
-async fn master_keys(backup: &Backup, catalog: &Catalog, base: i64) -> Result<String, Failure> {
+/// since, the company keys are under more than one. `None` when a copy is damaged.
+async fn master_keys(backup: &Backup, catalog: &Catalog, base: i64) -> Result<Option<String>, Failure> {
     let mut lines: Vec<String> = Vec::new();
     for version in catalog.since(&format!("{FILES_FOLDER}/{MASTER_KEY}"), base) {
-        for line in String::from_utf8_lossy(&version.read(backup).await?).lines() {
+        let Some(content) = version.salvage(backup).await? else { return Ok(None) };
+        for line in String::from_utf8_lossy(&content).lines() {
             let line = format!("{line}\n");
             if !lines.contains(&line) {
                 lines.push(line);
             }
         }
     }
-    Ok(lines.concat())
+    Ok(Some(lines.concat()))
 }

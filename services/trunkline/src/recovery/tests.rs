@@ -26,6 +26,7 @@ use super::ClusterSettings;
 use super::backup::BackupRun;
 use super::catalog::Catalog;
 use super::config::BackupConfig;
+use super::erasures::Erasures;
 use super::generations::{Backup, MANIFEST, Manifest, VERIFIED, Verified};
 use super::inventory::Inventory;
 use super::lock::BackupLock;
@@ -193,7 +194,87 @@ async fn changed_content_stays_beside_the_new_until_its_generations_expire() {
 
     let copy = site.backup.place.walk("versions").await.unwrap().into_keys().next().unwrap();
     site.write(&format!("backup/versions/{copy}"), "rotten");
-    assert!(site.restore("third").await.unwrap_err().contains("is damaged"));
+    let report = site.restore("third").await.unwrap().join("\n");
+    assert!(report.contains("damaged: 1 files of recordings"), "{report}");
+}
+
+#[tokio::test]
+async fn a_restore_names_the_copies_that_are_not_sound_and_takes_the_others() {
+    let site = Site::new();
+    let copy = |ending: &str| format!("backup/objects/recordings/{RECORDING_NAME}{ending}");
+    let restored =
+        |ending: &str| std::fs::read_to_string(site.path(&format!("new/{RECORDING}{ending}"))).ok();
+    for ending in ["0", "1", "2", "3", "4"] {
+        site.write(&format!("data/{RECORDING}{ending}"), "audio");
+    }
+    site.back_up(30, &[]).await.unwrap();
+    site.write(&format!("data/{RECORDING}3"), "masked");
+    site.write(&format!("data/{RECORDING}4"), "masked");
+    site.back_up(30, &[]).await.unwrap();
+    site.write(&copy("1"), "rotten");
+    std::fs::remove_file(site.path(&copy("2"))).unwrap();
+    for version in site.backup.place.walk("versions").await.unwrap().into_keys() {
+        site.write(&format!("backup/versions/{version}"), "rotten");
+    }
+    // Under its first name, one file has earlier content, and the other the same.
+    site.write(&copy("4"), "masked");
+
+    let report = site.restore("new").await.unwrap().join("\n");
+    for words in ["restored: 2 files", "damaged: 3 files", "ctc_a.12", "backup --accept-loss recordings"] {
+        assert!(report.contains(words) && !report.contains("delete"), "{report}");
+    }
+    let contents = ["0", "1", "2", "3", "4"].map(|it| restored(it).unwrap_or_default());
+    assert_eq!(contents, ["audio", "", "", "", "masked"]);
+    assert!(site.verify().await.is_err());
+
+    // The share goes away after the catalog was read, and leaves its mount point.
+    let catalog = ok(Catalog::load(&site.backup, 0).await);
+    let copies = catalog.select("objects/recordings", 0);
+    std::fs::remove_dir_all(site.path("backup")).unwrap();
+    std::fs::create_dir(site.path("backup")).unwrap();
+    let failure = copies.values().next().unwrap().salvage(&site.backup).await.unwrap_err().message;
+    assert!(failure.contains("is away"), "{failure}");
+}
+
+#[tokio::test]
+async fn a_damaged_key_tree_is_not_replaced_by_its_revision_from_before_an_erasure() {
+    let site = Site::new();
+    let (keys, sealed) = site.seal().await;
+    site.back_up(30, &[]).await.unwrap();
+    let before = site.backup.place.walk("keys/trees").await.unwrap();
+    Box::pin(keys.erase(&company(), erasure(), &[])).await.unwrap();
+    // A run that fails copies the new revision, and keeps the old one.
+    site.write("data/channels/objects/restore-unfinished", "");
+    site.back_up(30, &[]).await.unwrap_err();
+    let after = site.backup.place.walk("keys/trees").await.unwrap();
+    assert!(before.keys().all(|it| after.contains_key(it)) && after.len() > before.len());
+    for path in after.keys().filter(|it| !before.contains_key(*it)) {
+        site.write(&format!("backup/keys/trees/{path}"), "rotten");
+    }
+    let report = site.restore("new").await.unwrap().join("\n");
+    assert!(report.contains("files of keys have no sound copy"), "{report}");
+    assert_eq!(open(&local(&site.path("new")), &sealed).await, ["", ""]);
+    assert!(site.verify().await.unwrap_err().contains("is damaged"));
+}
+
+#[tokio::test]
+async fn a_damaged_company_key_gets_no_successor_from_a_repeated_erasure() {
+    let site = Site::new();
+    site.seal().await;
+    site.back_up(30, &[]).await.unwrap();
+    site.backup.archive(CLUSTER).journal().write(JournalKind::Erasure, "1", &erasure()).await.unwrap();
+    site.write("backup/keys/companies/cmp_a", "rotten");
+    let report = site.restore("new").await.unwrap().join("\n");
+    assert!(report.contains("such as companies/cmp_a;") && report.contains("repeated: 1"), "{report}");
+    let has = |path: &str| site.path(path).exists();
+    assert!(!has("new/keys/store/companies/cmp_a") && !has("new/keys/store/trees/cmp_a"));
+
+    // A store that still has the company's trees.
+    std::fs::remove_file(site.path("data/keys/store/companies/cmp_a")).unwrap();
+    let mut erasures = Erasures::default();
+    erasures.add(erasure());
+    assert_eq!(ok(Box::pin(site.stores("data").apply(&erasures, true)).await), 0);
+    assert!(!has("data/keys/store/companies/cmp_a"));
 }
 
 #[tokio::test]

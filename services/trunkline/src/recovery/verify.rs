@@ -15,7 +15,7 @@ use trunkline_model::vocabulary::{CompanyId, ThreadId, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime_host::key_store::{Erasure, KeyStore, KeyStoreError};
-use trunkline_runtime_host::store_identity::{MARKER, StoreKind};
+use trunkline_runtime_host::store_identity::StoreKind;
 use trunkline_runtime_log::archive::{JournalKind, RecoveryPoint};
 use trunkline_runtime_log::history::recoveries;
 use trunkline_runtime_log::settings::LogSettings;
@@ -28,7 +28,7 @@ use super::identity::Identities;
 use super::inventory::{Inventory, UPLOAD_TIME_MAX};
 use super::lock::BackupLock;
 use super::restore::{differences, first_damage, partitions, restore, shortfall};
-use super::stores::{FILES, NO_RECORDINGS, StoreName, Stores, restorable};
+use super::stores::{FILES, FILES_FOLDER, NO_RECORDINGS, StoreName, Stores, restorable};
 use super::{ClusterArgs, failed, failed_at, journal_failed};
 use crate::logs::OpenLog;
 use crate::{Failure, history};
@@ -175,6 +175,7 @@ pub(super) async fn check_files(
             Failure::world(format!("{}; {BACK_UP_AGAIN}", in_backup(backup, &error.to_string()).message))
         })?;
     }
+    read_all(backup, &catalog.select(FILES_FOLDER, base)).await?;
     stores.restore_files(&FILES, backup, &catalog, base).await?;
 
     let mut keys = None;
@@ -199,10 +200,8 @@ pub(super) async fn check_files(
         }
         match stores.get(name).filter(|_| name == StoreName::Keys && !copies.is_empty()) {
             Some(store) => {
-                store.fill(backup, &copies, &inventory.erasures).await?;
-                if let Some(marker) = copies.get(MARKER) {
-                    marker.read(backup).await?;
-                }
+                read_all(backup, &copies).await?;
+                Box::pin(store.fill(backup, &copies, &inventory.erasures)).await?;
                 identities.mark(store, backup, &copies).await?;
                 identities.check(store).await.map_err(|it| in_backup(backup, &it.message))?;
                 keys = open_trees(stores, &copies).await?;
@@ -229,6 +228,14 @@ pub(super) async fn check_files(
         }
         println!("read: {} files of {name}", copies.len());
     }
+    Ok(())
+}
+
+/// Fails on a damaged or missing copy, which a restore passes over.
+async fn read_all(backup: &Backup, copies: &BTreeMap<&str, &FileCopy>) -> Result<(), Failure> {
+    let reads: Vec<_> = copies.values().map(|copy| copy.read(backup)).collect();
+    let mut reads = futures::stream::iter(reads).buffer_unordered(COPY_COUNT);
+    while reads.try_next().await?.is_some() {}
     Ok(())
 }
 

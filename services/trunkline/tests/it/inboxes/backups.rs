@@ -4,10 +4,13 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use trunkline_runtime_host::store_identity::{NamedStores, StoreKind};
+use trunkline_runtime_log::EmbeddedLog;
+use trunkline_runtime_log::settings::{LOG_DIR, log_settings};
 
 use crate::peer::Peer;
 use crate::support::cluster::{Cluster, list, text, told, trunkline};
-use crate::support::{hold, until};
+use crate::support::{hold, now, until};
 
 const DOCUMENT: &str = "operator: { id: opr_test, name: Test, time_zone: UTC }
 companies:
@@ -78,6 +81,62 @@ fn a_lost_store_fails_the_backup_and_comes_back_and_a_restore_repeats_an_erasure
         let thread = cluster.get(&format!("/v1/companies/cmp_alpha/threads/{bob}"))?;
         hold(list(&thread, "messages").iter().any(|it| text(&it["content"], "text") == "bob"), &thread)
     });
+}
+
+#[test]
+fn a_restore_passes_over_a_damaged_attachment_and_says_that_a_key_version_is_not_in_the_backup() {
+    let dir = TempDir::new().unwrap();
+    let (data, place) = (dir.path().join("data"), dir.path().join("backup"));
+    std::fs::create_dir(&place).unwrap();
+    let (data_flag, setting) =
+        (data.display().to_string(), format!("backup.place=file://{}", place.display()));
+    let run = |args: &[&str], expected: i32| {
+        let (code, stdout, stderr) =
+            told(&trunkline(&[args, &["--data", &data_flag, "--set", &setting]].concat()));
+        assert_eq!(code, Some(expected), "{args:?}: {stdout}{stderr}");
+        format!("{stdout}{stderr}")
+    };
+    let cluster = Cluster::start(&data, &["--set", &setting]);
+    cluster.apply_text(dir.path(), DOCUMENT);
+    let message = json!({ "externalId": "1", "address": "ann", "text": "ann", "files": [{ "fileName": "a.txt", "content": "aGk=" }] });
+    let posted =
+        until("the inbox", || cluster.post("/v1/companies/cmp_alpha/inboxes/inb_app/messages", &message));
+    let ann = text(&posted, "thread_id");
+    run(&["backup"], 0);
+    cluster.kill();
+    std::fs::remove_dir_all(&data).unwrap();
+    let folder = place.join(format!("objects/messages/threads/cmp_alpha/{}/{ann}", &ann[ann.len() - 2..]));
+    let mut objects = std::fs::read_dir(folder).unwrap().map(|it| it.unwrap().path());
+    std::fs::write(objects.find(|it| it.to_string_lossy().ends_with("-0")).unwrap(), "rotten").unwrap();
+
+    assert!(run(&["backup", "verify"], 1).contains("is damaged"));
+    for args in [&["recover", "--no-later-invoices"][..], &["recover", "--only", "messages"][..]] {
+        let report = run(args, 0);
+        assert!(report.contains("damaged: 1 files of messages") && !report.contains("delete"), "{report}");
+    }
+    let cluster = Cluster::start(&data, &["--set", &setting]);
+    until("the message", || {
+        let thread = cluster.get(&format!("/v1/companies/cmp_alpha/threads/{ann}"))?;
+        hold(list(&thread, "messages").iter().any(|it| text(&it["content"], "text") == "ann"), &thread)
+    });
+    run(&["backup", "--accept-loss", "messages"], 0);
+    run(&["backup", "verify"], 0);
+
+    let (code, stdout, stderr) = told(&trunkline(&["rotate-key", "--company-keys", "--data", &data_flag]));
+    assert_eq!(code, Some(0), "{stdout}{stderr}");
+    let cluster_id = EmbeddedLog::cluster_of(&data.join(LOG_DIR)).unwrap().unwrap();
+    until("the record of the new version", || {
+        let named = now(async || {
+            let section = log_settings(&data, None, &[]).unwrap();
+            let log = section.open_to_read(&data).await.map_err(|it| it.to_string())?;
+            NamedStores::read(&log, &cluster_id).await.map_err(|it| it.to_string())
+        })?;
+        hold(named.get(StoreKind::Keys).is_some_and(|it| it.keys.contains_key("cmp_alpha.1")), named)
+    });
+    cluster.kill();
+    std::fs::remove_dir_all(data.join("keys/store")).unwrap();
+    let refusal = run(&["recover", "--only", "keys"], 1);
+    assert!(refusal.contains("no sound copy") && !refusal.contains("recover --only"), "{refusal}");
 }
 
 const FEES: &str = "operator:
