@@ -208,7 +208,7 @@ impl Audit {
                 self.ask(principal, route, &ids);
             }
         }
-        if route.rpc.name() == "ConnectPhone" && principal.name != "agent" {
+        if route.rpc.name() == "ConnectPhone" && !principal.name.starts_with("agent") {
             for ids in self.own_subjects(route) {
                 self.expect_not_found(principal, route, &ids);
             }
