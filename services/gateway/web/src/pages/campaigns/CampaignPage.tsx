@@ -27,7 +27,7 @@ const DUE_COUNT_MAX = 10_000;
 
 /** What a person confirms before a campaign starts again, after lost records and after lost keys. */
 const RECORD_STEPS = ['calls', 'results', 'optOuts'];
-const KEY_STEPS = ['lists'];
+const KEY_STEPS = ['lists', 'consents', 'limits'];
 
 /** One campaign: what slows it now, its abandon budget, and the way from rows to results. */
 export function CampaignPage(): ReactNode {

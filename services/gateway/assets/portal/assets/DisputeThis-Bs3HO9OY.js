@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-BM4jSRK5.js";

@@ -1,1 +1,0 @@
-import"./store-BTEfFMp5.js";export{n as PhoneDock}from"./phone-CjThnGpJ.js";

@@ -1,0 +1,1 @@
+import"./store-xLpr54cA.js";export{n as PhoneDock}from"./phone-DJFmHTia.js";
