@@ -122,7 +122,7 @@ pub(crate) async fn run(args: AcceptLossArgs) -> Result<(), Failure> {
              1. restart every process that uses the key store\n\
              2. import the do-not-call lists and withdrawn consents again\n\
              3. start the campaigns\n\
-             4. run `trunkline backup --accept-loss keys`; backups fail until then",
+             4. run `trunkline backup --accept-loss keys`; until then a backup that misses a key fails",
         ),
         LostStore::Messages => {
             (StoreKind::Messages, "the missing messages and files", "channels uses it from now on")
