@@ -2,6 +2,7 @@
 
 use clap::Args;
 use std::io::Write;
+use std::time::Duration;
 use trunkline_model::facts::campaigns::CampaignFact;
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::facts::workforce::WorkforceFact;
@@ -9,13 +10,19 @@ use trunkline_model::facts::{
     AgentFact, AnyFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, Meta, ReportFact,
     RoutingFact, ThreadFact,
 };
-use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Millis, Position, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::prose::prose;
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime_host::key_store::KeyStore;
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::{LogError, ReadFrom, SharedLog};
 
 use crate::{Failure, history};
+
+/// How long after a fact its key may still arrive in the key store.
+const KEY_DELAY_MAX: Millis = Millis::from_secs(10);
+const KEY_PAUSE: Duration = Duration::from_millis(100);
 
 #[derive(Args)]
 pub(crate) struct TailArgs {
@@ -110,6 +117,11 @@ pub(crate) async fn run(args: TailArgs) -> Result<(), Failure> {
         if !args.wants(&line) {
             continue;
         }
+        if args.follow {
+            for value in personal_values(&line.fact) {
+                Box::pin(wait_for_key(&keys, &value, line.meta.recorded_at + KEY_DELAY_MAX)).await;
+            }
+        }
         drop(keys.open_any(&mut line.fact).await);
         if args.follow {
             args.print(&line)?;
@@ -123,6 +135,30 @@ pub(crate) async fn run(args: TailArgs) -> Result<(), Failure> {
         args.print(line)?;
     }
     Ok(())
+}
+
+fn personal_values(fact: &AnyFact) -> Vec<String> {
+    let mut values = Vec::new();
+    match fact {
+        AnyFact::Contacts(fact) => fact.clone().map_personal(&mut |_, text| {
+            values.push(text.to_owned());
+            text.to_owned()
+        }),
+        AnyFact::Agents(
+            AgentFact::ContactNoted { note, .. } | AgentFact::ScriptAnswered { answers: note, .. },
+        ) => values.push(note.clone()),
+        _ => {}
+    }
+    values
+}
+
+/// No call waits for the key store, so a new company's first facts are in the log before their key tree is stored. Until then their
+/// values would be printed as erased.
+async fn wait_for_key(keys: &KeyStore, value: &str, until: Timestamp) {
+    while Clock::system().now() < until && keys.open(value).await.is_ok() && keys.open_cached(value).is_none()
+    {
+        tokio::time::sleep(KEY_PAUSE).await;
+    }
 }
 
 async fn feed<F: WireFact>(
@@ -201,5 +237,27 @@ impl TailArgs {
             Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => std::process::exit(0),
             other => Ok(other?),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_model::vocabulary::{CompanyId, ContactId};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_value_whose_key_is_stored_after_its_fact_is_not_taken_for_erased() {
+        let dir = tempfile::tempdir().unwrap();
+        let [writer, reader] = [(); 2].map(|()| KeyStore::local(dir.path()).unwrap());
+        let (company_id, contact_id) =
+            (CompanyId::parse("cmp_a").unwrap(), ContactId::parse("ctc_1").unwrap());
+        let sealed = writer.seal(Some(&company_id), &contact_id, Clock::system().now(), "note");
+        Box::pin(wait_for_key(&reader, &sealed, Timestamp(0))).await;
+        assert_eq!(reader.open(&sealed).await.unwrap(), "");
+
+        Box::pin(writer.flush()).await.unwrap();
+        Box::pin(wait_for_key(&reader, &sealed, Timestamp(i64::MAX))).await;
+        assert_eq!(reader.open(&sealed).await.unwrap(), "note");
     }
 }
